@@ -8,7 +8,7 @@ namespace MgrPlatform.Plugins.Rebalance;
 /// <summary>Reads and checks what a plan needs besides the placement model.</summary>
 internal static class PlanInput
 {
-    public static async Task<PlanOptions> ReadOptionsAsync(ModuleHost host, CancellationToken cancellationToken)
+    public static async Task<PlanOptions> ReadOptionsAsync(ModuleHost host, PlacementModel model, CancellationToken cancellationToken)
     {
         var map = await host.GetAsync("osd_map", cancellationToken)
             ?? throw new CommandException(ErrorCode.TryAgain, "the OSD map is not available yet; try again");
@@ -17,11 +17,41 @@ internal static class PlanInput
         {
             FullRatio = Ratio("full_ratio") ?? defaults.FullRatio,
             BackfillFullRatio = Ratio("backfillfull_ratio") ?? defaults.BackfillFullRatio,
-            Excluded = await DrainedOsds.ReadAsync(host, cancellationToken),
+            NearFullRatio = Ratio("nearfull_ratio") ?? defaults.NearFullRatio,
+            Excluded = await DrainedOsds.ReadAsync(host, model, cancellationToken),
         };
 
         // A map that osdmaptool created has ratios of 0.
         double? Ratio(string name) => map.Root.GetProperty(name).GetDouble() is > 0 and var ratio ? ratio : null;
+    }
+
+    public static async Task<bool> AreSizesEstimatedAsync(ModuleHost host, CancellationToken cancellationToken) =>
+        await host.GetAsync("data_source", cancellationToken) is { } source && source.Root.GetProperty("sizes_estimated").GetBoolean();
+
+    /// <summary>Why the figures of a plan may be wrong.</summary>
+    public static async Task<List<string>> ListWarningsAsync(ModuleHost host, PlacementModel model, CancellationToken cancellationToken)
+    {
+        List<string> warnings = [];
+        if (!model.IsComplete)
+        {
+            warnings.Add("Some statistics are missing or out of date.");
+        }
+
+        if (await AreSizesEstimatedAsync(host, cancellationToken))
+        {
+            warnings.Add(
+                "The sizes of PGs and OSDs are estimates, and a report does not show each OSD's DB device and undeleted PGs. "
+                + "Plan on the cluster or on a snapshot before you move data.");
+        }
+
+        var unclear = model.Osds.Values.Where(static osd => osd is { IsUp: true, Size: not null, Fixed: null }).ToList();
+        if (model.IsComplete && unclear.Count > 0)
+        {
+            var names = Wording.List(unclear.Select(static osd => $"osd.{osd.Id}"));
+            warnings.Add($"The reports of {names} do not separate shards, fixed usage and undeleted PGs. Plan again when no PG moves.");
+        }
+
+        return warnings;
     }
 
     /// <exception cref="CommandException">The options name a pool or device class that does not exist.</exception>

@@ -7,28 +7,23 @@ internal static class PlanText
 {
     private static readonly string[] Header = ["CLASS", "OSDS", "FULLEST OSD", "USABLE NOW", "AFTERWARDS", "AT BEST", "GAIN", "POOLS"];
 
-    public static string Format(PlanReport report)
-    {
-        string[] paragraphs =
-        [
-            report.Space.Count > 0 ? Table([Header, .. report.Space.Select(Row)]) : "",
-            Summary(report),
-            Section("What limits the gain:", report.Limits),
-            Section("Warnings:", report.Warnings),
-        ];
-        return string.Join("\n\n", paragraphs.Where(static text => text.Length > 0));
-    }
+    public static string Format(PlanReport report) => TextLayout.Paragraphs(
+        TextLayout.Table(Header, report.Space.Select(Row)),
+        Summary(report),
+        PoolSpace.Table(report.Pools),
+        TextLayout.List("What limits the gain:", report.Limits),
+        TextLayout.List("Warnings:", report.Warnings));
 
     private static string Summary(PlanReport report)
     {
-        if (report.Commands.Count == 0)
+        if (report.PgsToMove == 0)
         {
             return "There is nothing to move.";
         }
 
         var gains = report.Space.Select(static space => space.After?.UsableBytes - space.Now?.UsableBytes).ToList();
         var gain = gains.Sum() > 0 ? $" and gains {ByteSize.Format(gains.Sum())} of usable space" : "";
-        var shards = $"{Wording.Count(report.ShardsToMove, "shard")} of {Wording.Count(report.Commands.Count, "PG")}";
+        var shards = $"{Wording.Count(report.ShardsToMove, "shard")} of {Wording.Count(report.PgsToMove, "PG")}";
         return $"The plan moves {ByteSize.Format(report.BytesToMove)} ({shards}){gain}.";
     }
 
@@ -45,14 +40,4 @@ internal static class PlanText
     ];
 
     private static string Usable(SpaceLevel? level) => ByteSize.Format(level?.UsableBytes);
-
-    private static string Table(string[][] rows)
-    {
-        var widths = Header.Select((_, column) => rows.Max(row => row[column].Length)).ToList();
-        var lines = rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
-        return string.Join('\n', lines);
-    }
-
-    private static string Section(string title, IReadOnlyList<string> lines) =>
-        lines.Count > 0 ? string.Join("\n- ", lines.Prepend(title)) : "";
 }

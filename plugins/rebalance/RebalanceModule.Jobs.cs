@@ -9,16 +9,20 @@ namespace MgrPlatform.Plugins.Rebalance;
 // The options, commands and jobs that move data.
 public sealed partial class RebalanceModule : IDisposable
 {
+    internal const string DrainJob = "drain";
     private const string BalanceJob = "balance";
-    private const string DrainJob = "drain";
+    private const string UndoJob = "undo";
+
+    internal static readonly string[] JobNames = [BalanceJob, DrainJob, UndoJob];
 
     // Steps and commands take turns, so that none of them acts on a map that another is changing.
     private readonly SemaphoreSlim _turn = new(1);
     private readonly JobRunner _balance = new(BalanceJob);
     private readonly JobRunner _drain = new(DrainJob);
+    private readonly JobRunner _undo = new(UndoJob);
     private readonly PreviewCache _previews = new();
 
-    [ModuleOption(Description = "PGs that may move to or from one OSD at a time", Min = 1)]
+    [ModuleOption(Description = "Moving PGs of which one OSD may be the primary, a source or a target", Min = 1)]
     public int MaxBackfills { get; private set; } = 2;
 
     [ModuleOption(Description = "Share of the cluster's data that may be moving", Min = 0, Max = 1)]
@@ -30,6 +34,9 @@ public sealed partial class RebalanceModule : IDisposable
     [ModuleOption(Description = "Time between the steps of a job", Min = 1, Max = 3600)]
     public TimeSpan Interval { get; private set; } = TimeSpan.FromSeconds(15);
 
+    [ModuleOption(Description = "Time without progress after which a job is blocked", Min = 1)]
+    public TimeSpan StallTimeout { get; private set; } = TimeSpan.FromMinutes(10);
+
     private DrainCommands Drains => new(Host, _drain);
 
     public void Dispose() => _turn.Dispose();
@@ -40,36 +47,72 @@ public sealed partial class RebalanceModule : IDisposable
         string? pool = null,
         string? maxBytes = null,
         bool continuous = false,
+        bool ignoreWeights = false,
         CancellationToken cancellationToken = default)
     {
-        var state = new JobState { DeviceClass = deviceClass, Pool = pool, MaxBytes = ByteSize.Parse(maxBytes), Continuous = continuous };
+        var state = new JobState
+        {
+            DeviceClass = deviceClass,
+            Pool = pool,
+            MaxBytes = ByteSize.Parse(maxBytes),
+            Continuous = continuous,
+            IgnoresWeights = ignoreWeights,
+        };
         return InTurnAsync(() => StartBalanceAsync(state, cancellationToken), cancellationToken);
     }
 
     [ModuleCommand("rebalance drain", Description = "Move all data off OSDs or CRUSH buckets; with --dry-run, only check that it fits")]
-    public Task<string> DrainAsync(string[] names, bool dryRun = false, CancellationToken cancellationToken = default) =>
-        InTurnAsync(() => Drains.DrainAsync(names, dryRun, cancellationToken), cancellationToken);
+    public Task<CommandReply> DrainAsync(
+        string[] names,
+        bool dryRun = false,
+        bool commands = false,
+        bool reverse = false,
+        bool allowEstimates = false,
+        bool ignoreWeights = false,
+        CancellationToken cancellationToken = default)
+    {
+        var request = new DrainRequest(names, dryRun, ignoreWeights, new PrintedCommands(commands, reverse, allowEstimates));
+        return InTurnAsync(RunAsync, cancellationToken);
+
+        async Task<CommandReply> RunAsync()
+        {
+            await _undo.RequireFinishedAsync(Host, cancellationToken);
+            return await Drains.DrainAsync(request, cancellationToken);
+        }
+    }
 
     [ModuleCommand("rebalance undrain", Description = "Let balancing fill drained OSDs or CRUSH buckets again")]
     public Task<string> UndrainAsync(string[] names, CancellationToken cancellationToken) =>
         InTurnAsync(() => Drains.UndrainAsync(names, cancellationToken), cancellationToken);
 
     [ModuleCommand("rebalance hold", Description = "Cancel backfill by pinning remapped PGs where their data is")]
-    public async Task<CommandReply> HoldAsync(CommandContext context, CancellationToken cancellationToken)
+    public async Task<CommandReply> HoldAsync(
+        CommandContext context,
+        string[]? names = null,
+        string? pool = null,
+        bool commands = false,
+        bool reverse = false,
+        CancellationToken cancellationToken = default)
     {
+        var hold = new HoldCommand(Host, names ?? [], pool, new PrintedCommands(commands, reverse));
+
         // Tens of thousands of upmaps can take longer than a command may.
         const double UsableShare = 0.9;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter((UsableShare * context.TimeLeft) ?? Timeout.InfiniteTimeSpan);
         try
         {
-            return await InTurnAsync(() => HoldCommand.RunAsync(Host, timeout.Token), timeout.Token);
+            return await InTurnAsync(() => hold.RunAsync(timeout.Token), timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return CommandReply.Failure(ErrorCode.TryAgain, "timed out before all PGs were pinned; run the command again to continue");
         }
     }
+
+    [ModuleCommand("rebalance undo", Description = "Gradually give PGs the OSDs that they had before the last job, or before hold")]
+    public Task<string> UndoAsync([Argument(Choices = "balance|drain|hold")] string what, CancellationToken cancellationToken) =>
+        InTurnAsync(() => UndoCommand.RunAsync(Host, _undo, what, cancellationToken), cancellationToken);
 
     [ModuleCommand("rebalance stop", Description = "Cancel the jobs; PGs that are already moving continue")]
     public async Task<CommandReply> StopAsync(CancellationToken cancellationToken)
@@ -97,14 +140,14 @@ public sealed partial class RebalanceModule : IDisposable
     [ModuleCommand("rebalance status", Permission = "r", Description = "Show the progress of the jobs, and why they wait")]
     public async Task<object> StatusAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var report = await StatusReport.ReadAsync(Host, await DrainedOsds.ReadAsync(Host, cancellationToken), cancellationToken);
+        var report = await StatusReport.ReadAsync(Host, cancellationToken);
         return context.WantsData ? report : report.ToText();
     }
 
     [ModuleCommand("rebalance usage", Permission = "r", Description = "Show each OSD's usage now and after the job or the plan")]
     public async Task<ResultTable> UsageAsync(bool summary = false, CancellationToken cancellationToken = default)
     {
-        var preview = await InTurnAsync(() => _previews.GetAsync(Host, [_drain, _balance], cancellationToken), cancellationToken);
+        var preview = await InTurnAsync(() => _previews.GetAsync(Host, [_drain, _undo, _balance], cancellationToken), cancellationToken);
         return summary ? preview.ToSummary() : preview.ToTable();
     }
 
@@ -117,10 +160,19 @@ public sealed partial class RebalanceModule : IDisposable
     [Job(Name = DrainJob, Description = "Move all data off some OSDs", Cleanup = nameof(CancelDrainAsync))]
     public Task<JobStep> StepDrainAsync(Job job, CancellationToken cancellationToken) => StepAsync(_drain, job, cancellationToken);
 
+    [Job(Name = UndoJob, Description = "Take back the changes of a job or of hold")]
+    public Task<JobStep> StepUndoAsync(Job job, CancellationToken cancellationToken) => StepAsync(_undo, job, cancellationToken);
+
     public async Task CancelDrainAsync(Job job, CancellationToken cancellationToken)
     {
         var state = JobRunner.StateOf(job);
-        await InTurnAsync(() => Drains.ReleaseAsync(state.Drain!.Except(state.DrainedBefore), cancellationToken), cancellationToken);
+        await InTurnAsync(ReleaseAsync, cancellationToken);
+
+        async Task<int> ReleaseAsync()
+        {
+            var model = await Host.GetPlacementModelAsync(cancellationToken);
+            return await DrainedOsds.ReleaseAsync(Host, model, state.Drain!.Except(state.DrainedBefore), cancellationToken);
+        }
     }
 
     private async Task<string> StartBalanceAsync(JobState state, CancellationToken cancellationToken)
@@ -131,13 +183,14 @@ public sealed partial class RebalanceModule : IDisposable
         }
 
         PlanInput.Validate(await Host.GetPlacementModelAsync(cancellationToken), state.Restrict(new PlanOptions()));
+        await _undo.RequireFinishedAsync(Host, cancellationToken);
         await Preconditions.RequireAllAsync(Host, cancellationToken);
         var title = "Balancing" + (state.Pool is null ? "" : $" pool {state.Pool} on") + $" {state.DeviceClass ?? "all"} OSDs";
         await _balance.StartAsync(Host, state.Continuous ? $"{title} continuously" : title, state, cancellationToken);
         return StatusReport.Started;
     }
 
-    private StepLimits ReadLimits() => new(MaxBackfills, MaxMisplaced, TimeWindow.Parse(Window));
+    private StepLimits ReadLimits() => new(MaxBackfills, MaxMisplaced, TimeWindow.Parse(Window)) { StallTimeout = StallTimeout };
 
     private Task<JobStep> StepAsync(JobRunner runner, Job job, CancellationToken cancellationToken) =>
         InTurnAsync(() => runner.StepAsync(Host, job, ReadLimits, Interval, cancellationToken), cancellationToken);

@@ -12,16 +12,25 @@ public sealed partial class RebalanceModule : MgrModule
         string? pool = null,
         string? maxBytes = null,
         bool commands = false,
+        bool reverse = false,
+        bool allowEstimates = false,
+        bool ignoreWeights = false,
         CancellationToken cancellationToken = default)
     {
-        var options = await PlanInput.ReadOptionsAsync(Host, cancellationToken);
-        options = options with { DeviceClass = deviceClass, Pool = pool, MaxBytes = ByteSize.Parse(maxBytes) };
-        var report = await PlanReport.CreateAsync(Host, options, cancellationToken);
-        if (commands)
+        var model = await Host.GetPlacementModelAsync(cancellationToken);
+        var options = await PlanInput.ReadOptionsAsync(Host, model, cancellationToken);
+        options = options with
         {
-            var advice = report.Commands.Count > 0 ? "\n\nRun 'ceph balancer off' first, or Ceph's balancer moves the data back." : "";
-            var lines = string.Concat(report.Commands.Select(static line => line + "\n"));
-            return CommandReply.Success(lines, PlanText.Format(report) + advice);
+            DeviceClass = deviceClass,
+            Pool = pool,
+            MaxBytes = ByteSize.Parse(maxBytes),
+            IgnoresWeights = ignoreWeights,
+        };
+        var printing = new PrintedCommands(commands, reverse, allowEstimates);
+        var report = await PlanReport.CreateAsync(Host, model, options, printing, cancellationToken);
+        if (printing.IsWanted)
+        {
+            return PrintedCommands.Reply(report.Commands, PlanText.Format(report));
         }
 
         return context.WantsData ? report : PlanText.Format(report) + "\n";

@@ -29,6 +29,37 @@ public sealed class DrainPlannerTests
     }
 
     [Theory]
+    [InlineData(3, 6, 2, "0")] // A whole rack.
+    [InlineData(2, 4, 2, "0")] // One host of a rack that has no other for the shard.
+    [InlineData(4, 9, 3, "0 1")] // Hosts in two racks.
+    public void Erasure_coded_positions_stay_with_their_group(int hostsPerRack, int size, int perRack, string hosts)
+    {
+        var cluster = FakeCluster.Uniform(5 * hostsPerRack, racks: 5);
+        cluster.AddPool("data", 64, new FakeRule(null, size, 2) { PerRack = perRack });
+        cluster.Fill(0.4).Pgs.ForEach(pg => pg.Crush = pg.Acting = pg.Mapped = [.. pg.Mapped.OrderBy(osd => cluster.Osds[osd].Rack)]);
+        var drained = cluster.Osds.Where(osd => hosts.Split(' ').Contains($"{(size == 6 ? osd.Rack : osd.Host)}"));
+        int[] osds = [.. drained.Select(static osd => osd.Id)];
+
+        Assert.Empty(Drain(cluster, osds).Stuck);
+
+        Assert.Equal(0, osds.Sum(cluster.Used));
+        var groups = cluster.Pgs.SelectMany(pg => pg.Mapped.Chunk(perRack));
+        Assert.All(groups, group => Assert.Single(group.DistinctBy(osd => cluster.Osds[osd].Rack)));
+    }
+
+    [Fact]
+    public void A_drain_that_would_exceed_the_pg_limit_does_not_fit()
+    {
+        var cluster = FakeCluster.Uniform(4).AddPool("data", 128, new FakeRule()).Fill(0.2);
+        cluster.Osds.ForEach(static osd => osd.MaxPgs = 50);
+
+        var plan = Drain(cluster, 0, 1, 2);
+
+        Assert.Equal([StuckCause.TooManyPgs], plan.Stuck.Select(static pg => pg.Cause).Distinct());
+        Assert.All(PlanChecks.Targets(plan.Moves), osd => Assert.InRange(cluster.Pgs.Count(pg => pg.Mapped.Contains(osd)), 1, 40));
+    }
+
+    [Theory]
     [InlineData(4, 0.89, nameof(StuckCause.NoSpace))]
     [InlineData(3, 0.2, nameof(StuckCause.NoLegalTarget))]
     public void Data_that_does_not_fit_is_reported(int hosts, double fullest, string cause)

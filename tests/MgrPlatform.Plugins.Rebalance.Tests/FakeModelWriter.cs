@@ -8,7 +8,8 @@ internal sealed class FakeModelWriter(FakeCluster cluster)
 {
     private readonly List<FakeRule> _rules = [.. cluster.Pgs.Select(static pg => pg.Rule).Distinct()];
     private readonly List<string> _states = [];
-    private readonly long[] _used = [.. cluster.Osds.Select(static osd => osd.Overhead)];
+    private readonly long[] _used = [.. cluster.Osds.Select(static osd => osd.Overhead + osd.Undeleted.Sum())];
+    private readonly long[] _pgs = [.. cluster.Osds.Select(static osd => (long)osd.Undeleted.Count)];
     private readonly long[] _projected = [.. cluster.Osds.Select(static osd => osd.Overhead)];
 
     public PlacementModel Write()
@@ -39,6 +40,7 @@ internal sealed class FakeModelWriter(FakeCluster cluster)
             data_shards = rule.DataShards,
             is_erasure = rule.DataShards > 1,
             rule = _rules.IndexOf(rule),
+            free = (long?)null,
             pgs = pgs.Select(Pg).ToList(),
         };
     }
@@ -47,6 +49,7 @@ internal sealed class FakeModelWriter(FakeCluster cluster)
     {
         Add(_used, pg.Acting, pg.Bytes);
         Add(_projected, pg.Mapped, pg.Bytes);
+        Add(_pgs, [.. pg.Acting.Union(pg.Mapped)], 1);
         var (up, acting) = (WithoutDown(pg, pg.Mapped), WithoutDown(pg, pg.Acting));
         var isMoving = up.Where(IsUp).Except(acting).Any();
         var health = acting.Count(IsUp) < pg.Rule.Size ? "+undersized+degraded" : isMoving ? "" : "+clean";
@@ -56,7 +59,8 @@ internal sealed class FakeModelWriter(FakeCluster cluster)
             _states.Add(state);
         }
 
-        return [_states.IndexOf(state), pg.HasReported ? pg.Bytes : null, pg.Mapped, pg.Crush, up, acting, isMoving, pg.Pinned];
+        long? bytes = pg.HasReported ? pg.Bytes : null;
+        return [_states.IndexOf(state), bytes, pg.Mapped, pg.Crush, up, acting, isMoving, pg.Pinned, pg.ObjectsToCopy];
     }
 
     private static void Add(long[] usage, int[] osds, long bytes)
@@ -106,6 +110,12 @@ internal sealed class FakeModelWriter(FakeCluster cluster)
         size = osd.HasReported ? osd.Size : (long?)null,
         used = osd.HasReported ? _used[osd.Id] : (long?)null,
         projected = osd.HasReported ? _projected[osd.Id] : (long?)null,
+        @fixed = osd is { HasReported: true, ReportsData: true } ? Math.Max(0, osd.Overhead) : (long?)null,
+        undeleted = osd is { HasReported: true, ReportsData: true } ? osd.Undeleted.Sum() : (long?)null,
+        pg_count = _pgs[osd.Id],
+        undeleted_pgs = osd.Undeleted.Count,
+        max_pgs = osd.MaxPgs,
+        is_drained = false,
     };
 
     private IEnumerable<object> Buckets(string type, Func<FakeOsd, int> number) => cluster.Osds.GroupBy(number).Select(osds => new

@@ -28,5 +28,13 @@ internal sealed class FakeOsd(int id, int host, int rack, string? deviceClass, l
     /// <summary>Used bytes that belong to no PG.</summary>
     public long Overhead { get; set; }
 
+    /// <summary>The sizes of the shards that have left it and await deletion.</summary>
+    public List<long> Undeleted { get; } = [];
+
+    /// <summary>Whether its object store reports data separately from other usage.</summary>
+    public bool ReportsData { get; set; } = true;
+
+    public int MaxPgs { get; set; } = 7500;
+
     public bool IsUsable => IsUp && IsIn && CrushWeight > 0;
 }

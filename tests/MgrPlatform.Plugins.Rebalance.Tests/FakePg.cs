@@ -22,5 +22,7 @@ internal sealed class FakePg(string id, string pool, FakeRule rule, int[] crush)
     /// <summary>Null derives the state from the OSDs.</summary>
     public string? State { get; set; }
 
+    public long ObjectsToCopy { get; set; }
+
     public string? Pinned { get; set; }
 }

@@ -115,13 +115,54 @@ public sealed class IrregularClusterTests
     }
 
     [Fact]
-    public void Space_that_no_pg_reports_such_as_new_omap_counts_as_used()
+    public void Fixed_usage_takes_space_but_does_not_grow_with_the_pools()
     {
-        AddData().Osds[2].Overhead = 600_000_000_000;
+        AddData().Fill(0.15).Osds[..6].ForEach(static osd => osd.Overhead = 600_000_000_000);
 
-        _cluster.BalanceFully();
+        var space = Assert.Single(_cluster.Balance().Space);
 
-        Assert.Equal(_cluster.Fullest(), _cluster.Utilization(2), 0.02);
+        var growth = _cluster.Osds.Min(osd => ((0.95 * osd.Size) - osd.Overhead) / (_cluster.Used(osd.Id) - osd.Overhead));
+        var limit = _cluster.Osds.Sum(static osd => (0.95 * osd.Size) - osd.Overhead) / 3;
+        Assert.Equal(growth * _cluster.Pgs.Sum(static pg => pg.Bytes), space.After!.UsableBytes!.Value, 1e6);
+        Assert.InRange(space.After.UsableBytes.Value, 0.98 * limit, limit);
+        Assert.Equal(_cluster.Fullest(), space.After.Fullest, 1e-6);
+    }
+
+    [Fact]
+    public void Undeleted_pgs_do_not_change_a_plan_but_take_space_from_backfill()
+    {
+        AddData().BalanceFully();
+        _cluster.Osds[..6].ForEach(static osd => osd.Undeleted.Add(1_000_000_000_000));
+        Assert.Empty(_cluster.PlanBalance().Moves);
+
+        _cluster.Drift(0.5);
+        Assert.DoesNotContain(PlanChecks.Targets(_cluster.PlanBalance().Moves), static osd => osd < 6);
+    }
+
+    [Fact]
+    public void A_large_osd_is_filled_only_up_to_a_share_of_its_pg_limit()
+    {
+        AddData();
+        var large = _cluster.Osds[_cluster.AddHost(0, "hdd", 20)[0]];
+        large.MaxPgs = 100;
+        large.Undeleted.AddRange(new long[10]);
+
+        _cluster.Balance().AssertLimit("osd.24 may not get more than 80 PGs");
+
+        Assert.Equal(70, _cluster.Pgs.Count(pg => pg.Mapped.Contains(large.Id)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_osd_with_a_strongly_lowered_reweight_is_named_and_filled_only_on_request(bool ignoresWeights)
+    {
+        _cluster.Osds[5].Reweight = 0.25;
+
+        var plan = AddData().Balance(new Planning.PlanOptions { IgnoresWeights = ignoresWeights });
+
+        Assert.Equal(ignoresWeights, PlanChecks.Targets(plan.Moves).Contains(5));
+        Assert.Equal(!ignoresWeights, plan.Limits.Any(static limit => limit.Contains("osd.5 (very low weight", StringComparison.Ordinal)));
     }
 
     [Fact]

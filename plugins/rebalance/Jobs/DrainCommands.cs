@@ -1,4 +1,3 @@
-using System.Globalization;
 using MgrPlatform.Plugins.Rebalance.Planning;
 using MgrPlatform.Plugins.Rebalance.Steps;
 using MgrPlatform.PluginSdk;
@@ -11,78 +10,73 @@ internal sealed class DrainCommands(ModuleHost host, JobRunner runner)
 {
     private const int NoSpace = 28;
 
-    public async Task<string> DrainAsync(string[] names, bool isDryRun, CancellationToken cancellationToken)
+    public async Task<CommandReply> DrainAsync(DrainRequest request, CancellationToken cancellationToken)
     {
-        var options = await PlanInput.ReadOptionsAsync(host, cancellationToken);
         var model = await host.GetPlacementModelAsync(cancellationToken);
-        var osds = Resolve(model, names);
-        var estimate = DrainEstimate.Of(model, osds, options, cancellationToken);
-        RequireFit(model, estimate);
-        var title = $"Draining {string.Join(' ', names)}";
-        var summary = $"{title} moves {ByteSize.Format(estimate.Bytes)} in {Wording.Count(estimate.Pgs, "PG")}, and the data fits.\n";
-        if (isDryRun)
-        {
-            return summary;
-        }
-
-        await Preconditions.RequireAllAsync(host, cancellationToken);
-        await RequireNoDrainAsync(cancellationToken);
-        var state = new JobState { Drain = osds, DrainedBefore = [.. osds.Intersect(options.Excluded)] };
-        await runner.StartAsync(host, title, state, cancellationToken);
-        return summary + StatusReport.Started;
-    }
-
-    public async Task<string> UndrainAsync(string[] names, CancellationToken cancellationToken)
-    {
-        await RequireNoDrainAsync(cancellationToken);
-        var count = await ReleaseAsync(Resolve(await host.GetPlacementModelAsync(cancellationToken), names), cancellationToken);
-        return $"{Wording.Count(count, "drained OSD")} can receive data again.\n";
-    }
-
-    /// <returns>How many of the OSDs were drained.</returns>
-    public async Task<int> ReleaseAsync(IEnumerable<int> osds, CancellationToken cancellationToken)
-    {
-        var drained = await DrainedOsds.ReadAsync(host, cancellationToken);
-        var kept = drained.Except(osds).ToList();
-        await DrainedOsds.WriteAsync(host, kept, cancellationToken);
-        return drained.Count - kept.Count;
-    }
-
-    private static HashSet<int> Resolve(PlacementModel model, string[] names) => [.. names.SelectMany(name => Resolve(model, name))];
-
-    private static IReadOnlyList<int> Resolve(PlacementModel model, string name)
-    {
-        if (model.Buckets.TryGetValue(name, out var bucket))
-        {
-            return bucket.Osds.Count > 0 ? bucket.Osds : throw new CommandException(ErrorCode.Invalid, $"{bucket.Type} {name} has no OSDs");
-        }
-
-        var number = name.StartsWith("osd.", StringComparison.Ordinal) ? name["osd.".Length..] : name;
-        return int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && model.Osds.ContainsKey(id)
-            ? [id]
-            : throw new CommandException(ErrorCode.NotFound, $"there is no OSD or CRUSH bucket '{name}'; see 'ceph osd tree'");
-    }
-
-    private static void RequireFit(PlacementModel model, DrainEstimate estimate)
-    {
+        var options = await PlanInput.ReadOptionsAsync(host, model, cancellationToken);
+        var osds = OsdNames.Resolve(model, request.Names);
+        await request.Printing.RequireMeasuredSizesAsync(host, cancellationToken);
         if (!model.IsComplete)
         {
             throw new CommandException(ErrorCode.TryAgain, "some OSDs or PGs have not reported their size; see 'ceph status'");
         }
 
-        if (estimate.Stuck is [var first, ..])
+        // Printed commands all start at once, so they cannot wait for deletion as the job does.
+        options = options with { IgnoresWeights = request.IgnoresWeights, AssumesDeletion = !request.Printing.IsWanted };
+        var estimate = DrainEstimate.Of(model, osds, options, cancellationToken);
+        var outcome = await model.WhatIfAsync(PgMove.ToChange(estimate.Planned), cancellationToken);
+        RequireFit(estimate, outcome);
+        var title = $"Draining {string.Join(' ', request.Names)}";
+        var warnings = await PlanInput.ListWarningsAsync(host, model, cancellationToken);
+        var summary = new DrainText(model, osds, options, outcome).Format(title, estimate, warnings);
+        if (request.Printing.IsWanted)
         {
-            throw new CommandException(
-                first.Cause == StuckCause.NoSpace ? NoSpace : ErrorCode.Invalid,
-                $"the data does not fit: {Wording.Count(estimate.Stuck.Count, "PG")} cannot move, such as {first.Pg.Id}: {first.Reason}");
+            // The marks come first, so that no job moves the data back.
+            var marks = request.Printing.IsReversed
+                ? [.. osds.Except(options.Excluded).Order().Select(DrainedOsds.UnmarkCommand)]
+                : await DrainedOsds.MarkCommandsAsync(host, model, osds, cancellationToken);
+            return PrintedCommands.Reply([.. marks, .. await request.Printing.FormatAsync(host, outcome, cancellationToken)], summary);
         }
+
+        if (request.IsDryRun)
+        {
+            return CommandReply.Success(summary);
+        }
+
+        await Preconditions.RequireAllAsync(host, cancellationToken);
+        await runner.RequireFinishedAsync(host, cancellationToken);
+        var state = new JobState
+        {
+            Drain = osds,
+            DrainedBefore = [.. osds.Intersect(options.Excluded)],
+            IgnoresWeights = request.IgnoresWeights,
+        };
+        await runner.StartAsync(host, title, state, cancellationToken);
+        return CommandReply.Success(summary + StatusReport.Started);
     }
 
-    private async Task RequireNoDrainAsync(CancellationToken cancellationToken)
+    public async Task<string> UndrainAsync(string[] names, CancellationToken cancellationToken)
     {
-        if (await runner.FindUnfinishedAsync(host, cancellationToken) is { } job)
+        await runner.RequireFinishedAsync(host, cancellationToken);
+        var model = await host.GetPlacementModelAsync(cancellationToken);
+        var count = await DrainedOsds.ReleaseAsync(host, model, OsdNames.Resolve(model, names), cancellationToken);
+        return $"{Wording.Count(count, "drained OSD")} can receive data again.\n";
+    }
+
+    private static void RequireFit(DrainEstimate estimate, WhatIfResult outcome)
+    {
+        List<(string Pg, string Reason)> stuck =
+        [
+            .. estimate.Stuck.Select(static entry => (entry.Pg.Id, entry.Reason)),
+            .. outcome.Refused.Select(static entry => (entry.Key, entry.Value)),
+        ];
+        if (stuck is [var first, ..])
         {
-            throw new CommandException(ErrorCode.Busy, $"the job '{job.Title}' has not finished; wait for it, or run 'rebalance stop'");
+            throw new CommandException(
+                estimate.Stuck is [{ Cause: StuckCause.NoSpace or StuckCause.TooManyPgs }, ..] ? NoSpace : ErrorCode.Invalid,
+                $"the data does not fit: {Wording.Count(stuck.Count, "PG")} cannot move, such as {first.Pg}: {first.Reason}");
         }
     }
 }
+
+internal sealed record DrainRequest(string[] Names, bool IsDryRun, bool IgnoresWeights, PrintedCommands Printing);

@@ -5,7 +5,8 @@ using MgrPlatform.PluginSdk.Placement;
 namespace MgrPlatform.Plugins.Rebalance.Jobs;
 
 /// <summary>All that must move to empty some OSDs: the plan, and the backfill that the map already asks for, as after 'osd out'.</summary>
-internal sealed record DrainEstimate(long Bytes, int Pgs, IReadOnlyList<StuckPg> Stuck)
+/// <param name="Planned">The moves that need an upmap.</param>
+internal sealed record DrainEstimate(long Bytes, int Pgs, IReadOnlyList<StuckPg> Stuck, IReadOnlyList<PgMove> Planned)
 {
     public static DrainEstimate Of(PlacementModel model, IReadOnlySet<int> osds, PlanOptions options, CancellationToken cancellationToken)
     {
@@ -25,7 +26,7 @@ internal sealed record DrainEstimate(long Bytes, int Pgs, IReadOnlyList<StuckPg>
         }
 
         var pgs = moves.DistinctBy(static move => move.Pg).Count();
-        return new DrainEstimate(moves.Sum(static move => move.Bytes), pgs, [.. stuck.DistinctBy(static entry => entry.Pg)]);
+        return new DrainEstimate(moves.Sum(static move => move.Bytes), pgs, [.. stuck.DistinctBy(static entry => entry.Pg)], plan.Moves);
     }
 
     private static StuckPg? FindObstacle(Layout layout, PgMove move)
@@ -43,9 +44,15 @@ internal sealed record DrainEstimate(long Bytes, int Pgs, IReadOnlyList<StuckPg>
                 return new StuckPg(pg, StuckCause.UnknownSize, $"the usage of its backfill target {target.Name} is not reported");
             }
 
-            if (target.WorstCaseUsed > layout.Options.BackfillFullRatio * target.Size)
+            if (target.WorstCaseUsed > target.BackfillLimit)
             {
                 return new StuckPg(pg, StuckCause.NoSpace, $"its backfill target {target.Name} would exceed backfillfull");
+            }
+
+            if (target.WorstCasePgs > target.Info.MaxPgs)
+            {
+                var limit = $"its limit of {target.Info.MaxPgs} PGs ({PgLimit.Options})";
+                return new StuckPg(pg, StuckCause.TooManyPgs, $"its backfill target {target.Name} would exceed {limit}");
             }
         }
 

@@ -11,7 +11,11 @@ internal sealed class JobRunner(string name)
     private const int IdleIntervals = 40;
     private const int BlockedIntervals = 4;
 
+    /// <summary>After a failover, moves that are younger than this are watched again.</summary>
+    private static readonly TimeSpan RecentMoveAge = TimeSpan.FromHours(1);
+
     private JobMemory _memory = new();
+    private bool _isMemoryComplete;
 
     public MoveQueue? Queue => _memory.Queue;
 
@@ -23,6 +27,17 @@ internal sealed class JobRunner(string name)
             : throw new CommandException(ErrorCode.NotSupported, $"the job's state has format {state.Format}; upgrade this manager");
     }
 
+    public static CommandException Busy(Job job) =>
+        new(ErrorCode.Busy, $"the job '{job.Title}' has not finished; wait for it, or run 'rebalance stop'");
+
+    public async Task RequireFinishedAsync(ModuleHost host, CancellationToken cancellationToken)
+    {
+        if (await FindUnfinishedAsync(host, cancellationToken) is { } job)
+        {
+            throw Busy(job);
+        }
+    }
+
     public async Task<Job?> FindUnfinishedAsync(ModuleHost host, CancellationToken cancellationToken) =>
         (await host.Jobs.ListAsync(cancellationToken)).FirstOrDefault(job => job.Name == name && !job.IsFinished);
 
@@ -32,6 +47,8 @@ internal sealed class JobRunner(string name)
         {
             await host.Jobs.StartAsync(name, null, title, state, cancellationToken);
             _memory = new JobMemory { Peaks = _memory.Peaks };
+            _isMemoryComplete = false;
+            await new Journal(host, name).ClearAsync(cancellationToken);
         }
         catch (ModuleCallException error)
         {
@@ -52,7 +69,7 @@ internal sealed class JobRunner(string name)
                 Outcome.Running => JobStep.Next(state, state.Progress, message, interval),
                 Outcome.Blocked => JobStep.Blocked(message, state, BlockedIntervals * interval),
                 _ when state.Continuous => JobStep.Next(state, null, message, IdleIntervals * interval),
-                _ when state.Drain is not null => JobStep.Done($"{message}; 'rebalance status' shows how to remove them", state),
+                _ when state.Drain is { Count: > 0 } => JobStep.Done($"{message}; 'rebalance status' shows how to remove them", state),
                 _ => JobStep.Done(message, state),
             };
         }
@@ -66,37 +83,54 @@ internal sealed class JobRunner(string name)
         }
     }
 
-    public static async Task<ClusterView> ReadAsync(ModuleHost host, CancellationToken cancellationToken)
+    public static async Task<ClusterView> ReadAsync(ModuleHost host, JobState state, CancellationToken cancellationToken)
     {
-        const int PgCountColumn = 5;
-        var usage = await host.GetAsync("osd_usage", cancellationToken);
+        var model = await host.GetPlacementModelAsync(cancellationToken);
         var map = await host.GetAsync<OsdMapDocument>(cancellationToken);
-        var options = await PlanInput.ReadOptionsAsync(host, cancellationToken);
-        return new ClusterView(await host.GetPlacementModelAsync(cancellationToken), options, host.Time.GetUtcNow())
-        {
-            Flags = map.FlagsSet,
-            StoredPgs = usage!.Root.EnumerateArray().ToDictionary(row => row[0].GetInt32(), row => row[PgCountColumn].GetInt32()),
-        };
+        var options = await PlanInput.ReadOptionsAsync(host, model, cancellationToken);
+        var view = new ClusterView(model, options, host.Time.GetUtcNow()) { Flags = map.FlagsSet };
+        return state.Undo is { } undone
+            ? view with { Undo = await UndoPlanner.PlanAsync(model, new Journal(host, undone), options.Excluded, cancellationToken) }
+            : view;
     }
 
     private async Task<Decision> AdvanceAsync(ModuleHost host, JobState state, StepLimits limits, CancellationToken cancellationToken)
     {
+        var journal = new Journal(host, name);
         if (state is { Drain: { } osds, AreListed: false })
         {
-            await DrainedOsds.WriteAsync(host, osds.Union(await DrainedOsds.ReadAsync(host, cancellationToken)), cancellationToken);
+            await DrainedOsds.AddAsync(host, osds, cancellationToken);
             state = state with { AreListed = true };
         }
 
-        var view = await ReadAsync(host, cancellationToken);
+        if (!_isMemoryComplete)
+        {
+            await DrainedOsds.ShareAsync(host, cancellationToken);
+            _memory = _memory with { Watch = WatchRecentMoves(journal, host.Time.GetUtcNow()) };
+            _isMemoryComplete = true;
+        }
+
+        var view = await ReadAsync(host, state, cancellationToken);
         PlanInput.Validate(view.Model, state.Restrict(view.Options));
+        await DrainedOsds.ForgetSharedAsync(host, view.Model, cancellationToken);
+        if (view.Model.Osds.Values.All(static osd => osd.MaxPgs is not null))
+        {
+            // The cluster's marks are known then. An OSD that was replaced or undrained during the drain has none.
+            state = state with { Drain = state.Drain?.Intersect(view.Options.Excluded).ToHashSet() };
+        }
 
-        // An OSD that was replaced during the drain is no longer in the list.
-        state = state with { Drain = state.Drain?.Intersect(view.Options.Excluded).ToHashSet() };
         var decision = NextStep.Decide(view, limits, state, _memory, cancellationToken);
-        var failures = await Upmaps.ApplyAsync(host, view.Model, decision.Remaps, cancellationToken);
-        _memory = decision.Memory with { Queue = decision.Memory.Queue?.Postpone(failures.ContainsKey) };
 
+        // If sending is interrupted, the next step learns from the journal which moves to watch.
+        _isMemoryComplete = decision.Remaps.Count == 0;
+        var failures = await Upmaps.ApplyAsync(host, view.Model, decision.Remaps, journal, cancellationToken);
+        _isMemoryComplete = true;
         var applied = decision.Remaps.Where(remap => !failures.ContainsKey(remap.Pg)).ToList();
+        _memory = decision.Memory with
+        {
+            Queue = decision.Memory.Queue?.Postpone(failures.ContainsKey),
+            Watch = decision.Memory.Watch.With(applied, host.Time.GetUtcNow()),
+        };
         return decision with
         {
             Outcome = failures.Count > 0 && applied.Count == 0 ? Outcome.Blocked : decision.Outcome,
@@ -104,4 +138,8 @@ internal sealed class JobRunner(string name)
             State = decision.State with { MaxBytes = state.MaxBytes - applied.Sum(static remap => remap.Bytes) },
         };
     }
+
+    // The timeout for peering starts again, because this process has not seen the PGs yet.
+    private static MoveWatch WatchRecentMoves(Journal journal, DateTimeOffset now) =>
+        MoveWatch.Empty.With(journal.Read().Where(entry => now - entry.Time < RecentMoveAge).Select(static entry => entry.Remap), now);
 }

@@ -14,18 +14,25 @@ internal sealed record StatusReport(
 {
     public const string Started = "Started. 'rebalance status' shows the progress, and 'rebalance stop' cancels the job.\n";
 
-    public static async Task<StatusReport> ReadAsync(ModuleHost host, HashSet<int> drained, CancellationToken cancellationToken)
+    /// <summary>What to run so that other managers and sidecars do not fill the drained OSDs. Empty if the cluster marks them.</summary>
+    public IReadOnlyList<string> MarkCommands { get; init; } = [];
+
+    public static async Task<StatusReport> ReadAsync(ModuleHost host, CancellationToken cancellationToken)
     {
         JobSummary[] jobs = [.. (await host.Jobs.ListAsync(cancellationToken)).Select(JobSummary.Of)];
+        var model = await host.GetPlacementModelAsync(cancellationToken);
+        var drained = await Rebalance.Jobs.DrainedOsds.ReadAsync(host, model, cancellationToken);
         if (drained.Count == 0)
         {
             return new StatusReport(jobs, [], 0, []);
         }
 
-        var model = await host.GetPlacementModelAsync(cancellationToken);
         int? pgs = model.IsComplete ? model.Pgs.Count(pg => pg.Uses(drained)) : null;
         var cli = host.Identity.MgrId == "sidecar" ? "mgrp ceph --dir DIR" : "ceph";
-        return new StatusReport(jobs, [.. drained.Order()], pgs, pgs == 0 ? ListRemovalCommands(model, drained, cli) : []);
+        return new StatusReport(jobs, [.. drained.Order()], pgs, pgs == 0 ? ListRemovalCommands(model, drained, cli) : [])
+        {
+            MarkCommands = await Rebalance.Jobs.DrainedOsds.MarkCommandsAsync(host, model, drained, cancellationToken),
+        };
     }
 
     public string ToText()
@@ -37,11 +44,17 @@ internal sealed record StatusReport(
             lines.Add($"Drained OSDs: {string.Join(' ', DrainedOsds)} (PGs left: {pgs})");
         }
 
+        if (MarkCommands.Count > 0)
+        {
+            lines.Add("The cluster does not mark them yet, so another manager, sidecar or 'mgrp run' would fill them. Run:");
+            lines.AddRange(MarkCommands.Select(static command => $"  {command}"));
+        }
+
         if (RemovalCommands.Count > 0)
         {
             lines.Add("Marking them out or purging them now would move data again. Run this first:");
             lines.AddRange(RemovalCommands.Select(static command => $"  {command}"));
-            lines.Add("Then only the PGs that 'rebalance hold' cannot pin will move.");
+            lines.Add("If 'rebalance hold' cannot pin some PGs, it fails and names them. Unset the flags to let those move.");
         }
 
         if (DrainedOsds.Count > 0 && PgsOnDrainedOsds == 0)

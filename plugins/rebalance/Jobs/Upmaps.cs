@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Rebalance.Planning;
 using MgrPlatform.Plugins.Rebalance.Steps;
 using MgrPlatform.PluginSdk;
@@ -9,9 +8,6 @@ namespace MgrPlatform.Plugins.Rebalance.Jobs;
 /// <summary>Sets upmaps. The manager checks each against the CRUSH rule and computes the PG's whole list of pairs.</summary>
 internal static class Upmaps
 {
-    // The monitors commit commands that arrive together in one epoch. A module may have 256 calls in progress.
-    private const int BatchSize = 224;
-
     public static ValueTask<WhatIfResult> CheckAsync(PlacementModel model, IEnumerable<Remap> remaps, CancellationToken cancellationToken)
     {
         var mapped = remaps.ToDictionary(static remap => remap.Pg, static IReadOnlyList<int> (remap) => remap.To);
@@ -20,7 +16,7 @@ internal static class Upmaps
 
     /// <returns>The PGs that do not have their new OSDs afterwards, with the reason.</returns>
     public static async Task<Dictionary<string, string>> ApplyAsync(
-        ModuleHost host, PlacementModel model, IReadOnlyList<Remap> remaps, CancellationToken cancellationToken)
+        ModuleHost host, PlacementModel model, IReadOnlyList<Remap> remaps, Journal journal, CancellationToken cancellationToken)
     {
         if (remaps.Count == 0)
         {
@@ -29,15 +25,10 @@ internal static class Upmaps
 
         var change = await CheckAsync(model, remaps, cancellationToken);
         var failures = change.Refused.ToDictionary();
-        foreach (var batch in change.Commands.Chunk(BatchSize))
+        await journal.AppendAsync([.. remaps.Where(remap => !failures.ContainsKey(remap.Pg))], cancellationToken);
+        foreach (var (command, error) in await MonitorCommands.SendAsync(host, change.Commands, cancellationToken))
         {
-            foreach (var (pg, reply) in await Task.WhenAll(batch.Select(SendAsync)))
-            {
-                if (!reply.IsSuccess)
-                {
-                    failures[pg] = reply.Status;
-                }
-            }
+            failures[$"{command["pgid"]}"] = error;
         }
 
         // The monitors acknowledge an upmap even if they drop it in the same epoch.
@@ -49,9 +40,6 @@ internal static class Upmaps
         }
 
         return failures;
-
-        async Task<(string Pg, CommandReply Reply)> SendAsync(JsonObject command) =>
-            ($"{command["pgid"]}", await host.SendCommandAsync(CephTarget.Mon, command, cancellationToken));
     }
 
     public static string Describe(Dictionary<string, string> failures)

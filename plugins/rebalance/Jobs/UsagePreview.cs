@@ -14,10 +14,14 @@ internal sealed record UsagePreview(IReadOnlyList<UsagePreview.Row> Osds, long? 
         var model = view.Model;
         if (queue?.IsCurrent(view) != true)
         {
-            var moves = state.Drain is { } drained
-                ? DrainPlanner.Plan(model, drained, view.Options, cancellationToken).Moves
-                : BalancePlanner.Plan(model, state.Restrict(view.Options), cancellationToken).Moves;
-            queue = MoveQueue.Of(moves, view);
+            var options = state.Restrict(view.Options);
+            var moves = state switch
+            {
+                { Drain: { } drained } => DrainPlanner.Plan(model, drained, options, cancellationToken).Moves.Select(Remap.Of),
+                { Undo: not null } => view.Undo.Moves,
+                _ => BalancePlanner.Plan(model, options, cancellationToken).Moves.Select(Remap.Of),
+            };
+            queue = MoveQueue.Of([.. moves], view);
         }
 
         var after = model.Osds.Values.ToDictionary(static osd => osd.Id, static osd => osd.Projected);

@@ -45,7 +45,8 @@ internal static class GainLimits
         var rest = (fullest.Utilization / ideal.Utilization) - 1;
         if (rest > Leveler.Tolerance + layout.Options.MinGain)
         {
-            yield return $"{fullest.Name} stays {Wording.Percent(fullest.Utilization)} full, because {WhyStuck(layout, group, ideal)}.";
+            var raw = Wording.Percent(fullest.ToRaw(fullest.Utilization));
+            yield return $"{fullest.Name} stays {raw} full, because {WhyStuck(group, ideal)}.";
         }
         else if (rest > Leveler.Tolerance / 2)
         {
@@ -53,7 +54,7 @@ internal static class GainLimits
         }
     }
 
-    private static string WhyStuck(Layout layout, OsdGroup group, IdealLevel ideal)
+    private static string WhyStuck(OsdGroup group, IdealLevel ideal)
     {
         var fullest = group.Fullest();
         var movable = fullest.Shards.FindAll(static shard => shard.Bytes > 0);
@@ -65,7 +66,12 @@ internal static class GainLimits
         // Weighted by size, because an OSD may have many tiny shards that do not matter.
         var typicalBytes = movable.Sum(static shard => Math.Pow(shard.Bytes, 2)) / movable.Sum(static shard => shard.Bytes);
         var typical = movable.MinBy(shard => Math.Abs(shard.Bytes - typicalBytes))!;
-        if (group.Osds.Count(osd => osd != fullest && !layout.HasSpace(osd, typical)) >= group.Osds.Count / 2)
+        if (group.Osds.Find(osd => osd.CanReceive && !Layout.HasPgSlot(osd) && osd.Utilization < ideal.Utilization) is { } crowded)
+        {
+            return $"{crowded.Name} may not get more than {PgLimit.Describe(crowded.Info)}";
+        }
+
+        if (group.Osds.Count(osd => osd != fullest && !Layout.HasRoom(osd, typical)) >= group.Osds.Count / 2)
         {
             return "other OSDs would reach backfillfull while the data moves";
         }
@@ -110,17 +116,21 @@ internal static class GainLimits
 
     public static IEnumerable<string> OfOsds(Layout layout, List<OsdGroup> groups)
     {
+        const int MaxOsds = 12;
+        var drained = layout.Osds.Where(osd => layout.Options.Excluded.Contains(osd.Id)).Select(static osd => osd.Name).ToList();
         return layout.Osds.Where(osd => osd.Info.IsIn && layout.IsSelected(osd))
             .GroupBy(WhyUnused, static osd => osd.Name)
             .Where(static osds => osds.Key is not null)
-            .Select(static osds => $"No data moves to {Wording.List(osds)} ({osds.Key}).");
+            .Select(static osds => $"No data moves to {Wording.List(osds, MaxOsds)} ({osds.Key}).")
+            .Concat(drained.Count > 0 ? [$"No data moves to {Wording.List(drained, MaxOsds)} (drained)."] : []);
 
         string? WhyUnused(OsdLoad osd) => osd switch
         {
             { Info.IsUp: false } => "down",
             { Info.CrushWeight: 0 } => "CRUSH weight 0",
             { IsKnown: false } => "usage unknown",
-            { CanReceive: false } when groups.Exists(group => group.Contains(osd.Id)) => "very low weight for the size",
+            { CanReceive: false } when groups.Exists(group => group.Contains(osd.Id)) =>
+                "very low weight for the size; --ignore-weights overrides this",
             _ => null,
         };
     }

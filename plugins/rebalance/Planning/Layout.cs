@@ -5,8 +5,11 @@ namespace MgrPlatform.Plugins.Rebalance.Planning;
 /// <summary>The placement that a plan has reached so far. Moves can be undone.</summary>
 internal sealed class Layout
 {
-    /// <summary>An OSD with less than this share of the usual weight per byte is being kept empty on purpose.</summary>
-    private const double MinRelativeWeight = 0.2;
+    /// <summary>
+    /// Somebody is emptying an OSD that has about half of the usual weight per byte or less, or is filling it slowly. The reweights that
+    /// <c>osd reweight-by-utilization</c> leaves are higher.
+    /// </summary>
+    private const double MinRelativeWeight = 0.55;
 
     private static readonly Comparer<OsdLoad> ByUtilization = Comparer<OsdLoad>.Create(static (left, right) =>
         left.Utilization == right.Utilization ? left.Id.CompareTo(right.Id) : left.Utilization.CompareTo(right.Utilization));
@@ -20,7 +23,7 @@ internal sealed class Layout
     {
         Options = options;
         Parts = [.. model.Pools.Values.SelectMany(PoolPart.Of)];
-        Osds = [.. model.Osds.Values.Select(osd => new OsdLoad(osd, Parts.Count))];
+        Osds = [.. model.Osds.Values.Select(osd => new OsdLoad(osd, Parts.Count, options))];
         _osds = Osds.ToDictionary(static osd => osd.Id);
         for (var part = 0; part < Parts.Count; part++)
         {
@@ -55,11 +58,14 @@ internal sealed class Layout
         !Options.Excluded.Contains(osd.Id) && (Options.DeviceClass is null || Options.DeviceClass == osd.Info.DeviceClass);
 
     /// <param name="leaving">A shard that the same step takes from the target. It makes space only if it has not arrived yet.</param>
-    public bool HasSpace(OsdLoad target, Shard shard, Shard? leaving = null)
-    {
-        var used = target.WorstCaseUsed + shard.Bytes - (leaving is { IsMoved: true } ? leaving.Bytes : 0);
-        return target.Id == shard.Origin || (target.CanReceive && used < Options.BackfillFullRatio * target.Size);
-    }
+    public static bool HasRoom(OsdLoad target, Shard shard, Shard? leaving = null) =>
+        target.Id == shard.Origin || (target.CanReceive && HasBytes(target, shard, leaving) && HasPgSlot(target, leaving));
+
+    public static bool HasBytes(OsdLoad target, Shard shard, Shard? leaving = null) =>
+        target.WorstCaseUsed + shard.Bytes - (leaving is { IsMoved: true } ? leaving.Bytes : 0) < target.BackfillLimit;
+
+    public static bool HasPgSlot(OsdLoad target, Shard? leaving = null) =>
+        target.WorstCasePgs < target.AllowedPgs || leaving is { IsMoved: true };
 
     public bool IsLegal(Shard shard, OsdLoad target) => IsLegal(shard, target, _mapped.GetValueOrDefault(shard.Pg));
 
@@ -70,6 +76,11 @@ internal sealed class Layout
 
         // An OSD that gave one shard of a PG and took another would need two backfills where one is enough.
         if (!pg.CanMove(shard.Position, target.Id, mapped) || (target.Id != shard.Origin && pg.Mapped.AsSpan().Contains(target.Id)))
+        {
+            return false;
+        }
+
+        if (pg.Pool.IsErasure && !SharedBuckets.KeepsGroups(pg, shard.Position, target.Id, mapped.IsEmpty ? pg.Mapped.AsSpan() : mapped))
         {
             return false;
         }
@@ -101,7 +112,10 @@ internal sealed class Layout
             .Select(pg => new PgMove(pg.Key, [.. _mapped[pg.Key]], [.. pg]));
 
     public List<OsdUsage> Usage() => Osds.ConvertAll(static osd =>
-        new OsdUsage(osd.Id, osd.Info.DeviceClass, osd.Info.Size, osd.Info.Projected, osd.IsKnown ? Math.Max(0, osd.Used) : null));
+    {
+        long? after = osd.IsKnown ? Math.Max(0, osd.Used + osd.Fixed) : null;
+        return new OsdUsage(osd.Id, osd.Info.DeviceClass, osd.Info.Size, osd.Info.Projected, after);
+    });
 
     private void Place(Shard shard, OsdLoad target)
     {
@@ -163,10 +177,10 @@ internal sealed class Layout
             var median = deviceClass.Select(WeightPerByte).Order().ElementAt(deviceClass.Count() / 2);
             foreach (var osd in deviceClass)
             {
-                osd.CanReceive = WeightPerByte(osd) >= MinRelativeWeight * median;
+                osd.CanReceive = Options.IgnoresWeights || WeightPerByte(osd) >= MinRelativeWeight * median;
             }
         }
 
-        static double WeightPerByte(OsdLoad osd) => osd.Info.CrushWeight * osd.Info.Reweight / osd.Size;
+        static double WeightPerByte(OsdLoad osd) => osd.Info.CrushWeight * osd.Info.Reweight / osd.Info.Size.GetValueOrDefault();
     }
 }

@@ -2,9 +2,15 @@ using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Rebalance.Planning;
 
-/// <summary>What an OSD holds in the plan so far. The sizes mean something only if <see cref="IsKnown"/>.</summary>
-internal sealed class OsdLoad(PlacementOsd info, int parts)
+/// <summary>
+/// What an OSD holds in the plan so far. The sizes mean something only if <see cref="IsKnown"/>. <see cref="Size"/> and <see cref="Used"/>
+/// leave out its fixed usage, so that OSDs with the same <see cref="Utilization"/> become full at the same time as the pools grow.
+/// </summary>
+internal sealed class OsdLoad(PlacementOsd info, int parts, PlanOptions options)
 {
+    /// <summary>Keeps the size positive on an OSD that its fixed usage fills.</summary>
+    private const double MinShareForData = 0.01;
+
     private static readonly Comparer<Shard> BySize = Comparer<Shard>.Create(static (left, right) => left.Bytes.CompareTo(right.Bytes));
 
     public PlacementOsd Info { get; } = info;
@@ -13,22 +19,35 @@ internal sealed class OsdLoad(PlacementOsd info, int parts)
 
     public string Name => $"osd.{Id}";
 
-    public bool IsKnown { get; } = info is { Size: > 0, Used: not null, Projected: not null };
+    public bool IsKnown { get; } = info is { Size: > 0, Used: not null, Projected: not null, MaxPgs: not null };
 
     /// <summary>Whether the plan may send data to it.</summary>
     public bool CanReceive { get; set; }
 
-    public double Size { get; } = info.Size ?? double.NaN;
+    public double Size { get; } =
+        info.Size is { } raw ? Math.Max(raw - (info.Fixed.GetValueOrDefault() / options.FullRatio), MinShareForData * raw) : double.NaN;
 
-    /// <summary>The usage after all pending and planned backfill.</summary>
-    public long Used { get; private set; } = info.Projected.GetValueOrDefault();
+    public long InitialUsed => Info.Projected.GetValueOrDefault() - Fixed;
 
-    /// <summary>The usage if all incoming shards arrive before any shard leaves. Ceph, not the plan, chooses the order.</summary>
-    public long WorstCaseUsed { get; set; } = info.Used.GetValueOrDefault();
+    /// <summary>The data after all pending and planned backfill.</summary>
+    public long Used { get; private set; } = info.Projected.GetValueOrDefault() - info.Fixed.GetValueOrDefault();
+
+    public long Fixed => Info.Fixed.GetValueOrDefault();
+
+    /// <summary>The raw usage if all incoming shards arrive before any shard leaves. Ceph, not the plan, chooses the order.</summary>
+    public long WorstCaseUsed { get; set; } = info.Used.GetValueOrDefault() - (options.AssumesDeletion ? info.Undeleted ?? 0 : 0);
+
+    /// <summary>The PG count in the same case.</summary>
+    public int WorstCasePgs { get; private set; } = info.PgCount - (options.AssumesDeletion ? info.UndeletedPgs : 0);
+
+    /// <summary>The raw usage at which Ceph refuses backfill.</summary>
+    public double BackfillLimit { get; } = options.BackfillFullRatio * info.Size.GetValueOrDefault();
+
+    public int AllowedPgs { get; } = PgLimit.AllowedOn(info);
 
     public double Utilization => Used / Size;
 
-    public double InitialUtilization => Info.Projected.GetValueOrDefault() / Size;
+    public double InitialUtilization => InitialUsed / Size;
 
     /// <summary>The number of all its shards, movable or not.</summary>
     public int ShardCount { get; set; }
@@ -46,6 +65,9 @@ internal sealed class OsdLoad(PlacementOsd info, int parts)
     public List<Shard> Outgoing { get; } = [];
 
     public double UtilizationWith(long bytes) => (Used + bytes) / Size;
+
+    /// <summary>Converts a <see cref="Utilization"/> to the one that <c>osd df</c> would show.</summary>
+    public double ToRaw(double utilization) => ((utilization * Size) + Fixed) / Info.Size.GetValueOrDefault();
 
     public void SortShards() => Shards.Sort(BySize);
 
@@ -87,6 +109,7 @@ internal sealed class OsdLoad(PlacementOsd info, int parts)
     {
         Used += sign * shard.Bytes;
         WorstCaseUsed += shard.Origin == Id ? 0 : sign * shard.Bytes;
+        WorstCasePgs += shard.Origin == Id ? 0 : sign;
         PartBytes[shard.Part] += sign * shard.Bytes;
         ShardCount += sign;
     }

@@ -6,6 +6,14 @@ internal sealed record PlanOptions
 
     public double BackfillFullRatio { get; init; } = 0.90;
 
+    public double NearFullRatio { get; init; } = 0.85;
+
+    /// <summary>Whether OSDs with a strongly lowered weight receive data too.</summary>
+    public bool IgnoresWeights { get; init; }
+
+    /// <summary>Whether undeleted PGs count as gone. A job can assume that, because it checks each move again before it starts.</summary>
+    public bool AssumesDeletion { get; init; }
+
     /// <summary>Balancing moves data only between OSDs of this class.</summary>
     public string? DeviceClass { get; init; }
 

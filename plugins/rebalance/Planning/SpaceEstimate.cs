@@ -29,17 +29,22 @@ internal sealed record SpaceEstimate(
         }
 
         var group = new OsdGroup(layout, osds);
+        var ideal = IdealLevel.Of(layout, group).Utilization;
         var pgs = pools.SelectMany(static pool => pool.Pgs);
         var stored = pgs.Sum(static pg => pg.ShardBytes * pg.Pool.DataShards);
         var canExtrapolate = stored > 0 && !group.IsNearlyEmpty && pgs.All(static pg => pg.ShardBytes is not null);
         return unknown with
         {
-            Now = Level(osds.Max(static osd => osd.InitialUtilization)),
-            After = Level(group.Fullest().Utilization),
-            Best = Level(IdealLevel.Of(layout, group).Utilization),
+            Now = Level(static osd => osd.InitialUtilization),
+            After = Level(static osd => osd.Utilization),
+            Best = Level(osd => osd.CanReceive ? ideal : Math.Min(ideal, osd.Utilization)),
         };
 
-        SpaceLevel Level(double fullest) =>
-            new(fullest, canExtrapolate && fullest > 0 ? (long?)(stored * layout.Options.FullRatio / fullest) : null);
+        SpaceLevel Level(Func<OsdLoad, double> utilization)
+        {
+            var highest = osds.Max(utilization);
+            var usable = canExtrapolate && highest > 0 ? (long?)(stored * layout.Options.FullRatio / highest) : null;
+            return new SpaceLevel(osds.Max(osd => osd.ToRaw(utilization(osd))), usable);
+        }
     }
 }

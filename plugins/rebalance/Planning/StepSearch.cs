@@ -182,5 +182,5 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
     }
 
     private bool CanTake(OsdLoad osd, Shard shard, Shard? leaving) =>
-        layout.HasSpace(osd, shard, leaving) && layout.IsLegal(shard, osd) && (guard is null || guard.Allows(osd, shard, leaving));
+        Layout.HasRoom(osd, shard, leaving) && layout.IsLegal(shard, osd) && (guard is null || guard.Allows(osd, shard, leaving));
 }

@@ -43,7 +43,7 @@ internal sealed class UpmapRemover(Layout layout, OsdGroup group, PoolGuard guar
 
     private bool CanReturn(Shard shard, OsdLoad home) =>
         shard.CostOfMove(home) <= maxBytes - layout.MovedBytes
-        && layout.HasSpace(home, shard)
+        && Layout.HasRoom(home, shard)
         && layout.IsLegal(shard, home)
         && (group.IsNearlyEmpty || guard.Allows(home, shard));
 }

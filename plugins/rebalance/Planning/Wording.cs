@@ -5,16 +5,14 @@ namespace MgrPlatform.Plugins.Rebalance.Planning;
 /// <summary>Numbers and lists in messages.</summary>
 internal static class Wording
 {
-    private const int MaxNames = 3;
-
     public static string Percent(double? ratio) => ratio?.ToString("0.0%", CultureInfo.InvariantCulture) ?? "unknown";
 
     public static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
-    public static string List(IEnumerable<string> names)
+    public static string List(IEnumerable<string> names, int max = 3)
     {
         var all = names.ToList();
-        return string.Join(", ", all.Take(MaxNames)) + (all.Count > MaxNames ? $" and {all.Count - MaxNames} more" : "");
+        return string.Join(", ", all.Take(max)) + (all.Count > max ? $" and {all.Count - max} more" : "");
     }
 
     public static string Classes(IEnumerable<OsdLoad> osds) =>

@@ -3,37 +3,39 @@ using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Rebalance.Steps;
 
-/// <summary>All backfill in the cluster, whatever started it, and whether one more move stays within the limits.</summary>
+/// <summary>All backfill on a job's OSDs, whatever started it, and whether one more move stays within the limits.</summary>
 internal sealed class BackfillLoad
 {
     private readonly ClusterView _view;
     private readonly StepLimits _limits;
-    private readonly IReadOnlyDictionary<int, long> _previousPeaks;
+    private readonly IReadOnlyDictionary<int, OsdPeak> _previousPeaks;
     private readonly Dictionary<int, int> _backfills = [];
-    private readonly Dictionary<int, long> _peaks = [];
-    private readonly Dictionary<int, long> _added = [];
+    private readonly Dictionary<int, OsdPeak> _peaks = [];
+    private readonly Dictionary<int, OsdPeak> _added = [];
+
+    /// <summary>By OSD, a PG that needs it to peer or recover.</summary>
+    private readonly Dictionary<int, PlacementPg> _urgent = [];
     private readonly long _totalWeight;
     private long _movingWeight;
 
-    /// <param name="previousPeaks">Those of the previous step. A PG can be reported clean before its new OSD reports the space.</param>
-    public BackfillLoad(ClusterView view, StepLimits limits, IReadOnlyDictionary<int, long> previousPeaks)
+    /// <param name="memory">It has the peaks of the previous step, because an OSD can report a new PG later than its primary does.</param>
+    public BackfillLoad(ClusterView view, JobScope scope, StepLimits limits, JobMemory memory)
     {
-        (_view, _limits, _previousPeaks) = (view, limits, previousPeaks);
+        _view = view;
+        _limits = limits;
+        _previousPeaks = memory.Peaks;
         foreach (var osd in view.Model.Osds.Values)
         {
             if (osd.Used is { } used)
             {
-                _peaks[osd.Id] = used;
+                _peaks[osd.Id] = new OsdPeak(used, osd.PgCount);
             }
         }
 
-        foreach (var pg in view.Model.Pgs)
+        foreach (var pg in view.Model.Pgs.Where(scope.Contains))
         {
             _totalWeight += pg.Weight() * pg.Mapped.Length;
-            if (pg.PendingTransfers() is { Length: > 0 } transfers)
-            {
-                AddPending(pg, transfers);
-            }
+            AddPending(pg, memory.Watch.FindUnfinished(pg));
         }
     }
 
@@ -43,43 +45,29 @@ internal sealed class BackfillLoad
     /// <summary>The PGs with a full or down target. They do not count against the limits, because only a move may free them.</summary>
     public List<PlacementPg> Stuck { get; } = [];
 
-    /// <summary>The usage of each OSD if everything arrives before anything is deleted.</summary>
-    public Dictionary<int, long> GetPeaks() =>
-        _peaks.ToDictionary(static osd => osd.Key, osd => osd.Value + _added.GetValueOrDefault(osd.Key));
+    private PlacementModel Model => _view.Model;
 
-    public bool HasSpace(int osd, long bytes)
-    {
-        if (!_peaks.TryGetValue(osd, out var peak))
-        {
-            return false;
-        }
+    /// <summary>The peak of each OSD, with the moves that were added.</summary>
+    public Dictionary<int, OsdPeak> GetPeaks() => _peaks.ToDictionary(static osd => osd.Key, osd => WithAdded(osd.Key, osd.Value));
 
-        var needed = Math.Max(peak, _previousPeaks.GetValueOrDefault(osd)) + _added.GetValueOrDefault(osd) + bytes;
-        return needed <= _view.Model.Osds[osd].Size * _view.Options.BackfillFullRatio;
-    }
+    public bool HasSpace(int osd, long bytes) =>
+        _peaks.ContainsKey(osd) && HighestPeak(osd).Bytes + bytes <= Model.Osds[osd].Size * _view.Options.BackfillFullRatio;
 
     /// <summary>Why a move cannot start now; null if it can.</summary>
-    public string? FindObstacle(PlacementPg pg, Remap move)
+    public Wait? FindObstacle(PlacementPg pg, Remap move)
     {
-        if (!pg.IsReadyToMove() || pg.ShardBytes is not { } bytes)
+        if (pg.IsActive() && !pg.NeedsRecovery() && pg.Transfers(pg.Acting, move.To).Length == 0)
         {
-            return $"PG {pg.Id} is {pg.State}";
+            return null; // It only cancels backfill.
         }
 
         var transfers = pg.Transfers(pg.Mapped, move.To);
-        if (OsdsOf(transfers).Any(osd => _backfills.GetValueOrDefault(osd) >= _limits.MaxBackfills))
-        {
-            return "max_backfills is reached";
-        }
 
-        // A PG that is larger than the allowed share moves alone.
-        if (Moving.Count > 0 && _movingWeight + (pg.Weight() * transfers.Length) > _totalWeight * _limits.MaxMisplaced)
-        {
-            return "max_misplaced is reached";
-        }
-
-        var full = Array.FindIndex(transfers, transfer => !HasSpace(transfer.Target, bytes));
-        return full < 0 ? null : $"osd.{transfers[full].Target} has no space for PG {pg.Id}";
+        // Ceph does not recover the shard of an OSD that is down and in, so only this move restores the redundancy.
+        var isRepair = pg.IsPeered() && !pg.IsMoving && transfers.Any(transfer => !pg.Up.Contains(transfer.Source));
+        return (isRepair ? null : FindPgObstacle(pg, transfers))
+            ?? FindLimit(pg, transfers, isRepair)
+            ?? transfers.Select(transfer => FindTargetObstacle(pg, transfer.Target)).FirstOrDefault(static wait => wait is not null);
     }
 
     public void Add(PlacementPg pg, Remap move)
@@ -88,21 +76,99 @@ internal sealed class BackfillLoad
         CountAsMoving(pg, transfers);
         foreach (var (_, target) in transfers)
         {
-            _added[target] = _added.GetValueOrDefault(target) + pg.Weight();
+            _added[target] = WithAdded(target, new OsdPeak(pg.Weight(), 1));
         }
     }
 
-    private static IEnumerable<int> OsdsOf(Transfer[] transfers) =>
-        transfers.Select(static transfer => transfer.Source).Union(transfers.Select(static transfer => transfer.Target));
+    private static IEnumerable<int> OsdsOf(PlacementPg pg, Transfer[] transfers) => transfers
+        .SelectMany(static transfer => new[] { transfer.Source, transfer.Target }.Where(static osd => osd != PlacementModel.NoOsd))
+        .Where(osd => pg.Acting.Contains(osd) || Array.Exists(transfers, transfer => transfer.Target == osd))
+        .Append(pg.Primary())
+        .Distinct();
 
-    private void AddPending(PlacementPg pg, Transfer[] transfers)
+    private Wait? FindPgObstacle(PlacementPg pg, Transfer[] transfers)
     {
-        foreach (var (_, target) in transfers.Where(transfer => _peaks.ContainsKey(transfer.Target)))
+        if (!pg.IsReadyToMove() || pg.ShardBytes is null)
         {
-            _peaks[target] += pg.Weight();
+            return new Wait($"PG {pg.Id} is {pg.State}", Waits.RemedyFor(Model, pg)) { CanEnd = !pg.IsInconsistent() && !pg.IsTooFull() };
         }
 
-        if (pg.IsTooFull() || !pg.IsMoving)
+        foreach (var osd in pg.Acting.Concat(transfers.Select(static transfer => transfer.Target)))
+        {
+            if (_urgent.TryGetValue(osd, out var other))
+            {
+                return new Wait($"PG {other.Id} on osd.{osd} is {other.State}", Waits.RemedyFor(Model, other));
+            }
+        }
+
+        return null;
+    }
+
+    private Wait? FindLimit(PlacementPg pg, Transfer[] transfers, bool isRepair)
+    {
+        if (OsdsOf(pg, transfers).Any(osd => _backfills.GetValueOrDefault(osd) >= _limits.MaxBackfills))
+        {
+            return new Wait("max_backfills is reached");
+        }
+
+        // A PG that is larger than the allowed share moves alone.
+        var isTooMuch = Moving.Count > 0 && _movingWeight + (pg.Weight() * transfers.Length) > _totalWeight * _limits.MaxMisplaced;
+        return isTooMuch && !isRepair ? new Wait("max_misplaced is reached") : null;
+    }
+
+    private Wait? FindTargetObstacle(PlacementPg pg, int target)
+    {
+        var osd = Model.Osds[target];
+        var hasSpace = HasSpace(target, pg.ShardBytes ?? 0);
+        if (hasSpace && HighestPeak(target).Pgs < PgLimit.AllowedOn(osd))
+        {
+            return null;
+        }
+
+        var reason = hasSpace ? $"osd.{target} may not get more than {PgLimit.Describe(osd)}" : $"osd.{target} has no space for PG {pg.Id}";
+        return osd.UndeletedPgs > 0
+            ? new Wait($"{reason}, and is deleting {Wording.Count(osd.UndeletedPgs, "PG")}", Waits.DeletionRemedy) { IsForDeletion = true }
+            : new Wait(reason, "add OSDs") { CanEnd = false };
+    }
+
+    private OsdPeak HighestPeak(int osd)
+    {
+        var now = _peaks[osd];
+        var before = _previousPeaks.GetValueOrDefault(osd);
+        return WithAdded(osd, new OsdPeak(Math.Max(now.Bytes, before.Bytes), Math.Max(now.Pgs, before.Pgs)));
+    }
+
+    private OsdPeak WithAdded(int osd, OsdPeak peak)
+    {
+        var added = _added.GetValueOrDefault(osd);
+        return new OsdPeak(peak.Bytes + added.Bytes, peak.Pgs + added.Pgs);
+    }
+
+    /// <param name="own">The job's move, which a small PG makes within its acting set, by log-based recovery.</param>
+    private void AddPending(PlacementPg pg, Remap? own)
+    {
+        if (!pg.IsActive() || (pg.NeedsRecovery() && !pg.IsTooFull()))
+        {
+            foreach (var osd in pg.Osds())
+            {
+                _urgent.TryAdd(osd, pg);
+            }
+        }
+
+        var backfill = pg.PendingTransfers();
+        var transfers = backfill.Length == 0 && own is not null ? pg.Transfers(own.From, own.To) : backfill;
+        if (transfers.Length == 0)
+        {
+            return;
+        }
+
+        // The model has counted the PG for its targets already.
+        foreach (var (_, target) in transfers.Where(transfer => _peaks.ContainsKey(transfer.Target)))
+        {
+            _peaks[target] = _peaks[target] with { Bytes = _peaks[target].Bytes + pg.Weight() };
+        }
+
+        if (pg.IsTooFull() || (backfill.Length > 0 && !pg.IsMoving))
         {
             Stuck.Add(pg);
         }
@@ -116,7 +182,7 @@ internal sealed class BackfillLoad
     {
         Moving.Add(pg);
         _movingWeight += pg.Weight() * transfers.Length;
-        foreach (var osd in OsdsOf(transfers))
+        foreach (var osd in OsdsOf(pg, transfers))
         {
             _backfills[osd] = _backfills.GetValueOrDefault(osd) + 1;
         }

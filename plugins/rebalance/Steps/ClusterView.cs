@@ -9,6 +9,6 @@ internal sealed record ClusterView(PlacementModel Model, PlanOptions Options, Da
     /// <summary>The flags of the OSD map.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 
-    /// <summary>The number of PGs that each OSD reports, including those that it is still deleting.</summary>
-    public IReadOnlyDictionary<int, int> StoredPgs { get; init; } = new Dictionary<int, int>();
+    /// <summary>For a job that undoes another, the moves that are left.</summary>
+    public UndoPlan Undo { get; init; } = new([], []);
 }

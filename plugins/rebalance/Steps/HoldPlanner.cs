@@ -18,7 +18,7 @@ internal static class HoldPlanner
             mapped = next;
         }
 
-        return new Remap(pg.Id, pg.Mapped, mapped);
+        return Remap.Cancel(pg, mapped);
     }
 
     private static ImmutableArray<int>? ReturnOneShard(PlacementPg pg, ImmutableArray<int> mapped)

@@ -9,5 +9,10 @@ internal sealed record JobMemory
     public DateTimeOffset? UnsettledSince { get; init; }
 
     /// <inheritdoc cref="BackfillLoad.GetPeaks"/>
-    public IReadOnlyDictionary<int, long> Peaks { get; init; } = new Dictionary<int, long>();
+    public IReadOnlyDictionary<int, OsdPeak> Peaks { get; init; } = new Dictionary<int, OsdPeak>();
+
+    public MoveWatch Watch { get; init; } = MoveWatch.Empty;
+
+    /// <summary>Null before the first step.</summary>
+    public ProgressMark? Progress { get; init; }
 }

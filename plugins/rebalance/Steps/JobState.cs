@@ -18,6 +18,14 @@ internal sealed record JobState
     /// <summary>Whether the first step has listed them as drained. The command does not, because its start may fail.</summary>
     public bool AreListed { get; init; }
 
+    /// <summary>The job or command whose changes this job takes back.</summary>
+    public string? Undo { get; init; }
+
+    /// <summary>Why the job starts no further move until an operator starts it again.</summary>
+    public string? HaltReason { get; init; }
+
+    public bool IgnoresWeights { get; init; }
+
     public string? DeviceClass { get; init; }
 
     public string? Pool { get; init; }
@@ -36,7 +44,14 @@ internal sealed record JobState
     /// <summary>Null before the first plan, and for a continuous job.</summary>
     public double? Progress { get; init; }
 
-    public PlanOptions Restrict(PlanOptions options) => options with { DeviceClass = DeviceClass, Pool = Pool, MaxBytes = MaxBytes };
+    public PlanOptions Restrict(PlanOptions options) => options with
+    {
+        DeviceClass = DeviceClass,
+        Pool = Pool,
+        MaxBytes = MaxBytes,
+        IgnoresWeights = IgnoresWeights,
+        AssumesDeletion = true,
+    };
 
     /// <summary>Additional work slows the progress down, but never takes any back.</summary>
     public JobState WithBytesLeft(long left)

@@ -1,4 +1,3 @@
-using MgrPlatform.Plugins.Rebalance.Planning;
 using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Rebalance.Steps;
@@ -10,11 +9,7 @@ internal sealed record MoveQueue(IReadOnlyList<Remap> Moves, int Layout, DateTim
     // Sizes change as clients write.
     private static readonly TimeSpan MaxAge = TimeSpan.FromHours(12);
 
-    public static MoveQueue Of(IEnumerable<PgMove> plan, ClusterView view)
-    {
-        Remap[] moves = [.. plan.Select(static move => new Remap(move.Pg.Id, move.Pg.Mapped, move.Mapped, move.Bytes))];
-        return new MoveQueue(moves, HashLayout(moves, view), view.Now);
-    }
+    public static MoveQueue Of(IReadOnlyList<Remap> moves, ClusterView view) => new(moves, HashLayout(moves, view), view.Now);
 
     public bool IsCurrent(ClusterView view) => view.Now - Planned < MaxAge && HashLayout(Moves, view) == Layout;
 
@@ -36,6 +31,7 @@ internal sealed record MoveQueue(IReadOnlyList<Remap> Moves, int Layout, DateTim
         foreach (var osd in view.Model.Osds.Values)
         {
             hash.Add((osd.Id, osd.IsUp, osd.IsIn, osd.Reweight, osd.CrushWeight, osd.DeviceClass, view.Options.Excluded.Contains(osd.Id)));
+            hash.Add(osd.MaxPgs);
         }
 
         foreach (var pool in view.Model.Pools.Values.DistinctBy(static pool => (pool.Rule, pool.Size)))

@@ -16,70 +16,114 @@ internal sealed class NextStep
 
     private readonly ClusterView _view;
     private readonly StepLimits _limits;
+    private readonly JobScope _scope;
     private readonly BackfillLoad _load;
     private JobState _state;
     private JobMemory _memory;
 
     private NextStep(ClusterView view, StepLimits limits, JobState state, JobMemory memory)
     {
-        (_view, _limits, _state) = (view, limits, state);
-        _memory = memory.Queue?.IsCurrent(view) == false ? memory with { Queue = null } : memory;
-        _load = new BackfillLoad(view, limits, memory.Peaks);
+        _view = view;
+        _limits = limits;
+        _state = state;
+        _memory = memory with
+        {
+            Queue = memory.Queue?.IsCurrent(view) == true ? memory.Queue : null,
+            Watch = memory.Watch.Update(view),
+        };
+        _scope = JobScope.Of(view, state, _memory.Watch);
+        _load = new BackfillLoad(view, _scope, limits, _memory);
     }
 
     private PlacementModel Model => _view.Model;
 
-    public static Decision Decide(
-        ClusterView view, StepLimits limits, JobState state, JobMemory memory, CancellationToken cancellationToken) =>
-        Waits.ForStatistics(view.Model) is { } wait
-            ? new Decision(Outcome.Running, wait, [], state, memory)
-            : new NextStep(view, limits, state, memory).Choose(cancellationToken);
+    private PlanOptions Options => _state.Restrict(_view.Options);
 
-    private Decision Choose(CancellationToken cancellationToken)
+    /// <summary>The caller adds the remaps that have succeeded to <see cref="JobMemory.Watch"/>.</summary>
+    public static Decision Decide(
+        ClusterView view, StepLimits limits, JobState state, JobMemory memory, CancellationToken cancellationToken)
     {
+        var step = new NextStep(view, limits, state, memory);
+        return step.TakeBackInactiveMoves()
+            ?? step.FindReasonToStop()
+            ?? step.CorrectBackfill()
+            ?? step.ContinuePlan()
+            ?? step.Plan(cancellationToken);
+    }
+
+    private Decision? TakeBackInactiveMoves()
+    {
+        var inactive = _memory.Watch.FindInactive(_view);
+        if (inactive.Count == 0)
+        {
+            return null;
+        }
+
+        var message = $"took back {Wording.Count(inactive.Count, "move")} that blocked I/O, such as that of PG {inactive[0].Pg.Id}";
+
+        // Plans avoid an OSD that is known to be at its limit. With any other cause, the next move might block I/O again.
+        if (inactive.Find(entry => !entry.Pg.Mapped.Any(osd => osd >= 0 && PgLimit.IsReached(Model.Osds[osd]))) is ({ } pg, var move))
+        {
+            var targets = Wording.List(pg.Transfers(move.From, move.To).Select(static transfer => $"osd.{transfer.Target}"));
+            _state = _state with
+            {
+                HaltReason = $"PG {pg.Id} stayed {pg.State} after its move to {targets}, so the move was taken back; look for a PG limit "
+                    + "or an error in that OSD's log, then run 'rebalance stop' and start the job again",
+            };
+        }
+
+        _memory = _memory with { Queue = null };
+        return Advance(message, inactive.ConvertAll(static entry => Remap.Cancel(entry.Pg, entry.Move.From)));
+    }
+
+    private Decision? FindReasonToStop()
+    {
+        if (_state.HaltReason is { } reason)
+        {
+            return Block(reason);
+        }
+
+        if (Waits.ForStatistics(Model, _scope) is { } wait)
+        {
+            return WaitFor(wait);
+        }
+
         if (_state.Drain is { } drained && !Model.Pgs.Any(pg => pg.Uses(drained)))
         {
-            return Result(Outcome.Done, "the OSDs are empty");
+            // A PG that has not reported might be on any OSD.
+            var unfinished = Waits.ForStatistics(Model, JobScope.WholeCluster(Model)) ?? FindUnfinishedMoves();
+            var result = drained.Count > 0 ? "the OSDs are empty" : "the OSDs were undrained or replaced";
+            return unfinished is null ? Finish(result) : WaitFor(Waits.ForFlags(_view) ?? unfinished);
         }
 
-        if (FindBackfillToCancel() is { Count: > 0 } holds)
+        return _memory.Watch.FindContested(_view.Now) is { } pg
+            ? Block($"the upmap of PG {pg} keeps disappearing; stop whatever removes it, such as another balancer or a script")
+            : null;
+    }
+
+    private Decision? CorrectBackfill()
+    {
+        var corrections = new Corrections(_view, _load);
+        if (corrections.FindBackfillToCancel().Take(MaxRemaps).ToList() is { Count: > 0 } holds)
         {
             _memory = _memory with { Queue = null };
-            var message = $"cancelled the backfill of {Wording.Count(holds.Count, "PG")} to OSDs that are down, full or drained";
-            return Result(Outcome.Running, message, holds);
+            return Advance($"cancelled the backfill of {Wording.Count(holds.Count, "PG")} to OSDs that are down, full or drained", holds);
         }
 
-        if ((Waits.ForRecovery(Model) ?? Waits.ForFlags(_view) ?? Waits.ForWindow(_limits.Window, _view.Now)) is { } wait)
+        if (Waits.ForFlags(_view) is { } flag)
         {
-            return Result(Outcome.Running, wait);
+            return WaitFor(flag);
         }
 
-        return ContinuePlan() ?? (_state.Drain is { } osds ? PlanDrain(osds, cancellationToken) : PlanBalance(cancellationToken));
-    }
-
-    private List<Remap> FindBackfillToCancel()
-    {
-        List<Remap> holds = [];
-        foreach (var pg in _load.Stuck.Concat(_load.Moving).Where(HoldPlanner.CanHold))
+        // Ceph would recover these PGs at any hour, so the window does not apply.
+        if (corrections.FindRecoveryToRedirect(Options).Take(MaxRemaps).ToList() is { Count: > 0 } redirects)
         {
-            var unusable = pg.PendingTransfers().Where(transfer => IsUnusable(pg, transfer.Target)).ToList();
-            if (unusable.Count == 0 || holds.Count == MaxRemaps)
-            {
-                continue;
-            }
-
-            var hold = HoldPlanner.HoldShards(pg);
-            if (unusable.Exists(transfer => !hold.To.Contains(transfer.Target)))
-            {
-                holds.Add(hold);
-            }
+            _memory = _memory with { Queue = null };
+            return Advance($"gave {Wording.Count(redirects.Count, "degraded PG")} a target that has space", redirects);
         }
 
-        return holds;
+        return Waits.ForWindow(_limits.Window, _view.Now) is { } window ? Advance(window) : null;
     }
-
-    private bool IsUnusable(PlacementPg pg, int target) =>
-        !pg.Up.Contains(target) || _view.Options.Excluded.Contains(target) || (pg.IsTooFull() && !_load.HasSpace(target, 0));
 
     /// <returns>Null if a new plan is needed.</returns>
     private Decision? ContinuePlan()
@@ -92,27 +136,36 @@ internal sealed class NextStep
         var pending = queue.FindPending(Model);
         TrackProgress(queue, pending);
         List<Remap> started = [];
-        string? firstObstacle = null;
+        List<Wait> obstacles = [];
         foreach (var (pg, move) in pending.TakeWhile(_ => started.Count < MaxRemaps))
         {
-            var obstacle = _load.FindObstacle(pg, move);
-            firstObstacle ??= obstacle;
-            if (obstacle is null)
+            if (_load.FindObstacle(pg, move) is { } obstacle)
             {
-                _load.Add(pg, move);
-                started.Add(move);
+                obstacles.Add(obstacle);
+                continue;
             }
+
+            _load.Add(pg, move);
+            started.Add(move);
         }
 
-        if (_load.Moving.Count == 0 || _state.BytesLeft == 0)
+        var passing = obstacles.Find(static obstacle => obstacle.CanEnd);
+        if (_state.BytesLeft == 0 || (_load.Moving.Count == 0 && passing is null))
         {
             _memory = _memory with { Queue = null };
             return null;
         }
 
-        var waiting = firstObstacle is null ? "" : $", {pending.Count - started.Count} waiting because {firstObstacle}";
+        var first = passing ?? obstacles.FirstOrDefault();
+        var waiting = first is null ? "" : $", {pending.Count - started.Count} waiting because {first.Reason}";
         var message = $"{ByteSize.Format(_state.BytesLeft)} left; {Wording.Count(_load.Moving.Count, "PG")} moving{waiting}";
-        return Result(Outcome.Running, message, started);
+        if (started.Count > 0)
+        {
+            return Advance(message, started);
+        }
+
+        var remedy = Waits.ForBackfill(Model, _load)?.WithRemedy ?? first?.Remedy;
+        return WaitFor(new Wait(message, remedy) { IsForDeletion = obstacles.Exists(static obstacle => obstacle.IsForDeletion) });
     }
 
     private void TrackProgress(MoveQueue queue, List<(PlacementPg Pg, Remap Move)> pending)
@@ -122,50 +175,78 @@ internal sealed class NextStep
         _state = _state.WithBytesLeft(left) with { HasPendingMoves = pending.Count > 0 };
     }
 
+    private Decision Plan(CancellationToken cancellationToken) => _state switch
+    {
+        { Drain: { } osds } => PlanDrain(osds, cancellationToken),
+        { Undo: not null } => PlanUndo(),
+        _ => PlanBalance(cancellationToken),
+    };
+
     private Decision PlanDrain(IReadOnlySet<int> osds, CancellationToken cancellationToken)
     {
-        var plan = DrainPlanner.Plan(Model, osds, _view.Options, cancellationToken);
+        var plan = DrainPlanner.Plan(Model, osds, Options, cancellationToken);
         if (plan.Moves.Count > 0)
         {
-            return Adopt(plan.Moves);
+            return Adopt([.. plan.Moves.Select(Remap.Of)]);
         }
 
-        var left = Model.Pgs.First(pg => pg.Uses(osds));
         return WaitOrBlock(plan.Stuck is [var stuck, ..]
-            ? $"{Wording.Count(plan.Stuck.Count, "PG")} cannot move, such as {stuck.Pg.Id}: {stuck.Reason}"
-            : $"PG {left.Id} is {left.State}; see 'ceph health detail'");
+            ? new Wait($"{Wording.Count(plan.Stuck.Count, "PG")} cannot move, such as {stuck.Pg.Id}: {stuck.Reason}") { CanEnd = false }
+            : Waits.ForPgs(Model, "data to leave", Model.Pgs.Where(pg => pg.Uses(osds)))!);
+    }
+
+    private Decision PlanUndo()
+    {
+        if (_view.Undo.Moves.Count > 0)
+        {
+            return Adopt(_view.Undo.Moves);
+        }
+
+        var result = _view.Undo.Refused.Count > 0 ? _view.Undo.DescribeRefused() : "the PGs have their earlier OSDs";
+        return FindUnfinishedMoves() is { } wait ? WaitFor(wait) : Finish(result);
     }
 
     private Decision PlanBalance(CancellationToken cancellationToken)
     {
-        // Data counts on two OSDs while it moves. The timeout is for clusters that are never quiet.
+        // A plan leaves such PGs out, and would report a balance that it has not reached.
+        if ((Waits.ForPeering(Model, _scope) ?? Waits.ForRecovery(Model, _scope)) is { } urgent)
+        {
+            return WaitFor(urgent);
+        }
+
+        // The timeout is for clusters that are never quiet.
         var since = _memory.UnsettledSince ?? _view.Now;
-        if (_view.Now - since < SettleTimeout && (Waits.ForBackfill(_load) ?? Waits.ForDeletion(_view)) is { } wait)
+        if (_view.Now - since < SettleTimeout && (Waits.ForBackfill(Model, _load) ?? Waits.ForDeletion(Model, _scope)) is { } wait)
         {
             _memory = _memory with { UnsettledSince = since };
-            return Result(Outcome.Running, wait);
+            return WaitFor(wait);
         }
 
         _memory = _memory with { UnsettledSince = null };
-        var options = _state.Restrict(_view.Options) with { MinGain = _state.HasPendingMoves ? MinGainToFinish : _view.Options.MinGain };
+        var options = Options with { MinGain = _state.HasPendingMoves ? MinGainToFinish : _view.Options.MinGain };
         var plan = BalancePlanner.Plan(Model, options, cancellationToken);
         if (plan.Moves.Count > 0)
         {
-            return Adopt(plan.Moves);
+            return Adopt([.. plan.Moves.Select(Remap.Of)]);
         }
 
         if (_load.Stuck.Concat(_load.Moving).FirstOrDefault() is { } left)
         {
-            return WaitOrBlock($"PG {left.Id} is {left.State}, and no move helps; see 'ceph health detail'");
+            var problem = $"PG {left.Id} is {left.State}, and no move helps";
+            return WaitOrBlock(new Wait(problem, Waits.RemedyFor(Model, left)) { CanEnd = false });
         }
 
         _state = _state with { HasPendingMoves = false };
         var reason = _state.MaxBytes is null ? "no further move gains enough space" : "no further useful move fits in --max-bytes";
-        return Result(Outcome.Done, reason);
+        return Finish(string.Join("; ", DescribePinnedPools().Prepend(reason)));
     }
 
+    private IEnumerable<string> DescribePinnedPools() => Model.Pools.Values
+        .Where(pool => (_state.Pool ?? pool.Name) == pool.Name && pool.Pgs.Count > 0 && pool.Pgs.All(static pg => pg.Pinned is not null))
+        .Select(static pool => $"pool '{pool.Name}' was left alone, because {pool.Pgs[0].Pinned}");
+
     /// <summary>The first moves start in the next step, because the map may have changed during planning.</summary>
-    private Decision Adopt(IReadOnlyList<PgMove> moves)
+    private Decision Adopt(IReadOnlyList<Remap> moves)
     {
         var queue = MoveQueue.Of(moves, _view);
         var pending = queue.FindPending(Model);
@@ -173,17 +254,55 @@ internal sealed class NextStep
         _state = _state with { BytesLeft = null }; // A smaller plan is no progress.
         TrackProgress(queue, pending);
 
-        var nextLoad = new BackfillLoad(_view, _limits, _load.GetPeaks());
-        var obstacles = pending.ConvertAll(entry => nextLoad.FindObstacle(entry.Pg, entry.Move));
-        return obstacles.Contains(null)
-            ? Result(Outcome.Running, $"planned to move {ByteSize.Format(_state.BytesLeft)} in {Wording.Count(moves.Count, "PG")}")
-            : WaitOrBlock($"no move can start, because {obstacles[0]}");
+        var nextLoad = new BackfillLoad(_view, _scope, _limits, _memory with { Peaks = _load.GetPeaks() });
+        var obstacles = pending.Select(entry => nextLoad.FindObstacle(entry.Pg, entry.Move)).OfType<Wait>().ToList();
+        if (obstacles.Count < pending.Count)
+        {
+            var message = $"planned to move {ByteSize.Format(_state.BytesLeft)} in {Wording.Count(moves.Count, "PG")}";
+            return Result(Outcome.Running, message, [], _memory.Progress?.LastProgress ?? _view.Now);
+        }
+
+        var obstacle = obstacles.Find(static obstacle => obstacle.CanEnd) ?? obstacles[0];
+        return WaitOrBlock(obstacle with { Reason = $"no move can start, because {obstacle.Reason}" });
     }
 
-    /// <summary>Backfill that is in progress may solve the problem.</summary>
-    private Decision WaitOrBlock(string problem) =>
-        Waits.ForBackfill(_load) is { } wait ? Result(Outcome.Running, wait) : Result(Outcome.Blocked, problem);
+    private Wait? FindUnfinishedMoves() =>
+        Waits.ForPgs(Model, "the last moves", Model.Pgs.Where(pg => _memory.Watch.FindUnfinished(pg) is not null));
 
-    private Decision Result(Outcome outcome, string message, IReadOnlyList<Remap>? remaps = null) =>
-        new(outcome, message, remaps ?? [], _state, _memory with { Peaks = _load.GetPeaks() });
+    /// <summary>Backfill that is in progress may solve a problem that would not end by itself.</summary>
+    private Decision WaitOrBlock(Wait problem)
+    {
+        var wait = problem.CanEnd ? problem : Waits.ForBackfill(Model, _load);
+        return wait is null ? Block(problem.WithRemedy) : WaitFor(wait);
+    }
+
+    private Decision WaitFor(Wait wait)
+    {
+        if (_memory.Progress is not { } mark || mark.HasAdvanced(Model, wait.IsForDeletion))
+        {
+            return Advance(wait.Reason);
+        }
+
+        return _view.Now - mark.LastProgress < _limits.StallTimeout
+            ? Result(Outcome.Running, wait.Reason, [], mark.LastProgress)
+            : Result(Outcome.Blocked, $"no progress since {mark.LastProgress:u}: {wait.WithRemedy}", [], mark.LastProgress);
+    }
+
+    private Decision Advance(string message, IReadOnlyList<Remap>? remaps = null) =>
+        Result(Outcome.Running, message, remaps ?? [], _view.Now);
+
+    private Decision Block(string message) => Result(Outcome.Blocked, message, [], _view.Now);
+
+    private Decision Finish(string message)
+    {
+        // A continuous job sleeps now, which is no stall.
+        var decision = Result(Outcome.Done, message, [], _view.Now);
+        return decision with { Memory = decision.Memory with { Progress = null } };
+    }
+
+    private Decision Result(Outcome outcome, string message, IReadOnlyList<Remap> remaps, DateTimeOffset lastProgress)
+    {
+        var progress = ProgressMark.Of(_view, _scope) with { LastProgress = lastProgress };
+        return new Decision(outcome, message, remaps, _state, _memory with { Peaks = _load.GetPeaks(), Progress = progress });
+    }
 }

@@ -10,15 +10,38 @@ internal static class PgFacts
     /// <summary>False also while its statistics lag behind the map.</summary>
     public static bool IsActive(this PlacementPg pg) => pg.Has("active") && !pg.Has("stale");
 
+    /// <summary>Whether it can recover, although it may have too few shards for I/O.</summary>
+    public static bool IsPeered(this PlacementPg pg) => pg.IsActive() || (pg.Has("peered") && !pg.Has("stale"));
+
+    /// <summary>Whether it waits for its OSDs to accept a new mapping. Nobody reports a PG that its new primary does not create.</summary>
+    public static bool IsPeering(this PlacementPg pg) =>
+        pg.Has("activating") || pg.Has("peering") || (pg.IsUnreported() && pg.Up.Any(static osd => osd != PlacementModel.NoOsd));
+
+    public static bool IsUnreported(this PlacementPg pg) => pg.State == "unknown";
+
+    public static bool IsInconsistent(this PlacementPg pg) => pg.Has("inconsistent");
+
+    /// <summary>Whether its OSDs have accepted the mapping and have all the data that they can get.</summary>
+    public static bool HasArrived(this PlacementPg pg) => pg.IsActive() && !pg.IsMoving && !pg.Has("recover");
+
     public static bool NeedsRecovery(this PlacementPg pg) => pg.Has("degraded") || pg.Has("undersized") || pg.Has("recover");
+
+    public static bool IsCopying(this PlacementPg pg) => pg.Has("backfilling") || pg.Has("recovering");
 
     public static bool IsTooFull(this PlacementPg pg) => pg.Has("toofull");
 
-    public static bool IsReadyToMove(this PlacementPg pg) => pg.Has("clean") && !pg.Has("inconsistent") && pg.IsMappedTo(pg.Acting);
+    public static bool IsReadyToMove(this PlacementPg pg) => pg.Has("clean") && !pg.IsInconsistent() && pg.IsMappedTo(pg.Acting);
 
     public static bool IsMappedTo(this PlacementPg pg, ImmutableArray<int> osds) => pg.Transfers(osds, pg.Mapped).Length == 0;
 
     public static bool Uses(this PlacementPg pg, IReadOnlySet<int> osds) => pg.Mapped.Any(osds.Contains) || pg.Acting.Any(osds.Contains);
+
+    /// <summary>The OSDs that have its data or are getting it.</summary>
+    public static IEnumerable<int> Osds(this PlacementPg pg) => pg.Acting.Union(pg.Mapped).Where(static osd => osd != PlacementModel.NoOsd);
+
+    /// <summary>The OSD that holds the reservation and sends the data of every backfill.</summary>
+    public static int Primary(this PlacementPg pg) =>
+        pg.Acting.FirstOrDefault(static osd => osd != PlacementModel.NoOsd, PlacementModel.NoOsd);
 
     /// <summary>A shard's size for shares and progress, in which empty PGs must count too.</summary>
     public static long Weight(this PlacementPg pg) => Math.Max(1, pg.ShardBytes ?? 0);

@@ -3,39 +3,78 @@ using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Rebalance.Steps;
 
-/// <summary>The reasons for a job to wait. Each method returns a message for the operator, or null.</summary>
+/// <summary>The reasons for a job to wait. Each method returns null if its reason does not apply.</summary>
 internal static class Waits
 {
+    public const string DeletionRemedy = "a lower osd_delete_sleep makes it faster";
+
     private static readonly string[] BlockingFlags = ["nobackfill", "norebalance", "norecover"];
 
-    public static string? ForStatistics(PlacementModel model) => model.IsComplete
-        ? ForPgs("PGs to peer and report", model.Pgs.Where(static pg => !pg.IsActive()))
-        : "waiting for the statistics of all OSDs and PGs";
+    public static Wait? ForStatistics(PlacementModel model, JobScope scope)
+    {
+        if (model.IsComplete)
+        {
+            return null;
+        }
+
+        var osds = model.Osds.Values.Where(static osd => osd.IsUp && osd.IsIn && (osd.Size is null || osd.MaxPgs is null)).ToList();
+        var pgs = model.Pgs.Where(static pg => pg.ShardBytes is null).ToList();
+        var missing = osds.Where(scope.Contains).Select(static osd => $"osd.{osd.Id}")
+            .Concat(pgs.Where(scope.Contains).Select(static pg => $"PG {pg.Id}"))
+            .ToList();
+
+        // A model without a gap is incomplete because all of it is out of date.
+        var isStale = osds.Count + pgs.Count == 0;
+        return missing.Count > 0 || isStale
+            ? new Wait($"waiting for the statistics of {(isStale ? "the cluster" : Wording.List(missing))}", "see 'ceph health detail'")
+            : null;
+    }
+
+    public static Wait? ForPeering(PlacementModel model, JobScope scope) =>
+        ForPgs(model, "PGs to peer and report", model.Pgs.Where(pg => !pg.IsActive() && scope.Contains(pg)));
 
     /// <summary>Recovery that lacks space is no reason, because it may need a move to continue.</summary>
-    public static string? ForRecovery(PlacementModel model) =>
-        ForPgs("recovery", model.Pgs.Where(static pg => pg.NeedsRecovery() && !pg.IsTooFull()));
+    public static Wait? ForRecovery(PlacementModel model, JobScope scope) =>
+        ForPgs(model, "recovery", model.Pgs.Where(pg => pg.NeedsRecovery() && !pg.IsTooFull() && scope.Contains(pg)));
 
-    public static string? ForFlags(ClusterView view) => view.Flags.Intersect(BlockingFlags).FirstOrDefault() is { } flag
-        ? $"waiting while the flag {flag} is set; 'ceph osd unset {flag}' clears it"
+    public static Wait? ForFlags(ClusterView view) => view.Flags.Intersect(BlockingFlags).FirstOrDefault() is { } flag
+        ? new Wait($"waiting while the flag {flag} is set; 'ceph osd unset {flag}' clears it")
         : null;
 
     public static string? ForWindow(TimeWindow? window, DateTimeOffset now) =>
         window is null || window.Contains(now) ? null : $"waiting for the time window {window}";
 
-    public static string? ForBackfill(BackfillLoad load) => ForPgs("backfill", load.Moving);
+    public static Wait? ForBackfill(PlacementModel model, BackfillLoad load) => ForPgs(model, "backfill", load.Moving);
 
-    /// <summary>An OSD looks too full until it has deleted the PGs that left it, so a plan would take too much from it.</summary>
-    public static string? ForDeletion(ClusterView view)
-    {
-        var holders = view.Model.Pgs.SelectMany(static pg => pg.Acting.Concat(pg.PendingTransfers().Select(static copy => copy.Target)));
-        var expected = holders.CountBy(static osd => osd).ToDictionary();
-        var deleting = view.Model.Osds.Values.FirstOrDefault(
-            osd => osd.IsUp && osd.IsIn && view.StoredPgs.GetValueOrDefault(osd.Id) > expected.GetValueOrDefault(osd.Id));
-        return deleting is null ? null : $"waiting for osd.{deleting.Id} to delete the PGs that have moved";
-    }
+    /// <summary>An OSD that does not report its data separately has a reliable usage only after it has deleted its old PGs.</summary>
+    public static Wait? ForDeletion(PlacementModel model, JobScope scope) =>
+        model.Osds.Values.FirstOrDefault(osd => osd is { IsIn: true, UndeletedPgs: > 0, Undeleted: null } && scope.Contains(osd)) is { } osd
+            ? new Wait($"waiting for osd.{osd.Id} to delete the PGs that have moved", DeletionRemedy) { IsForDeletion = true }
+            : null;
 
-    private static string? ForPgs(string awaited, IEnumerable<PlacementPg> pgs) => pgs.ToList() is [var first, ..] all
-        ? $"waiting for {awaited}: {Wording.Count(all.Count, "PG")}, such as {first.Id} ({first.State})"
+    public static Wait? ForPgs(PlacementModel model, string awaited, IEnumerable<PlacementPg> pgs) => pgs.ToList() is [var first, ..] all
+        ? new Wait($"waiting for {awaited}: {Wording.Count(all.Count, "PG")}, such as {first.Id} ({first.State})", RemedyFor(model, first))
         : null;
+
+    /// <summary>What an operator can do about a PG that does not become clean.</summary>
+    public static string RemedyFor(PlacementModel model, PlacementPg pg)
+    {
+        var osds = pg.Osds().Select(model.Osds.GetValueOrDefault).OfType<PlacementOsd>().ToList();
+        if (osds.Find(static osd => !osd.IsUp) is { } down)
+        {
+            return $"osd.{down.Id} is down, so start it or run 'ceph osd out {down.Id}'";
+        }
+
+        if (pg.IsPeering() && osds.Find(PgLimit.IsReached) is { } crowded)
+        {
+            return $"osd.{crowded.Id} has reached its limit of {crowded.MaxPgs} PGs, so run 'rebalance hold' or raise {PgLimit.Options}";
+        }
+
+        if (pg.Mapped.Count(static osd => osd != PlacementModel.NoOsd) < pg.Pool.Size)
+        {
+            return $"CRUSH rule '{pg.Pool.Rule}' finds too few OSDs for it, so add OSDs or change the rule";
+        }
+
+        return pg.IsTooFull() ? "free some space or add OSDs" : $"see 'ceph health detail' and 'ceph pg {pg.Id} query'";
+    }
 }

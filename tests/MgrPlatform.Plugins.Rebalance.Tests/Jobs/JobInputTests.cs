@@ -68,8 +68,22 @@ public sealed class JobInputTests
 
         var written = JsonElement.Parse(PlainJson.From(JobRunner.StateOf(new Job(job)))!.ToJsonString());
 
-        Assert.True(JsonElement.DeepEquals(job.GetProperty("state"), written), $"{written}");
+        Assert.All(
+            job.GetProperty("state").EnumerateObject(),
+            member => Assert.True(JsonElement.DeepEquals(member.Value, written.GetProperty(member.Name)), $"{written}"));
         Assert.Throws<CommandException>(static () => JobRunner.StateOf(new Job(JsonElement.Parse("""{"state": {"format": 2}}"""))));
+    }
+
+    [Fact]
+    public void A_journal_page_of_format_1_is_read_whole()
+    {
+        var page = PlainJsonReader.Read<Journal.Page>("""{"format":1,"remaps":["1.2f 3,-1,5 4,-1,5 1798600000 cancel"]}""")!;
+
+        var entry = Journal.Entry.Parse(Assert.Single(page.Remaps));
+
+        Assert.Equal(("1.2f", true, 1798600000), (entry.Remap.Pg, entry.Remap.IsCancellation, entry.Time.ToUnixTimeSeconds()));
+        Assert.Equal([3, -1, 5, 4, -1, 5], entry.Remap.From.Concat(entry.Remap.To));
+        Assert.Equal(page.Remaps[0], entry.ToString());
     }
 
     [Fact]

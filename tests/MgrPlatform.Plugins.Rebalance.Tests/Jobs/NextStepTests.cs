@@ -31,17 +31,17 @@ public sealed class NextStepTests
     }
 
     [Theory]
-    [InlineData("unknown", "PGs to peer and report")]
-    [InlineData("activating", "PGs to peer and report")]
-    [InlineData("stale+active+clean", "PGs to peer and report")]
-    [InlineData("active+recovery_wait", "recovery")]
-    [InlineData("active+undersized+degraded", "recovery")]
-    public void No_move_starts_while_a_pg_lags_or_recovers(string state, string awaited)
+    [InlineData("unknown")]
+    [InlineData("activating")]
+    [InlineData("stale+active+clean")]
+    [InlineData("active+recovery_wait")]
+    [InlineData("active+undersized+degraded")]
+    public void No_move_starts_on_the_osds_of_a_pg_that_lags_or_recovers(string state)
     {
-        var job = Planned(new SimulatedJob(_cluster));
+        var job = Planned(new SimulatedJob(_cluster, _cluster.Pgs[0].Mapped[0]));
         _cluster.Pgs[0].State = state;
 
-        AssertWaits(job, $"waiting for {awaited}: 1 PG, such as 1.0 ({state})");
+        AssertWaits(job, state);
     }
 
     [Fact]
@@ -89,9 +89,11 @@ public sealed class NextStepTests
     }
 
     [Fact]
-    public void Balancing_waits_for_deletion_but_not_forever()
+    public void Balancing_waits_for_the_deletion_on_an_osd_that_does_not_report_its_data_but_not_forever()
     {
-        var job = new SimulatedJob(_cluster) { StoredPgs = { [3] = _cluster.Pgs.Count(static pg => pg.Acting.Contains(3)) + 1 } };
+        var job = new SimulatedJob(_cluster);
+        _cluster.Osds[3].Undeleted.Add(1);
+        _cluster.Osds[3].ReportsData = false;
 
         AssertWaits(job, "osd.3 to delete");
         job.Now += TimeSpan.FromMinutes(30);
@@ -122,9 +124,21 @@ public sealed class NextStepTests
     }
 
     [Fact]
-    public void Recovery_that_lacks_space_gets_it_from_balancing()
+    public void Recovery_that_lacks_space_gets_another_target_before_any_healthy_pg_moves()
     {
         var pg = BackfillToFullOsd("active+undersized+degraded+remapped+backfill_toofull");
+
+        var redirect = Assert.Single(new SimulatedJob(_cluster).Step().Remaps);
+
+        Assert.Equal(pg.Id, redirect.Pg);
+        Assert.DoesNotContain(0, pg.Mapped);
+    }
+
+    [Fact]
+    public void Recovery_that_has_no_other_target_gets_space_from_balancing()
+    {
+        var pg = BackfillToFullOsd("active+undersized+degraded+remapped+backfill_toofull");
+        pg.Pinned = "its whole mapping is set";
 
         var moves = new SimulatedJob(_cluster).Start().Remaps;
 
@@ -140,7 +154,7 @@ public sealed class NextStepTests
         var (other, next) = (_cluster.Pgs[0], _cluster.Pgs.First(pg => !pg.Mapped.Intersect(_cluster.Pgs[0].Mapped).Any()));
         var osd = _cluster.Osds[other.Mapped[0]];
         osd.Overhead = (long)(0.9 * osd.Size) - _cluster.Used(osd.Id) - (next.Bytes / 2);
-        Dictionary<int, long> previous = [];
+        Dictionary<int, OsdPeak> previous = [];
         if (hasArrived)
         {
             previous = Load().GetPeaks();
@@ -154,7 +168,11 @@ public sealed class NextStepTests
         Assert.False(Load().HasSpace(osd.Id, next.Bytes));
         Assert.True(Load().HasSpace(osd.Id, next.Bytes / 3));
 
-        BackfillLoad Load() => new(new ClusterView(_cluster.ToModel(), new PlanOptions(), default), new StepLimits(2, 1), previous);
+        BackfillLoad Load()
+        {
+            var view = new ClusterView(_cluster.ToModel(), new PlanOptions(), default);
+            return new BackfillLoad(view, JobScope.WholeCluster(view.Model), new StepLimits(2, 1), new JobMemory { Peaks = previous });
+        }
     }
 
     [Fact]
@@ -180,7 +198,8 @@ public sealed class NextStepTests
 
         var last = new SimulatedJob(_cluster, pg.Mapped[0]).Finish();
 
-        Assert.Equal((Outcome.Blocked, $"no move can start, because PG 1.0 is {pg.State}"), (last.Outcome, last.Message));
+        var message = $"no move can start, because PG 1.0 is {pg.State}; see 'ceph health detail' and 'ceph pg 1.0 query'";
+        Assert.Equal((Outcome.Blocked, message), (last.Outcome, last.Message));
         Assert.Equal(pg.Bytes, _cluster.Used(pg.Crush[0]));
     }
 

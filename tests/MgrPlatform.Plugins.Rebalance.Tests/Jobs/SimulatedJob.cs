@@ -18,8 +18,6 @@ internal sealed class SimulatedJob(FakeCluster cluster, params int[] drain)
 
     public List<string> Flags { get; } = [];
 
-    public Dictionary<int, int> StoredPgs { get; } = [];
-
     /// <summary>By OSD, the bytes that have arrived but are missing from the statistics of the next step.</summary>
     public Dictionary<int, long> Unreported { get; } = [];
 
@@ -31,16 +29,16 @@ internal sealed class SimulatedJob(FakeCluster cluster, params int[] drain)
     {
         var decision = NextStep.Decide(ReadView(), Limits, State, Memory, TestContext.Current.CancellationToken);
         Assert.InRange(decision.State.Progress ?? 0, State.Progress ?? 0, 1);
-        (State, Memory) = (decision.State, decision.Memory);
+        (State, Memory) = (decision.State, decision.Memory with { Watch = decision.Memory.Watch.With(decision.Remaps, Now) });
         List<FakePg> started = [];
         foreach (var remap in decision.Remaps)
         {
             var pg = cluster.Pg(remap.Pg);
             var earlier = TargetsOf(pg);
             pg.Mapped = [.. remap.To];
-            if (TargetsOf(pg).Except(earlier).Any())
+            if (TargetsOf(pg).Except(earlier).Any() && !remap.IsCancellation)
             {
-                Assert.Empty(earlier);
+                Assert.True(earlier.Length == 0 || pg.State?.Contains("degraded", StringComparison.Ordinal) == true);
                 started.Add(pg);
                 Started.Add(remap);
             }
@@ -87,13 +85,15 @@ internal sealed class SimulatedJob(FakeCluster cluster, params int[] drain)
         var model = cluster.ToModel();
         cluster.Osds.ForEach(osd => osd.Overhead += Unreported.GetValueOrDefault(osd.Id));
         Unreported.Clear();
-        return new ClusterView(model, Options, Now) { Flags = Flags, StoredPgs = StoredPgs };
+        return new ClusterView(model, Options, Now) { Flags = Flags };
     }
 
     private void AssertSafe(List<FakePg> started)
     {
         var able = cluster.Pgs.FindAll(static pg => pg.State?.Contains("toofull", StringComparison.Ordinal) != true);
-        Assert.DoesNotContain(able, pg => pg.State == "unknown" || pg.Acting.Any(osd => !cluster.Osds[osd].IsUp));
+        var healthy = started.FindAll(pg => pg.State is null && pg.Acting.All(osd => cluster.Osds[osd].IsUp));
+        var urgent = able.Where(pg => pg.State == "unknown" || pg.Acting.Any(osd => !cluster.Osds[osd].IsUp));
+        Assert.Empty(healthy.SelectMany(static pg => pg.Acting.Union(pg.Mapped)).Intersect(urgent.SelectMany(static pg => pg.Acting)));
 
         var remapped = cluster.Pgs.FindAll(static pg => TargetsOf(pg).Length > 0);
         foreach (var osd in started.SelectMany(TargetsOf).Select(id => cluster.Osds[id]))
@@ -105,12 +105,12 @@ internal sealed class SimulatedJob(FakeCluster cluster, params int[] drain)
 
         var moving = remapped.Intersect(able).ToList();
         var backfills = moving.SelectMany(Involved).CountBy(static osd => osd).ToDictionary();
-        Assert.All(started.SelectMany(Involved), osd => Assert.InRange(backfills[osd], 1, Limits.MaxBackfills));
+        Assert.All(healthy.SelectMany(Involved), osd => Assert.InRange(backfills[osd], 1, Limits.MaxBackfills));
 
         double misplaced = moving.Sum(static pg => pg.Bytes * TargetsOf(pg).Length);
         var total = cluster.Pgs.Sum(static pg => pg.Bytes * pg.Rule.Size);
-        Assert.True(moving.Count == 1 || misplaced <= Limits.MaxMisplaced * total, $"{misplaced / total} of the data is misplaced");
+        Assert.True(healthy.Count == 0 || moving.Count == 1 || misplaced <= Limits.MaxMisplaced * total, $"{misplaced / total} of the data is misplaced");
 
-        static IEnumerable<int> Involved(FakePg pg) => TargetsOf(pg).Union(Difference(pg, pg.Acting, pg.Mapped));
+        static IEnumerable<int> Involved(FakePg pg) => TargetsOf(pg).Union(Difference(pg, pg.Acting, pg.Mapped)).Union(pg.Acting[..1]);
     }
 }
