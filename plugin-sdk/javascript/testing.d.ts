@@ -132,6 +132,8 @@ export interface ClusterOptions {
   pgs?: number;
   /** A file that `mgrp dev --from` accepts. */
   snapshot?: string | URL;
+  /** Gives each generated HDD a DB device of this size, such as `300G`. */
+  dbSize?: string;
 }
 
 export interface ClusterResponse {
@@ -154,6 +156,8 @@ export class Cluster {
   ceph(command: string, input?: string): Promise<string>;
   /** Runs a command line with `-f json`, and returns the parsed output. */
   json(command: string): Promise<any>;
+  /** Runs a command of the `mgrp dev` prompt, such as `fill rbd 10%`, and returns its output. */
+  prompt(command: string): Promise<string>;
   /** Returns a document as modules get it. */
   get(name: string): Promise<any>;
   /** Replaces a document for the rest of the test. */

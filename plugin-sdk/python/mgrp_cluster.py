@@ -35,9 +35,10 @@ class ClusterResponse(NamedTuple):
 class Cluster:
     """A temporary cluster with the plugin enabled. Each call returns when the manager and the module have reacted to it."""
 
-    def __init__(self, plugin: _Path, *, osds: Optional[int] = None, pgs: Optional[int] = None, snapshot: Optional[_Path] = None) -> None:
+    def __init__(self, plugin: _Path, *, osds: Optional[int] = None, pgs: Optional[int] = None, snapshot: Optional[_Path] = None,
+                 db_size: Optional[str] = None) -> None:
         command = [os.environ.get("MGRP") or "mgrp", "module", "test-cluster", os.path.abspath(plugin)]
-        for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot)):
+        for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot), ("--db-size", db_size)):
             if value is not None:
                 command += [flag, str(value)]
         try:
@@ -65,6 +66,10 @@ class Cluster:
     def json(self, command: str) -> Any:
         """Run a command line with `-f json`, and return the parsed output."""
         return self._call("json", command=command)
+
+    def prompt(self, command: str) -> str:
+        """Run a command of the `mgrp dev` prompt, such as "fill rbd 10%", and return its output."""
+        return str(self._call("prompt", command=command))
 
     def get(self, name: str) -> Any:
         """Return a document as modules get it."""

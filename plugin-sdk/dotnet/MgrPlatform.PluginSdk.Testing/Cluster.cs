@@ -31,6 +31,7 @@ public sealed class Cluster : IAsyncDisposable
         arguments.AddRange(options?.Osds is { } osds ? ["--osds", osds.ToString(CultureInfo.InvariantCulture)] : []);
         arguments.AddRange(options?.Pgs is { } pgs ? ["--pgs", pgs.ToString(CultureInfo.InvariantCulture)] : []);
         arguments.AddRange(options?.Snapshot is { } snapshot ? ["--from", TestFiles.Find(snapshot)] : []);
+        arguments.AddRange(options?.DbSize is { } dbSize ? ["--db-size", dbSize] : []);
         var cluster = new Cluster(StartProcess(arguments));
         try
         {
@@ -50,6 +51,10 @@ public sealed class Cluster : IAsyncDisposable
 
     /// <summary>Runs a command line with <c>-f json</c>, and returns the parsed output.</summary>
     public Task<JsonNode> JsonAsync(string command) => CallAsync("json", new() { ["command"] = command })!;
+
+    /// <summary>Runs a command of the <c>mgrp dev</c> prompt, such as <c>fill rbd 10%</c>, and returns its output.</summary>
+    public async Task<string> PromptAsync(string command) =>
+        (string)(await CallAsync("prompt", new() { ["command"] = command }).ConfigureAwait(false))!;
 
     /// <summary>Returns a document as modules get it.</summary>
     public Task<JsonNode> GetAsync(string name) => CallAsync("get", new() { ["name"] = name })!;

@@ -9,6 +9,9 @@ public sealed class ClusterOptions
     /// <summary>The generated cluster's number of PGs, a power of two.</summary>
     public int? Pgs { get; init; }
 
+    /// <summary>Gives each generated HDD a DB device of this size, such as <c>300G</c>.</summary>
+    public string? DbSize { get; init; }
+
     /// <summary>A file that <c>mgrp dev --from</c> accepts.</summary>
     public string? Snapshot { get; init; }
 }

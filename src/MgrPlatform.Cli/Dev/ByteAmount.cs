@@ -25,15 +25,17 @@ internal static class ByteAmount
             : null;
 
     /// <exception cref="CommandLineException">The text is not a speed.</exception>
-    public static double ParseSpeed(string text) => text == Instant
+    public static double ParseSpeed(string text, string work = "backfill") => text == Instant
         ? double.PositiveInfinity
         : ParseSize(Without(text, "/s"))
-            ?? throw new CommandLineException($"'{text}' is not a backfill speed; use bytes per second such as 200M, or 0, or {Instant}");
+            ?? throw new CommandLineException($"'{text}' is not a {work} speed; use bytes per second such as 200M, or 0, or {Instant}");
 
-    public static string DescribeSpeed(double speed) =>
-        speed == 0 ? "backfill is paused"
-        : double.IsPositiveInfinity(speed) ? $"backfill is {Instant}"
-        : $"backfill runs at {Sizes.Bytes(speed)}/s per OSD";
+    public static string DescribeSpeed(double speed, string work = "backfill") => speed switch
+    {
+        0 => $"{work} is paused",
+        double.PositiveInfinity => $"{work} is {Instant}",
+        _ => $"{work} runs at {Sizes.Bytes(speed)}/s per OSD",
+    };
 
     private static string Without(string text, string suffix) =>
         text.EndsWith(suffix, StringComparison.Ordinal) ? text[..^suffix.Length] : text;

@@ -31,6 +31,9 @@ internal sealed record DevOptions(
     /// <summary>With a number, the cluster is generated at any size.</summary>
     public int? Pgs { get; init; }
 
+    /// <summary>With a size, the cluster is generated, and each hard disk has a DB device.</summary>
+    public ulong? DbSize { get; init; }
+
     /// <summary>Bytes per second for each OSD of a replica; null for the speed of the last run, or the default.</summary>
     public double? BackfillSpeed { get; init; }
 
@@ -42,6 +45,12 @@ internal sealed record DevOptions(
 
     /// <summary>The recorded daemons hold their moment from the beginning.</summary>
     public bool IsHeld { get; init; }
+
+    /// <inheritdoc cref="DevCluster.Daemons.RecordedDaemonOptions.TestClock"/>
+    public Func<DateTimeOffset>? TestClock { get; init; }
+
+    /// <inheritdoc cref="DevCluster.Daemons.RecordedDaemonOptions.ScrubOrderHandled"/>
+    public Action? ScrubOrderHandled { get; init; }
 
     /// <summary>Changes the options of each manager, for tests that must not depend on its timeouts.</summary>
     public Func<ManagerOptions, ManagerOptions> AdjustManager { get; init; } = static options => options;

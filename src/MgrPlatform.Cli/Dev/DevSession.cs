@@ -117,7 +117,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             terminal.Print($"  mgrp ceph {where}mgr module enable {module.Name}        (found, but not enabled yet)");
         }
 
-        terminal.Print(DevConsole.HelpFor(cluster));
+        terminal.Print(DevPrompt.HelpFor(cluster));
         var failed = modules.Count(static module => module.State is ModuleState.Failed or ModuleState.Backoff);
         terminal.Print("");
         terminal.Print(failed == 0

@@ -26,6 +26,11 @@ internal sealed class StorageOptions
         Description = "Generate a cluster with this many PGs in all, a power of two; needs --osds", HelpName = "n",
     };
 
+    private readonly Option<string> _dbSize = new("--db-size")
+    {
+        Description = "Generate a cluster in which each HDD has a DB device of this size, such as 300G; needs --osds", HelpName = "size",
+    };
+
     private readonly Option<string> _speed = new("--backfill-speed")
     {
         Description = "Bytes per second for each OSD of a replica or generated cluster: 200M, 0 or instant", HelpName = "speed",
@@ -36,6 +41,7 @@ internal sealed class StorageOptions
         command.Options.Add(_from);
         command.Options.Add(_osds);
         command.Options.Add(_pgs);
+        command.Options.Add(_dbSize);
         command.Options.Add(_speed);
     }
 
@@ -69,7 +75,20 @@ internal sealed class StorageOptions
             Snapshot = from,
             Osds = osds,
             Pgs = pgs,
+            DbSize = parsed.GetValue(_dbSize) is { } size ? ParseDbSize(size, osds) : null,
             BackfillSpeed = parsed.GetValue(_speed) is { } speed ? ByteAmount.ParseSpeed(speed) : null,
         };
+    }
+
+    private static ulong ParseDbSize(string text, int? osds)
+    {
+        if ((osds ?? 0) < ClusterGenerator.MinOsds)
+        {
+            throw new CommandLineException($"--db-size needs --osds {ClusterGenerator.MinOsds} or more");
+        }
+
+        return ByteAmount.ParseSize(text) is >= ClusterGenerator.MinDbSize and <= ClusterGenerator.MaxDbSize and var bytes
+            ? (ulong)bytes
+            : throw new CommandLineException($"--db-size must be a size from 4G to 4T, not '{text}'");
     }
 }

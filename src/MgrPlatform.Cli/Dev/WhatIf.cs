@@ -73,6 +73,20 @@ internal sealed class WhatIf(LocalCluster cluster)
         return ByteAmount.DescribeSpeed(await fleet.GetBackfillSpeedAsync());
     }
 
+    /// <param name="speed">Null to show the speed.</param>
+    public async Task<string> SetDeletionAsync(string? speed)
+    {
+        var fleet = Replica("deletion").Fleet;
+        if (speed is not null)
+        {
+            await fleet.SetDeletionSpeedAsync(speed == "auto" ? null : ByteAmount.ParseSpeed(speed, "deletion"));
+        }
+
+        return await fleet.GetDeletionSpeedAsync() is { } set
+            ? ByteAmount.DescribeSpeed(set, "deletion")
+            : "deletion runs at half the backfill speed";
+    }
+
     private static double BytesOf(string amount, double capacity)
     {
         if (amount.EndsWith('%') && ByteAmount.ParseNumber(amount[..^1]) is > 0 and <= 100 and var percent)

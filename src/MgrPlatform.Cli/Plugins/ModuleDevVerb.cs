@@ -129,7 +129,7 @@ internal static class ModuleDevVerb
             terminal.Print($"  {command.Signature.Usage,-30}  mgrp ceph --dir {cluster.Directory.FullPath} {command.Prefix}");
         }
 
-        terminal.Print(DevConsole.HelpFor(cluster));
+        terminal.Print(DevPrompt.HelpFor(cluster));
         terminal.Print("");
         terminal.Print("READY");
     }

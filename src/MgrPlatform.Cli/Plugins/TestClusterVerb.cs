@@ -35,7 +35,8 @@ internal static class TestClusterVerb
             {
                 var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
                 var clock = new TestClock();
-                var options = ForTests(storage.Apply(parsed, DevOptions.Alone(run, parsed, plugin)), clock);
+                var scrubs = new ScrubOrders();
+                var options = ForTests(storage.Apply(parsed, DevOptions.Alone(run, parsed, plugin)), clock, scrubs);
                 await SinglePlugin.WithClusterAsync(plugin, options, PrintWarning, StartAsync, cancellationToken);
                 return ExitCode.Success;
 
@@ -47,7 +48,7 @@ internal static class TestClusterVerb
                         throw new CommandLineException($"module '{plugin.Name}' does not start: {status.Reason}");
                     }
 
-                    await ServeAsync(new TestSession(cluster, plugin.Name, clock), output, cancellationToken);
+                    await ServeAsync(new TestSession(cluster, plugin.Name, clock, scrubs), output, cancellationToken);
                 }
             }
             catch (CommandLineException error)
@@ -60,7 +61,7 @@ internal static class TestClusterVerb
     }
 
     /// <summary>Nothing changes unless the test asks for it: not the time, the data or the module's code.</summary>
-    private static DevOptions ForTests(DevOptions options, TestClock clock)
+    private static DevOptions ForTests(DevOptions options, TestClock clock, ScrubOrders scrubs)
     {
         var pgs = options.Pgs ?? (options.Osds is >= ClusterGenerator.MinOsds and var osds ? ClusterGenerator.DefaultPgs(osds) : null);
         var canBackfill = pgs is not null || options.Snapshot is not null;
@@ -70,8 +71,12 @@ internal static class TestClusterVerb
             Pgs = pgs,
             IsHeld = true,
             BackfillSpeed = options.BackfillSpeed ?? (canBackfill ? 0 : null),
+            TestClock = () => clock.Now,
+            ScrubOrderHandled = scrubs.OnHandled,
             AdjustManager = manager => manager with
             {
+                PgClock = () => clock.Now,
+                ScrubOrderSent = scrubs.OnSent,
                 AdjustHost = host => host with { WorkClock = () => clock.Now, ScanInterval = TimeSpan.Zero, DescribesDisabled = false },
             },
         };

@@ -1,3 +1,4 @@
+using MgrPlatform.DevCluster.Model;
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -10,7 +11,9 @@ namespace MgrPlatform.DevCluster.Daemons;
 /// A PG of recorded objects: which OSDs hold it, what each is missing, and what its primary would report. A returning OSD is missing the
 /// writes made while it was down, and a new OSD is missing everything. Both recover at a constant rate.
 /// </summary>
-internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, uint created, DateTimeOffset start)
+/// <param name="testClock">The time for its stamps, if that is not the real time.</param>
+internal sealed class PlacementGroup(
+    ObjectStatSum recorded, ClientRate rate, uint created, DateTimeOffset start, Func<DateTimeOffset>? testClock = null)
 {
     /// <summary>A whole copy takes so long.</summary>
     private static readonly TimeSpan CopyTime = TimeSpan.FromSeconds(20);
@@ -47,11 +50,16 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
     private UTime _clean;
     private UTime _fullSized;
     private UTime _undegraded;
-    private readonly UTime _scrubbed = UTime.From(start);
+    private UTime _scrubbed = UTime.From(testClock?.Invoke() ?? start);
+    private UTime _deepScrubbed = UTime.From(testClock?.Invoke() ?? start);
+    private ScrubKind _requestedScrub;
 
     public long Bytes => recorded[ObjectStat.Bytes];
 
     private double Objects => recorded[ObjectStat.Objects];
+
+    /// <summary>The scrub runs before the next report in which the PG is clean.</summary>
+    public void RequestScrub(ScrubKind kind) => _requestedScrub = kind > _requestedScrub ? kind : _requestedScrub;
 
     /// <summary>What the primary tells now.</summary>
     /// <param name="isHeld">No client has worked since the last report.</param>
@@ -65,10 +73,11 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
         _last = now;
         _reports++;
         var epoch = map.Epoch;
+        var stamp = UTime.From(testClock?.Invoke() ?? now);
         if (_holders.Count > 0 && _holders.Count(map.IsUp) < PgEstimates.DataShardsOf(map, pool))
         {
-            TransitionTo(PgState.Down, epoch, UTime.From(now));
-            return Describe(placement, pool, epoch, 0, UTime.From(now)) with { BlockedBy = [.. _holders.Where(osd => !map.IsUp(osd))] };
+            TransitionTo(PgState.Down, epoch, stamp);
+            return Describe(placement, pool, epoch, 0, stamp) with { BlockedBy = [.. _holders.Where(osd => !map.IsUp(osd))] };
         }
 
         var members = placement.Acting.Where(static osd => osd != CrushMapper.NoDevice).ToList();
@@ -76,15 +85,16 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
         var isActive = members.Count >= pool.MinSize;
         var missing = members.Sum(osd => _missing[osd]);
         var degraded = (long)Math.Ceiling((Objects * Math.Max(0, pool.Size - members.Count)) + missing);
-        TransitionTo(StateOf(isActive, members.Count < pool.Size, degraded > 0, missing > 0), epoch, UTime.From(now));
+        TransitionTo(StateOf(isActive, members.Count < pool.Size, degraded > 0, missing > 0), epoch, stamp);
         if (_state.HasFlag(PgState.Clean))
         {
             _away.Clear(); // What they have is of no use any more.
             _holders.Clear();
+            RunScrub(stamp);
         }
 
         _holders.UnionWith(members.Where(osd => isActive && _missing[osd] <= 0));
-        return Describe(placement, pool, epoch, degraded, UTime.From(now));
+        return Describe(placement, pool, epoch, degraded, stamp);
     }
 
     private static PgState StateOf(bool isActive, bool isUndersized, bool isDegraded, bool isRecovering) =>
@@ -93,6 +103,13 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
         | (isDegraded ? PgState.Degraded : PgState.Unknown)
         | (isActive && isRecovering ? PgState.Recovering : PgState.Unknown)
         | (isActive && !isUndersized && !isDegraded ? PgState.Clean : PgState.Unknown);
+
+    private void RunScrub(UTime now)
+    {
+        _scrubbed = _requestedScrub >= ScrubKind.Shallow ? now : _scrubbed;
+        _deepScrubbed = _requestedScrub == ScrubKind.Deep ? now : _deepScrubbed;
+        _requestedScrub = ScrubKind.None;
+    }
 
     private void Move(IReadOnlyList<int> acting, List<int> members, uint epoch, DateTimeOffset now)
     {
@@ -164,7 +181,7 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
         LastEpochClean = _cleanEpoch,
         MappingEpoch = _mappingEpoch,
         LastScrubStamp = _scrubbed,
-        LastDeepScrubStamp = _scrubbed,
+        LastDeepScrubStamp = _deepScrubbed,
         LastCleanScrubStamp = _scrubbed,
         LogSize = Math.Min(3000, recorded[ObjectStat.Writes] + (long)_writes),
         OndiskLogSize = Math.Min(3000, recorded[ObjectStat.Writes] + (long)_writes),

@@ -1,3 +1,4 @@
+using MgrPlatform.DevCluster.Model;
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -16,6 +17,18 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
     private readonly Dictionary<PgId, PlacementGroup> _pgs = [];
     private Dictionary<PgId, PgPlacement> _places = [];
     private OsdMap? _map;
+
+    /// <inheritdoc cref="RecordedDaemonOptions.TestClock"/>
+    public Func<DateTimeOffset>? TestClock { get; init; }
+
+    /// <inheritdoc cref="PlacementGroup.RequestScrub"/>
+    internal void RequestScrub(PgId id, ScrubKind kind)
+    {
+        lock (_gate)
+        {
+            _pgs.GetValueOrDefault(id)?.RequestScrub(kind);
+        }
+    }
 
     /// <summary>The groups that an OSD leads of pools that are being made.</summary>
     internal IReadOnlyList<PgId> Creating(int osd, OsdMap map)
@@ -117,7 +130,8 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
                 recorded.Pg(name, id.Seed),
                 new ClientRate(rate.Reads * share, rate.ReadKb * share, rate.Writes * share, rate.WriteKb * share),
                 _map.Epoch,
-                now);
+                now,
+                TestClock);
             _pgs[id] = group;
         }
 

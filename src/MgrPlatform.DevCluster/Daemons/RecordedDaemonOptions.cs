@@ -22,4 +22,10 @@ public sealed record RecordedDaemonOptions
     public required Playback Playback { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>The time of a module's test, which the PGs' time stamps then follow; null for the real time.</summary>
+    public Func<DateTimeOffset>? TestClock { get; init; }
+
+    /// <summary>Called from any thread when an OSD has handled a scrub order of the manager.</summary>
+    public Action? ScrubOrderHandled { get; init; }
 }

@@ -17,8 +17,9 @@ namespace MgrPlatform.DevCluster.Fleet;
 /// <summary>One OSD of an <see cref="OsdFleet"/>. Only the fleet's loop calls the members that are not of its interface.</summary>
 internal sealed partial class FleetOsd : ISimulatedOsd
 {
+    public const OsdState Fullness = OsdState.NearFull | OsdState.BackfillFull | OsdState.Full;
+
     private const uint BeaconSeconds = 300;
-    private const OsdState Fullness = OsdState.NearFull | OsdState.BackfillFull | OsdState.Full;
 
     // Thousands of endpoints share the process, and their peers send the keepalives.
     private static readonly MessengerOptions Options = MessengerOptions.Default with
@@ -48,7 +49,7 @@ internal sealed partial class FleetOsd : ISimulatedOsd
         _machine = new OsdMachine(Id, _ => fleet.FindCreated(Id));
         var entity = new LocalEntity(EntityType.Osd, EntityAddressVector.Empty, identity.Former?.Nonce ?? MessengerEndpoint.NewNonce(), Id);
         _endpoint = fleet.CreateEndpoint(entity, Options);
-        Link = new OsdLink(Id, identity.Key, _endpoint, fleet.Wake);
+        Link = new OsdLink(Id, identity.Key, _endpoint, fleet);
         Reporter = new OsdReporter(Id, fleet);
     }
 

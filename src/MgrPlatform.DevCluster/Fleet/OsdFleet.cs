@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.DevCluster.Daemons;
+using MgrPlatform.DevCluster.Model;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
@@ -9,6 +10,7 @@ using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -88,6 +90,22 @@ public abstract class OsdFleet : IAsyncDisposable
     /// <summary>Makes the loop take another turn. Safe from any thread.</summary>
     internal void Wake() => _wakes.Writer.TryWrite(true);
 
+    /// <summary>Completes when the loop has carried out the order, or has ended. Safe from any thread.</summary>
+    internal async Task ScrubAsync(MOSDScrub2 order)
+    {
+        Task call = CallAsync(() =>
+        {
+            foreach (var shard in order.Pgs)
+            {
+                Scrub(shard.Pg, order.Deep || order.Repair ? ScrubKind.Deep : ScrubKind.Shallow);
+            }
+
+            return true;
+        });
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Options.ScrubOrderHandled?.Invoke();
+    }
+
     internal MessengerEndpoint CreateEndpoint(LocalEntity entity, MessengerOptions options) =>
         new(entity, options, _transport, Options.Time, _endpointLogger);
 
@@ -102,6 +120,8 @@ public abstract class OsdFleet : IAsyncDisposable
 
     /// <summary>The value that replaces a recorded counter, or null. Called from any thread.</summary>
     internal virtual ulong? OverrideCounter(string path, OsdStat stat) => null;
+
+    private protected abstract void Scrub(PgId pg, ScrubKind kind);
 
     /// <summary>Brings the data up to date.</summary>
     /// <returns>The OSDs that should report at once.</returns>

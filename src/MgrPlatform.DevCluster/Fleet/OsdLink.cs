@@ -11,7 +11,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.DevCluster.Fleet;
 
 /// <summary>Keeps one simulated OSD connected to a monitor and to the active manager. Only the fleet's loop calls it.</summary>
-internal sealed class OsdLink(int osd, CephxKey key, MessengerEndpoint endpoint, Action wake)
+internal sealed class OsdLink(int osd, CephxKey key, MessengerEndpoint endpoint, OsdFleet fleet)
 {
     public static readonly ConnectionMode[] Modes = [ConnectionMode.Crc, ConnectionMode.Secure];
 
@@ -111,7 +111,7 @@ internal sealed class OsdLink(int osd, CephxKey key, MessengerEndpoint endpoint,
 
     private OsdSession Connect(EntityType peer, EntityAddressVector addresses, IClientAuthenticator login)
     {
-        var session = new OsdSession(wake);
+        var session = new OsdSession(fleet);
         var options = new ConnectOptions(peer, PeerPolicy.Lossy, () => login, session) { Modes = Modes };
         session.Connection = endpoint.Connect(addresses, options);
         return session;

@@ -2,14 +2,15 @@ using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Messages.Osd;
 
 namespace MgrPlatform.DevCluster.Fleet;
 
 /// <summary>
-/// One connection of a simulated OSD to a monitor or a manager. It only records its state for the fleet's loop. The maps that a monitor
-/// sends are not decoded, because the fleet follows them once for all OSDs.
+/// One connection of a simulated OSD to a monitor or a manager. It records its state for the fleet's loop, and passes on scrub
+/// orders. The maps that a monitor sends are not decoded, because the fleet follows them once for all OSDs.
 /// </summary>
-internal sealed class OsdSession(Action wake) : IPeerHandler
+internal sealed class OsdSession(OsdFleet fleet) : IPeerHandler
 {
     private volatile bool _isReady;
     private volatile CloseReason? _closed;
@@ -40,7 +41,7 @@ internal sealed class OsdSession(Action wake) : IPeerHandler
     public ValueTask OnReadyAsync(PeerConnection connection)
     {
         _isReady = true;
-        wake();
+        fleet.Wake();
         return ValueTask.CompletedTask;
     }
 
@@ -49,10 +50,12 @@ internal sealed class OsdSession(Action wake) : IPeerHandler
         if ((MessageType)message.Header.Type == MessageType.MgrConfigure && message.Decode() is MMgrConfigure configuration)
         {
             _configuration = configuration;
-            wake();
+            fleet.Wake();
         }
 
-        return ValueTask.CompletedTask;
+        return (MessageType)message.Header.Type == MessageType.OsdScrub2 && message.Decode() is MOSDScrub2 order
+            ? new ValueTask(fleet.ScrubAsync(order))
+            : ValueTask.CompletedTask;
     }
 
     public ValueTask OnInterruptedAsync(PeerConnection connection, CloseReason reason) => ValueTask.CompletedTask;
@@ -62,7 +65,7 @@ internal sealed class OsdSession(Action wake) : IPeerHandler
     public ValueTask OnClosedAsync(PeerConnection connection, CloseReason reason)
     {
         _closed = reason;
-        wake();
+        fleet.Wake();
         return ValueTask.CompletedTask;
     }
 }

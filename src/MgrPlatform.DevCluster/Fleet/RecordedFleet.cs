@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.DevCluster.Daemons;
+using MgrPlatform.DevCluster.Model;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
@@ -73,6 +74,8 @@ public sealed class RecordedFleet : OsdFleet, ISimulatedOsd
 
     // The recorded clients change the PGs all the time, so every report includes them.
     internal override MPGStats Report(int osd, bool withPgs) => _pgs.Report(osd, AppliedMap, Options.Playback.IsHeld);
+
+    private protected override void Scrub(PgId pg, ScrubKind kind) => _pgs.RequestScrub(pg, kind);
 
     private protected override int[] Update(OsdMap map, TimeSpan now, bool isTick)
     {

@@ -44,7 +44,7 @@ public sealed partial class ReplicaFleet : OsdFleet
 
     internal override OsdMap AppliedMap => _model.Map;
 
-    private UTime Now => UTime.From(Options.Time.GetUtcNow());
+    private UTime Now => TimeOf(Options);
 
     /// <summary>Loads the model and follows the monitors. No OSD runs yet.</summary>
     /// <exception cref="Client.ClientException">The monitors refuse the fleet's key, or do not respond.</exception>
@@ -85,6 +85,29 @@ public sealed partial class ReplicaFleet : OsdFleet
         return _model.BackfillSpeed = bytesPerSecond;
     });
 
+    /// <inheritdoc cref="ClusterModel.DeletionSpeed"/>
+    public Task<double?> GetDeletionSpeedAsync() => CallAsync(() => _model.DeletionSpeed);
+
+    public Task SetDeletionSpeedAsync(double? bytesPerSecond) => CallAsync(() =>
+    {
+        ScheduleSave();
+        return _model.DeletionSpeed = bytesPerSecond;
+    });
+
+    /// <inheritdoc cref="ClusterModel.FinishBackfill"/>
+    public Task FinishBackfillAsync() => CallAsync(() =>
+    {
+        _model.FinishBackfill(Now);
+        return true;
+    });
+
+    /// <summary>Completes when the fleet has received the maps and options that the monitors have sent so far.</summary>
+    public Task CatchUpAsync(CancellationToken cancellationToken) => Monitors.GetVersionAsync("osdmap", limit: null, cancellationToken);
+
+    /// <summary>Whether the OSD map shows how full the OSDs are.</summary>
+    public Task<bool> IsFullnessPublishedAsync() => CallAsync(() => Enumerable.Range(0, _model.Map.Client.MaxOsd)
+        .All(osd => !_model.Map.IsUp(osd) || _model.FullnessOf(osd) == (_model.Map.StateOf(osd) & FleetOsd.Fullness)));
+
     /// <summary>Closes all connections and saves the model. The OSDs stay up in the map for the next run.</summary>
     public override async ValueTask DisposeAsync()
     {
@@ -110,8 +133,11 @@ public sealed partial class ReplicaFleet : OsdFleet
         _ => null,
     };
 
+    private protected override void Scrub(PgId pg, ScrubKind kind) => _model.RequestScrub(pg, kind, Now);
+
     private protected override int[] Update(OsdMap map, TimeSpan now, bool isTick)
     {
+        _model.SetPgLimit(PgLimitOf(Monitors.Maps.Config), Now);
         if (isTick)
         {
             // Before a new map is applied, so that its PGs are seen waiting for backfill at any speed.
@@ -149,25 +175,40 @@ public sealed partial class ReplicaFleet : OsdFleet
             yield return new MOSDPGTemp(epoch, epoch, changes, Forced: false);
         }
 
-        foreach (var (id, pool) in _model.Map.Client.Pools.Where(static pool => pool.Value.PgCountPending < pool.Value.PgCount))
+        foreach (var (source, isReady) in _model.FindMergeReports())
         {
-            yield return new MOSDPGReadyToMerge(epoch, new PgId(id, pool.PgCount - 1), default, default, epoch, epoch, Ready: true);
+            yield return new MOSDPGReadyToMerge(epoch, source, default, default, epoch, epoch, isReady);
         }
+    }
+
+    private static UTime TimeOf(RecordedDaemonOptions options) => UTime.From(options.TestClock?.Invoke() ?? options.Time.GetUtcNow());
+
+    /// <param name="options">Those that the monitors have for all OSDs.</param>
+    private static int PgLimitOf(IReadOnlyDictionary<string, string>? options)
+    {
+        return (int)Math.Min(int.MaxValue, Read("mon_max_pg_per_osd", 250) * Read("osd_max_pg_per_osd_hard_ratio", 3));
+
+        double Read(string name, double preset) =>
+            double.TryParse(options?.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var value) && value >= 1 ? value : preset;
     }
 
     private static ClusterModel LoadModel(FleetOptions options)
     {
         var snapshot = options.Snapshot;
-        var metadata = snapshot.Metadata;
-        var state = StateFile.Read(options.StateFile) ?? new ModelState(snapshot.OsdMap, snapshot.PgMap);
+        var now = TimeOf(options.Daemon);
+        var state = StateFile.Read(options.StateFile) ?? new ModelState(snapshot.OsdMap, InitialStatistics(options, now));
         state = state with { BackfillSpeed = options.BackfillSpeed ?? state.BackfillSpeed };
-        return new ClusterModel(state, DeviceSize, UTime.From(options.Daemon.Time.GetUtcNow()));
+        return new ClusterModel(state, osd => OsdDevices.Of(snapshot.Metadata.GetValueOrDefault($"osd.{osd}")), now);
+    }
 
-        ulong? DeviceSize(int osd) =>
-            metadata.GetValueOrDefault($"osd.{osd}")?.GetValueOrDefault("bluestore_bdev_size") is { } text
-            && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size) && size > 0
-                ? size
-                : null;
+    /// <summary>In a test, the snapshot counts as taken when the test clock starts.</summary>
+    private static PgMapImage InitialStatistics(FleetOptions options, UTime now)
+    {
+        var statistics = options.Snapshot.PgMap;
+        var taken = UTime.From(options.Snapshot.Created);
+        return options.Daemon.TestClock is null
+            ? statistics
+            : statistics with { Pgs = statistics.Pgs.ToDictionary(static pg => pg.Key, pg => PgStamps.Shift(pg.Value, taken, now)) };
     }
 
     /// <summary>An OSD that was added to the replica runs the same software as the others, on its host in the CRUSH map.</summary>

@@ -9,12 +9,13 @@ namespace MgrPlatform.DevCluster.Fleet;
 
 /// <summary>
 /// Stores a <see cref="ModelState"/>. The file is compressed with gzip and holds, in Ceph's encodings: a text that names the kind of
-/// file, the format number, the backfill speed, the OSD map, the PG map, and the copies of each PG.
+/// file, the format number, the backfill speed, the OSD map, the PG map, and the copies of each PG. Format 2 adds the
+/// deletion speed, which is negative for the default, and the strays of each OSD.
 /// </summary>
 internal static class StateFile
 {
     private const string Kind = "mgrp-replica-state";
-    private const uint Format = 1;
+    private const uint Format = 2;
 
     private static readonly Codec<PgCopy[]> CopiesCodec = Codecs.List(new Codec<PgCopy>(
         static (ref reader) => new PgCopy(reader.ReadInt32(), reader.ReadSByte(), reader.ReadDouble()),
@@ -25,6 +26,16 @@ internal static class StateFile
             writer.WriteDouble(copy.Share);
         },
         sizeof(int) + sizeof(sbyte) + sizeof(double)));
+
+    private static readonly Codec<StrayCopy[]> StraysCodec = Codecs.List(new Codec<StrayCopy>(
+        static (ref reader) => new StrayCopy(reader.Read<PgId>(), reader.ReadSByte(), Footprint.Of(reader.Read<StoreStatfs>())),
+        static (writer, stray) =>
+        {
+            writer.Write(stray.Pg);
+            writer.WriteSByte(stray.Shard);
+            writer.Write(stray.Left.WriteTo(StoreStatfs.Zero));
+        },
+        PgId.MinimumSize + sizeof(sbyte) + StoreStatfs.MinimumSize));
 
     /// <returns>Null if there is no such file.</returns>
     /// <exception cref="IOException">The file is damaged or of a newer format.</exception>
@@ -58,6 +69,8 @@ internal static class StateFile
         writer.Write(state.Map);
         writer.Write(state.Statistics);
         writer.WriteMap(state.Copies ?? new Dictionary<PgId, PgCopy[]>(), Codecs.Of<PgId>(), CopiesCodec);
+        writer.WriteDouble(state.DeletionSpeed ?? -1);
+        writer.WriteMap(state.Strays, Codecs.Int32, StraysCodec);
         var temporary = path + ".new";
         using (var file = File.Create(temporary))
         {
@@ -80,14 +93,19 @@ internal static class StateFile
             throw new InvalidDataException("it is another kind of file");
         }
 
-        if (reader.ReadUInt32() is var format && format != Format)
+        if (reader.ReadUInt32() is var format && format is 0 or > Format)
         {
-            throw new IOException($"{path} has format {format}, but this mgrp reads format {Format}; upgrade mgrp, or use another --dir");
+            throw new IOException($"{path} has format {format}, but this mgrp reads 1 to {Format}; upgrade mgrp, or use another --dir");
         }
 
         var speed = reader.ReadDouble();
         var map = reader.Read<OsdMap>();
         var statistics = reader.Read<PgMapImage>();
-        return new ModelState(map, statistics) { BackfillSpeed = speed, Copies = reader.ReadMap(Codecs.Of<PgId>(), CopiesCodec) };
+        var state = new ModelState(map, statistics) { BackfillSpeed = speed, Copies = reader.ReadMap(Codecs.Of<PgId>(), CopiesCodec) };
+        return format == 1 ? state : state with
+        {
+            DeletionSpeed = reader.ReadDouble() is >= 0 and var deletion ? deletion : null,
+            Strays = reader.ReadMap(Codecs.Int32, StraysCodec),
+        };
     }
 }

@@ -13,7 +13,8 @@ internal sealed class BackfillRound(PgLedger ledger, double bytesPerOsd, UTime n
     private readonly Dictionary<int, double> _sent = [];
     private readonly Dictionary<int, double> _received = [];
 
-    public void Run()
+    /// <returns>Whether any data has moved.</returns>
+    public bool Run()
     {
         foreach (var pg in ledger.Queue.OrderBy(static pg => !pg.Stat.State.HasFlag(PgState.Degraded)).ToList())
         {
@@ -29,6 +30,7 @@ internal sealed class BackfillRound(PgLedger ledger, double bytesPerOsd, UTime n
         }
 
         ledger.Queue.RemoveAll(static pg => !pg.IsQueued);
+        return _sent.Count > 0;
     }
 
     private static double SizeOf(ModelPg pg) => Math.Max(1, pg.Footprint.Used);

@@ -23,16 +23,18 @@ internal sealed class ClusterModel
     private const ulong SlowestDefaultSpeed = 1 << 20;
     private const int DefaultSecondsPerOsd = 300;
 
+    /// <summary>By default, Ceph deletes six objects per second from a hard disk, which is slower than it backfills them.</summary>
+    private const double DefaultDeletionRatio = 0.5;
+
     private readonly SortedDictionary<long, ModelPool> _pools = [];
     private readonly PgLedger _ledger;
-    private readonly Func<int, ulong?> _deviceSize;
+    private readonly Func<int, OsdDevices> _devices;
     private readonly List<ModelPg> _transient;
     private PgMapper _mapper;
 
-    /// <param name="deviceSize">The size of an OSD according to its metadata.</param>
-    public ClusterModel(ModelState state, Func<int, ulong?> deviceSize, UTime now)
+    public ClusterModel(ModelState state, Func<int, OsdDevices> devices, UTime now)
     {
-        _deviceSize = deviceSize;
+        _devices = devices;
         _ledger = new PgLedger(state.Map);
         _mapper = new PgMapper(state.Map);
         _mapper.ComputeAll();
@@ -40,25 +42,38 @@ internal sealed class ClusterModel
         List<ModelPg> outdated = [];
         foreach (var id in Map.Client.Pools.Keys)
         {
-            _pools[id] = PoolLoader.Load(id, state, _mapper, beforeFailures, outdated);
-            _pools[id].Pgs.ForEach(_ledger.Add);
+            _pools[id] = PoolLoader.Load(id, state, _mapper, beforeFailures, outdated, now);
+        }
+
+        var strays = new StrayLoader(state, Pgs);
+        foreach (var pool in _pools.Values)
+        {
+            PoolLoader.EstimateFootprints(pool, strays.NeededUsage(pool.Id));
+            pool.Pgs.ForEach(_ledger.Add);
         }
 
         var usage = state.Statistics.PoolStatfs.ToLookup(
             static pair => pair.Key.Osd, static pair => KeyValuePair.Create(pair.Key.Pool, pair.Value));
-        foreach (var osd in OsdIds(Map))
+        foreach (var id in OsdIds(Map))
         {
-            _ledger.Osd(osd).Calibrate(state.Statistics.Osds.GetValueOrDefault(osd), usage[osd]);
+            var osd = _ledger.Osd(id);
+            osd.DbSize = devices(id).Db;
+            strays.Find(id, osd, usage[id]).ToList().ForEach(osd.AddStray);
+            osd.Calibrate(state.Statistics.Osds.GetValueOrDefault(id), usage[id]);
         }
 
         AssumeCapacities();
         outdated.ForEach(pg => _ledger.Update(pg, now));
         _transient = [.. Pgs.Where(static pg => (pg.Stat.State & Transient) != 0)];
         BackfillSpeed = state.BackfillSpeed ?? DefaultSpeed();
+        DeletionSpeed = state.DeletionSpeed;
     }
 
     /// <summary>The bytes per second that each OSD can send and receive. 0 stops the model's time, and infinity is allowed.</summary>
     public double BackfillSpeed { get; set; }
+
+    /// <summary>The bytes per second at which each OSD deletes its strays; null for half the backfill speed.</summary>
+    public double? DeletionSpeed { get; set; }
 
     public OsdMap Map => _ledger.Map;
 
@@ -96,22 +111,45 @@ internal sealed class ClusterModel
         // A manager discards the usage of an OSD that is out.
         _ledger.Changed.UnionWith(OsdIds(map).Where(osd => map.IsIn(osd) && !before.IsIn(osd)));
         AssumeCapacities();
+        _ledger.ResumeWithheld(now);
+    }
+
+    /// <summary>An OSD that has this many PGs, including its strays, creates no more.</summary>
+    public void SetPgLimit(int limit, UTime now)
+    {
+        if (limit != _ledger.PgLimit)
+        {
+            _ledger.PgLimit = limit;
+            _ledger.ResumeWithheld(now);
+        }
     }
 
     public void Advance(TimeSpan elapsed, UTime now)
     {
-        if (BackfillSpeed <= 0 || elapsed <= TimeSpan.Zero)
+        if (elapsed > TimeSpan.Zero)
+        {
+            var deletionSpeed = DeletionSpeed ?? (BackfillSpeed * DefaultDeletionRatio);
+            Work(BackfillSpeed * elapsed.TotalSeconds, deletionSpeed * elapsed.TotalSeconds, now);
+        }
+    }
+
+    /// <summary>Completes all backfill that can proceed. It also deletes all strays, unless deletion has its own speed.</summary>
+    public void FinishBackfill(UTime now) =>
+        Work(double.PositiveInfinity, DeletionSpeed is null or double.PositiveInfinity ? double.PositiveInfinity : 0, now);
+
+    /// <summary>The scrub runs as soon as the PG is clean, and takes no time.</summary>
+    public void RequestScrub(PgId id, ScrubKind kind, UTime now)
+    {
+        if (FindPg(id) is not { } pg || kind <= pg.Scrub)
         {
             return;
         }
 
-        foreach (var pg in _transient.Where(static pg => (pg.Stat.State & Transient) != 0))
+        pg.Scrub = kind;
+        if (pg.Stat.State.HasFlag(PgState.Clean))
         {
             _ledger.Update(pg, now);
         }
-
-        _transient.Clear();
-        new BackfillRound(_ledger, BackfillSpeed * elapsed.TotalSeconds, now).Run();
     }
 
     /// <inheritdoc cref="PoolChanges.Fill"/>
@@ -141,8 +179,33 @@ internal sealed class ClusterModel
     public OsdState FullnessOf(int osd) => _ledger.Osd(osd).Fullness(Map);
 
     /// <summary>The PGs of new pools that this OSD must report to the monitors as created.</summary>
-    public IEnumerable<PgId> FindCreated(int osd) =>
-        _pools.Values.Any(IsCreating) ? _ledger.Osd(osd).Primaries.Where(static pg => IsCreating(pg.Pool)).Select(static pg => pg.Id) : [];
+    public IEnumerable<PgId> FindCreated(int osd) => _pools.Values.Any(IsCreating)
+        ? _ledger.Osd(osd).Primaries.Where(pg => IsCreating(pg.Pool) && !_ledger.Withheld.ContainsKey(pg.Id)).Select(static pg => pg.Id)
+        : [];
+
+    /// <summary>
+    /// What the primaries report about the pending merges: ready when both PGs are clean, and not ready when one of them lacks an OSD.
+    /// While they backfill, they stay inactive and report nothing.
+    /// </summary>
+    public IEnumerable<(PgId Source, bool IsReady)> FindMergeReports()
+    {
+        foreach (var pool in _pools.Values)
+        {
+            if (pool.PendingMerge is not var (source, target))
+            {
+                continue;
+            }
+
+            if ((source.Stat.State & target.Stat.State).HasFlag(PgState.Clean))
+            {
+                yield return (source.Id, source.Stat.Acting.SequenceEqual(target.Stat.Acting));
+            }
+            else if ((source.Stat.State | target.Stat.State).HasFlag(PgState.Undersized))
+            {
+                yield return (source.Id, false);
+            }
+        }
+    }
 
     /// <summary>The changes that would make the map's <c>pg_temp</c> match the acting sets. An empty list removes an entry.</summary>
     public SortedDictionary<PgId, int[]> FindPgTempChanges()
@@ -159,7 +222,7 @@ internal sealed class ClusterModel
 
         foreach (var id in Map.Client.PgTemp.Keys)
         {
-            if (_pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Pgs.Count && !pool.Pgs[(int)id.Seed].IsRemapped)
+            if (FindPg(id) is { IsRemapped: false })
             {
                 changes[id] = [];
             }
@@ -174,7 +237,9 @@ internal sealed class ClusterModel
     public ModelState Save() => new(Map, Describe(static _ => true))
     {
         Copies = Pgs.ToDictionary(static pg => pg.Id, static pg => pg.Copies.ToArray()),
+        Strays = OsdIds(Map).ToDictionary(static osd => osd, osd => _ledger.Osd(osd).Strays.ToArray()),
         BackfillSpeed = BackfillSpeed,
+        DeletionSpeed = DeletionSpeed,
     };
 
     private static IEnumerable<int> OsdIds(OsdMap map) => Enumerable.Range(0, map.Client.MaxOsd).Where(map.Exists);
@@ -184,6 +249,44 @@ internal sealed class ClusterModel
     private static bool IsErased(int osd, OsdMap before, OsdMap after) => !after.Exists(osd)
         || before.Daemons.Uuids[osd] != after.Daemons.Uuids[osd]
         || (after.StateOf(osd) & ~before.StateOf(osd)).HasFlag(OsdState.Destroyed);
+
+    private ModelPg? FindPg(PgId id) =>
+        _pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Pgs.Count ? pool.Pgs[(int)id.Seed] : null;
+
+    /// <summary>Both amounts are for each OSD.</summary>
+    private void Work(double backfillBytes, double deletionBytes, UTime now)
+    {
+        if (backfillBytes > 0)
+        {
+            EndTransientStates(now);
+        }
+
+        // Deletion makes room for more PGs and more backfill, and that leaves more to delete.
+        bool hasProgressed;
+        do
+        {
+            hasProgressed = backfillBytes > 0 && new BackfillRound(_ledger, backfillBytes, now).Run();
+            hasProgressed |= _ledger.DeleteStrays(deletionBytes);
+            hasProgressed |= _ledger.ResumeWithheld(now);
+            deletionBytes = double.IsFinite(deletionBytes) ? 0 : deletionBytes;
+        }
+        while (hasProgressed && double.IsInfinity(backfillBytes));
+    }
+
+    private void EndTransientStates(UTime now)
+    {
+        foreach (var pg in _transient.Where(static pg => (pg.Stat.State & Transient) != 0))
+        {
+            if (pg.Stat.State.HasFlag(PgState.Scrubbing))
+            {
+                pg.Scrub = pg.Stat.State.HasFlag(PgState.DeepScrub) ? ScrubKind.Deep : ScrubKind.Shallow;
+            }
+
+            _ledger.Update(pg, now);
+        }
+
+        _transient.Clear();
+    }
 
     private PgMapImage Describe(Func<int, bool> isWanted)
     {
@@ -213,6 +316,7 @@ internal sealed class ClusterModel
         _pools.Remove(id);
         foreach (var osd in _ledger.Osds.Values)
         {
+            osd.TakeStrays(stray => stray.Pg.Pool == id);
             osd.DropUnknownData(id);
         }
     }
@@ -234,7 +338,8 @@ internal sealed class ClusterModel
         {
             cursor.MoveTo(pg.Id.Seed);
             var hasMoved = cursor.UpPrimary != pg.UpPrimary || !cursor.Up.SequenceEqual(pg.Up);
-            if (hasMoved || hasNewSize || resized.Contains(pg) || (affected.Count > 0 && HasCopyOn(pg, affected)))
+            var hasNewMerge = pg.IsPeered && pg.Stat.State.HasFlag(PgState.Premerge) != pool.IsMerging(pg);
+            if (hasMoved || hasNewSize || hasNewMerge || resized.Contains(pg) || (affected.Count > 0 && HasCopyOn(pg, affected)))
             {
                 pg.Up = cursor.Up.ToArray();
                 pg.UpPrimary = cursor.UpPrimary;
@@ -258,7 +363,10 @@ internal sealed class ClusterModel
             var known = _ledger.Osds.Where(static pair => pair.Value.HasCapacity).ToList();
             var twin = known.Find(pair => weight > 0 && crush.WeightOf(pair.Key) == weight).Value;
             var byWeight = (ulong)((weight > 0 ? weight : 0x10000) * BytesPerCrushWeight);
-            _ledger.Osd(id).AssumeCapacity(twin?.Stat.Statfs.Total ?? _deviceSize(id) ?? byWeight, known.FirstOrDefault().Value?.Stat);
+            var devices = _devices(id);
+            var size = twin?.Stat.Statfs.Total ?? (devices.Main + devices.Db) ?? byWeight;
+            _ledger.Osd(id).DbSize = devices.Db;
+            _ledger.Osd(id).AssumeCapacity(size, known.FirstOrDefault().Value?.Stat);
         }
     }
 

@@ -9,6 +9,7 @@ internal sealed class ModelOsd
     private const int KibShift = 10;
 
     private readonly SortedDictionary<long, PoolUsage> _pools = [];
+    private readonly List<StrayCopy> _strays = [];
     private OsdStat _initial = OsdStat.Zero;
     private Footprint _includedInInitial;
     private OsdStat? _current;
@@ -23,6 +24,15 @@ internal sealed class ModelOsd
     /// <summary>Whether its object store reports usage by pool. BlueStore does; MemStore and FileStore do not.</summary>
     public bool ReportsPools { get; private set; }
 
+    /// <summary>BlueStore counts a dedicated DB device as used in full, and keeps omap data there.</summary>
+    public ulong DbSize { get; set; }
+
+    /// <summary>The PGs and shards that it has created and not yet deleted.</summary>
+    public int PgCount => _copies;
+
+    /// <summary>In the order of their deletion.</summary>
+    public IReadOnlyList<StrayCopy> Strays => _strays;
+
     public OsdStat Stat => _current ??= Describe();
 
     public IEnumerable<KeyValuePair<long, StoreStatfs>> Pools =>
@@ -35,6 +45,48 @@ internal sealed class ModelOsd
         usage.Estimate = sign > 0 ? usage.Estimate + footprint : usage.Estimate - footprint;
         _copies += sign;
         _current = null;
+    }
+
+    /// <summary>The space of the copies that have been counted for a pool.</summary>
+    public Footprint EstimateOf(long pool) => _pools.GetValueOrDefault(pool)?.Estimate ?? default;
+
+    public void AddStray(StrayCopy stray)
+    {
+        _strays.Add(stray);
+        Count(stray.Pg.Pool, stray.Left, 1);
+    }
+
+    /// <summary>Stops counting some strays, and returns the space that they had.</summary>
+    /// <returns>Null if there were none.</returns>
+    public Footprint? TakeStrays(Predicate<StrayCopy> isWanted)
+    {
+        Footprint? total = null;
+        foreach (var stray in _strays.FindAll(isWanted))
+        {
+            Count(stray.Pg.Pool, stray.Left, -1);
+            total = (total ?? default) + stray.Left;
+        }
+
+        _strays.RemoveAll(isWanted);
+        return total;
+    }
+
+    /// <summary>Deletes one stray after the other.</summary>
+    public void DeleteStrays(double bytes)
+    {
+        while (_strays is [var stray, ..] && bytes > 0)
+        {
+            Count(stray.Pg.Pool, stray.Left, -1);
+            if (bytes < stray.Left.Used)
+            {
+                _strays[0] = stray with { Left = stray.Left.Times(1 - (bytes / stray.Left.Used)) };
+                Count(stray.Pg.Pool, _strays[0].Left, 1);
+                return;
+            }
+
+            _strays.RemoveAt(0);
+            bytes -= stray.Left.Used;
+        }
     }
 
     /// <summary>Ties the copies that have been counted to what the OSD reported for them.</summary>
@@ -62,12 +114,13 @@ internal sealed class ModelOsd
         _current = null;
     }
 
+    /// <param name="bytes">Including the DB device.</param>
     /// <param name="like">Another OSD of the cluster, whose kind of object store this one is assumed to have.</param>
     public void AssumeCapacity(ulong bytes, OsdStat? like)
     {
         _initial = new OsdStat
         {
-            Statfs = StoreStatfs.Zero with { Total = bytes, Available = bytes },
+            Statfs = StoreStatfs.Zero with { Total = bytes, Available = bytes - Math.Min(bytes, DbSize) },
             OsdCount = 1,
             PerPoolOsdCount = like?.PerPoolOsdCount ?? 1,
             PerPoolOmapOsdCount = like?.PerPoolOmapOsdCount ?? 1,
@@ -91,6 +144,7 @@ internal sealed class ModelOsd
 
     public void Erase()
     {
+        TakeStrays(static _ => true);
         foreach (var usage in _pools.Values)
         {
             usage.InitialEstimate = default;
@@ -133,7 +187,8 @@ internal sealed class ModelOsd
             statfs = (Footprint.Of(statfs) + change).WriteTo(statfs);
         }
 
-        var available = Int128.Clamp((Int128)statfs.Available - change.Used, 0, statfs.Total);
+        var growth = DbSize > 0 ? change.Allocated : change.Used;
+        var available = Int128.Clamp((Int128)statfs.Available - growth, 0, statfs.Total);
         statfs = statfs with { Available = (ulong)available };
         return _initial with
         {

@@ -29,6 +29,9 @@ internal sealed class ModelPg(ModelPool pool, uint seed, PgStat stat)
     /// <summary>Whether it is in the backfill queue.</summary>
     public bool IsQueued { get; set; }
 
+    /// <summary>The scrub that was requested. It waits until the PG is clean.</summary>
+    public ScrubKind Scrub { get; set; }
+
     public long Objects => Stat.Stats[ObjectStat.Objects];
 
     public long Bytes => Stat.Stats[ObjectStat.Bytes];
@@ -46,6 +49,9 @@ internal sealed class ModelPg(ModelPool pool, uint seed, PgStat stat)
 
     /// <summary>The share of an OSD in this position of an up or acting set; 0 if it has no such copy.</summary>
     public double ShareOf(int osd, int position) => IndexOf(osd, pool.ShardAt(position)) is >= 0 and var at ? Copies[at].Share : 0;
+
+    /// <summary>Whether the OSD in this position of the up set has yet to create the PG.</summary>
+    public bool IsAbsentAt(int position) => Up[position] != NoOsd && IndexOf(Up[position], pool.ShardAt(position)) < 0;
 
     public void SetShare(int osd, int position, double share)
     {

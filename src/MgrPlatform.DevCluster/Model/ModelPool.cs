@@ -25,5 +25,13 @@ internal sealed class ModelPool
 
     public bool IsErasure => Settings.Type == PoolType.Erasure;
 
+    /// <summary>The two PGs that the manager has told to merge, or null.</summary>
+    public (ModelPg Source, ModelPg Target)? PendingMerge =>
+        Settings.PgCountPending is > 0 and var last && last + 1 == Settings.PgCount && Pgs.Count == Settings.PgCount
+            ? (Pgs[(int)last], Pgs[(int)PgMapper.StableModulo(last, last)])
+            : null;
+
+    public bool IsMerging(ModelPg pg) => PendingMerge is var (source, target) && (pg == source || pg == target);
+
     public sbyte ShardAt(int position) => IsErasure ? (sbyte)position : PgShard.NoShard;
 }

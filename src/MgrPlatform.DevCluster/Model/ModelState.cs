@@ -13,4 +13,10 @@ internal sealed record ModelState(OsdMap Map, PgMapImage Statistics)
 
     /// <summary>See <see cref="ClusterModel.BackfillSpeed"/>; null for the default.</summary>
     public double? BackfillSpeed { get; init; }
+
+    /// <inheritdoc cref="ClusterModel.DeletionSpeed"/>
+    public double? DeletionSpeed { get; init; }
+
+    /// <summary>By OSD, in the order of their deletion. Only a state with <see cref="Copies"/> has them.</summary>
+    public IReadOnlyDictionary<int, StrayCopy[]> Strays { get; init; } = new Dictionary<int, StrayCopy[]>();
 }

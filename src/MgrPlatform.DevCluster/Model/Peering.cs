@@ -13,14 +13,21 @@ internal static class Peering
     private const PgState Damage =
         PgState.Inconsistent | PgState.FailedRepair | PgState.SnapTrimError | PgState.RecoveryUnfound | PgState.BackfillUnfound;
 
-    /// <summary>Updates <see cref="ModelPg.Stat"/>, and deletes the copies that a clean PG no longer needs.</summary>
+    /// <summary>Updates <see cref="ModelPg.Stat"/>.</summary>
     /// <param name="backfill">One of <see cref="BackfillStates"/>, for the case that the PG needs backfill.</param>
     public static void Run(ModelPg pg, OsdMap map, PgState backfill, UTime now)
     {
         var targets = pg.FindTargets();
+        var isWithheld = targets.Exists(pg.IsAbsentAt);
 
         // An empty PG needs no backfill, but only the OSDs that had it know that it is empty.
-        if (pg.IsEmpty && (pg.IsNew || pg.ChooseActing(map).Count(map.IsUp) >= pg.Pool.DataShards))
+        if (pg.IsEmpty && pg.IsNew && isWithheld)
+        {
+            pg.Stat = Stamp(pg, PgState.Creating | PgState.Activating, pg.Up, pg.UpPrimary, map.Epoch, now);
+            return;
+        }
+
+        if (pg.IsEmpty && !isWithheld && (pg.IsNew || pg.ChooseActing(map).Count(map.IsUp) >= pg.Pool.DataShards))
         {
             targets.ForEach(position => pg.SetShare(pg.Up[position], position, 1));
             targets.Clear();
@@ -40,16 +47,12 @@ internal static class Peering
         var unfound = pg.Stat.Stats[ObjectStat.ObjectsUnfound];
         degraded = Math.Max(degraded, unfound);
         var state = pg.Stat.State & Damage;
-        state |= present >= settings.MinSize ? PgState.Active : PgState.Peered;
+        state |= isWithheld ? PgState.Activating : Availability(pg, present);
         state |= present < settings.Size ? PgState.Undersized : 0;
         state |= degraded > 0 ? PgState.Degraded : 0;
         state |= isRemapped ? PgState.Remapped : 0;
-        state |= targets.Count > 0 ? backfill : 0;
-        if (present >= settings.Size && targets.Count == 0 && unfound == 0)
-        {
-            state |= PgState.Clean;
-            pg.Copies.RemoveAll(copy => map.IsUp(copy.Osd) && !pg.IsIn(acting, copy));
-        }
+        state |= targets.Count > 0 && !isWithheld ? backfill : 0;
+        state |= present >= settings.Size && targets.Count == 0 && unfound == 0 ? PgState.Clean : 0;
 
         var primary = isRemapped ? settings.ToPgTemp(acting).First(static osd => osd != ModelPg.NoOsd) : pg.UpPrimary;
         pg.Stat = Stamp(pg, state, isRemapped ? acting : pg.Up, primary, map.Epoch, now) with
@@ -58,6 +61,16 @@ internal static class Peering
             AvailableNoMissing = degraded > 0 && unfound == 0 ? Shards(pg, acting) : [],
             BlockedBy = [],
         };
+    }
+
+    private static PgState Availability(ModelPg pg, int present)
+    {
+        if (pg.Pool.IsMerging(pg))
+        {
+            return PgState.Premerge | PgState.Peered;
+        }
+
+        return present >= pg.Pool.Settings.MinSize ? PgState.Active : PgState.Peered;
     }
 
     private static PgStat Unreadable(ModelPg pg, OsdMap map, UTime now)

@@ -23,7 +23,7 @@ internal sealed class PoolChanges(PgLedger ledger, ModelPool pool, UTime now)
         var widths = after > before ? pool.Pgs.ConvertAll(pg => PgEstimates.WidthOf(pg.Id.Seed, before)) : [];
         for (var seed = before; seed < after; seed++)
         {
-            var child = new ModelPg(pool, seed, PoolLoader.NewStat(ledger.Map));
+            var child = new ModelPg(pool, seed, PoolLoader.NewStat(ledger.Map, now));
             if (before > 0)
             {
                 var parent = (int)PgMapper.StableModulo(seed, before);

@@ -8,7 +8,7 @@ namespace MgrPlatform.DevCluster.Model;
 internal static class PoolLoader
 {
     /// <param name="outdated">Receives the PGs whose statistics do not match the OSD map.</param>
-    public static ModelPool Load(long id, ModelState state, PgMapper mapper, PgMapper beforeFailures, List<ModelPg> outdated)
+    public static ModelPool Load(long id, ModelState state, PgMapper mapper, PgMapper beforeFailures, List<ModelPg> outdated, UTime now)
     {
         var pool = new ModelPool(id, state.Map);
         var cursor = mapper.OpenPool(id);
@@ -16,7 +16,7 @@ internal static class PoolLoader
         {
             cursor.MoveTo(seed);
             var stat = state.Statistics.Pgs.GetValueOrDefault(new PgId(id, seed));
-            var pg = new ModelPg(pool, seed, stat is null or { State: PgState.Unknown } ? NewStat(state.Map) : stat)
+            var pg = new ModelPg(pool, seed, stat is null or { State: PgState.Unknown } ? NewStat(state.Map, now) : stat)
             {
                 Up = cursor.Up.ToArray(),
                 UpPrimary = cursor.UpPrimary,
@@ -41,21 +41,25 @@ internal static class PoolLoader
             {
                 outdated.Add(pg);
             }
+            else if (pg.IsPeered)
+            {
+                // It could not have peered if its backfill targets had not created it.
+                pg.FindTargets().FindAll(pg.IsAbsentAt).ForEach(position => pg.SetShare(pg.Up[position], position, 0));
+            }
         }
 
-        EstimateFootprints(pool, state.Statistics);
         return pool;
     }
 
     /// <summary>For a PG that no OSD has reported yet.</summary>
-    public static PgStat NewStat(OsdMap map) => new()
+    public static PgStat NewStat(OsdMap map, UTime now) => new()
     {
         UpPrimary = -1,
         ActingPrimary = -1,
         Created = map.Epoch,
-        LastScrubStamp = map.Client.Modified,
-        LastDeepScrubStamp = map.Client.Modified,
-        LastCleanScrubStamp = map.Client.Modified,
+        LastScrubStamp = now,
+        LastDeepScrubStamp = now,
+        LastCleanScrubStamp = now,
     };
 
     private static bool IsBlocked(PgStat stat, OsdMap map) => stat.State == PgState.Unknown
@@ -108,7 +112,8 @@ internal static class PoolLoader
     }
 
     /// <summary>Divides what the OSDs report for the pool among its PGs, so that compression and allocation overhead move too.</summary>
-    private static void EstimateFootprints(ModelPool pool, PgMapImage statistics)
+    /// <param name="usage">By OSD, the space of its copies.</param>
+    public static void EstimateFootprints(ModelPool pool, Dictionary<int, Footprint> usage)
     {
         // Omap sizes are known only after a deep scrub.
         var knowsOmap = pool.Pgs.Exists(static pg => pg.Stat.Stats[ObjectStat.OmapBytes] > 0);
@@ -120,9 +125,9 @@ internal static class PoolLoader
         {
             foreach (var copy in pg.Copies)
             {
-                if (statistics.PoolStatfs.TryGetValue((pool.Id, copy.Osd), out var statfs))
+                if (usage.TryGetValue(copy.Osd, out var footprint))
                 {
-                    reported += counted.Add(copy.Osd) ? Footprint.Of(statfs) : default;
+                    reported += counted.Add(copy.Osd) ? footprint : default;
                     bytes += pg.Bytes * copy.Share;
                     omap += pg.Stat.Stats[omapStat] * copy.Share;
                 }

@@ -15,6 +15,8 @@ public static class ClusterGenerator
     public const int MinOsds = GeneratedLayout.MinHosts;
     public const int MinPgs = 128;
     public const int MaxPgs = 131072;
+    public const ulong MinDbSize = 4UL << 30;
+    public const ulong MaxDbSize = 4UL << 40;
 
     internal const int DataShards = 4;
 
@@ -41,11 +43,12 @@ public static class ClusterGenerator
         Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)(osds * PgsPerOsd)), MinPgs, MaxPgs);
 
     /// <param name="pgs">Of all pools together; a power of two.</param>
-    public static ClusterSnapshot Generate(int osds, int pgs, DateTimeOffset now)
+    /// <param name="dbSize">The size of each hard disk's DB device; 0 for none.</param>
+    public static ClusterSnapshot Generate(int osds, int pgs, DateTimeOffset now, ulong dbSize = 0)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(osds, MinOsds);
         ArgumentOutOfRangeException.ThrowIfLessThan(pgs, MinPgs);
-        var layout = new GeneratedLayout(osds);
+        var layout = new GeneratedLayout(osds, dbSize);
         var map = MakeOsdMap(osds, pgs, layout, UTime.From(now));
         return new ClusterSnapshot
         {
@@ -190,7 +193,7 @@ public static class ClusterGenerator
             foreach (var (slot, osd) in host.Index())
             {
                 var device = $"sd{(char)('b' + slot)}";
-                metadata[$"osd.{osd}"] = new Dictionary<string, string>(recorded)
+                var fields = new Dictionary<string, string>(recorded)
                 {
                     ["hostname"] = host.Key,
                     ["osd_data"] = $"/var/lib/ceph/osd/ceph-{osd}",
@@ -201,7 +204,16 @@ public static class ClusterGenerator
                     ["rotational"] = layout.IsSsd(osd) ? "0" : "1",
                     ["devices"] = device,
                     ["device_ids"] = $"{device}=SIMULATED_{layout.ClassOf(osd).ToUpperInvariant()}_{osd:D6}",
+                    ["bluefs_dedicated_db"] = layout.DbSizeOf(osd) > 0 ? "1" : "0",
                 };
+                if (layout.DbSizeOf(osd) > 0)
+                {
+                    fields["bluefs_db_size"] = layout.DbSizeOf(osd).ToString(CultureInfo.InvariantCulture);
+                    fields["bluefs_db_type"] = "ssd";
+                    fields["bluefs_db_rotational"] = "0";
+                }
+
+                metadata[$"osd.{osd}"] = fields;
             }
         }
 

@@ -12,7 +12,7 @@ internal static class Differences
     public static IEnumerable<string> Of(ClusterSnapshot source) =>
     [
         "Object I/O: clients cannot read or write, and pools show no client traffic.",
-        "Scrubs do not run, and performance counters come from a recording of a small cluster.",
+        "Scrubs run only on request, and performance counters come from a recording of a small cluster.",
         .. OfDaemons(source),
         .. OfOsdMap(source.OsdMap),
         .. OfStatistics(source),

@@ -27,6 +27,7 @@ internal sealed class GeneratedLayout
     private static readonly string[] Types =
         ["osd", "host", "chassis", "rack", "row", "pdu", "pod", "room", "datacenter", "zone", "region", "root"];
 
+    private readonly ulong _dbSize;
     private readonly int[] _hostOf;
     private readonly int[] _classOf;
     private readonly List<CrushBucket?> _buckets = [];
@@ -34,8 +35,10 @@ internal sealed class GeneratedLayout
     private readonly SortedDictionary<int, int> _itemClasses = [];
     private readonly SortedDictionary<int, OrderedDictionary<int, int>> _shadows = [];
 
-    public GeneratedLayout(int osds)
+    /// <param name="dbSize">The size of each hard disk's DB device; 0 for none.</param>
+    public GeneratedLayout(int osds, ulong dbSize)
     {
+        _dbSize = dbSize;
         var hosts = Math.Max(MinHosts, (osds + OsdsPerHost - 1) / OsdsPerHost);
         _hostOf = [.. Enumerable.Range(0, osds).Select(osd => (int)((long)osd * hosts / osds))];
         _classOf = new int[osds];
@@ -68,7 +71,13 @@ internal sealed class GeneratedLayout
 
     public string HostOf(int osd) => $"node-{_hostOf[osd] + 1:D3}";
 
+    /// <summary>The size of the main device.</summary>
     public ulong SizeOf(int osd) => IsSsd(osd) ? SsdSize : HddSize;
+
+    public ulong DbSizeOf(int osd) => IsSsd(osd) ? 0 : _dbSize;
+
+    /// <summary>The size that BlueStore reports, from which a new OSD also takes its CRUSH weight.</summary>
+    public ulong TotalOf(int osd) => SizeOf(osd) + DbSizeOf(osd);
 
     private int ClassCount => HasSsds ? 2 : 1;
 
@@ -125,7 +134,7 @@ internal sealed class GeneratedLayout
     private int AddPlainBucket(string name, ushort type, int[] items)
     {
         // A CRUSH weight is the size in TiB, in units of 1/65536.
-        uint[] weights = [.. items.Select(item => item < 0 ? _buckets[-1 - item]!.Weight : (uint)(SizeOf(item) >> 24))];
+        uint[] weights = [.. items.Select(item => item < 0 ? _buckets[-1 - item]!.Weight : (uint)(TotalOf(item) >> 24))];
         var id = -1 - _buckets.Count;
         _buckets.Add(new CrushBucket(id, type, CrushAlgorithm.Straw2, 0, (uint)weights.Sum(static w => w), items, weights, []));
         _names[id] = name;

@@ -90,14 +90,15 @@ internal sealed class GeneratedStatistics(OsdMap map, GeneratedLayout layout)
 
     private OsdStat OsdStatOf(int osd, long stored)
     {
-        var total = layout.SizeOf(osd);
+        var metadataOnMain = layout.DbSizeOf(osd) > 0 ? 0 : MetadataBytes;
+        var available = layout.SizeOf(osd) - (ulong)(stored + metadataOnMain);
         return new OsdStat
         {
             OsdCount = 1,
             PerPoolOsdCount = 1,
             PerPoolOmapOsdCount = 1,
             PgCount = _copies[osd],
-            Statfs = new StoreStatfs(total, total - (ulong)(stored + MetadataBytes), 0, stored, stored, 0, 0, 0, 0, MetadataBytes),
+            Statfs = new StoreStatfs(layout.TotalOf(osd), available, 0, stored, stored, 0, 0, 0, 0, MetadataBytes),
         };
     }
 

@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
+using MgrPlatform.Wire.Messages.Osd;
 
 namespace MgrPlatform.Manager.Commands;
 
@@ -16,6 +17,8 @@ internal sealed class OwnCommandExecutor(
 {
     // Listings of all PGs take hundreds of megabytes each in a large cluster, so they are built one at a time.
     private readonly TaskScheduler _listings = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+
+    public Action? ScrubOrderSent { get; init; }
 
     public async Task<CommandResult> ExecuteAsync(CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)
     {
@@ -34,7 +37,10 @@ internal sealed class OwnCommandExecutor(
                 case OwnEffect.Send send:
                     foreach (var connection in connectionsOf(send.Osd))
                     {
-                        connection.Send(send.Message);
+                        if (connection.Send(send.Message) && send.Message is MOSDScrub2)
+                        {
+                            ScrubOrderSent?.Invoke();
+                        }
                     }
 
                     break;

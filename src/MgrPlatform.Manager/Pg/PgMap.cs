@@ -47,6 +47,9 @@ public sealed class PgMap
     /// <summary>The last statistics of OSDs that are down and of their PGs. They are applied with the first OSD map.</summary>
     public PgMapImage? Earlier { get => _earlier; init => _earlier = value; }
 
+    /// <summary>The time at which PGs are marked stale, if their time stamps do not follow the time of the steps.</summary>
+    public Func<DateTimeOffset>? PgClock { get; init; }
+
     /// <summary>As of the last step.</summary>
     public PgMapSnapshot Current { get; private set; }
 
@@ -200,7 +203,7 @@ public sealed class PgMap
             FollowOsds(map);
             if (mayHaveNewStalePgs)
             {
-                MarkStale(map, now);
+                MarkStale(map, PgClock is null ? now : UTime.From(PgClock()));
             }
         }
 

@@ -78,6 +78,12 @@ public sealed record ManagerOptions
     /// <summary>Changes the options of the module host, for the tools of module authors.</summary>
     public Func<ModuleHostOptions, ModuleHostOptions> AdjustHost { get; init; } = static options => options;
 
+    /// <summary>In a module's test, the time that the PGs' time stamps follow. The PG health checks must compare them with it.</summary>
+    public Func<DateTimeOffset>? PgClock { get; init; }
+
+    /// <summary>Called for each scrub order that is sent to an OSD, so that a module's test can wait for its effect.</summary>
+    public Action? ScrubOrderSent { get; init; }
+
     public DataSource DataSource { get; init; } = DataSource.Cluster;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

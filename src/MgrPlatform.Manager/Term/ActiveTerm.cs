@@ -100,14 +100,17 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
         var executor = new OwnCommandExecutor(
-            _pgDocuments, OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(client).FetchAsync);
+            _pgDocuments, OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(client).FetchAsync)
+        {
+            ScrubOrderSent = options.ScrubOrderSent,
+        };
         _dispatcher = sender.Dispatcher = new CommandDispatcher(Host, executor, options.CommandTimeout, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
         _builtins = new AdminSocketBuiltins(() => backend.Identity.CephVersion, () => ManagerTellCommands.With(_dispatcher.Table));
         _steering = new PoolSteering(sender.SendOwnAsync, loggers.CreateLogger<PoolSteering>());
         _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
         _watch = new MonitorWatch(_state, Backend.Apply, _logger);
-        _reporter = new MonitorReporter(monitors, Backend, _state, _daemons, _services, _logger);
+        _reporter = new MonitorReporter(monitors, Backend, _state, _daemons, _services, _logger) { PgClock = options.PgClock };
         _server = new DaemonServer(_daemons, new DaemonServerOptions(), this, _time, loggers.CreateLogger<DaemonServer>());
         // Another nonce each term: the monitors blocklist the address of a manager that was replaced.
         _endpoint = new MessengerEndpoint(
@@ -320,7 +323,11 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private void Begin()
     {
         var now = _time.GetUtcNow();
-        var pgMap = new PgMap(new PgMapOptions(), UTime.From(now)) { Earlier = _options.EarlierStatistics?.Invoke() };
+        var pgMap = new PgMap(new PgMapOptions(), UTime.From(now))
+        {
+            Earlier = _options.EarlierStatistics?.Invoke(),
+            PgClock = _options.PgClock,
+        };
         _pgs = new PgCollector(pgMap, _pgDocuments);
         if (_monitors.Maps.OsdMap is { } osdMap)
         {

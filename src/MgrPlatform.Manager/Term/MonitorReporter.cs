@@ -19,6 +19,9 @@ internal sealed partial class MonitorReporter(
     private PgEvaluation? _evaluation;
     private string _heldBack = ""; // Why the last report to the monitors was not sent.
 
+    /// <inheritdoc cref="Settings.ManagerOptions.PgClock"/>
+    public Func<DateTimeOffset>? PgClock { get; init; }
+
     public async Task ReportAsync(PgMapSnapshot map, DateTimeOffset now)
     {
         if (!map.IsReady)
@@ -28,7 +31,7 @@ internal sealed partial class MonitorReporter(
 
         backend.Health.Set("daemons", DaemonHealth.Checks(daemons.HealthMetrics()));
         var health = new PgHealthOptions(state.Config) { Release = state.Release };
-        _evaluation = PgEvaluation.Of(map, state.MonitorRelease, health, UTime.From(now), _evaluation);
+        _evaluation = PgEvaluation.Of(map, state.MonitorRelease, health, UTime.From(PgClock?.Invoke() ?? now), _evaluation);
         if (_evaluation.Problem is { } problem)
         {
             HoldBack(problem);

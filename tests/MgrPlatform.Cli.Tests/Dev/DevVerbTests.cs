@@ -77,6 +77,7 @@ public sealed class DevVerbTests : IAsyncDisposable
     [InlineData("--osds", "3001", "--osds must be 0 to 3000")]
     [InlineData("--pgs", "1000", "--pgs must be a power of two")]
     [InlineData("--from", "/no/such.snapshot", "/no/such.snapshot")]
+    [InlineData("--db-size", "300G", "--db-size needs --osds")]
     [InlineData("--backfill-speed", "fast", "is not a backfill speed")]
     [InlineData("--osds", "many", "mgrp: Cannot parse argument 'many' for option '--osds'; see 'mgrp dev --help'")]
     [InlineData("--dir", "/proc/here", "choose a writable --dir")]

@@ -99,6 +99,73 @@ public sealed class TestClusterTests
         Assert.Empty((await cluster.GetAsync("osd_map"))["pg_temp"]!.AsArray());
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(8)]
+    public async Task Scrub_stamps_and_their_health_check_follow_the_clock(int? osds)
+    {
+        await using var cluster = await Cluster.StartAsync(_folder, new() { Osds = osds });
+        await cluster.CephAsync("config set global osd_deep_scrub_interval 60");
+        async Task<JsonNode> FirstPgAsync() => (await cluster.GetAsync("pg_stats"))["pg_stats"]![0]!;
+        Assert.StartsWith("2026-01-01T00:00:00", $"{(await FirstPgAsync())["last_deep_scrub_stamp"]}", StringComparison.Ordinal);
+        Assert.DoesNotContain("SCRUBBED", await cluster.CephAsync("health detail"), StringComparison.Ordinal);
+
+        await cluster.AdvanceAsync("5m");
+        Assert.Contains("PG_NOT_DEEP_SCRUBBED", await cluster.CephAsync("health detail"), StringComparison.Ordinal);
+        await cluster.CephAsync("osd deep-scrub all");
+
+        Assert.StartsWith("2026-01-01T00:05:00", $"{(await FirstPgAsync())["last_deep_scrub_stamp"]}", StringComparison.Ordinal);
+        Assert.DoesNotContain("SCRUBBED", await cluster.CephAsync("health detail"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_test_uses_the_commands_of_the_prompt()
+    {
+        await using var cluster = await Cluster.StartAsync(_folder, new() { Osds = 16, Pgs = 128, DbSize = "300G" });
+        Assert.Equal("1", $"{(await cluster.JsonAsync("osd metadata 0"))["bluefs_dedicated_db"]}");
+
+        await cluster.PromptAsync("latency osd.2 250");
+        Assert.Contains("250", await cluster.CephAsync("osd perf"), StringComparison.Ordinal);
+        await cluster.PromptAsync("stop host node-001");
+        Assert.Equal(14, (int)(await cluster.JsonAsync("osd stat"))["num_up_osds"]!);
+        await cluster.PromptAsync("start host node-001");
+        Assert.Equal(16, (int)(await cluster.JsonAsync("osd stat"))["num_up_osds"]!);
+        await cluster.PromptAsync("fill rbd 100%");
+        Assert.Contains("OSD_FULL", await cluster.CephAsync("health detail"), StringComparison.Ordinal);
+        await FailsAsync(cluster.PromptAsync("osd stat"), "is not a command of the prompt");
+
+        await cluster.PromptAsync("stop mgr.x");
+        Assert.Equal("y", $"{(await cluster.JsonAsync("mgr stat"))["active_name"]}");
+        await cluster.PromptAsync("stop mon.a");
+        await FailsAsync(cluster.AdvanceAsync("10m"), "needs a monitor");
+        await cluster.PromptAsync("start mon.a");
+        await cluster.AdvanceAsync("10m");
+        Assert.Equal(1, await cluster.MetricAsync("runs_total", ("kind", "tick")));
+    }
+
+    [Fact]
+    public async Task The_PG_limit_follows_the_configuration_and_moved_PGs_await_deletion()
+    {
+        await using var cluster = await Cluster.StartAsync(_folder, new() { Osds = 16, Pgs = 128 });
+        async Task<int> PgsOfFirstOsdAsync() => (int)(await cluster.GetAsync("osd_stats"))["osd_stats"]!.AsArray()
+            .Single(static osd => (int)osd!["osd"]! == 0)!["num_pgs"]!;
+        await cluster.PromptAsync("deletion 0");
+        await cluster.CephAsync("config set osd mon_max_pg_per_osd 1");
+
+        await cluster.CephAsync("osd crush reweight osd.0 0");
+        await cluster.FinishBackfillAsync();
+        Assert.Contains("activating+remapped", await cluster.CephAsync("pg stat"), StringComparison.Ordinal);
+
+        await cluster.CephAsync("config set osd osd_max_pg_per_osd_hard_ratio 100");
+        Assert.DoesNotContain("activating", await cluster.CephAsync("pg stat"), StringComparison.Ordinal);
+        await cluster.FinishBackfillAsync();
+        Assert.NotEqual(0, await PgsOfFirstOsdAsync());
+
+        await cluster.PromptAsync("deletion auto");
+        await cluster.FinishBackfillAsync();
+        Assert.Equal(0, await PgsOfFirstOsdAsync());
+    }
+
     [Fact]
     public async Task A_cluster_starts_from_a_snapshot()
     {

@@ -28,6 +28,9 @@ public sealed class StateFileTests : IDisposable
         Assert.Equal(scene.Model.Pgs.Select(static pg => pg.Copies), resumed.Model.Pgs.Select(static pg => pg.Copies));
         Assert.Equal(scene.Stats.Select(static pg => pg.Stats), resumed.Stats.Select(static pg => pg.Stats));
         Assert.Equal(scene.TotalUsed(), resumed.TotalUsed());
+        Assert.NotEmpty(scene.Model.Save().Strays[0]);
+        Assert.Equal(scene.Model.Save().Strays, resumed.Model.Save().Strays);
+        Assert.Null(resumed.Model.DeletionSpeed);
     }
 
     [Fact]
@@ -40,6 +43,21 @@ public sealed class StateFileTests : IDisposable
         scene.Finish();
 
         Assert.Equal(256, scene.Stats.Count(static pg => pg.State == ModelScene.Clean));
+        Assert.Equal(0, scene.Used(0));
+    }
+
+    /// <summary>The same cluster after its backfill, with deletion paused.</summary>
+    [Fact]
+    public void A_stored_file_of_format_2_finishes_its_deletion()
+    {
+        var scene = new ModelScene(StateFile.Read(Path.Combine(AppContext.BaseDirectory, "replica", "format-2.state")));
+        scene.Finish();
+        Assert.Equal((int)ModelScene.Generated.PgMap.Osds[0].PgCount, scene.PgCount(0));
+
+        scene.Model.DeletionSpeed = null;
+        scene.Finish();
+
+        Assert.Equal(0, scene.PgCount(0));
         Assert.Equal(0, scene.Used(0));
     }
 
@@ -59,9 +77,9 @@ public sealed class StateFileTests : IDisposable
     {
         using (var file = new GZipStream(File.Create(_path), CompressionLevel.Fastest))
         {
-            file.Write("\x12\0\0\0mgrp-replica-state\x02\0\0\0"u8);
+            file.Write("\x12\0\0\0mgrp-replica-state\x03\0\0\0"u8);
         }
 
-        Assert.Contains("has format 2", Assert.Throws<IOException>(() => StateFile.Read(_path)).Message, StringComparison.Ordinal);
+        Assert.Contains("has format 3", Assert.Throws<IOException>(() => StateFile.Read(_path)).Message, StringComparison.Ordinal);
     }
 }

@@ -18,8 +18,8 @@ internal sealed class ModelScene
     public static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     public static readonly ClusterSnapshot Generated = ClusterGenerator.Generate(Osds, 256, Start);
 
-    public ModelScene(ModelState? state = null) =>
-        Model = new ClusterModel(state ?? new ModelState(Generated.OsdMap, Generated.PgMap), static _ => null, Now);
+    public ModelScene(ModelState? state = null, OsdDevices devices = default) =>
+        Model = new ClusterModel(state ?? new ModelState(Generated.OsdMap, Generated.PgMap), _ => devices, Now);
 
     public ClusterModel Model { get; }
 
@@ -28,6 +28,8 @@ internal sealed class ModelScene
     public IEnumerable<PgStat> Stats => Model.Pgs.Select(static pg => pg.Stat);
 
     public long Used(int osd) => Model.Report(osd, withPgs: false).OsdStat.Statfs.Allocated;
+
+    public int PgCount(int osd) => (int)Model.Report(osd, withPgs: false).OsdStat.PgCount;
 
     public long TotalUsed() => Enumerable.Range(0, Osds).Sum(Used);
 
@@ -45,6 +47,18 @@ internal sealed class ModelScene
 
     public void SetPool(long id, Func<PgPool, PgPool> edit) =>
         Edit(map => map with { Pools = map.Pools.ToDictionary(static p => p.Key, p => p.Key == id ? edit(p.Value) : p.Value) });
+
+    /// <summary>Moves one copy of a PG by an upmap, to an OSD that has none.</summary>
+    public (ModelPg Pg, int From, int To) MoveOneCopy()
+    {
+        var pg = Model.Pgs.First(static pg => pg.Pool.Id == Replicated);
+        var from = pg.Up[2];
+        var to = Enumerable.Range(0, Osds).First(osd => !pg.Up.Contains(osd));
+        Edit(map => map with { PgUpmapItems = new Dictionary<PgId, (int, int)[]> { [pg.Id] = [(from, to)] } });
+        return (pg, from, to);
+    }
+
+    public void RemoveUpmaps() => Edit(static map => map with { PgUpmapItems = new Dictionary<PgId, (int, int)[]>() });
 
     public void Pass(double seconds)
     {

@@ -38,6 +38,7 @@ public sealed class RandomChangesTests
         {
             var expected = scene.Model.Pgs.Where(pg => pg.Stat.Acting.Contains(osd)).Sum(static pg => pg.Bytes / pg.Pool.DataShards);
             Assert.Equal(expected, scene.Used(osd), tolerance: 1 << 20);
+            Assert.Equal(scene.Stats.Count(pg => pg.Acting.Contains(osd)), scene.PgCount(osd));
         }
     }
 
@@ -56,7 +57,8 @@ public sealed class RandomChangesTests
                 break;
             case 3:
                 var count = (uint)random.Next(32, 200);
-                scene.SetPool(pool, old => old with { PgCount = count, PgpCount = Math.Min(count, (uint)random.Next(32, 200)) });
+                var placed = Math.Min(count, (uint)random.Next(32, 200));
+                scene.SetPool(pool, old => old with { PgCount = count, PgCountPending = count, PgpCount = placed });
                 break;
             case 4:
                 return scene.Model.Fill(pool, random.NextInt64(1L << 38), scene.Now).Written;

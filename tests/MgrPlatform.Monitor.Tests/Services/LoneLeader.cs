@@ -163,7 +163,13 @@ internal sealed class LoneLeader
             request[name] = value;
         }
 
-        var call = new CommandCall(Connect("client.admin"), CommandArguments.Parse(JsonSerializer.Serialize(request)), default);
+        var parsed = CommandArguments.Parse(JsonSerializer.Serialize(request));
+        return Command(new CommandCall(Connect("client.admin"), parsed, default), commit);
+    }
+
+    public CommandResult Command(CommandCall call, bool commit)
+    {
+        var prefix = call.Arguments.Prefix;
         var service = Context.PaxosServices.First(service => service.Commands.Any(command => command.Prefix == prefix));
         var command = service.Commands.First(command => command.Prefix == prefix);
         try
@@ -187,7 +193,7 @@ internal sealed class LoneLeader
                     return later.Result;
                 default:
                     Commit();
-                    return Command(prefix, commit, arguments);
+                    return Command(call, commit);
             }
         }
         catch (CommandException refused)

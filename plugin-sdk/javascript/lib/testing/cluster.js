@@ -38,13 +38,13 @@ class Cluster {
     this.#exited = new Promise((done) => { child.on('exit', done).on('error', done); });
   }
 
-  /** @param {string | URL} plugin @param {{ osds?: number, pgs?: number, snapshot?: string | URL }} [options] */
-  static async start(plugin, { osds, pgs, snapshot, ...others } = {}) {
+  /** @param {string | URL} plugin @param {{ osds?: number, pgs?: number, snapshot?: string | URL, dbSize?: string }} [options] */
+  static async start(plugin, { osds, pgs, snapshot, dbSize, ...others } = {}) {
     const [unknown] = Object.keys(others);
     if (unknown) {
-      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs and snapshot`);
+      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot and dbSize`);
     }
-    const flags = Object.entries({ '--osds': osds, '--pgs': pgs, '--from': snapshot && pathOf(snapshot) });
+    const flags = Object.entries({ '--osds': osds, '--pgs': pgs, '--from': snapshot && pathOf(snapshot), '--db-size': dbSize });
     const cluster = new Cluster([pathOf(plugin), ...flags.filter(([, value]) => value !== undefined).flat().map(String)]);
     if (cluster.#child.pid === undefined) {
       throw new ClusterError(`cannot start ${cluster.#child.spawnfile}; add mgrp to PATH, or set MGRP to its path`, ENOENT);
@@ -66,6 +66,11 @@ class Cluster {
   /** @param {string} command */
   json(command) {
     return this.#call({ call: 'json', command });
+  }
+
+  /** @param {string} command */
+  prompt(command) {
+    return this.#call({ call: 'prompt', command });
   }
 
   /** @param {string} name */

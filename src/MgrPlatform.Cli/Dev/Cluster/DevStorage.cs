@@ -14,7 +14,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
 
     private static readonly string[] MdsNames = ["m", "n"];
 
-    private readonly PlacementGroups _pgs = new(new RecordedStorage(), TimeProvider.System);
+    private PlacementGroups? _pgs;
     private int _count;
     private HashSet<string> _staysDown = [];
 
@@ -32,6 +32,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
     public async Task MakeAsync(int count, bool isAsked, CancellationToken cancellationToken)
     {
         _count = count;
+        _pgs = new PlacementGroups(new RecordedStorage(), TimeProvider.System) { TestClock = TestClock };
         using var dump = await admin.ReadAsync("osd dump", cancellationToken);
         var known = KnownOsd.ReadAll(dump.RootElement);
 
@@ -103,7 +104,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
             var osd = int.Parse(id, CultureInfo.InvariantCulture);
             return await RecordedFleet.StartAsync(
                 directory.OsdUuid(osd),
-                _pgs,
+                _pgs!,
                 options with { Metadata = RecordedMetadata.OfOsd(osd, RecordedMetadata.HostOf(osd, _count), directory.Daemon(name)) },
                 loggers,
                 cancellationToken);

@@ -92,6 +92,8 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
             ? new DevStorage(Directory, Admin, logs, StartupWaiter, Warn)
             : new ReplicaStorage(Replica.Snapshot, Directory, Admin, logs, StartupWaiter, Warn));
         Storage.Playback.IsHeld = options.IsHeld;
+        Storage.TestClock = options.TestClock;
+        Storage.ScrubOrderHandled = options.ScrubOrderHandled;
         _published = new ClusterFile(
             Directory.AdminSocket($"mgr.{ManagerNames[0]}"), Environment.ProcessId, Product.Version, Directory.Conf)
             .Publish(new ClusterDirectory(options.Directory));

@@ -38,14 +38,15 @@ internal sealed class ReplicaFiles(DevDirectory directory)
             return new ReplicaRequest(origin, () => Convert(source, file));
         }
 
-        if (options.Osds is not { } osds || (osds <= DevOptions.MaxRecordedOsds && options.Pgs is null))
+        if (options.Osds is not { } osds || (osds <= DevOptions.MaxRecordedOsds && options.Pgs is null && options.DbSize is null))
         {
             return null;
         }
 
         var pgs = options.Pgs ?? ClusterGenerator.DefaultPgs(osds);
         return new ReplicaRequest(
-            $"--osds {osds} --pgs {pgs}", () => Convert(ClusterGenerator.Generate(osds, pgs, DateTimeOffset.UtcNow), "the cluster"));
+            $"--osds {osds} --pgs {pgs}{(options.DbSize is { } size ? $" --db-size {size}" : "")}",
+            () => Convert(ClusterGenerator.Generate(osds, pgs, DateTimeOffset.UtcNow, options.DbSize ?? 0), "the cluster"));
     }
 
     public static InitialContents ContentsOf(ClusterSnapshot replica)

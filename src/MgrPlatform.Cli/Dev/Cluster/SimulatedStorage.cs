@@ -14,6 +14,12 @@ internal abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRec
 
     public Playback Playback { get; } = new(TimeProvider.System);
 
+    /// <inheritdoc cref="RecordedDaemonOptions.TestClock"/>
+    public Func<DateTimeOffset>? TestClock { get; set; }
+
+    /// <inheritdoc cref="RecordedDaemonOptions.ScrubOrderHandled"/>
+    public Action? ScrubOrderHandled { get; set; }
+
     /// <summary>The metadata servers of a host, such as <c>mds.m</c>.</summary>
     public abstract IEnumerable<string> MdsOn(string host);
 
@@ -32,7 +38,6 @@ internal abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRec
         : Osd(name).TrySetCounter(path, value) ? $"{name} reports {path} = {value} until it is stopped"
         : throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
 
-
     /// <summary>Makes an OSD report to the manager now.</summary>
     public void RequestReport(string name) => (Running.GetValueOrDefault(name) as ISimulatedOsd)?.RequestReport();
 
@@ -41,8 +46,14 @@ internal abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRec
 
     protected override Task<string> EndOf(IRecordedDaemon daemon) => daemon.Completion;
 
-    protected RecordedDaemonOptions OptionsOf(DevDirectory directory, EntityType type, string id) =>
-        new() { Configuration = directory.Load(new EntityName(type, id)), ConnectLimit = StartupWaiter.Limit, Playback = Playback };
+    protected RecordedDaemonOptions OptionsOf(DevDirectory directory, EntityType type, string id) => new()
+    {
+        Configuration = directory.Load(new EntityName(type, id)),
+        ConnectLimit = StartupWaiter.Limit,
+        Playback = Playback,
+        TestClock = TestClock,
+        ScrubOrderHandled = ScrubOrderHandled,
+    };
 
     /// <summary>A daemon that the cluster refuses, because it or its key was removed, does not keep the others from starting.</summary>
     protected async Task TryOpenAsync(string name, CancellationToken cancellationToken)

@@ -6,17 +6,18 @@ using MgrPlatform.Manager.Pg;
 namespace MgrPlatform.Cli.Plugins.Testing;
 
 /// <summary>Waits until a change has passed through the monitors, the OSDs, the manager and its modules.</summary>
-internal sealed class ClusterSync(LocalCluster cluster)
+internal sealed class ClusterSync(LocalCluster cluster, ScrubOrders scrubs)
 {
     /// <summary>A module that changes the OSD map whenever it is notified of a change never comes to rest.</summary>
     private const int MaxRounds = 20;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The monitors may also refuse an entry.</summary>
-    private static readonly TimeSpan PgTempTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>For messages that may be lost or refused.</summary>
+    private static readonly TimeSpan MessageTimeout = TimeSpan.FromSeconds(10);
 
     private ulong _reportedEpoch;
+    private long _reportedScrubs;
 
     public ManagerProbe Manager => cluster.Managers.Active?.Probe ?? throw new CommandLineException("no manager is active");
 
@@ -26,7 +27,7 @@ internal sealed class ClusterSync(LocalCluster cluster)
     {
         for (var round = 1; ; round++)
         {
-            if (await Manager.ReadVersionAsync("osdmap", cancellationToken) != _reportedEpoch)
+            if (!await AreReportsCurrentAsync(cancellationToken))
             {
                 await CollectReportsAsync(cancellationToken);
             }
@@ -35,7 +36,7 @@ internal sealed class ClusterSync(LocalCluster cluster)
             await FinishWorkAsync(now, cancellationToken);
             await Manager.RefreshHealthAsync(cancellationToken);
             var next = await FinishWorkAsync(now, cancellationToken);
-            if (round == MaxRounds || await Manager.ReadVersionAsync("osdmap", cancellationToken) == _reportedEpoch)
+            if (round == MaxRounds || await AreReportsCurrentAsync(cancellationToken))
             {
                 return next;
             }
@@ -46,15 +47,24 @@ internal sealed class ClusterSync(LocalCluster cluster)
     public async Task CollectReportsAsync(CancellationToken cancellationToken)
     {
         var epoch = await Manager.ReadVersionAsync("osdmap", cancellationToken);
+        var replica = cluster.Storage as ReplicaStorage;
+        await (replica?.Fleet.CatchUpAsync(cancellationToken) ?? Task.CompletedTask);
+        _reportedScrubs = scrubs.Sent;
+        if (!await TryWaitAsync(() => Task.FromResult(scrubs.AreHandled), cancellationToken))
+        {
+            scrubs.Forget();
+        }
+
         var seen = await WhenAsync(map => map.OsdMap.Epoch >= epoch && cluster.Storage.HasEpoch(epoch), cancellationToken);
 
         // Twice, because the first report may have been in transit.
         seen = await WhenReportedAsync(seen, cancellationToken);
         await WhenReportedAsync(seen, cancellationToken);
-        if (cluster.Storage is ReplicaStorage)
+        if (replica is not null)
         {
             var started = Stopwatch.GetTimestamp();
-            await WhenAsync(map => HasPgTemp(map) || Stopwatch.GetElapsedTime(started) > PgTempTimeout, cancellationToken);
+            await WhenAsync(map => HasPgTemp(map) || Stopwatch.GetElapsedTime(started) > MessageTimeout, cancellationToken);
+            await TryWaitAsync(replica.Fleet.IsFullnessPublishedAsync, cancellationToken);
         }
 
         _reportedEpoch = epoch;
@@ -74,12 +84,31 @@ internal sealed class ClusterSync(LocalCluster cluster)
         }
     }
 
+    private static async Task<bool> TryWaitAsync(Func<Task<bool>> isReached, CancellationToken cancellationToken)
+    {
+        var started = Stopwatch.GetTimestamp();
+        while (!await isReached())
+        {
+            if (Stopwatch.GetElapsedTime(started) > MessageTimeout)
+            {
+                return false;
+            }
+
+            await Task.Delay(PollInterval, cancellationToken);
+        }
+
+        return true;
+    }
+
     /// <summary>Whether the OSD map has the acting sets that the primaries report.</summary>
     private static bool HasPgTemp(PgMapSnapshot map) => map.Pgs
         .Where(pg => map.OsdMap.IsUp(pg.Value.ActingPrimary))
         .All(pg => map.OsdMap.Client.PgTemp.ContainsKey(pg.Key) != pg.Value.Acting.SequenceEqual(pg.Value.Up));
 
     private static ulong SequenceOf(PgMapSnapshot map, int osd) => map.Osds.GetValueOrDefault(osd)?.Sequence ?? 0;
+
+    private async Task<bool> AreReportsCurrentAsync(CancellationToken cancellationToken) =>
+        await Manager.ReadVersionAsync("osdmap", cancellationToken) == _reportedEpoch && scrubs.Sent == _reportedScrubs;
 
     private Task<PgMapSnapshot> WhenReportedAsync(PgMapSnapshot before, CancellationToken cancellationToken) => WhenAsync(
         map =>

@@ -4,6 +4,7 @@ using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Wire.Primitives;
@@ -11,19 +12,26 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Cli.Plugins.Testing;
 
 /// <summary>Handles the calls of the SDKs' <c>Cluster</c> classes, one at a time.</summary>
-internal sealed class TestSession(LocalCluster cluster, string module, TestClock clock)
+internal sealed class TestSession(LocalCluster cluster, string module, TestClock clock, ScrubOrders scrubs)
 {
     private const double MaxAdvanceSeconds = 3650 * 86400;
 
-    private readonly ClusterSync _sync = new(cluster);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+
+    private readonly ClusterSync _sync = new(cluster, scrubs);
     private readonly Dictionary<string, byte[]> _documents = [];
     private readonly CapturedCommand _ceph =
         new(cluster.Admin.Client, cluster.Directory.Load(new EntityName(EntityType.Client, "admin")).Snapshot);
 
+    private ModuleHost? _knownHost = cluster.Managers.Active?.Probe?.Host;
     private CommandTable? _knownCommands;
     private DateTimeOffset _reportedErrorTime;
 
     private ModuleStatus? Status => cluster.Managers.Modules.FirstOrDefault(status => status.Name == module);
+
+    /// <summary>Whether a monitor and a manager run. Otherwise, there is nothing to wait for after a call.</summary>
+    private bool IsAvailable =>
+        cluster.Monitors.Names.Any(cluster.Monitors.IsRunning) && cluster.Managers.Names.Any(cluster.Managers.IsRunning);
 
     /// <returns>The call's result, once the cluster and the module have reacted to it.</returns>
     public async Task<JsonNode?> CallAsync(JsonObject call, CancellationToken cancellationToken)
@@ -33,7 +41,7 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
         {
             result = await DispatchAsync(call, cancellationToken);
         }
-        catch (CommandException)
+        catch (CommandException) when (IsAvailable)
         {
             // A test may expect this failure and continue.
             await _sync.SettleAsync(clock.Now, cancellationToken);
@@ -41,7 +49,11 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
             throw;
         }
 
-        await SettleAsync(cancellationToken);
+        if (IsAvailable)
+        {
+            await SettleAsync(cancellationToken);
+        }
+
         return result;
     }
 
@@ -66,8 +78,15 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
     {
         string Text(string name) => Read<string>(call, name);
         var storage = new StorageControl(cluster, _sync);
+        if (!IsAvailable && Text("call") is not ("prompt" or "get" or "metric" or "request"))
+        {
+            throw new CommandLineException($"'{Text("call")}' needs a monitor and a manager; start them with the call 'prompt'");
+        }
+
         switch (Text("call"))
         {
+            case "prompt":
+                return await PromptAsync(TypedLine.Words(Text("command")), cancellationToken);
             case "ceph":
                 return await CephAsync(TypedLine.Words(Text("command")), Text("input"), cancellationToken);
             case "json":
@@ -93,11 +112,34 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
                 await storage.FinishBackfillAsync(cancellationToken);
                 return null;
             case "failover":
-                await FailOverAsync(cancellationToken);
+                await DevFailover.RunAsync(cluster, cancellationToken);
+                await FollowManagerAsync(cancellationToken);
                 return null;
             default:
                 throw new CommandLineException($"mgrp {Product.Version} has no call '{Text("call")}'; run 'mgrp module sdk PATH'");
         }
+    }
+
+    private async Task<string> PromptAsync(string[] words, CancellationToken cancellationToken)
+    {
+        var storage = cluster.Storage;
+        if (!cluster.Monitors.Names.Any(cluster.Monitors.IsRunning) && words is ["failover"] or ["fill", ..] or ["stop" or "start", _, _])
+        {
+            throw new CommandLineException($"'{string.Join(' ', words)}' needs a monitor; run 'start mon.a' first");
+        }
+
+        var switched = storage.Names.Where(storage.IsRunning).ToHashSet();
+        var output = await new DevPrompt(cluster).RunAsync(words, cancellationToken)
+            ?? throw new CommandLineException($"'{string.Join(' ', words)}' is not a command of the prompt; see 'help', or call ceph");
+        switched.SymmetricExceptWith(storage.Names.Where(storage.IsRunning));
+        if (IsAvailable)
+        {
+            await FollowManagerAsync(cancellationToken);
+            await new StorageControl(cluster, _sync).WhenShownAsync(switched, cancellationToken);
+            await _sync.CollectReportsAsync(cancellationToken);
+        }
+
+        return output;
     }
 
     private async Task<string> CephAsync(string[] words, string input, CancellationToken cancellationToken)
@@ -115,6 +157,11 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
         }
 
         var result = await _ceph.RunAsync(words, Encoding.UTF8.GetBytes(input), cancellationToken);
+        if (words is ["config", not ("get" or "dump"), ..] && cluster.Storage is ReplicaStorage)
+        {
+            await _sync.CollectReportsAsync(cancellationToken); // The PG limit may have changed.
+        }
+
         return result.IsSuccess ? result.OutputText : throw new CommandException(-result.Code, result.Status);
     }
 
@@ -130,9 +177,21 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
         }
     }
 
-    private async Task FailOverAsync(CancellationToken cancellationToken)
+    /// <summary>Waits for an active manager. If it is a new one, gives it the test's time and documents.</summary>
+    private async Task FollowManagerAsync(CancellationToken cancellationToken)
     {
-        await DevFailover.RunAsync(cluster, cancellationToken);
+        while (cluster.Managers.Active is not { Probe: not null })
+        {
+            await Task.Delay(PollInterval, cancellationToken);
+        }
+
+        if (_sync.Manager.Host == _knownHost)
+        {
+            return;
+        }
+
+        _knownHost = _sync.Manager.Host;
+        await (cluster.Managers.Active?.WhenSettledAsync(cancellationToken) ?? Task.CompletedTask);
         _sync.Manager.Host.PublishClock(); // A warm module has the time at which it was loaded.
         await _sync.CollectReportsAsync(cancellationToken);
         foreach (var (name, json) in _documents)

@@ -1,0 +1,70 @@
+using System.Globalization;
+using MgrPlatform.Cli.Dev.Cluster;
+
+namespace MgrPlatform.Cli.Dev;
+
+/// <summary>The commands that control a dev cluster's daemons and their data. The terminal and the modules' tests both use them.</summary>
+internal sealed class DevPrompt(LocalCluster cluster)
+{
+    private const string Help =
+        "Type any cluster command here, or one of these. Ctrl-C stops the cluster.\n"
+        + "  stop osd.2, start osd.2       stop or start a daemon (also mgr.y, mon.a ...)\n"
+        + "  stop host NAME                stop or start the daemons of a host (also rack ...)\n"
+        + "  failover                      make a standby manager active\n"
+        + "  latency osd.2 250             make an OSD report a latency, in ms\n"
+        + "  counter osd.0 osd.op_w 500    set a perf counter\n"
+        + "  hold, play                    pause or resume the simulated counters and traffic\n"
+        + "  document df [FILE]            show a document that modules read, or replace it";
+
+    private const string ReplicaHelp =
+        "  fill POOL 10%                 write a part of the pool's capacity, or a size such as 2T\n"
+        + "  backfill 200M                 set the speed per OSD and second; also 0 or instant\n"
+        + "  deletion 20M                  set how fast OSDs delete moved PGs; also 0, instant or auto";
+
+    private readonly WhatIf _whatIf = new(cluster);
+
+    public static string HelpFor(LocalCluster cluster) => cluster.Replica is null ? Help : $"{Help}\n{ReplicaHelp}";
+
+    /// <returns>The output, or null if the command is one for the cluster.</returns>
+    /// <exception cref="CommandLineException">The command's arguments are invalid.</exception>
+    public async Task<string?> RunAsync(string[] words, CancellationToken cancellationToken)
+    {
+        return words switch
+        {
+            ["stop", var name] => await GroupOf(name).StopAsync(name, cancellationToken),
+            ["start", var name] => await GroupOf(name).StartAsync(name, cancellationToken),
+            ["stop" or "start", var type, var name] => await _whatIf.SwitchBucketAsync(type, name, words[0] == "start", cancellationToken),
+            ["fill", var pool, var amount] => await _whatIf.FillAsync(pool, amount, cancellationToken),
+            ["fill", ..] => throw new CommandLineException("fill takes a pool and an amount: fill rbd 10%"),
+            ["backfill"] or ["backfill", _] => await _whatIf.SetBackfillAsync(words.ElementAtOrDefault(1)),
+            ["deletion"] or ["deletion", _] => await _whatIf.SetDeletionAsync(words.ElementAtOrDefault(1)),
+            ["latency", var name, var figure] => cluster.Storage.SetLatency(name, Milliseconds(figure)),
+            ["counter", var name, var path, var figure] => cluster.Storage.SetCounter(name, path, figure),
+            ["document", var name] => DevDocuments.Show(cluster, name),
+            ["document", var name, var file] => DevDocuments.Pin(cluster, name, file),
+            ["hold" or "play"] => SetHeld(words[0] == "hold"),
+            ["failover"] => $"{await DevFailover.RunAsync(cluster, cancellationToken)} is active",
+            ["help"] => HelpFor(cluster),
+            _ => null,
+        };
+    }
+
+    private static uint Milliseconds(string figure) =>
+        uint.TryParse(figure, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= 3_600_000
+            ? number
+            : throw new CommandLineException($"'{figure}' is not a latency; use whole milliseconds up to an hour: latency osd.2 250");
+
+    private string SetHeld(bool isHeld)
+    {
+        cluster.Storage.Playback.IsHeld = isHeld;
+        return $"counters and traffic {(isHeld ? "paused" : "resumed")}";
+    }
+
+    private IDaemonGroup GroupOf(string name)
+    {
+        IDaemonGroup[] groups = [cluster.Monitors, cluster.Managers, cluster.Storage];
+        var all = string.Join(", ", groups.Where(static group => group.Names.Count > 0).Select(static group => group.Summary));
+        return groups.FirstOrDefault(group => group.Names.Contains(name))
+            ?? throw new CommandLineException($"unknown daemon {name}; this cluster has {all}");
+    }
+}
