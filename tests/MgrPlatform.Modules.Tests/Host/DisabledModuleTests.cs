@@ -9,6 +9,7 @@ using MgrPlatform.TestKit.Hosting;
 namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>What is known of modules before they are enabled, as under ceph-mgr.</summary>
+[Collection(AloneCollection.Name)]
 public sealed class DisabledModuleTests
 {
     private const string Picky = """

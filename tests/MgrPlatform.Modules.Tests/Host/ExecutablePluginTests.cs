@@ -8,6 +8,7 @@ using MgrPlatform.TestKit.Processes;
 namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>A program without an SDK as a plugin: the example of the protocol's docs, as it stands there.</summary>
+[Collection(AloneCollection.Name)]
 public sealed class ExecutablePluginTests
 {
     private static readonly string Page = File.ReadAllText(RepositoryFolder.File("plugin-sdk/protocol/any-language.md"));

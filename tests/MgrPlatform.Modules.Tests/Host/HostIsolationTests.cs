@@ -9,6 +9,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>A NativeAOT manager runs modules with host isolation in a child, where they can do what they can do in its process.</summary>
 [Trait("tier", "slow")]
+[Collection(AloneCollection.Name)]
 public sealed class HostIsolationTests
 {
     private const int MemoryMib = 32;

@@ -15,6 +15,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 /// nothing of it is left when the host has stopped.
 /// </summary>
 [Trait("tier", "slow")]
+[Collection(AloneCollection.Name)]
 public sealed class HostileModuleTests
 {
     private const int DeadlineSeconds = 50;

@@ -10,6 +10,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>The cells of the guide's table that leave the manager whole; the integration tests have the others.</summary>
 [Trait("tier", "slow")]
+[Collection(AloneCollection.Name)]
 public sealed class HostileReachTests
 {
     private const string Neighbour = "greeter_py";

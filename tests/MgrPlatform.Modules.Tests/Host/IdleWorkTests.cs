@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>The work of the host's loop while nothing happens. <c>CachedCatalogTests</c> counts that of its scans.</summary>
+[Collection(AloneCollection.Name)]
 public sealed class IdleWorkTests
 {
     private const int Modules = 30;

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>What a manager that was killed leaves in memory.</summary>
+[Collection(AloneCollection.Name)]
 public sealed class LeftoverTests
 {
     // No process has such a number.

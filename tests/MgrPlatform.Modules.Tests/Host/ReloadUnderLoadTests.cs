@@ -12,6 +12,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 /// one version, and nothing stays behind.
 /// </summary>
 [Trait("tier", "slow")]
+[Collection(AloneCollection.Name)]
 public sealed class ReloadUnderLoadTests
 {
     private static readonly int ReloadsEach = FullMatrix.IsOn ? 250 : 20;
