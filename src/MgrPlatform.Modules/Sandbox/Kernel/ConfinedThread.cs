@@ -85,8 +85,19 @@ internal static unsafe class ConfinedThread
                     throw Libc.Failure(error, "pthread_create");
                 }
 
-                Follow(&job, supervisor);
-                _ = Libc.JoinThread(thread, 0);
+                try
+                {
+                    Follow(&job, supervisor);
+                }
+                catch
+                {
+                    supervisor?.Dispose(); // The thread may be waiting for it.
+                    throw;
+                }
+                finally
+                {
+                    _ = Libc.JoinThread(thread, 0); // The thread writes to this stack frame until it exits.
+                }
             }
         }
         finally
