@@ -6,6 +6,7 @@ namespace MgrPlatform.Modules.Runtimes;
 public interface IRuntime
 {
     /// <summary>Why modules of this kind cannot run on this machine, or null when they can.</summary>
+    /// <exception cref="RunnerStartException">That cannot be determined now.</exception>
     string? FindObstacle(RunnerStart start);
 
     /// <summary>Starts a run and waits for its hello message.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.ComponentModel;
-using System.Diagnostics;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
@@ -12,18 +11,16 @@ namespace MgrPlatform.Modules.Runtimes.Child;
 /// </summary>
 internal sealed record Interpreter(string Path, Version Version)
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
-    private static readonly ConcurrentDictionary<(string Path, DateTime Changed), Lazy<Interpreter?>> Known = new();
+    private static readonly ConcurrentDictionary<(string Path, DateTime Changed), Lazy<InterpreterProbe>> Known = new();
 
-    /// <summary>Asks a program for its path and version, once per file and change of it; null when it does not answer.</summary>
+    /// <summary>Asks a program for its path and version; null when that fails. Only a success is cached, until the file changes.</summary>
     /// <param name="program">A name, looked up in PATH, or a path.</param>
     /// <param name="question">Arguments that make it print its path and its version, a line each.</param>
     public static Interpreter? Find(string program, ImmutableArray<string> question) =>
-        ProgramPath.Resolve(program) is { } path
-            ? Known.GetOrAdd((path, File.GetLastWriteTimeUtc(path)), key => new Lazy<Interpreter?>(() => Ask(key.Path, question))).Value
-            : null;
+        ProgramPath.Resolve(program) is { } path ? Probe(path, question).Found : null;
 
     /// <summary>Why the program cannot be used, or null when it is there and not older than <paramref name="oldest"/>.</summary>
+    /// <exception cref="RunnerStartException">It was killed, timed out or could not be forked, so a later attempt may succeed.</exception>
     public static string? FindObstacle(string program, ImmutableArray<string> question, Version oldest, string product)
     {
         if (ProgramPath.Resolve(program) is not { } path)
@@ -31,9 +28,13 @@ internal sealed record Interpreter(string Path, Version Version)
             return $"{program} is not installed; install {product} {oldest} or later";
         }
 
-        return Find(program, question) is not { } found ? $"{path} did not report its version; is it {product}?"
-            : found.Version < oldest ? $"{path} is {product} {found.Version}; {oldest} or later is needed"
-            : null;
+        return Probe(path, question) switch
+        {
+            { Found: { } found } when found.Version < oldest => $"{path} is {product} {found.Version}; {oldest} or later is needed",
+            { Found: not null } => null,
+            { IsTransient: true } failed => throw new RunnerStartException($"{path} did not report its version: {failed.Problem}"),
+            var failed => $"{path} did not report its version ({failed.Problem}); is it {product}?",
+        };
     }
 
     /// <summary>A sandboxed module's own interpreter, which must not be asked anything: that would run it outside the sandbox.</summary>
@@ -44,27 +45,21 @@ internal sealed record Interpreter(string Path, Version Version)
         RunnerStart start, string program, ImmutableArray<string> question, Version oldest, string product) =>
         Untrusted(start) is not null && ProgramPath.Resolve(program) is not null ? null : FindObstacle(program, question, oldest, product);
 
-    private static Interpreter? Ask(string path, ImmutableArray<string> question)
+    /// <summary>Concurrent callers share one process.</summary>
+    private static InterpreterProbe Probe(string path, ImmutableArray<string> question)
     {
+        var key = (path, File.GetLastWriteTimeUtc(path));
+        var probe = Known.GetOrAdd(key, _ => new Lazy<InterpreterProbe>(() => InterpreterProbe.Run(path, question)));
         try
         {
-            var start = new ProcessStartInfo(path, question) { RedirectStandardOutput = true };
-            start.Environment.Remove("NODE_EXTRA_CA_CERTS"); // Parsing the certificates triples Node's start-up time.
-            using var process = Process.Start(start);
-            if (process is null || !process.WaitForExit(ProbeTimeout))
-            {
-                process?.Kill(entireProcessTree: true);
-                return null;
-            }
-
-            var lines = process.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
-            return lines.Length >= 2 && File.Exists(lines[0]) && Version.TryParse(lines[1], out var version)
-                ? new Interpreter(lines[0], version)
-                : null;
+            return probe.Value;
         }
-        catch (Win32Exception)
+        finally
         {
-            return null; // Not a program.
+            if (!probe.IsValueCreated || probe.Value.Found is null)
+            {
+                Known.TryRemove(new(key, probe));
+            }
         }
     }
 }
