@@ -8,10 +8,12 @@ namespace MgrPlatform.Manager.Commands;
 
 /// <summary>Runs the manager's built-in commands (<c>pg dump</c>, <c>osd df</c> …) and carries out their effects.</summary>
 /// <param name="connectionsOf">The connections of an OSD.</param>
+/// <param name="sendFenced">Runs an action that sends to OSDs, unless this manager is no longer active.</param>
 internal sealed class OwnCommandExecutor(
     PgDocumentSource pgs,
     Func<PgMapSnapshot, OwnContext> context,
     Func<int, IEnumerable<PeerConnection>> connectionsOf,
+    Func<Action, CancellationToken, Task<CommandResult>> sendFenced,
     Func<string, CancellationToken, Task<CommandResult>> askMonitors,
     Func<string, CancellationToken, Task<DaemonOptions?>> fetchMonitorOptions)
 {
@@ -29,21 +31,17 @@ internal sealed class OwnCommandExecutor(
 
         var answer = await AnswerAsync(admitted, cancellationToken)
             ?? throw new InvalidOperationException($"'{request.Prefix}' is in the table and has no answer");
+        OwnEffect.Send[] orders = [.. answer.Effects.OfType<OwnEffect.Send>()];
+        if (orders.Length > 0 && await sendFenced(() => Send(orders), cancellationToken) is { IsSuccess: false } fenced)
+        {
+            return fenced;
+        }
+
         var result = answer.Result;
-        foreach (var effect in answer.Effects)
+        foreach (var effect in answer.Effects.Where(static effect => effect is not OwnEffect.Send))
         {
             switch (effect)
             {
-                case OwnEffect.Send send:
-                    foreach (var connection in connectionsOf(send.Osd))
-                    {
-                        if (connection.Send(send.Message) && send.Message is MOSDScrub2)
-                        {
-                            ScrubOrderSent?.Invoke();
-                        }
-                    }
-
-                    break;
                 case OwnEffect.AskMonitors ask:
                     result = await askMonitors(ask.Command, cancellationToken);
                     result = result with { Output = (byte[])[.. ask.Output.Span, .. result.Output.Span] };
@@ -61,6 +59,20 @@ internal sealed class OwnCommandExecutor(
         }
 
         return result ?? throw new InvalidOperationException($"'{request.Prefix}' has neither an answer nor an effect that brings one");
+    }
+
+    private void Send(OwnEffect.Send[] orders)
+    {
+        foreach (var order in orders)
+        {
+            foreach (var connection in connectionsOf(order.Osd))
+            {
+                if (connection.Send(order.Message) && order.Message is MOSDScrub2)
+                {
+                    ScrubOrderSent?.Invoke();
+                }
+            }
+        }
     }
 
     private Task<OwnAnswer?> AnswerAsync(CommandRequest request, CancellationToken cancellationToken)

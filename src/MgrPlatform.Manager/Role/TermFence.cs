@@ -92,6 +92,20 @@ internal sealed class TermFence
             : SendConfirmedAsync(async token => await send(text, token), receiver == MonitorKind.Ceph, timeout, cancellationToken);
     }
 
+    /// <summary>Sends messages that get no reply, such as orders to OSDs, after a confirmation of the role.</summary>
+    public Task<CommandResult> SendOrdersAsync(Action send, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        return _ended.IsCancellationRequested
+            ? Task.FromResult(ManagerTerm.Ended)
+            : SendConfirmedAsync(Send, confirmsResend: false, timeout, cancellationToken);
+
+        Task<CommandResult> Send(CancellationToken _)
+        {
+            send();
+            return Task.FromResult(CommandResult.Done);
+        }
+    }
+
     private void Follow(MgrMap map)
     {
         if (_activation is { } activation && map.Epoch > activation.Epoch && ManagerTerm.Of(map) != ManagerTerm.Of(activation))

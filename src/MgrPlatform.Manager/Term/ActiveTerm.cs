@@ -100,7 +100,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
         var executor = new OwnCommandExecutor(
-            _pgDocuments, OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(client).FetchAsync)
+            _pgDocuments, OwnContext, Connections, sender.SendOrdersAsync, sender.SendOwnAsync,
+            new MonitorOptionFetcher(client).FetchAsync)
         {
             ScrubOrderSent = options.ScrubOrderSent,
         };

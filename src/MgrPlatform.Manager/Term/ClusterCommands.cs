@@ -47,6 +47,10 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
     public Task<CommandResult> SendOwnAsync(string command, CancellationToken cancellationToken) =>
         SendToMonitorsAsync(JsonNode.Parse(command)!.AsObject(), default, monitors.Options.CommandLimitTime, cancellationToken);
 
+    /// <inheritdoc cref="TermFence.SendOrdersAsync"/>
+    public Task<CommandResult> SendOrdersAsync(Action send, CancellationToken cancellationToken) =>
+        fence.SendOrdersAsync(send, monitors.Options.CommandLimitTime, cancellationToken);
+
     /// <summary>Waits after a command for the monitors' current OSD map, so that a module sees a pool that it just created.</summary>
     public static async Task WaitForOsdMapAsync(
         JsonObject command, MonitorClient monitors, ClusterState state, CancellationToken cancellationToken)

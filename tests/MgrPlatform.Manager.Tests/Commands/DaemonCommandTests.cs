@@ -146,7 +146,8 @@ public sealed class DaemonCommandTests
         var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
         var executor = new OwnCommandExecutor(
             new(static () => default, TimeProvider.System),
-            _ => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")),
+            _ => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Done),
+            static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")),
             static (_, _) => Task.FromResult<DaemonOptions?>(null));
 
         var real = await RunAsync("osd reweight-by-pg");
@@ -160,6 +161,46 @@ public sealed class DaemonCommandTests
             CommandCatalog.Manager.Table.Find(prefix)!,
             new CommandRequest(new JsonObject { ["prefix"] = prefix, ["oload"] = 101, ["format"] = format }, default, CommandCaller.Local),
             TestContext.Current.CancellationToken);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_order_reaches_an_osd_only_through_the_fence(bool isActive)
+    {
+        var scene = PgScene.Load("healthy");
+        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now) { IsConnected = static _ => true };
+        List<int> reached = [];
+        var executor = new OwnCommandExecutor(
+            new(static () => default, TimeProvider.System),
+            _ => context,
+            osd =>
+            {
+                reached.Add(osd);
+                return [];
+            },
+            FenceAsync,
+            static (_, _) => Task.FromResult(CommandResult.Done),
+            static (_, _) => Task.FromResult<DaemonOptions?>(null));
+
+        var result = await executor.ExecuteAsync(
+            CommandCatalog.Manager.Table.Find("osd scrub")!,
+            new CommandRequest(new JsonObject { ["prefix"] = "osd scrub", ["who"] = "0" }, default, CommandCaller.Local),
+            TestContext.Current.CancellationToken);
+
+        Assert.Equal(isActive ? 0 : -Errno.Stale, result.Code);
+        Assert.Equal(isActive ? [0] : [], reached);
+
+        Task<CommandResult> FenceAsync(Action send, CancellationToken cancellationToken)
+        {
+            if (!isActive)
+            {
+                return Task.FromResult(ManagerTerm.Ended);
+            }
+
+            send();
+            return Task.FromResult(CommandResult.Done);
+        }
     }
 
     [Fact]

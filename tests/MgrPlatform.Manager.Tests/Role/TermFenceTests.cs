@@ -122,6 +122,23 @@ public sealed class TermFenceTests
         Assert.Equal([-Errno.Stale], _results);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_order_to_an_osd_is_sent_only_after_the_monitors_have_confirmed_the_term(bool isActive)
+    {
+        _kind = MonitorKind.MgrpWithFencing;
+        var isSent = false;
+        _thread.Start(async () =>
+            _results.Add((await _fence.SendOrdersAsync(() => isSent = true, TimeSpan.FromHours(1), CancellationToken.None)).Code));
+        Assert.False(isSent);
+
+        Confirm(isActive ? Active : Reactivated);
+
+        Assert.Equal(isActive, isSent);
+        Assert.Equal([isActive ? 0 : -Errno.Stale], _results);
+    }
+
     private Task<MgrMap> ReadMapAsync(CancellationToken cancellationToken)
     {
         var reply = new TaskCompletionSource<MgrMap>();

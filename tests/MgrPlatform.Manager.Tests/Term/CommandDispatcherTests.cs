@@ -152,6 +152,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
             new(static () => default, TimeProvider.System),
             static map => new OwnContext(map, UTime.Zero),
             static _ => [],
+            static (_, _) => Task.FromResult(CommandResult.Done),
             static (_, _) => Task.FromResult(CommandResult.Success("")),
             static (_, _) => Task.FromResult<DaemonOptions?>(null));
         return new CommandDispatcher(_host, own, timeout, TimeProvider.System);
