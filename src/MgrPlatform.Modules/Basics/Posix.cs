@@ -52,6 +52,9 @@ internal static partial class Posix
             MemoryMarshal.Read<uint>(buffer[104..]));
     }
 
+    /// <summary>ENOSPC or EDQUOT: on Linux, .NET puts the errno into the HResult.</summary>
+    public static bool IsDiskFull(Exception error) => error is IOException { HResult: 28 or 122 };
+
     /// <summary>Sends a signal; a negative id names a process group. Nothing happens when it is gone.</summary>
     public static void Signal(int processId, int signal) => _ = Kill(processId, signal);
 

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Runtimes;
 
 namespace MgrPlatform.Modules.Documents;
 
@@ -10,11 +11,12 @@ namespace MgrPlatform.Modules.Documents;
 /// The newest values of all counters in one file in memory (plugin-sdk/protocol, 4.6), in binary: as JSON those of a thousand OSDs are 20
 /// MB. It is replaced atomically, so a reader always sees one version.
 /// </summary>
-internal sealed class CounterTableFile(IModuleBackend backend, string folder)
+internal sealed class CounterTableFile(IModuleBackend backend, DocumentFiles files)
 {
+    private const string FileName = "counter-table";
+
     private readonly Lock _lock = new();
     private readonly ArrayBufferWriter<ulong> _values = new(); // Of one daemon.
-    private readonly string _path = Path.Combine(folder, "counter-table");
 
     /// <returns>Its path.</returns>
     public string Write()
@@ -30,16 +32,17 @@ internal sealed class CounterTableFile(IModuleBackend backend, string folder)
                     group.Select(static daemon => daemon.Key.Id),
                     group.Select(static daemon => daemon.At),
                     group.Select(static daemon => daemon.Time),
-                    group.Key.Schemas));
-            using (var file = File.Create(_path + ".new"))
+                    group.Key.Schemas))
+                .ToList();
+            var staged = files.Write(FileName, FileName + ".new", file =>
             {
                 JsonSerializer.Serialize(file, groups, ServiceJson.Default.CounterGroups);
                 file.WriteByte((byte)'\n');
                 values.CopyTo(file);
-            }
-
-            File.Move(_path + ".new", _path, overwrite: true);
-            return _path;
+            });
+            var path = Path.ChangeExtension(staged, null);
+            File.Move(staged, path, overwrite: true);
+            return path;
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     private const int MinDaemonsToStream = 256;
 
     private readonly ConcurrentDictionary<string, (long Source, Document Document)> _counters = new(StringComparer.Ordinal);
-    private readonly CounterTableFile _counterTable = new(env.Backend, files.Folder);
+    private readonly CounterTableFile _counterTable = new(env.Backend, files);
     private readonly DocumentHistory _history = new(env.Time);
     private long _lastVersion;
 

@@ -38,9 +38,10 @@ public static class HostServices
             .AddMetricsAndRoutes().AddPackages().AddSupervision().AddAdministration();
 
     private static IServiceCollection AddCore(this IServiceCollection services) => services
-        .AddScoped(static s => new RunFolder(Path.Combine(PrivateFolder.Ensure(s.Get<ModuleHostOptions>().StateDirectory), "run")))
+        .AddScoped(static s => new RunFolder(StateFolder.Prepare(s.Get<ModuleHostOptions>().StateDirectory)))
         .AddScoped(static s => new DocumentFiles(
-            PrivateFolder.Ensure(Path.Combine(s.Get<RunFolder>().FullName, "documents")), s.Get<TimeProvider>()))
+            PrivateFolder.Ensure(Path.Combine(s.Get<RunFolder>().FullName, "documents")), s.Get<RunFolder>().OnDisk,
+            s.Get<TimeProvider>()))
         .AddScoped<Func<RunnerStart, IRuntime>>(static s => s.Get<ModuleRuntimes>().For)
         .AddScoped(static s => new HostEnvironment(
             s.Get<ModuleHostOptions>(), s.Get<IModuleBackend>(), s.Get<TimeProvider>(), s.Get<ILoggerFactory>()))
@@ -50,7 +51,7 @@ public static class HostServices
         .AddScoped(static s => new ModuleCommandTable(s.Get<TimeProvider>(), s.Get<HostEnvironment>().Logger))
         .AddScoped(static _ => new CallerSessions())
         .AddScoped(static s => new ModuleSecrets(s.Get<IModuleBackend>()))
-        .AddScoped(static s => new DocumentLinks(s.Get<DocumentFiles>().Folder, s.Get<TimeProvider>()))
+        .AddScoped(static s => new DocumentLinks(s.Get<DocumentFiles>().Folder, s.Get<RunFolder>().OnDisk, s.Get<TimeProvider>()))
         .AddScoped(static s => new SandboxPlanner(s.Get<HostEnvironment>(), s.Get<ModuleSecrets>().GetOptions, s.Get<DocumentLinks>()))
         .AddScoped(static s => new SharedGroup(s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName))
         .AddScoped(static s => new ModuleRuntimes(s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName, s.Get<SharedGroup>()))

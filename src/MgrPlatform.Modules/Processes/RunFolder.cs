@@ -13,18 +13,24 @@ internal sealed class RunFolder : IDisposable
 
     private readonly FileStream _lock;
 
-    /// <param name="fallback">Where the folder is made when there is no place in memory.</param>
-    public RunFolder(string fallback)
+    /// <param name="stateDirectory">A full path. The folder is created there if /dev/shm is missing or read-only.</param>
+    public RunFolder(string stateDirectory)
     {
         var name = $"mgrp-{Environment.ProcessId}-{Path.GetRandomFileName()}";
-        var parent = Directory.Exists(Memory) ? Memory : PrivateFolder.Ensure(fallback);
+        var parent = CanCreate(Path.Combine(Memory, "." + name))
+            ? Memory
+            : PrivateFolder.Ensure(Path.Combine(stateDirectory, StateFolder.Run));
         var unlocked = PrivateFolder.Ensure(Path.Combine(parent, "." + name));
         _lock = Open(unlocked, FileMode.Create);
         FullName = Path.Combine(parent, name);
         Directory.Move(unlocked, FullName); // Nobody finds it without its lock.
+        OnDisk = Path.Combine(stateDirectory, StateFolder.Documents, name);
     }
 
     public string FullName { get; }
+
+    /// <summary>The folder for documents that do not fit in memory. Its users create it.</summary>
+    public string OnDisk { get; }
 
     /// <summary>Ends the children of hosts that were killed, and removes their folders.</summary>
     /// <param name="tell">Called with each folder and the number of its child processes.</param>
@@ -39,12 +45,46 @@ internal sealed class RunFolder : IDisposable
 
             Remove(folder);
         }
+
+        var documents = Path.GetDirectoryName(OnDisk);
+        foreach (var folder in Directory.Exists(documents) ? Directory.GetDirectories(documents) : [])
+        {
+            if (!Directory.Exists(Path.Combine(Path.GetDirectoryName(FullName)!, Path.GetFileName(folder))))
+            {
+                RemoveFromDisk(folder);
+            }
+        }
     }
 
     public void Dispose()
     {
+        RemoveFromDisk(OnDisk);
         Directory.Delete(FullName, recursive: true);
         _lock.Dispose();
+    }
+
+    private static bool CanCreate(string folder)
+    {
+        try
+        {
+            return Directory.Exists(Path.GetDirectoryName(folder)) && Directory.Exists(PrivateFolder.Ensure(folder));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private static void RemoveFromDisk(string folder)
+    {
+        try
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // It was never needed, or the next host tries again.
+        }
     }
 
     private static FileStream Open(string folder, FileMode mode) =>

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Runtimes;
 
@@ -6,7 +8,8 @@ namespace MgrPlatform.Modules.Runtimes;
 /// Hands large documents to children as files in memory: one file per version, however many modules read it. A file stays for a while after
 /// it was last handed out, because a child may have received its path and not opened it yet.
 /// </summary>
-internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposable
+/// <param name="diskFolder">For the files that do not fit in memory. A container's /dev/shm has only 64 MiB by default.</param>
+internal sealed class DocumentFiles(string folder, string diskFolder, TimeProvider time) : IDisposable
 {
     private const int MaxNameLength = 64;
     private const int FileBufferSize = 64 * 1024;
@@ -17,6 +20,7 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
     private static readonly TimeSpan ShortGrace = TimeSpan.FromSeconds(10);
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Name, long Version), DocumentFile> _files = [];
+    private readonly ConcurrentDictionary<string, long> _sizesOnDisk = new(StringComparer.Ordinal);
     private long _lastFile;
     private long _lastOnce;
 
@@ -52,8 +56,8 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
             RemoveOld();
             if (!_files.TryGetValue((document.Name, document.Version), out file!))
             {
-                var path = NewPath(document);
-                file = new DocumentFile(new Lazy<string>(() => Write(path, document)), grace);
+                var name = NewFileName(document);
+                file = new DocumentFile(new Lazy<string>(() => Write(document.Name, name, document.WriteTo)), grace);
                 _files[(document.Name, document.Version)] = file;
             }
 
@@ -84,12 +88,35 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
-    private static string Write(string path, Document document)
+    /// <summary>Writes a file in memory, or on disk if it does not fit. The caller removes it.</summary>
+    /// <param name="kind">Files of one kind have similar sizes.</param>
+    /// <param name="write">May be called twice.</param>
+    /// <returns>Its path.</returns>
+    public string Write(string kind, string fileName, Action<Stream> write)
+    {
+        if (!_sizesOnDisk.TryGetValue(kind, out var lastSize) || lastSize < new DriveInfo(folder).AvailableFreeSpace)
+        {
+            try
+            {
+                return WriteFile(Path.Combine(folder, fileName), write);
+            }
+            catch (IOException error) when (Posix.IsDiskFull(error))
+            {
+                // It goes to disk.
+            }
+        }
+
+        var path = WriteFile(Path.Combine(PrivateFolder.Ensure(diskFolder), fileName), write);
+        _sizesOnDisk[kind] = new FileInfo(path).Length;
+        return path;
+    }
+
+    private static string WriteFile(string path, Action<Stream> write)
     {
         try
         {
             using var file = File.Create(path, FileBufferSize);
-            document.WriteTo(file);
+            write(file);
             return path;
         }
         catch
@@ -103,10 +130,10 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
     /// Names come from the backend, but "device &lt;id&gt;" contains a disk's self-reported ID. The number distinguishes names that would
     /// otherwise collide.
     /// </summary>
-    private string NewPath(Document document)
+    private string NewFileName(Document document)
     {
         var name = string.Concat(document.Name.Take(MaxNameLength).Select(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' ? c : '_'));
-        return Path.Combine(folder, $"{name}.{document.Version}.{++_lastFile}.json");
+        return $"{name}.{document.Version}.{++_lastFile}.json";
     }
 
     private sealed class DocumentFile(Lazy<string> path, TimeSpan grace)

@@ -63,7 +63,7 @@ public sealed class Confinement
         LaunchPlan plan, string runDirectory, ImmutableDictionary<string, string> environment)
     {
         RunDirectory = runDirectory;
-        var data = Path.Combine(Path.GetFullPath(_options.StateDirectory), "data", Plugin.Name);
+        var data = Path.GetFullPath(_options.DataFolderOf(Plugin.Name));
         var temporary = Path.Combine(data, "tmp");
         if (!Path.Exists(temporary))
         {
@@ -81,6 +81,7 @@ public sealed class Confinement
         Rules.AllowReading(Sandbox.Read.Paths, Sandbox.Programs);
         Rules.AllowWriting([data, "/dev/null", .. Sandbox.Write.Paths], Sandbox.Programs);
         Rules.AllowConnecting(runDirectory);
+        Rules.AllowReading([_links.CreateDiskFolder(runDirectory)], mayExecute: false);
         Metadata = new MetadataBroker([data, .. Sandbox.Write.Paths]);
         return environment
             .RemoveRange(hasNetwork ? [] : RuntimePaths.CertificateVariables) // Node warns about a file that it cannot read.

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Sandbox.Kernel;
 
 namespace MgrPlatform.Modules.Sandbox;
@@ -9,12 +10,34 @@ namespace MgrPlatform.Modules.Sandbox;
 /// directory to each file that it requests. Thread-safe.
 /// </summary>
 /// <param name="documents">That directory.</param>
-internal sealed class DocumentLinks(string documents, TimeProvider time)
+/// <param name="onDisk">The directory of the documents that do not fit in memory. Their links must be on the same file system.</param>
+internal sealed class DocumentLinks(string documents, string onDisk, TimeProvider time)
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(60);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, long> _handedOut = [];
+    private readonly Dictionary<string, (string Source, long Time)> _handedOut = [];
+    private readonly HashSet<string> _runDirectories = [];
+
+    /// <summary>Creates a run's directory for links on disk. It must exist before the sandbox does, and ends with the run's.</summary>
+    public string CreateDiskFolder(string runDirectory)
+    {
+        lock (_lock)
+        {
+            try
+            {
+                PrivateFolder.Ensure(onDisk);
+                PrivateFolder.Ensure(DiskFolderOf(runDirectory));
+                _runDirectories.Add(runDirectory);
+            }
+            catch (IOException error) when (Posix.IsDiskFull(error))
+            {
+                // The module can still run, and read the documents that fit in memory.
+            }
+
+            return DiskFolderOf(runDirectory);
+        }
+    }
 
     /// <summary>Writes the members of a message from the manager, with a link in place of each document's path.</summary>
     public void WriteMembers(Utf8JsonWriter writer, JsonElement message, string runDirectory)
@@ -22,9 +45,9 @@ internal sealed class DocumentLinks(string documents, TimeProvider time)
         foreach (var member in message.EnumerateObject())
         {
             if (member is { Value.ValueKind: JsonValueKind.String, Name: "path" or "store_path" }
-                && member.Value.GetString() is { } path && Path.GetDirectoryName(path) == documents)
+                && member.Value.GetString() is { } path && FindLinkFolder(path, runDirectory) is { } folder)
             {
-                writer.WriteString(member.Name, Link(path, runDirectory));
+                writer.WriteString(member.Name, Link(path, folder));
             }
             else
             {
@@ -38,7 +61,7 @@ internal sealed class DocumentLinks(string documents, TimeProvider time)
     {
         lock (_lock)
         {
-            foreach (var (link, _) in _handedOut.Where(entry => IsOld(entry.Key, entry.Value)).ToList())
+            foreach (var (link, _) in _handedOut.Where(entry => IsOld(entry.Value.Source, entry.Value.Time)).ToList())
             {
                 _handedOut.Remove(link);
                 try
@@ -50,16 +73,35 @@ internal sealed class DocumentLinks(string documents, TimeProvider time)
                     // The run has ended.
                 }
             }
+
+            foreach (var ended in _runDirectories.Where(static directory => !Directory.Exists(directory)).ToList())
+            {
+                _runDirectories.Remove(ended);
+                Directory.Delete(DiskFolderOf(ended), recursive: true);
+            }
         }
     }
 
     // The files of large documents are deleted sooner than the others.
-    private bool IsOld(string link, long handedOut) =>
-        time.GetElapsedTime(handedOut) > Grace || !File.Exists(Path.Combine(documents, Path.GetFileName(link)));
+    private bool IsOld(string source, long handedOut) => time.GetElapsedTime(handedOut) > Grace || !File.Exists(source);
 
-    private string Link(string path, string runDirectory)
+    private string DiskFolderOf(string runDirectory) => Path.Combine(onDisk, Path.GetFileName(runDirectory));
+
+    /// <summary>Null if the path is not a document's.</summary>
+    private string? FindLinkFolder(string path, string runDirectory)
     {
-        var link = Path.Combine(runDirectory, Path.GetFileName(path));
+        var source = Path.GetDirectoryName(path);
+        if (source == onDisk)
+        {
+            return DiskFolderOf(runDirectory);
+        }
+
+        return source == documents ? runDirectory : null;
+    }
+
+    private string Link(string path, string folder)
+    {
+        var link = Path.Combine(folder, Path.GetFileName(path));
         var staged = link + ".new";
         lock (_lock)
         {
@@ -71,7 +113,7 @@ internal sealed class DocumentLinks(string documents, TimeProvider time)
 
             File.Move(staged, link, overwrite: true);
             File.Delete(staged); // Renaming does nothing if both are the same file.
-            _handedOut[link] = time.GetTimestamp();
+            _handedOut[link] = (path, time.GetTimestamp());
         }
 
         return link;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Settings;
@@ -121,7 +122,7 @@ public sealed record ModuleHostOptions
     /// <summary>Null in production.</summary>
     public OfflineMode? Offline { get; init; }
 
-    internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, "packages"));
+    internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, StateFolder.Packages));
 
-    internal string DataFolderOf(string module) => Path.Combine(StateDirectory, "data", module);
+    internal string DataFolderOf(string module) => Path.Combine(StateDirectory, StateFolder.Data, module);
 }

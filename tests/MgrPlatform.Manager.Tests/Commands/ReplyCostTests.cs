@@ -68,7 +68,7 @@ public sealed class ReplyCostTests
     {
         var unpacking = UnpackingCost();
         var source = new PgDocumentSource(static () => Release.Pacific, TimeProvider.System) { Map = Map };
-        using var files = new DocumentFiles(Directory.CreateTempSubdirectory("mgrp-").FullName, TimeProvider.System);
+        using var files = new DocumentFiles(Directory.CreateTempSubdirectory("mgrp-").FullName, "/nonexistent", TimeProvider.System);
         var path = "";
 
         var allocated = Allocated(() => path = files.PathOf(source.Find("pg_dump")!));
@@ -83,7 +83,7 @@ public sealed class ReplyCostTests
     [Fact]
     public void A_document_that_cannot_be_written_leaves_no_file()
     {
-        using var files = new DocumentFiles(Directory.CreateTempSubdirectory("mgrp-").FullName, TimeProvider.System);
+        using var files = new DocumentFiles(Directory.CreateTempSubdirectory("mgrp-").FullName, "/nonexistent", TimeProvider.System);
 
         Assert.Throws<IOException>(() => files.PathOf(Document.Streamed("a", 1, static _ => throw new IOException("no space"))));
 

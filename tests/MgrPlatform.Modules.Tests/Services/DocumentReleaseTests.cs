@@ -34,9 +34,9 @@ public sealed class DocumentReleaseTests
     [InlineData(11, 0)]
     public void The_file_of_a_streamed_document_and_its_link_stay_for_ten_seconds(int seconds, int remaining)
     {
-        using var files = new DocumentFiles(Directory.CreateTempSubdirectory("mgrp-").FullName, _time);
+        using var files = new DocumentFiles(Directory.CreateTempSubdirectory("mgrp-").FullName, "/nonexistent", _time);
         var run = Directory.CreateDirectory(Path.Combine(files.Folder, "run")).FullName;
-        var links = new DocumentLinks(files.Folder, _time);
+        var links = new DocumentLinks(files.Folder, "/nonexistent", _time);
         var path = files.PathOf(Document.Streamed("large", 1, static output => Encoding.UTF8.GetBytes("{}", output)));
         JsonBytes.Write(json => links.WriteMembers(json, JsonElement.Parse($$"""{"path":"{{path}}"}"""), run));
 

@@ -17,6 +17,9 @@ public sealed class MemoryBackend : IModuleBackend
 
     public DocumentSet Documents { get; } = new();
 
+    /// <summary>One more document, of a kind that <see cref="Documents"/> cannot hold.</summary>
+    public Document? Streamed { get; set; }
+
     public ConcurrentQueue<ClusterLogEntry> ClusterLog { get; } = new();
 
     public ConcurrentQueue<(CommandTarget Target, JsonObject Command)> Sent { get; } = new();
@@ -69,7 +72,7 @@ public sealed class MemoryBackend : IModuleBackend
     public IReadOnlyDictionary<string, HealthCheck> Checks =>
         _checks.Values.SelectMany(checks => checks).ToDictionary(check => check.Key, check => check.Value, StringComparer.Ordinal);
 
-    public Document? FindDocument(string name) => Documents.Find(name);
+    public Document? FindDocument(string name) => Streamed?.Name == name ? Streamed : Documents.Find(name);
 
     public DaemonState? FindDaemon(DaemonKey key) => DaemonStates.GetValueOrDefault(key);
 

@@ -36,7 +36,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
             return Locate(plugin, plugin.Folder); // This run is brief, and is repeated if the files change.
         }
 
-        var copies = PrivateFolder.Ensure(Path.Combine(options.StateDirectory, "plugins", plugin.Name));
+        var copies = PrivateFolder.Ensure(Path.Combine(options.StateDirectory, StateFolder.Plugins, plugin.Name));
         RemoveOld(copies);
         var target = Path.Combine(copies, $"{Environment.ProcessId}-{start.Run}");
         if (project is not null)
