@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
-using System.Collections.ObjectModel;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
@@ -22,11 +20,6 @@ internal static partial class ModuleWire
             report.Options
                 .DistinctBy(static option => option.Name)
                 .ToImmutableSortedDictionary(static option => option.Name, Option, StringComparer.Ordinal)))];
-
-    /// <summary>The modules that a standby reports it could run. Their options are known only once they run.</summary>
-    public static IReadOnlyList<MgrModule> Modules(IEnumerable<Plugin> plugins) =>
-        [.. plugins.Select(static plugin => new MgrModule(
-            plugin.Name, plugin.Problem is null, plugin.Problem ?? "", ReadOnlyDictionary<string, MgrModuleOption>.Empty))];
 
     /// <param name="monitors">
     /// The release of the oldest monitor. Those before 17 hand the declarations on to tools that fail on a field which they do not know, at

@@ -12,7 +12,7 @@ using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Wire.Maps.Mgr;
@@ -130,11 +130,11 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     {
         _listening = _monitors.Listen(OnEvent);
         _changing = PrepareAsync();
-        _loop = Log.OnFailureAsync(_logger, _identity.ManagerId, Task.Run(RunAsync, CancellationToken.None));
+        _loop = Log.OnFailureAsync(_logger, _identity.ManagerId, Task.Run(RunOrHandOverAsync, CancellationToken.None));
         var version = Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
         Post(new RoleInput.Described(_login.Facts.Describe(version, _login.Place.Address.ToString())));
         Post(new RoleInput.MonitorsKnown(_login.Facts.TakesTables));
-        Post(new RoleInput.ModulesChanged(ModuleWire.Modules(PluginCatalog.Scan(_options.PluginPaths).Values)));
+        Post(new RoleInput.ModulesChanged(ModuleWire.Modules(ModuleHost.ListStored(_options.PluginPaths, _options.StateDirectory))));
         Post(new RoleInput.Identified(_monitors.GlobalId));
         if (_monitors.Maps.MgrMap is { } map)
         {
@@ -276,6 +276,19 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         }
     }
 
+    private async Task RunOrHandOverAsync()
+    {
+        try
+        {
+            await RunAsync();
+        }
+        catch when (Role is ManagerRole.Starting or ManagerRole.Active)
+        {
+            await _queries.HandOverAsync();
+            throw;
+        }
+    }
+
     private async Task RunAsync()
     {
         List<RoleEffect> effects = [];
@@ -288,7 +301,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 
             if ((_term ?? _next)?.Running is { IsFaulted: true } broken)
             {
-                await broken; // It follows nothing any more: another manager must take over, and sees to it when we are gone.
+                await broken; // It no longer follows the cluster or supervises the modules.
             }
 
             if (_monitors.Running.IsFaulted)
@@ -448,10 +461,12 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private async Task EndAsync(Task beginning)
     {
         await beginning;
-        _term!.Fence.End();
-        _term.Host.IsFailingOver = true;
-        await _term.DisposeAsync();
+        var term = _term!;
+        term.Fence.End();
+        term.Host.IsFailingOver = true;
+        await term.DisposeAsync();
         _term = null;
+        await term.Running; // A process that has stalled must not become a standby.
         Log.Stopped(_logger, _identity.ManagerId);
         _standby.Dispose();
         _standby = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);

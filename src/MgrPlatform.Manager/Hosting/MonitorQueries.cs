@@ -12,6 +12,7 @@ namespace MgrPlatform.Manager.Hosting;
 internal sealed class MonitorQueries(MonitorClient monitors, ClusterFacts facts, Action<RoleInput> post, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HandOverTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly BackgroundJob _kindJob = new("reading the monitors' metadata", logger);
@@ -50,6 +51,16 @@ internal sealed class MonitorQueries(MonitorClient monitors, ClusterFacts facts,
         if (_tableJob.IsIdle && role.HasUnconfirmedTable)
         {
             _tableJob.Start(() => ReadOwnMetadataAsync(role.MapEpoch, cancellationToken));
+        }
+    }
+
+    /// <summary>Asks for a failover before the process exits. If that fails, the monitors notice the missing beacons after 30 s.</summary>
+    public async Task HandOverAsync()
+    {
+        if (monitors.Maps.MgrMap?.ActiveGid == monitors.GlobalId)
+        {
+            var command = new JsonObject { ["prefix"] = "mgr fail", ["who"] = monitors.Name.Id };
+            await monitors.CommandAsync(command.ToJsonString(), default, HandOverTimeout, CancellationToken.None);
         }
     }
 

@@ -18,6 +18,8 @@ namespace MgrPlatform.Manager.Hosting;
 /// <summary>The module host without the manager's role, for <c>mgrp sidecar</c> and <c>mgrp run</c>.</summary>
 public sealed class SidecarHost : IAsyncDisposable
 {
+    private static readonly TimeSpan FailedStopTimeout = TimeSpan.FromSeconds(30);
+
     private readonly IClusterSource _source;
     private readonly ManagerBackend _backend;
     private readonly SidecarCommands _commands;
@@ -101,7 +103,16 @@ public sealed class SidecarHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _services.DisposeAsync();
+        if (Modules.Running.IsFaulted)
+        {
+            // Whatever has stalled the host may block its stop too, and the process must exit.
+            await Task.WhenAny(Task.Run(() => _services.DisposeAsync().AsTask()), Task.Delay(FailedStopTimeout));
+        }
+        else
+        {
+            await _services.DisposeAsync();
+        }
+
         await _source.DisposeAsync();
     }
 

@@ -133,7 +133,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     /// <summary>
     /// The loop that follows the cluster and supervises the modules, from <see cref="StandByAsync"/> on. It ends before the term does only
-    /// when it fails.
+    /// when it fails or stalls.
     /// </summary>
     public Task Running => Host.Running.IsFaulted ? Host.Running : _loop;
 
@@ -146,7 +146,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     /// <returns>How many modules are warm.</returns>
     public async Task<int> StandByAsync(CancellationToken cancellationToken)
     {
-        _loop = Task.Run(RunAsync, CancellationToken.None);
+        _loop = StallTimer.WatchAsync("the manager's loop", Host.Options.StallClock, RunAsync);
         _listening = _monitors.Listen(told =>
         {
             Backend.Keys.Apply(told);
@@ -277,11 +277,12 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         await Backend.Keys.Loaded.WaitAsync(cancellationToken);
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(StallTimer stalls)
     {
         await foreach (var input in _inputs.ReadAllAsync())
         {
             Turns++;
+            stalls.SetStep(input.GetType().Name);
             switch (input)
             {
                 case TermInput.FromMonitor told:
@@ -317,6 +318,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                 default:
                     break;
             }
+
+            stalls.SetStep(null);
         }
     }
 

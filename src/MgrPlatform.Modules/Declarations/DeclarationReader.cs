@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
@@ -60,6 +61,7 @@ internal static class DeclarationReader
             RunsAnyway = Flag(json, "runs_anyway", "", false),
             ExportsState = Flag(json, "exports_state", "", false),
             ImportsState = Flag(json, "imports_state", "", false),
+            Json = [.. JsonMarshal.GetRawUtf8Value(json)],
             Items = items,
             Misspellings = misspellings.Messages,
         };

@@ -30,6 +30,9 @@ public sealed record ModuleDeclarations(
     /// <summary>It accepts the state of the run that it replaces.</summary>
     public bool ImportsState { get; init; }
 
+    /// <summary>The runner's message; empty if these declarations are not to be stored.</summary>
+    internal ImmutableArray<byte> Json { get; init; } = [];
+
     /// <summary>Those of the warnings that report a misspelled property.</summary>
     internal ImmutableArray<string> Misspellings { get; init; } = [];
 

@@ -38,6 +38,22 @@ internal sealed partial class ModuleRegistry(
     /// <summary>It is enabled, and its agent has not been notified yet.</summary>
     public bool IsAboutToStart(ModuleAgent agent) => !IsStandby && agent.State == ModuleState.Disabled && IsWanted(agent);
 
+    /// <summary>It has no run yet, and one is on its way.</summary>
+    public bool IsStarting(ModuleAgent agent) => agent is { Current: null, IsAttaching: false }
+        && (IsAboutToStart(agent) || agent.State is ModuleState.Discovered or ModuleState.Starting);
+
+    /// <summary>Completes when the module has started or failed, or after its start timeout.</summary>
+    public async Task WaitForStartAsync(ModuleAgent agent, CancellationToken cancellationToken)
+    {
+        if (IsStarting(agent) && agent.Plugin is { } plugin)
+        {
+            using var timeout = new CancellationTokenSource(plugin.Limits.StartTimeout, env.Time);
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, signals.Stopping, cancellationToken);
+            await signals.WhenAsync(() => !IsStarting(agent), limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
     /// <summary>Takes a changed package now. Null when its code answers, otherwise why it does not.</summary>
     public Task<string?> FollowPackagesAsync(string module, CancellationToken cancellationToken)
     {

@@ -3,6 +3,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Hosting;
@@ -12,6 +13,10 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
 {
     private readonly Lock _reporting = new();
     private ImmutableSortedDictionary<string, HealthCheck> _published = ImmutableSortedDictionary<string, HealthCheck>.Empty;
+
+    /// <summary>Secret options are left out, so that <c>config set</c> refuses them.</summary>
+    public static ImmutableArray<OptionDeclaration> ListedOptions(ImmutableArray<OptionDeclaration> declared) =>
+        HostOptions.AddTo(declared).RemoveAll(static option => option.IsSecret);
 
     /// <summary>Called by the host's loop.</summary>
     public void PublishChecks(LoopGuard guard)
@@ -61,7 +66,7 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
             status.State is ModuleState.Unsupported or ModuleState.Failed
                 ? status.Reason
                 : agent.Plugin?.Problem ?? agent.Declarations.Reason,
-            HostOptions.AddTo(status.Options).RemoveAll(static option => option.IsSecret), // So that 'config set' refuses them.
+            ListedOptions(status.Options),
             status.Commands);
     }
 

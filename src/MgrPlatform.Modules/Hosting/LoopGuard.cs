@@ -5,37 +5,46 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Hosting;
 
 /// <summary>
-/// Runs the steps of the host's loop, and raises a health check for one that fails or does not return. The steps read stored data and
-/// declarations, which are the same on every manager, so a failover would not help. The other steps keep running after a failure.
+/// Runs the steps of the host's loop, and raises a health check for one that fails or does not return. The other steps keep running after
+/// a failure: the steps read stored data and declarations, which are the same on every manager, so a failover would not help.
 /// </summary>
 internal sealed partial class LoopGuard : IDisposable
 {
     public const string Code = "MGR_MODULE_HOST";
-    public const int StallSeconds = 60;
 
-    private const int CheckSeconds = 5;
+    private const string TurnName = "loop";
 
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, string> _problems = new(StringComparer.Ordinal);
     private readonly IModuleBackend _backend;
     private readonly ILogger _logger;
-    private readonly ITimer _timer;
-    private string? _step;
-    private int _seconds;
+    private readonly StallTimer _timer;
+    private string? _stalled;
 
-    public LoopGuard(IModuleBackend backend, TimeProvider time, ILogger logger)
+    /// <param name="onStall">Gets the step's name every few seconds, for as long as it is stalled.</param>
+    public LoopGuard(IModuleBackend backend, TimeProvider time, ILogger logger, Action<string> onStall)
     {
-        (_backend, _logger) = (backend, logger);
-        _timer = time.CreateTimer(_ => CheckForStall(), null, TimeSpan.FromSeconds(CheckSeconds), TimeSpan.FromSeconds(CheckSeconds));
+        _backend = backend;
+        _logger = logger;
+        _timer = new StallTimer(time, step =>
+        {
+            onStall(step); // First, because the backend may be what is blocked.
+            ShowStall();
+        });
+    }
+
+    /// <summary>Until <see cref="EndTurn"/>, the work between the steps can stall too.</summary>
+    public void BeginTurn() => _timer.SetStep(TurnName);
+
+    public void EndTurn()
+    {
+        _timer.SetStep(null);
+        ShowStall();
     }
 
     public void Run(string name, Action step)
     {
-        lock (_lock)
-        {
-            (_step, _seconds) = (name, 0);
-        }
-
+        var outer = _timer.SetStep(name);
         Exception? failure = null;
         try
         {
@@ -46,23 +55,35 @@ internal sealed partial class LoopGuard : IDisposable
             failure = error;
         }
 
+        _timer.SetStep(outer);
+        ShowStall();
         lock (_lock)
         {
-            _step = null;
             SetProblem(name, failure is null ? null : $"fails with {failure.GetType().Name}; see the manager's log", failure);
         }
     }
 
     public void Dispose() => _timer.Dispose();
 
-    // It counts ticks and not the clock, so that a pause of the whole process is not a stall.
-    private void CheckForStall()
+    private void ShowStall()
     {
         lock (_lock)
         {
-            if (_step is not null && (_seconds += CheckSeconds) >= StallSeconds)
+            var step = _timer.StalledStep;
+            if (step == _stalled)
             {
-                SetProblem(_step, $"has not returned for {StallSeconds} s, so modules are not supervised; restart the manager", null);
+                return;
+            }
+
+            if (_stalled is not null)
+            {
+                SetProblem(_stalled, null, null);
+            }
+
+            _stalled = step;
+            if (step is not null)
+            {
+                SetProblem(step, $"has not returned for {StallTimer.StallSeconds} s, so modules are not supervised; see the log", null);
             }
         }
     }

@@ -1,4 +1,8 @@
+using System.Collections.Immutable;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Hosting;
@@ -7,6 +11,20 @@ namespace MgrPlatform.Modules.Hosting;
 public sealed partial class ModuleHost
 {
     private Task _describing = Task.CompletedTask;
+
+    /// <summary>The modules in the plugin paths with their stored options, for the beacons that precede a host's first report.</summary>
+    public static ImmutableArray<ModuleReport> ListStored(ImmutableArray<string> pluginPaths, string stateDirectory)
+    {
+        var files = new DeclarationFiles(stateDirectory);
+        return [.. PluginCatalog.Scan(pluginPaths).Values.Select(Describe)];
+
+        ModuleReport Describe(Plugin plugin)
+        {
+            var stored = plugin.Problem is null ? files.Find(plugin.Name, [])?.Declarations : null;
+            var options = HostReports.ListedOptions(stored?.Options ?? []);
+            return new ModuleReport(plugin.Name, plugin.Problem is null, plugin.Problem ?? "", options, []);
+        }
+    }
 
     /// <summary>Completes when the commands of all modules are known, enabled or not.</summary>
     public Task WhenDescribedAsync(CancellationToken cancellationToken) => _signals.WhenAsync(

@@ -40,6 +40,7 @@ public sealed partial class ModuleHost
             _registry.Apply();
         }
 
+        _stalls.IsServing = true;
         _commands.IsTakingOver = true;
         _signals.RequestReport();
         if (!wasStandby)
@@ -66,8 +67,7 @@ public sealed partial class ModuleHost
             return _commands.IsTakingOver;
         }
 
-        return _modules.Find(entry.Owner) is { Current: null, IsAttaching: false } agent
-            && (_registry.IsAboutToStart(agent) || agent.State is ModuleState.Discovered or ModuleState.Starting);
+        return _modules.Find(entry.Owner) is { } agent && _registry.IsStarting(agent);
     }
 
     /// <summary>Completes when the command's module has started, or never will.</summary>
@@ -99,9 +99,10 @@ public sealed partial class ModuleHost
         _runFolder.RemoveAbandoned((folder, killed) => LeftoversRemoved(_env.Logger, folder, killed));
         _subscription = _env.Backend.Subscribe(_events.Forward);
         _registry.Scan(isFirst: true);
+        _declarations.Synchronize();
     }
 
-    private void StartLoop() => _loop = Task.Run(RunAsync, CancellationToken.None);
+    private void StartLoop() => _loop = Task.WhenAny(Task.Run(RunAsync, CancellationToken.None), _stalls.Exit).Unwrap();
 
     /// <summary>Sets the commands that the monitors advertise to clients, including those of the previous manager.</summary>
     public void SetClusterCommands(CommandTable commands)

@@ -30,6 +30,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private readonly HostSignals _signals;
     private readonly HostReports _reports;
     private readonly RunFolder _runFolder;
+    private readonly StallPolicy _stalls;
+    private readonly DeclarationCache _declarations;
     private long _checkedTurns;
     private Task? _stopped;
     private IDisposable? _subscription;
@@ -43,6 +45,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
         (_env, _features, _modules, _registry, _commands) = (env, features, modules, registry, commands);
         (_router, _factory, _events, _signals, _runFolder) = (router, factory, events, signals, runFolder);
         _reports = new HostReports(env, features, modules, registry);
+        _stalls = new StallPolicy(env, modules);
+        _declarations = new DeclarationCache(env, features, modules, commands, signals);
         foreach (var register in registrations)
         {
             register(features);
@@ -62,7 +66,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
     public ModuleHostOptions Options => _env.Options;
 
-    /// <summary>The loop that supervises the modules. It ends early only on failure, and the host must then be discarded.</summary>
+    /// <summary>The loop that supervises the modules. It ends early only if it fails or stalls, and the process must then exit.</summary>
     public Task Running => _loop;
 
     /// <summary>Completes when no enabled module is still starting: each runs, or has failed, or cannot run here.</summary>
@@ -95,6 +99,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
     private async Task StopAsync()
     {
+        _stalls.IsServing = false;
         await _signals.StopAsync();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // The caller has already observed its exception.
         await Task.WhenAll([_describing, .. _features.BeforeDrain.Select(static finish => finish())])
@@ -131,11 +136,12 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private async Task RunAsync()
     {
         var options = _env.Options;
-        using var guard = new LoopGuard(_env.Backend, _env.Time, _env.Logger);
+        using var guard = new LoopGuard(_env.Backend, options.StallClock, _env.Logger, _stalls.OnStall);
         var nextScan = _env.Clock() + options.ScanInterval;
         for (long turn = 0; !_signals.Stopping.IsCancellationRequested; turn++)
         {
             var isWoken = await _signals.WaitForWakeAsync(options.AccountInterval);
+            guard.BeginTurn();
             var now = _env.Clock();
             if (options.ScanInterval > TimeSpan.Zero && now >= nextScan)
             {
@@ -154,6 +160,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             }
 
             _signals.SignalChange(); // A package that fails to come changes no module.
+            guard.Run("declarations", _declarations.Synchronize);
             DescribeDisabled();
             if (isWoken || turn % IdleTurnsPerCheck == 0)
             {
@@ -165,6 +172,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
             {
                 _reports.ReportModules();
             }
+
+            guard.EndTurn();
         }
     }
 }

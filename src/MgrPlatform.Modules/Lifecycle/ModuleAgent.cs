@@ -284,12 +284,12 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Volatile.Write(ref _held, Runs.TryFind(held.Run, out var warm) ? warm : null);
                 if (warm is not null)
                 {
-                    Remember(warm.Plugin, warm.Declarations); // A standby's run ends before the active one begins.
+                    Remember(new(warm.Plugin.Stamp, warm.Declarations)); // A standby's run ends before the active one begins.
                 }
 
                 break;
             case ModuleEffect.Switch to when Runs.TryFind(to.Run, out var run):
-                Remember(run.Plugin, run.Declarations);
+                Remember(new(run.Plugin.Stamp, run.Declarations));
                 Volatile.Write(ref _held, null);
                 NoteSwitch(run);
                 _shared.Commands.SwitchCommands(this, run.Declarations);

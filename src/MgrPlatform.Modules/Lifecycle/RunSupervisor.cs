@@ -91,7 +91,14 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     public string? FindObstacle(Plugin plugin)
     {
         var start = DescribingStart(plugin);
-        return shared.Launcher.RuntimeFor(start).FindObstacle(start);
+        try
+        {
+            return shared.Launcher.RuntimeFor(start).FindObstacle(start);
+        }
+        catch (RunnerStartException error)
+        {
+            return error.Message;
+        }
     }
 
     /// <summary>Loads the module for a moment. One that does not load declares nothing, and the monitors refuse to enable it.</summary>
@@ -105,7 +112,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
 
         await shared.Launcher.DescribeGate.WaitAsync(cancellationToken);
-        var declarations = ModuleDeclarations.None;
+        ModuleDeclarations? declarations = null; // Remains null if a later attempt may succeed.
         string? problem = null;
         try
         {
@@ -119,6 +126,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             var runtime = shared.Launcher.RuntimeFor(start);
             if (runtime.FindObstacle(start) is { } obstacle)
             {
+                declarations = ModuleDeclarations.None;
                 return problem = ModuleText.OneLine(obstacle);
             }
 
@@ -145,7 +153,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             agent.Log.Write(LogLevel.Debug, "host", $"the module is disabled, and would fail to load if enabled: {error.Message}");
             if (error is RunnerStartException { IsPermanent: true })
             {
-                declarations = declarations with { CanRun = false, Reason = error.Message };
+                declarations = ModuleDeclarations.None with { CanRun = false, Reason = error.Message };
             }
 
             return problem = ModuleText.OneLine(error.Message);
@@ -157,7 +165,9 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
         finally
         {
-            agent.Remember(plugin, declarations, problem ?? ""); // Whatever it was: nobody looks twice.
+            agent.Remember(declarations is null
+                ? ModuleDescription.AfterFailure(agent.Description, plugin.Stamp, problem ?? "", env.Clock())
+                : new ModuleDescription(plugin.Stamp, declarations, problem ?? ""));
             shared.Launcher.DescribeGate.Release();
         }
     }
@@ -168,9 +178,6 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         await _work.WhenAllAsync();
         _disposed.Dispose();
     }
-
-    /// <summary>ENOSPC or EDQUOT: on Linux, .NET puts the errno into the HResult.</summary>
-    private static bool IsDiskFull(Exception error) => error is IOException { HResult: 28 or 122 };
 
     private static string Unexpected(Exception error) =>
         ModuleText.OneLine($"internal error while starting the module: {error.GetType().Name}: {error.Message}");
@@ -296,7 +303,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         {
             agent.Post(new ModuleInput.RunNotStarted(number, error.Message, error.IsPermanent));
         }
-        catch (IOException error) when (IsDiskFull(error))
+        catch (IOException error) when (Posix.IsDiskFull(error))
         {
             agent.Post(new ModuleInput.RunBlocked(number, ModuleText.OneLine($"the manager's disk is full: {error.Message}")));
         }
@@ -349,7 +356,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                 throw new RunnerStartException(mismatch, isPermanent: true);
             }
 
-            return declarations with { Reason = agent.Secrets.Apply(declarations.Reason) };
+            var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
+            return declarations with { Reason = agent.Secrets.Apply(declarations.Reason), Json = isPartial ? [] : declarations.Json };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -119,6 +119,9 @@ public sealed record ModuleHostOptions
     /// <summary>Replaces the time at which modules' work is due, for the tests of a module. Timeouts do not follow it.</summary>
     public Func<DateTimeOffset>? WorkClock { get; init; }
 
+    /// <summary>Measures stalls. It is separate from the host's clock, because a test may advance that while a step runs.</summary>
+    public TimeProvider StallClock { get; init; } = TimeProvider.System;
+
     /// <summary>Null in production.</summary>
     public OfflineMode? Offline { get; init; }
 

@@ -13,7 +13,7 @@ public sealed class LoopGuardTests
     [Fact]
     public void A_step_that_throws_is_named_in_health_until_it_succeeds()
     {
-        using var guard = new LoopGuard(_backend, _time, NullLogger.Instance);
+        using var guard = new LoopGuard(_backend, _time, NullLogger.Instance, static _ => { });
 
         guard.Run("broken", static () => throw new FormatException());
         guard.Run("other", static () => { });
@@ -26,12 +26,12 @@ public sealed class LoopGuardTests
     [Fact]
     public void A_stalled_step_is_named_in_health_until_it_returns()
     {
-        using var guard = new LoopGuard(_backend, _time, NullLogger.Instance);
+        using var guard = new LoopGuard(_backend, _time, NullLogger.Instance, static _ => { });
         var summary = "";
 
         guard.Run("slow", () =>
         {
-            for (var second = 0; second < LoopGuard.StallSeconds; second++)
+            for (var second = 0; second < StallTimer.StallSeconds; second++)
             {
                 _time.Advance(TimeSpan.FromSeconds(1));
             }
@@ -40,6 +40,27 @@ public sealed class LoopGuardTests
         });
 
         Assert.Contains("'slow' has not returned", summary, StringComparison.Ordinal);
+        Assert.Empty(_backend.Checks);
+    }
+
+    [Fact]
+    public void The_work_between_steps_can_stall_and_an_idle_loop_cannot()
+    {
+        List<string> stalls = [];
+        using var guard = new LoopGuard(_backend, _time, NullLogger.Instance, stalls.Add);
+        _time.Advance(TimeSpan.FromHours(1));
+        guard.BeginTurn();
+        guard.Run("quick", static () => { });
+        Assert.Empty(stalls);
+
+        for (var second = 0; second < StallTimer.StallSeconds; second++)
+        {
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal(["loop"], stalls);
+        Assert.Single(_backend.Checks);
+        guard.EndTurn();
         Assert.Empty(_backend.Checks);
     }
 }
