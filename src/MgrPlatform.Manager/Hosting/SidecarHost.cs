@@ -41,7 +41,7 @@ public sealed class SidecarHost : IAsyncDisposable
         };
         settings.Load(_backend, options);
         _services = new ServiceCollection()
-            .AddSingleton(options.Host with { IsSidecar = true, ObservesByDefault = !options.Acts })
+            .AddSingleton(options.Host with { IsSidecar = true, ObservesByDefault = !options.Acts, CommandLine = options.CommandLine })
             .AddSingleton<IModuleBackend>(_backend)
             .AddSingleton(TimeProvider.System)
             .AddSingleton(loggers)

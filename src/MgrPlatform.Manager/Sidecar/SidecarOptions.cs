@@ -15,4 +15,14 @@ public sealed record SidecarOptions(ModuleHostOptions Host, string? StoreDirecto
 
     /// <summary>Modules without a stored mode send their changes.</summary>
     public bool Acts { get; init; }
+
+    /// <inheritdoc cref="ModuleHostOptions.CommandLine"/>
+    internal string CommandLine => StoreDirectory is null
+        ? Host.CommandLine
+        : $"mgrp ceph --dir {QuoteForShell(Path.GetDirectoryName(Path.GetFullPath(StoreDirectory))!)}";
+
+    private static string QuoteForShell(string path) =>
+        path.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '-')
+            ? path
+            : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

@@ -76,7 +76,7 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
         }
 
         var note = $"module '{agent.Name}' is in observe mode: {held} change(s) recorded and not sent; "
-            + $"see 'ceph module actions {agent.Name}'";
+            + $"see '{env.Options.CommandLine} module actions {agent.Name}'";
         return result with { Status = result.Status.Length == 0 ? note : $"{result.Status.TrimEnd()}\n{note}" };
     }
 

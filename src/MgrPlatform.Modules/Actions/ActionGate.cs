@@ -25,11 +25,12 @@ internal sealed class ActionGate(
 
     /// <param name="parameters">The parameters of the runner's call, which identify its trigger.</param>
     /// <returns>The result of <paramref name="send"/>, or an empty success in observe mode.</returns>
+    /// <inheritdoc cref="HoldBack" path="/exception"/>
     public async Task<CommandResult> PassAsync(ModuleCalls caller, ActionText text, JsonElement parameters, Func<Task<CommandResult>> send)
     {
         if (IsObserved(caller))
         {
-            RecordObserved(caller, text, parameters);
+            HoldBack(caller, text, parameters);
             return CommandResult.Done;
         }
 
@@ -48,11 +49,43 @@ internal sealed class ActionGate(
         }
     }
 
-    public void RecordObserved(ModuleCalls caller, ActionText text, JsonElement parameters) =>
-        actionLog.Add(caller.Agent.Name, Trigger(caller, parameters), text.Line, ModuleAction.Observed);
+    /// <summary>Records a change that is not made.</summary>
+    /// <exception cref="ModuleCallException">The caller is a gateway, which would report a pretended success to its client.</exception>
+    public void HoldBack(ModuleCalls caller, ActionText text, JsonElement parameters)
+    {
+        var module = caller.Agent.Name;
+        actionLog.Add(module, Trigger(caller, parameters), text.Line, ModuleAction.Observed);
+        if (IsGateway(caller))
+        {
+            throw NotMade(module, "nothing was sent");
+        }
+    }
+
+    /// <summary>Lets another module handle a request. For a gateway, it fails if that module's changes for it were held back.</summary>
+    /// <param name="trigger">How the action log of <paramref name="module"/> names the request.</param>
+    public async Task<T> ForwardAsync<T>(ModuleCalls caller, string module, string trigger, Func<Task<T>> forward)
+    {
+        if (!IsGateway(caller))
+        {
+            return await forward();
+        }
+
+        var countBefore = actionLog.ObservedCount(module);
+        var result = await forward();
+        var count = (int)(actionLog.ObservedCount(module) - countBefore);
+        var recent = count > 0 ? actionLog.Of(module).Where(static action => action.Result == ModuleAction.Observed).TakeLast(count) : [];
+        var held = recent.Count(action => action.Trigger.Contains(trigger, StringComparison.Ordinal));
+        return held == 0 ? result : throw NotMade(module, $"{held} change(s) were recorded and not sent");
+    }
 
     public void RecordDenied(ModuleCalls caller, ActionText text, JsonElement parameters, string reason) =>
         actionLog.Add(caller.Agent.Name, Trigger(caller, parameters), text.Line, ModuleAction.Denied, -Errno.AccessDenied, reason);
+
+    /// <summary>A gateway, such as <c>rest</c>, acts for people and scripts and not on its own.</summary>
+    private static bool IsGateway(ModuleCalls caller) => caller.Plugin.Capabilities is { CallRoutes: true, IsUnrestricted: false };
+
+    private ModuleCallException NotMade(string module, string effect) => new(
+        -Errno.PermissionDenied, $"module '{module}' is in observe mode, so {effect}; to allow changes, run: {modes.ActCommand(module)}");
 
     private string Trigger(ModuleCalls caller, JsonElement parameters) => triggers.Describe(caller.Agent, caller.Run, parameters);
 

@@ -3,6 +3,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Reports;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Actions;
@@ -11,7 +12,7 @@ namespace MgrPlatform.Modules.Actions;
 /// Which modules are in observe mode. The mode is a key that every manager follows, under a name that no module can have, so it outlives
 /// a failover, an upgrade and the removal of the module. Safe from any thread.
 /// </summary>
-internal sealed class ModuleModes(IModuleBackend backend, RunReports told, bool observesByDefault)
+internal sealed class ModuleModes(IModuleBackend backend, RunReports told, ModuleHostOptions options)
 {
     public const string Prefix = "mgr/.modes/";
     public const string Observe = "observe";
@@ -35,9 +36,15 @@ internal sealed class ModuleModes(IModuleBackend backend, RunReports told, bool 
 
     /// <summary>Any value counts, so that a damaged key cannot let a module act.</summary>
     public bool IsObserved(string module) =>
-        Records.Find(backend.Store, module).Exists || (observesByDefault && Acting.Find(backend.Store, module).Value is null);
+        Records.Find(backend.Store, module).Exists || (options.ObservesByDefault && Acting.Find(backend.Store, module).Value is null);
 
     public string NameOf(string module) => IsObserved(module) ? Observe : Act;
+
+    /// <summary>The command line that ends the module's observe mode.</summary>
+    public string ActCommand(string module) => $"{options.CommandLine} module mode {module} {Act}";
+
+    public static bool IsModeKey(string key) =>
+        key.StartsWith(Prefix, StringComparison.Ordinal) || key.StartsWith(Acting.Prefix, StringComparison.Ordinal);
 
     /// <summary>Why the module cannot be observed, or null.</summary>
     public static string? FindObstacle(Plugin plugin)
@@ -70,7 +77,7 @@ internal sealed class ModuleModes(IModuleBackend backend, RunReports told, bool 
 
     public async Task ActAsync(string module, CancellationToken cancellationToken)
     {
-        if (observesByDefault)
+        if (options.ObservesByDefault)
         {
             await Acting.PutAsync(backend, module, Act, cancellationToken);
         }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
@@ -9,8 +10,8 @@ using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Administration;
 
-/// <summary>The document from which <c>rest</c> learns each module's routes, pages and advice. Thread-safe.</summary>
-internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modules, RunReports reports) : IHostFeature
+/// <summary>The document from which <c>rest</c> learns each module's routes, pages, advice and mode. Thread-safe.</summary>
+internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modules, RunReports reports, ModuleModes modes) : IHostFeature
 {
     private const string FeaturesName = "module_features";
 
@@ -56,6 +57,9 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
             ["pages"] = isEnabled && agent.Loaded is not null && declarations.CanRun ? new JsonArray([.. pages]) : [],
             ["secret_args"] = new JsonObject(secrets),
             ["health"] = new JsonObject(health),
+            ["mode"] = modes.NameOf(agent.Name),
+            ["cli"] = env.Options.CommandLine,
+            ["commands"] = List(declarations.Commands.Select(static command => command.Prefix).Distinct()),
         };
     }
 

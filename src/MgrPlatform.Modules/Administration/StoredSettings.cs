@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Secrets;
@@ -35,42 +36,76 @@ internal sealed class StoredSettings(
 
     private async Task<CommandResult> PurgeAsync(string module, CommandRequest request, CancellationToken cancellationToken)
     {
-        var backend = env.Backend;
         if (!ManifestReader.NamePattern().IsMatch(module))
         {
             return CommandResult.Failure(Errno.Invalid, $"'{module}' is not a valid module name");
         }
 
-        if (backend.EnabledModules.Contains(module))
-        {
-            return CommandResult.Failure(Errno.Busy, $"module '{module}' is enabled; run 'ceph mgr module disable {module}' first");
-        }
-
-        bool IsIts(string key) => key.StartsWith(StoreKey.PrefixOf(module), StringComparison.Ordinal);
-        var (options, keys) = (backend.Options.Keys.Where(IsIts).ToList(), backend.Store.Keys.Where(IsIts).ToList());
-        var what = $"{options.Count + StoredSecret.Records.NamesOf(backend.Store, module).Count()} option(s) "
-            + $"and {keys.Count} key(s) of module '{module}'";
+        RequireDisabled(module);
         if (request.Command["yes_i_really_mean_it"]?.GetValue<bool>() != true)
         {
-            return CommandResult.Failure(Errno.PermissionDenied, $"this permanently deletes {what}; add --yes-i-really-mean-it");
+            return CommandResult.Failure(
+                Errno.PermissionDenied, $"this permanently deletes {DescribeData(module)}; add --yes-i-really-mean-it");
         }
 
-        foreach (var option in options)
+        if (!await PurgeSteps.WaitForWritersAsync(() => HasStoppedAsync(module, cancellationToken), env.Time, cancellationToken))
         {
-            await backend.SetOptionAsync(option, null, cancellationToken);
+            return CommandResult.Failure(Errno.Busy, $"module '{module}' is still stopping, so nothing was deleted; try again later");
         }
 
         await actionLog.WhenSavedAsync(cancellationToken); // A write in progress would bring a page back.
-        var records = features.Records.Where(static set => set.IsPurged)
-            .SelectMany(set => set.NamesOf(backend.Store, module).Select(name => set.Prefix + name));
-        foreach (var key in keys.Concat(records))
+        RequireDisabled(module);
+        var what = DescribeData(module);
+        await PurgeSteps.DeleteRecordsAsync(env.Backend, features.Records, module, cancellationToken);
+        actionLog.Forget(module);
+        foreach (var option in KeysOf(module, env.Backend.Options.Keys))
         {
-            await backend.SetStoreAsync(key, null, cancellationToken);
+            await env.Backend.SetOptionAsync(option, null, cancellationToken);
         }
 
-        actionLog.Forget(module);
+        foreach (var key in KeysOf(module, env.Backend.Store.Keys))
+        {
+            await env.Backend.SetStoreAsync(key, null, cancellationToken);
+        }
+
         return CommandResult.Success($"deleted {what}\n");
     }
+
+    private void RequireDisabled(string module)
+    {
+        if (env.Backend.EnabledModules.Contains(module))
+        {
+            throw new CommandException(
+                Errno.Busy, $"module '{module}' is enabled; run '{env.Options.CommandLine} mgr module disable {module}' first");
+        }
+    }
+
+    /// <summary>A disabled module can still write from its <c>shutdown</c>, and the host stores the results of its last work.</summary>
+    private async Task<bool> HasStoppedAsync(string module, CancellationToken cancellationToken)
+    {
+        RequireDisabled(module);
+        if (modules.Find(module) is { } agent
+            && (agent.State is ModuleState.Starting or ModuleState.Running or ModuleState.Draining || agent.Runs.Folders.Any()))
+        {
+            return false;
+        }
+
+        var settled = await Task.WhenAll(features.BackgroundWork.Select(work => work.IsSettledAsync(module))).WaitAsync(cancellationToken);
+        return settled.All(static isSettled => isSettled);
+    }
+
+    private string DescribeData(string module)
+    {
+        var backend = env.Backend;
+        var options = KeysOf(module, backend.Options.Keys).Count + StoredSecret.Records.NamesOf(backend.Store, module).Count();
+        var jobs = UnfinishedJobs.Of(backend, module) is [_, ..] unfinished
+            ? $", and {UnfinishedJobs.Describe(unfinished)} without any clean-up"
+            : "";
+        return $"{options} option(s) and {KeysOf(module, backend.Store.Keys).Count} key(s) of module '{module}'{jobs}";
+    }
+
+    private static List<string> KeysOf(string module, IEnumerable<string> keys) =>
+        [.. keys.Where(key => key.StartsWith(StoreKey.PrefixOf(module), StringComparison.Ordinal))];
 
     private string[] Row(ModuleAgent agent, OptionDeclaration option, bool isForPerson)
     {

@@ -70,7 +70,10 @@ internal sealed class ChangeCalls(
         Task<CommandResult> SendAsync() => target.Type == "mgr" || hasSecret || IsDeniedByMonitors(target, request)
             ? router.ExecuteForModuleAsync(request, cancellationToken)
             : env.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
-        var result = isChange ? await gate.PassAsync(caller, Describe(), parameters, SendAsync) : await SendAsync();
+        Task<CommandResult> ForwardAsync() => FindHandler(owner, request) is (var module, var trigger)
+            ? gate.ForwardAsync(caller, module, trigger, SendAsync)
+            : SendAsync();
+        var result = isChange ? await gate.PassAsync(caller, Describe(), parameters, ForwardAsync) : await ForwardAsync();
         if (result.Code == -Errno.AccessDenied && entry is null && !ChangeRules.IsForDaemon(target)
             && env.Options.AdviseOnDenial is { } advise)
         {
@@ -106,7 +109,7 @@ internal sealed class ChangeCalls(
 
         if (gate.IsObserved(caller) && ChangeRules.IsChange(agent.Name, callee.Plugin, method))
         {
-            gate.RecordObserved(caller, ActionText.OfRemoteCall(module, method), parameters);
+            gate.HoldBack(caller, ActionText.OfRemoteCall(module, method), parameters);
             return static writer => writer.WriteNull("value");
         }
 
@@ -133,6 +136,17 @@ internal sealed class ChangeCalls(
     /// </summary>
     private static bool IsDeniedByMonitors(CommandTarget target, CommandRequest request) =>
         !ChangeRules.IsForDaemon(target) && CommandCatalog.Manager.Table.Find(request.Prefix)?.Declaration.Service is "pg" or "service";
+
+    /// <summary>The module whose code runs for a command, and the trigger in its action log.</summary>
+    private static (string Module, string Trigger)? FindHandler(ModuleAgent? owner, CommandRequest request)
+    {
+        if (request.Prefix == "module schedule run")
+        {
+            return ($"{request.Command["module"]}", $"schedule '{request.Command["schedule"]}' (manual)");
+        }
+
+        return owner is null ? null : (owner.Name, $"command '{request.Prefix}'");
+    }
 
     private static void Write(Utf8JsonWriter writer, CommandResult result)
     {

@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Packages;
@@ -24,7 +25,7 @@ internal sealed partial class PackageChanges(
         return records.Admit(package);
     }
 
-    /// <summary>Loads the package once, without starting it.</summary>
+    /// <summary>Loads the package once, without starting it, and checks that it has the code of the module's unfinished jobs.</summary>
     public async Task TryAsync(string module, string sha256, CancellationToken cancellationToken)
     {
         var plugin = PluginCatalog.Read(cache.FolderOf(sha256, module));
@@ -32,6 +33,16 @@ internal sealed partial class PackageChanges(
         if (await trial.Runs.DescribeAsync(isUrgent: true, cancellationToken) is { } problem)
         {
             throw NotLoaded(module, plugin.Version, problem.Replace(plugin.Folder, module, StringComparison.Ordinal));
+        }
+
+        // Nothing is taken away if the module is missing or already has this code.
+        var replacesCode = modules.Find(module)?.Plugin is { } current && current.Folder != plugin.Folder;
+        if (replacesCode && UnfinishedJobs.MissingFrom(trial.Declarations, env.Backend, module) is [var first, ..] missing)
+        {
+            throw new CommandException(
+                Errno.Busy,
+                $"{module} {plugin.Version} has no code for {UnfinishedJobs.Describe(missing)}, so nothing was changed; "
+                    + $"wait for the end, or run '{env.Options.CommandLine} module job cancel {module} {first.Id}'");
         }
     }
 
@@ -116,9 +127,15 @@ internal sealed partial class PackageChanges(
 
         var status = await new ModuleArrival(env, modules, commands).WaitAsync(module, cancellationToken);
         return status?.State == ModuleState.Running
-            ? $" and runs{mode}"
+            ? $" and runs{mode}{NoteOnJobsWithoutCode(module)}"
             : $"{mode} but is not running yet{ModuleAgent.Because(status?.Reason ?? "")}; see 'ceph module logs {module}'";
     }
+
+    /// <summary>A job can start after the trial load, and an automatic rollback is never refused.</summary>
+    private string NoteOnJobsWithoutCode(string module) =>
+        modules.Find(module)?.Current is { } run && UnfinishedJobs.MissingFrom(run.Declarations, env.Backend, module) is [_, ..] missing
+            ? $", but it has no code for {UnfinishedJobs.Describe(missing)}; see '{env.Options.CommandLine} module job ls {module}'"
+            : "";
 
     /// <summary>Once <c>trust rm</c> has returned, no package that relies on that key is committed.</summary>
     private async Task CommitIfTrustedAsync(string module, Installation wanted, CancellationToken cancellationToken)

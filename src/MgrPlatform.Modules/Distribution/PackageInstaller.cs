@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
 
@@ -65,7 +66,10 @@ internal sealed class PackageInstaller(
             : old.Current.Sha256 == sha256 ? "is installed already"
             : $"would replace {old.Current.Version}";
         var mode = order.Observes || modes.IsObserved(contents.Name) ? ", in observe mode" : "";
-        return (review, $"{contents.Name} {contents.Version} {effect}{mode}");
+        var condition = old?.Current.Sha256 != sha256 && UnfinishedJobs.Of(env.Backend, contents.Name) is [_, ..] jobs
+            ? $"; it needs the code for {UnfinishedJobs.Describe(jobs)}, which a dry run cannot check"
+            : "";
+        return (review, $"{contents.Name} {contents.Version} {effect}{mode}{condition}");
     }
 
     public async Task<PackageOutcome> RollBackAsync(string module, bool isGranted, ClientWatch client, CancellationToken cancellationToken)
@@ -138,7 +142,11 @@ internal sealed class PackageInstaller(
 
         await changes.RestoreAsync(module, null, cancellationToken);
         await changes.SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
-        return $"{module} is removed; {(folder is null ? "its options, keys and data are kept" : $"it is now loaded from {folder}")}";
+        var outcome = folder is null ? "its options, keys and data are kept" : $"it is now loaded from {folder}";
+        var warning = UnfinishedJobs.Of(env.Backend, module) is [_, ..] jobs
+            ? $"; it leaves {UnfinishedJobs.Describe(jobs)}, which only a version with the same job code can finish or clean up"
+            : "";
+        return $"{module} is removed; {outcome}{warning}";
     }
 
     private static CommandException NotInstalled(string module) =>

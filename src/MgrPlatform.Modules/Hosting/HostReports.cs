@@ -29,9 +29,7 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
             guard.Run(kind.Code, () => lines = [.. sources.SelectMany(static source => source.FindDetails())]);
             if (!lines.IsEmpty)
             {
-                // As in Ceph, the summary shows a single detail and counts several.
-                var summary = lines.Length == 1 ? lines[0] : $"{lines.Length} mgr modules {kind.What}";
-                checks = checks.Add(kind.Code, new HealthCheck(kind.Severity, summary, lines.Length, lines));
+                checks = checks.Add(kind.Code, new HealthCheck(kind.Severity, Summarize(kind, lines), lines.Length, lines));
             }
         }
 
@@ -55,6 +53,18 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
         {
             env.Backend.ReportModules([.. modules.All.Select(Describe)]);
         }
+    }
+
+    /// <summary>As in Ceph, the summary shows a single detail and counts several modules. A module can have several details.</summary>
+    private static string Summarize(CheckKind kind, ImmutableArray<string> lines)
+    {
+        if (lines.Length == 1)
+        {
+            return lines[0];
+        }
+
+        var count = lines.Select(static line => line.Split('\'') is ["Module ", var module, ..] ? module : line).Distinct().Count();
+        return count == 1 ? $"{lines[0]} (and {lines.Length - 1} more)" : $"{count} mgr modules {kind.What}";
     }
 
     private static ModuleReport Describe(ModuleAgent agent)

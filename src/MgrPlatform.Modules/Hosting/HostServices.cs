@@ -88,7 +88,7 @@ public static class HostServices
         .AddFeature(static _ => new TemplateCall());
 
     private static IServiceCollection AddActions(this IServiceCollection services) => services
-        .AddScoped(static s => new ModuleModes(s.Get<IModuleBackend>(), s.Get<RunReports>(), s.Get<ModuleHostOptions>().ObservesByDefault))
+        .AddScoped(static s => new ModuleModes(s.Get<IModuleBackend>(), s.Get<RunReports>(), s.Get<ModuleHostOptions>()))
         .AddScoped(static s => new ActionLog(s.Get<IModuleBackend>(), s.Get<TimeProvider>(), s.Get<HostEnvironment>().Logger))
         .AddScoped(static s => new ActionTriggers(s.Get<CallerSessions>(), s.Get<ModuleCommandTable>()))
         .AddScoped(static s => new ActionGate(
@@ -106,19 +106,21 @@ public static class HostServices
 
     private static IServiceCollection AddJobs(this IServiceCollection services) => services
         .AddScoped(static s => new JobCaller(
-            s.Get<HostEnvironment>(), s.Get<WorkOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<ModuleModes>()))
+            s.Get<HostEnvironment>(), s.Get<WorkOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<ModuleModes>(),
+            s.Get<ActionLog>()))
         .AddFeature(static s => new JobDriver(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<JobCaller>(), s.Get<ActionLog>(),
-            s.Get<HostSignals>()))
+            s.Get<ModuleModes>(), s.Get<HostSignals>()))
         .AddFeature(static s => new JobCalls(s.Get<JobDriver>(), s.Get<ActionLog>(), s.Get<ActionTriggers>(), s.Get<ModuleModes>()))
-        .AddFeature(static s => new JobCommands(s.Get<ModuleDirectory>(), s.Get<JobDriver>(), s.Get<ActionLog>()))
-        .AddFeature(static s => new JobReports(s.Get<IModuleBackend>(), s.Get<JobDriver>(), s.Get<ModuleMetrics>()))
+        .AddFeature(static s => new JobCommands(s.Get<ModuleDirectory>(), s.Get<JobDriver>(), s.Get<ActionLog>(), s.Get<ModuleModes>()))
+        .AddFeature(static s => new JobReports(
+            s.Get<IModuleBackend>(), s.Get<ModuleDirectory>(), s.Get<ModuleModes>(), s.Get<JobDriver>(), s.Get<ModuleMetrics>()))
         .AddFeature(static s => new CephProgressFeed(s.Get<ModuleDirectory>(), s.Get<JobDriver>(), s.Get<HostSignals>()));
 
     private static IServiceCollection AddMetricsAndRoutes(this IServiceCollection services) => services
         .AddFeature(static s => new ModuleMetrics(s.Get<ModuleDirectory>()))
         .AddFeature(static s => new RouteCalls(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleModes>(), s.Get<ActionTriggers>()));
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleModes>(), s.Get<ActionTriggers>(), s.Get<ActionGate>()));
 
     private static IServiceCollection AddPackages(this IServiceCollection services) => services
         .AddSingleton(new PackageOptions())
@@ -162,7 +164,8 @@ public static class HostServices
         .AddFeature(static s => new SecretCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>()))
         .AddFeature(static s => new StoredSettings(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionLog>()))
-        .AddFeature(static s => new FeaturesDocument(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()));
+        .AddFeature(static s => new FeaturesDocument(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>(), s.Get<ModuleModes>()));
 
     // The host gets a delegate, because the scope would dispose a feature twice if it were registered under two types.
     private static IServiceCollection AddFeature<T>(this IServiceCollection services, Func<IServiceProvider, T> create)

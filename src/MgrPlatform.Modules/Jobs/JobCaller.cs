@@ -7,28 +7,22 @@ namespace MgrPlatform.Modules.Jobs;
 
 /// <summary>Sends <c>job</c> requests to modules.</summary>
 internal sealed class JobCaller(
-    HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers, ModuleModes modes)
+    HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers, ModuleModes modes, ActionLog actions)
 {
-    private const string ModeChangedMessage =
-        "its changes in observe mode were not made; cancel it with --force and start it again, or resume it";
-
     private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>It has a space, so that it differs from the name of every schedule.</summary>
     public static string FailureKey(JobRecord job) => $"job {job.Name}";
 
     /// <returns>Null if the call must be repeated through no fault of the module.</returns>
-    public async Task<JobStep?> CallAsync(string module, JobRecord job)
+    public Task<JobStep?> CallAsync(string module, JobRecord job) => JobModes.CallAsync(
+        job, () => new ModeReading(modes.IsObserved(module), actions.ObservedCount(module)), () => SendAsync(module, job));
+
+    private async Task<JobStep?> SendAsync(string module, JobRecord job)
     {
         if (modules.Find(module) is not { Current: { HasStarted: true } run } agent)
         {
             return null;
-        }
-
-        var isObserved = modes.IsObserved(module);
-        if (job.Observed && !isObserved)
-        {
-            return new JobStep(JobStep.ModeChanged, ModeChangedMessage);
         }
 
         var isCleanup = job.Phase == JobRecord.Cancelling;
@@ -36,8 +30,7 @@ internal sealed class JobCaller(
         var call = new WorkCall(env, options, triggers, agent, run, work);
         if (!JobDeclaration.IsIn(run.Declarations, job.Name))
         {
-            var problem = $"the module no longer declares the job '{job.Name}'; restore it, or cancel the job with --force";
-            return new JobStep(JobStep.Failed, call.ReportFailure(problem));
+            return new JobStep(JobStep.Failed, call.ReportFailure(UnfinishedJobs.NotDeclared(job)));
         }
 
         var result = await call.RunAsync(writer =>
@@ -53,7 +46,7 @@ internal sealed class JobCaller(
                 null or { Error: WorkCall.Stopped } => null,
                 { Error.Length: > 0 } => new JobStep(JobStep.Failed, result.Error),
                 _ when isCleanup => new JobStep(JobStep.CleanedUp, ""),
-                _ => JobStep.Read(result.Value, agent.Secrets.Apply) with { Observed = isObserved || modes.IsObserved(module) },
+                _ => JobStep.Read(result.Value, agent.Secrets.Apply),
             };
         }
         catch (FormatException error)

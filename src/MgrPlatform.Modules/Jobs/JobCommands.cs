@@ -8,7 +8,7 @@ using MgrPlatform.Modules.Tables;
 namespace MgrPlatform.Modules.Jobs;
 
 /// <summary>The commands <c>module job ls</c>, <c>show</c>, <c>pause</c>, <c>resume</c> and <c>cancel</c>.</summary>
-internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, ActionLog actions) : IHostFeature
+internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, ActionLog actions, ModuleModes modes) : IHostFeature
 {
     private const int MaxListedNoteLength = 100;
 
@@ -29,7 +29,7 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
     [
         status.Module,
         status.Job.Id,
-        status.Status,
+        status.StatusText,
         status.Percent ?? "-",
         status.RemainingSeconds is { } seconds ? CellText.Duration(seconds) : "-",
         CellText.Time(status.Job.Started),
@@ -43,6 +43,7 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
         {
             writer.WriteStartObject();
             job.Write(writer);
+            writer.WriteBoolean("observed", job.Job.Observed);
             writer.WriteEndObject();
         }
 
@@ -90,7 +91,8 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
     private async Task<CommandResult> ChangeAsync(
         CommandRequest request, JobRequest change, string outcome, CancellationToken cancellationToken)
     {
-        var (module, id) = (modules.NamedBy(request).Name, IdIn(request));
+        var agent = modules.NamedBy(request);
+        var (module, id) = (agent.Name, IdIn(request));
         var result = await driver.RequestAsync(module, change, cancellationToken);
         if (!result.IsSuccess)
         {
@@ -99,6 +101,10 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
 
         var verb = request.Prefix.Split(' ')[^1];
         actions.Add(module, $"command '{request.Prefix}' by {request.Caller.Entity}", $"job {verb} {id}", ModuleAction.Succeeded);
-        return CommandResult.FromStatus($"{outcome} the job '{id}' of module '{module}'");
+        var jobs = await driver.ListAsync([agent], cancellationToken);
+        var note = jobs.Exists(status => status.Job.Id == id && status.WaitingFor == JobStatus.ActMode)
+            ? $", but it waits, because the module is in observe mode; to let it continue, run: {modes.ActCommand(module)}"
+            : "";
+        return CommandResult.FromStatus($"{outcome} the job '{id}' of module '{module}'{note}");
     }
 }

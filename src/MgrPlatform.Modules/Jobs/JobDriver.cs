@@ -22,6 +22,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     private readonly ModuleRegistry _registry;
     private readonly JobCaller _caller;
     private readonly ActionLog _actions;
+    private readonly ModuleModes _modes;
     private readonly HostSignals _signals;
     private readonly CancellationToken _stopping;
     private readonly StatisticsGate _statistics;
@@ -30,9 +31,16 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     private volatile ImmutableList<string> _storeErrors = [];
 
     public JobDriver(
-        HostEnvironment env, ModuleDirectory modules, ModuleRegistry registry, JobCaller caller, ActionLog actions, HostSignals signals)
+        HostEnvironment env, ModuleDirectory modules, ModuleRegistry registry, JobCaller caller, ActionLog actions, ModuleModes modes,
+        HostSignals signals)
     {
-        (_env, _modules, _registry, _caller, _actions, _signals) = (env, modules, registry, caller, actions, signals);
+        _env = env;
+        _modules = modules;
+        _registry = registry;
+        _caller = caller;
+        _actions = actions;
+        _modes = modes;
+        _signals = signals;
         _stopping = signals.Stopping;
         _statistics = new StatisticsGate(env.Backend);
         _loop = new WorkLoop(env, TickAll, error => Failed(env.Logger, error));
@@ -55,7 +63,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
         registry.RunStarted += _loop.Wake;
         registry.StoreChanged += keys =>
         {
-            if (keys.Any(static key => key.StartsWith(JobStore.Prefix, StringComparison.Ordinal)))
+            if (keys.Any(static key => key.StartsWith(JobStore.Prefix, StringComparison.Ordinal) || ModuleModes.IsModeKey(key)))
             {
                 _loop.Wake();
             }
@@ -67,6 +75,12 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
 
     public bool IsHeldBack(ModuleAgent agent) =>
         new StatisticsGate(_env.Backend).IsCollecting() && Peek(agent.Name).Exists(static job => job.IsActive);
+
+    public Task<bool> IsSettledAsync(string module) => _loop.AskAsync(() =>
+    {
+        TickAll(); // Drops the machine of a disabled module, with its copy of the jobs.
+        return _entries.GetValueOrDefault(module)?.Machine.IsSettled ?? true;
+    });
 
     public Task<List<JobStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken) =>
         _loop.AskAsync(() => agents.SelectMany(agent => StatusOf(agent.Name)).ToList()).WaitAsync(cancellationToken);
@@ -98,7 +112,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
         }
         catch (TimeoutException)
         {
-            return CommandResult.Failure(Errno.TimedOut, "the monitors have not confirmed the change yet; check 'ceph module job ls'");
+            return CommandResult.Failure(Errno.TimedOut, $"the change is not stored yet; check '{_env.Options.CommandLine} module job ls'");
         }
     }
 
@@ -120,17 +134,21 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     {
         var machine = _entries.GetValueOrDefault(module)?.Machine;
         IEnumerable<JobRecord> jobs = machine is { IsLoaded: true } ? machine.Jobs : Peek(module);
-        var obstacle = machine?.StoreError is null ? FindObstacle(module) : "the monitors";
-        return jobs.Select(job => new JobStatus(module, job, job.IsActive ? obstacle : null));
+        var obstacle = machine?.StoreError is null ? FindObstacle(module) : StoreName.Of(_env.Options);
+        var isObserved = _modes.IsObserved(module);
+        string? WaitingFor(JobRecord job) => obstacle ?? (JobModes.MustWait(job, isObserved) ? JobStatus.ActMode : null);
+        return jobs.Select(job => new JobStatus(module, job, job.IsActive ? WaitingFor(job) : null));
     }
 
     private DateTimeOffset? FindNextDue()
     {
         TickAll();
         return _entries.Values.All(static entry => entry.Machine is { IsSettled: true, IsLoaded: true })
-            ? _entries.Values.Where(entry => IsRunning(entry.Module)).Min(static entry => entry.Machine.NextDue)
+            ? _entries.Values.Where(entry => IsRunning(entry.Module)).Min(NextDueOf)
             : DateTimeOffset.MinValue;
     }
+
+    private DateTimeOffset? NextDueOf(Entry entry) => entry.Machine.NextDue(_modes.IsObserved(entry.Module));
 
     private void TickAll()
     {
@@ -150,7 +168,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
             Step(entry, entry.Machine.IsSettled && entry.Store.HasUnknownJobs ? new JobInput.Outdated() : new JobInput.Tick());
         }
 
-        _loop.WakeAfter(_entries.Values.Min(entry => FindWait(entry.Machine)));
+        _loop.WakeAfter(_entries.Values.Min(FindWait));
         Publish();
         if (_stopping.IsCancellationRequested && _entries.Count == 0)
         {
@@ -159,10 +177,10 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     }
 
     /// <summary>Work that is overdue is polled, because no event announces that the statistics or the monitors are back.</summary>
-    private TimeSpan? FindWait(JobMachine machine)
+    private TimeSpan? FindWait(Entry entry)
     {
-        var wait = machine.NextDue - _env.WorkNow();
-        return machine is { IsLoaded: false } or { IsSettled: false } || wait <= TimeSpan.Zero ? JobMachine.RetryDelay : wait;
+        var wait = NextDueOf(entry) - _env.WorkNow();
+        return entry.Machine is { IsLoaded: false } or { IsSettled: false } || wait <= TimeSpan.Zero ? JobMachine.RetryDelay : wait;
     }
 
     private void Publish()
@@ -181,7 +199,8 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     private void Step(Entry entry, JobInput input)
     {
         List<JobEffect> effects = [];
-        entry.Machine.Step(input, new JobContext(_env.WorkNow(), _env.Clock(), CanRun: FindObstacle(entry.Module) is null), effects);
+        var canRun = FindObstacle(entry.Module) is null;
+        entry.Machine.Step(input, new JobContext(_env.WorkNow(), _env.Clock(), canRun, _modes.IsObserved(entry.Module)), effects);
         foreach (var effect in effects)
         {
             if (effect is JobEffect.Reply reply)
@@ -218,29 +237,18 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
 
     private async Task<JobInput> ExecuteAsync(Entry entry, JobEffect effect, CancellationToken cancellationToken)
     {
-        switch (effect)
+        if (effect is JobEffect.Call call)
         {
-            case JobEffect.Call call:
-                return new JobInput.CallEnded(await _caller.CallAsync(entry.Module, call.Job));
-            case JobEffect.Load:
-                return new JobInput.Loaded(await entry.Store.LoadAsync(cancellationToken));
-            case JobEffect.Save { Job: var job }:
-                await entry.Store.SaveAsync(job, cancellationToken);
-                if (job.IsFinished)
-                {
-                    _actions.Add(entry.Module, $"job '{job.Id}'", $"job {job.Phase} {job.Id}", ModuleAction.Succeeded);
-                }
-
-                break;
-            case JobEffect.Remove remove:
-                await entry.Store.RemoveAsync(remove.Job.Id, cancellationToken);
-                break;
-            default:
-                await TermRecord.RequireActiveAsync(_env.Backend, cancellationToken);
-                break;
+            return new JobInput.CallEnded(await _caller.CallAsync(entry.Module, call.Job));
         }
 
-        return new JobInput.StoreSucceeded();
+        var result = await entry.Store.ExecuteAsync(effect, cancellationToken);
+        if (effect is JobEffect.Save { Job: { IsFinished: true } job })
+        {
+            _actions.Add(entry.Module, $"job '{job.Id}'", $"job {job.Phase} {job.Id}", ModuleAction.Succeeded);
+        }
+
+        return result;
     }
 
     [LoggerMessage(EventId = 4085, Level = LogLevel.Error, Message = "Internal error while running the jobs of modules")]

@@ -6,7 +6,8 @@ namespace MgrPlatform.Modules.Jobs;
 /// <param name="Now">The time by which steps are due.</param>
 /// <param name="Clock">A monotonic time, for retries.</param>
 /// <param name="CanRun">The module runs, and the statistics are complete.</param>
-internal readonly record struct JobContext(DateTimeOffset Now, TimeSpan Clock, bool CanRun);
+/// <param name="IsObserved">The module is in observe mode.</param>
+internal readonly record struct JobContext(DateTimeOffset Now, TimeSpan Clock, bool CanRun, bool IsObserved = false);
 
 /// <summary>
 /// The jobs of one module, as a pure state machine. It has one store operation and one call in progress at most. A call starts only
@@ -32,20 +33,20 @@ internal sealed class JobMachine
 
     public bool IsLoaded { get; private set; }
 
-    /// <summary>Why the monitors cannot be used at the moment, or null.</summary>
+    /// <summary>Why the store cannot be used at the moment, or null.</summary>
     public string? StoreError { get; private set; }
 
     /// <summary>Nothing is in progress or waits to be stored.</summary>
     public bool IsSettled => _operation is null && _called is null && _requests.Count == 0;
 
-    public DateTimeOffset? NextDue => Jobs.Where(static job => job.IsActive).Min(static job => (DateTimeOffset?)job.NextStep);
+    public DateTimeOffset? NextDue(bool isObserved) => Runnable(isObserved).Min(static job => (DateTimeOffset?)job.NextStep);
 
     public void Step(JobInput input, JobContext context, List<JobEffect> effects)
     {
         switch (input)
         {
             case JobInput.Requested requested when _requests.Count >= MaxRequests:
-                var refusal = CommandResult.Failure(Errno.TryAgain, "too many changes to jobs are waiting for the monitors; try again");
+                var refusal = CommandResult.Failure(Errno.TryAgain, "too many changes to jobs are waiting to be stored; try again");
                 effects.Add(new JobEffect.Reply(requested.Request, refusal));
                 break;
             case JobInput.Requested requested:
@@ -191,8 +192,11 @@ internal sealed class JobMachine
         return null;
     }
 
+    private IEnumerable<JobRecord> Runnable(bool isObserved) => Jobs.Where(job => job.IsActive && !JobModes.MustWait(job, isObserved));
+
     /// <summary>A job that was updated in the future is due too, because the clock was set back.</summary>
     private JobRecord? FindDue(JobContext context) => context.CanRun && _called is null
-        ? Jobs.Where(job => job.IsActive && (job.NextStep <= context.Now || job.Updated > context.Now)).MinBy(static job => job.NextStep)
+        ? Runnable(context.IsObserved).Where(job => job.NextStep <= context.Now || job.Updated > context.Now)
+            .MinBy(static job => job.NextStep)
         : null;
 }

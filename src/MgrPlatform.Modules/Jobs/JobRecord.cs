@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Jobs;
 /// <param name="Steps">The calls that have ended, including failed ones.</param>
 /// <param name="Failures">The calls that have failed in a row. <paramref name="Error"/> is that of the last one.</param>
 /// <param name="Baseline">Where the estimate of the remaining time starts.</param>
-/// <param name="Observed">It was started or has advanced in observe mode, so its state may assume changes that were never made.</param>
+/// <param name="Observed">It was started in observe mode, so its state may assume changes that were never made.</param>
 internal sealed partial record JobRecord(
     int Format,
     string Name,

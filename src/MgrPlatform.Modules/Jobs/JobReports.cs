@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
@@ -8,7 +9,8 @@ using MgrPlatform.Modules.Tables;
 namespace MgrPlatform.Modules.Jobs;
 
 /// <summary>Shows jobs in the cluster's health, in <c>ceph -s</c> and in their modules' metrics. It runs on the host's loop.</summary>
-internal sealed class JobReports(IModuleBackend backend, JobDriver driver, ModuleMetrics metrics) : IHostFeature
+internal sealed class JobReports(
+    IModuleBackend backend, ModuleDirectory modules, ModuleModes modes, JobDriver driver, ModuleMetrics metrics) : IHostFeature
 {
     private const int MaxNoteLength = 100;
 
@@ -31,7 +33,7 @@ internal sealed class JobReports(IModuleBackend backend, JobDriver driver, Modul
     private static ProgressEvent ToEvent(JobStatus status)
     {
         var remaining = status.RemainingSeconds is { } seconds ? $"{CellText.Duration(seconds)} remaining" : null;
-        string?[] parts = [status.Status, status.Percent, remaining, ModuleText.Cut(status.Note, MaxNoteLength)];
+        string?[] parts = [status.StatusText, status.Percent, remaining, ModuleText.Cut(status.Note, MaxNoteLength)];
         var details = string.Join(", ", parts.Where(static part => !string.IsNullOrEmpty(part)));
         var text = $"{ModuleText.OneLine(status.Job.Title)}\n      {details}";
         return new ProgressEvent("", $"job/{status.Module}/{status.Job.Id}", text, status.Job.Progress ?? 0, AddToCephStatus: true);
@@ -54,9 +56,31 @@ internal sealed class JobReports(IModuleBackend backend, JobDriver driver, Modul
 
     private IEnumerable<string> FindStuckJobs() =>
         from status in driver.Current
-        where status.IsFailing || status.Job.Phase == JobRecord.Blocked
-        select $"Module '{status.Module}' has a {(status.IsFailing ? "failing" : "blocked")} job '{status.Job.Id}': "
-            + ModuleText.OneLine(status.IsFailing ? status.Job.Error : status.Job.Message);
+        where status.Job.IsActive
+        let problem = FindProblem(status)
+        where problem is not null
+        select $"Module '{status.Module}' has a {problem.Value.Kind} job '{status.Job.Id}': {ModuleText.OneLine(problem.Value.Reason)}";
+
+    private (string Kind, string Reason)? FindProblem(JobStatus status)
+    {
+        if (status.WaitingFor == JobStatus.ActMode)
+        {
+            return ("waiting", $"it makes real changes, but the module is in observe mode; run: {modes.ActCommand(status.Module)}");
+        }
+
+        // Its next step would fail too, but that can be days away.
+        if (modules.Find(status.Module)?.Current is { } run && !JobDeclaration.IsIn(run.Declarations, status.Job.Name))
+        {
+            return ("failing", UnfinishedJobs.NotDeclared(status.Job));
+        }
+
+        if (status.IsFailing)
+        {
+            return ("failing", status.Job.Error);
+        }
+
+        return status.Job.Phase == JobRecord.Blocked ? ("blocked", status.Job.Message) : null;
+    }
 
     private void Report()
     {

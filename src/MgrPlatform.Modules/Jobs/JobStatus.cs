@@ -8,11 +8,17 @@ namespace MgrPlatform.Modules.Jobs;
 /// <param name="WaitingFor">What keeps its next step from starting, or null.</param>
 internal sealed record JobStatus(string Module, JobRecord Job, string? WaitingFor = null)
 {
+    /// <summary>What a job with real changes waits for while its module is observed.</summary>
+    public const string ActMode = "act mode";
+
     private const double MaxRemainingSeconds = 3650 * 86400;
 
     public bool IsFailing => Job.IsActive && Job.Error.Length > 0;
 
     public string Status => IsFailing && Job.Phase != JobRecord.Cancelling ? "failing" : Job.Phase;
+
+    /// <summary>For people, who must not take observed work for real work.</summary>
+    public string StatusText => Job.Observed ? $"{Status} (observed)" : Status;
 
     public string? Percent => Job.Progress is { } progress ? $"{(int)Math.Round(progress * 100, 4)}%" : null;
 

@@ -25,6 +25,27 @@ internal sealed class JobStore(IClusterStore store, string module)
     /// <summary>From the manager's copy of the store, which may be a moment behind. Only for display.</summary>
     public List<JobRecord> Peek() => Read(store.Store);
 
+    /// <summary>Carries out any effect of a <see cref="JobMachine"/> other than a call or a reply.</summary>
+    public async Task<JobInput> ExecuteAsync(JobEffect effect, CancellationToken cancellationToken)
+    {
+        switch (effect)
+        {
+            case JobEffect.Load:
+                return new JobInput.Loaded(await LoadAsync(cancellationToken));
+            case JobEffect.Save save:
+                await SaveAsync(save.Job, cancellationToken);
+                break;
+            case JobEffect.Remove remove:
+                await RemoveAsync(remove.Job.Id, cancellationToken);
+                break;
+            default:
+                await TermRecord.RequireActiveAsync(store, cancellationToken);
+                break;
+        }
+
+        return new JobInput.StoreSucceeded();
+    }
+
     public async Task<List<JobRecord>> LoadAsync(CancellationToken cancellationToken)
     {
         var copy = store.Store;
@@ -47,7 +68,7 @@ internal sealed class JobStore(IClusterStore store, string module)
         await record.RemoveEarlierTermsAsync(cancellationToken);
     }
 
-    public async Task RemoveAsync(string id, CancellationToken cancellationToken)
+    private async Task RemoveAsync(string id, CancellationToken cancellationToken)
     {
         await _records[id].RemoveEarlierTermsAsync(cancellationToken);
         await _records[id].PutAsync(null, cancellationToken);

@@ -24,6 +24,9 @@ internal interface IBackgroundWork
 
     /// <summary>The module has work that cannot run yet, so its code has not been tried.</summary>
     bool IsHeldBack(ModuleAgent agent);
+
+    /// <summary>None of the module's work is in progress, and no result waits to be stored.</summary>
+    Task<bool> IsSettledAsync(string module);
 }
 
 /// <summary>A <see cref="CommandException"/> becomes the command's error.</summary>

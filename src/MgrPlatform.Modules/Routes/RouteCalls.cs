@@ -13,7 +13,8 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Routes;
 
 /// <summary>Handles <c>call_route</c>. A request takes the path of a command, so a reload neither refuses nor drops it.</summary>
-internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, ModuleModes modes, ActionTriggers triggers) : IHostFeature
+internal sealed class RouteCalls(
+    HostEnvironment env, ModuleDirectory modules, ModuleModes modes, ActionTriggers triggers, ActionGate gate) : IHostFeature
 {
     public void Register(FeatureRegistry registry)
     {
@@ -34,11 +35,11 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, M
             throw caller.Deny("call the routes of modules", "\"call_routes\": true");
         }
 
-        var reply = await ForwardAsync(caller.Agent, parameters, cancellationToken);
+        var reply = await ForwardAsync(caller, parameters, cancellationToken);
         return new RpcAnswer(reply.Write) { WaitsForRoom = true };
     }
 
-    private async Task<RouteReply> ForwardAsync(ModuleAgent? sender, JsonElement parameters, CancellationToken cancellationToken)
+    private async Task<RouteReply> ForwardAsync(ModuleCalls? sender, JsonElement parameters, CancellationToken cancellationToken)
     {
         var request = new ForwardedRequest(parameters);
         if (modules.Find(request.Module) is not { } agent || !env.Backend.EnabledModules.Contains(agent.Name))
@@ -52,15 +53,18 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, M
         {
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, [.. run.Declarations.All<RouteDeclaration>()], request.Method, request.Path);
-            Authorize(sender?.Name, request, match.Route);
+            Authorize(sender?.Agent.Name, request, match.Route);
             if (sender is not null)
             {
-                agent.ReceiveSecrets(sender, MessageTexts.Of(parameters));
+                agent.ReceiveSecrets(sender.Agent, MessageTexts.Of(parameters));
             }
 
             using var trigger = triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
             var call = new QueuedCall("route", match.Route.Name, writer => request.Write(writer, match));
-            return Read(agent, match.Route, await run.CallAsync(call, cancellationToken));
+            async Task<RouteReply> HandleAsync() => Read(agent, match.Route, await run.CallAsync(call, cancellationToken));
+            return sender is null
+                ? await HandleAsync()
+                : await gate.ForwardAsync(sender, agent.Name, $"route '{match.Route.Name}'", HandleAsync);
         }
         finally
         {
@@ -84,7 +88,8 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, M
         if (sender is not null && modes.IsObserved(sender))
         {
             throw new ModuleCallException(
-                -Errno.PermissionDenied, $"module '{sender}' is in observe mode, so it cannot call {subject}, which makes changes");
+                -Errno.PermissionDenied,
+                $"module '{sender}' is in observe mode, so it cannot call {subject}; to allow changes, run: {modes.ActCommand(sender)}");
         }
     }
 

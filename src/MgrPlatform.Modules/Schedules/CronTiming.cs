@@ -5,6 +5,8 @@ namespace MgrPlatform.Modules.Schedules;
 /// <summary>A cron expression in a time zone.</summary>
 internal sealed class CronTiming : ScheduleTiming
 {
+    private static readonly TimeSpan MaxClockStep = TimeSpan.FromHours(1);
+
     private readonly CronTimes _times;
 
     private CronTiming(CronTimes times, string zone) => (Rule, _times) = ($"cron {times.Text} ({zone})", times);
@@ -13,6 +15,10 @@ internal sealed class CronTiming : ScheduleTiming
 
     /// <exception cref="FormatException">The message describes the error.</exception>
     public static CronTiming Parse(string cron, string zone) => new(new CronTimes(cron, zone), zone);
+
+    /// <summary>A daily run is not repeated after a correction of the clock, and one that is due every minute goes on.</summary>
+    public override TimeSpan ToleratedClockStep(DateTimeOffset handled) =>
+        After(handled) - handled is { } gap && gap < MaxClockStep ? gap : MaxClockStep;
 
     public override DateTimeOffset? Next(DateTimeOffset cursor, DateTimeOffset notBefore) => After(notBefore > cursor ? notBefore : cursor);
 

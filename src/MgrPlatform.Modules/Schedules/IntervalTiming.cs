@@ -33,6 +33,9 @@ internal sealed partial class IntervalTiming(TimeSpan interval) : ScheduleTiming
             .Sum(static part => double.Parse(part.First.Value, CultureInfo.InvariantCulture) * SecondsOf(part.Second.Value));
     }
 
+    /// <summary>Only what the clocks of two managers differ by, so the next run stays about one interval away.</summary>
+    public override TimeSpan ToleratedClockStep(DateTimeOffset handled) => TimeSpan.FromSeconds(1);
+
     public override DateTimeOffset? Next(DateTimeOffset cursor, DateTimeOffset notBefore) =>
         (notBefore > cursor ? Latest(cursor, notBefore) : cursor) + interval;
 

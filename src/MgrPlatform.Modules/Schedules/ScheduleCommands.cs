@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
@@ -109,7 +110,8 @@ internal sealed class ScheduleCommands(
         {
             return CommandResult.Failure(
                 Errno.TimedOut,
-                $"{subject} was not started, because the module, the monitors or the OSD statistics were not ready; try again");
+                $"{subject} was not started, because the module, {StoreName.Of(env.Options)} or the OSD statistics were not ready; "
+                    + "try again");
         }
 
         if (!run.IsCompleted)

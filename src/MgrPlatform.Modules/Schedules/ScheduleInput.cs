@@ -17,7 +17,7 @@ internal abstract record ScheduleInput
     public sealed record Saved(bool IsReplaced = false) : ScheduleInput;
 
     /// <summary>Loading or saving has failed. A write may have been committed anyway.</summary>
-    public sealed record StoreFailed : ScheduleInput;
+    public sealed record StoreFailed(string Error) : ScheduleInput;
 
     /// <summary>An operator wants a run now.</summary>
     public sealed record Requested : ScheduleInput;

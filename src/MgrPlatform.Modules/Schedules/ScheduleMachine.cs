@@ -15,9 +15,6 @@ internal sealed class ScheduleMachine
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    /// <summary>A cursor further ahead was written with a wrong clock, and would stop the schedule until then.</summary>
-    private static readonly TimeSpan MaxClockStep = TimeSpan.FromHours(1);
-
     private Phase _phase = Phase.Unloaded;
     private Claim? _claim;
     private DateTimeOffset _retryAt;
@@ -39,6 +36,9 @@ internal sealed class ScheduleMachine
 
     /// <summary>Null until it has been loaded.</summary>
     public ScheduleRecord? Record { get; private set; }
+
+    /// <summary>Why the record cannot be read or written, or null. It stays until a run starts or none is due.</summary>
+    public string? StoreError { get; private set; }
 
     /// <summary>When the machine needs its next <see cref="ScheduleInput.Tick"/>, if nothing else happens before.</summary>
     public DateTimeOffset? WakeAt { get; private set; }
@@ -62,7 +62,8 @@ internal sealed class ScheduleMachine
             case ScheduleInput.Saved:
                 OnSaved(now);
                 break;
-            case ScheduleInput.StoreFailed:
+            case ScheduleInput.StoreFailed failed:
+                StoreError = failed.Error;
                 OnStoreFailed(now);
                 break;
             case ScheduleInput.Requested or ScheduleInput.Withdrawn:
@@ -114,6 +115,7 @@ internal sealed class ScheduleMachine
         }
 
         _phase = Phase.Running;
+        StoreError = null;
         effects.Add(_claim.Run);
     }
 
@@ -166,7 +168,7 @@ internal sealed class ScheduleMachine
         }
 
         var record = Record!;
-        if (settings.Timing is { } timing && (timing.Rule != record.Rule || record.Cursor - now > MaxClockStep))
+        if (settings.Timing is { } timing && (timing.Rule != record.Rule || timing.IsTooFarAhead(record.Cursor, now)))
         {
             Change(record = record with { Rule = timing.Rule, Cursor = now });
         }
@@ -184,9 +186,10 @@ internal sealed class ScheduleMachine
     private DateTimeOffset? ClaimIfDue(
         ScheduleRecord record, ScheduleSettings settings, DateTimeOffset now, ICollection<ScheduleEffect> effects)
     {
-        var next = settings.NextAfter(record);
+        var next = settings.At(now).NextAfter(record);
         if (!_isRequested && (next is null || next > now))
         {
+            StoreError = null;
             return next;
         }
 

@@ -9,5 +9,9 @@ internal sealed record ScheduleSettings(ScheduleTiming? Timing, bool IsReady, bo
     /// <summary>A run that is due waits, because it would see a partly empty cluster.</summary>
     public bool AwaitsStatistics { get; init; }
 
+    /// <summary>After the clock was set back, the end of a pause is in the future, and would act as a new pause until then.</summary>
+    public ScheduleSettings At(DateTimeOffset now) =>
+        Timing?.IsTooFarAhead(ResumedAt, now) == true ? this with { ResumedAt = default } : this;
+
     public DateTimeOffset? NextAfter(ScheduleRecord? record) => IsPaused || record is null ? null : Timing?.Next(record.Cursor, ResumedAt);
 }

@@ -7,7 +7,15 @@ namespace MgrPlatform.Modules.Schedules;
 internal sealed record ScheduleStatus(
     string Module, ScheduleDeclaration Declaration, ScheduleSettings Settings, ScheduleRecord? Record, bool IsEnabled, string Problem)
 {
-    public string Error => Problem.Length > 0 ? Problem : ModuleText.OneLine(Record?.Error ?? "");
+    /// <inheritdoc cref="ScheduleMachine.StoreError"/>
+    public string? StoreError { get; init; }
+
+    public string Error => this switch
+    {
+        { Problem.Length: > 0 } => Problem,
+        { StoreError: { } error } => $"no run can start, because its record cannot be stored: {ModuleText.OneLine(error)}",
+        _ => ModuleText.OneLine(Record?.Error ?? ""),
+    };
 
     /// <summary>Also while the next run is in progress, so that the health check does not flap.</summary>
     public bool IsFailing => Error.Length > 0 && !Settings.IsPaused && !IsDisabled;

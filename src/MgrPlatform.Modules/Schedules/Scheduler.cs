@@ -79,6 +79,9 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     public bool IsHeldBack(ModuleAgent agent) =>
         agent.Declarations.All<ScheduleDeclaration>().Any() && new StatisticsGate(_env.Backend).IsCollecting();
 
+    public Task<bool> IsSettledAsync(string module) =>
+        _loop.AskAsync(() => _entries.Values.All(entry => entry.Module != module || entry.Machine.IsSettled));
+
     /// <summary>A module, an option or a pause has changed.</summary>
     public void Wake() => _loop.Wake();
 
@@ -166,7 +169,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         var entry = _entries.GetValueOrDefault((agent.Name, schedule.Name));
         return entry is { Fault: not null }
             ? FaultedStatus(entry, schedule)
-            : StatusOf(agent, schedule, store, entry?.Machine.Record ?? store.Peek());
+            : StatusOf(agent, schedule, store, entry?.Machine.Record ?? store.Peek()) with { StoreError = entry?.Machine.StoreError };
     }
 
     private ScheduleStatus FaultedStatus(Entry entry, ScheduleDeclaration schedule)
@@ -185,7 +188,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         {
             AwaitsStatistics = _statistics.IsCollecting(),
         };
-        return new ScheduleStatus(agent.Name, schedule, settings, record, isEnabled, problem);
+        return new ScheduleStatus(agent.Name, schedule, settings.At(Now), record, isEnabled, problem);
     }
 
     /// <returns>Null when the module no longer declares the schedule.</returns>
@@ -209,6 +212,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
             }
 
             entry.Fault = null;
+            status = status is null ? null : status with { StoreError = entry.Machine.StoreError };
         }
 #pragma warning disable CA1031 // A fault of one schedule must not affect the others. It is tried again with each tick.
         catch (Exception error)
@@ -252,10 +256,11 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            result = effect is ScheduleEffect.Start ? new ScheduleInput.Finished(error.Message) : new ScheduleInput.StoreFailed();
+            var reason = error.Message;
+            result = effect is ScheduleEffect.Start ? new ScheduleInput.Finished(reason) : new ScheduleInput.StoreFailed(reason);
             if (!_stopping.IsCancellationRequested)
             {
-                Delayed(_env.Logger, entry.Module, entry.Name, error.Message);
+                Delayed(_env.Logger, entry.Module, entry.Name, reason);
             }
         }
 

@@ -34,6 +34,8 @@ internal sealed class HostHistory(int seed, TestCluster cluster)
     /// <summary>The newest map that any monitor has committed.</summary>
     public MgrMap Map { get; private set; } = new();
 
+    public JobHistory Jobs => field ??= new JobHistory(this);
+
     public int Acknowledgments { get; private set; }
 
     public int Refusals { get; private set; }
@@ -75,6 +77,8 @@ internal sealed class HostHistory(int seed, TestCluster cluster)
                 values.Add(value);
             }
         }
+
+        Jobs.Observe(keys);
     }
 
     public void Started(uint term)

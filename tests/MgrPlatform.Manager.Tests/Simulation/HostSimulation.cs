@@ -19,6 +19,7 @@ internal sealed class HostSimulation
     private readonly List<SimulatedLink> _links = [];
     private readonly SimulatedManager[] _managers;
     private ulong _lastGid = 100_000;
+    private bool _crashesAfterWrite;
 
     public HostSimulation(int seed)
     {
@@ -37,6 +38,7 @@ internal sealed class HostSimulation
         Disconnect,
         Reload,
         ManagerCrash,
+        CrashAfterJobWrite,
         MonitorCrash,
         Outage,
     }
@@ -57,11 +59,17 @@ internal sealed class HostSimulation
     /// <summary>Modules start no more work, so that the copies of the store can be compared.</summary>
     public bool IsWindingDown { get; private set; }
 
+    /// <summary>Operators start no more jobs, and let the existing ones run.</summary>
+    public bool AreJobsFinishing { get; private set; }
+
     private SimulatedManager? Active => Array.Find(_managers, manager => manager.Gid == History.Map.ActiveGid);
 
     public TimeSpan UpTo(double seconds) => TimeSpan.FromSeconds(Random.NextDouble() * seconds);
 
     public Task DelayAsync(double maxSeconds) => Task.Delay(StepTime + UpTo(maxSeconds), Time, CancellationToken.None);
+
+    /// <summary>Whether a manager crashes now, after a write of its jobs or of a purge and before the next one.</summary>
+    public bool TakeCrashAfterWrite() => Interlocked.Exchange(ref _crashesAfterWrite, false);
 
     /// <summary>Each round has three overlapping faults, from which the cluster must recover by itself.</summary>
     public HostHistory Run(int rounds)
@@ -82,6 +90,9 @@ internal sealed class HostSimulation
 
         var runs = History.Runs;
         Until(() => History.Runs > runs, "the schedule did not resume");
+        AreJobsFinishing = true;
+        _crashesAfterWrite = false;
+        Until(() => History.Jobs.AreAllFinished, "the jobs did not finish");
         IsWindingDown = true;
         Pass(TimeSpan.FromSeconds(10));
         Until(() => _managers.All(manager => History.IsCurrent(manager.Term.Store)), "the caches did not converge");
@@ -129,8 +140,10 @@ internal sealed class HostSimulation
                 manager.Reload();
                 break;
             case Fault.ManagerCrash:
-                manager.Client.Disconnect();
-                _managers[Array.IndexOf(_managers, manager)] = new SimulatedManager(this, manager.Name, ++_lastGid);
+                Restart(manager);
+                break;
+            case Fault.CrashAfterJobWrite:
+                _crashesAfterWrite = true;
                 break;
             case Fault.MonitorCrash:
                 RestartMonitors([Cluster.Monitors.Keys.ElementAt(Random.Next(Cluster.Monitors.Count))], UpTo(3));
@@ -142,6 +155,12 @@ internal sealed class HostSimulation
             default:
                 break;
         }
+    }
+
+    private void Restart(SimulatedManager manager)
+    {
+        manager.Client.Disconnect();
+        _managers[Array.IndexOf(_managers, manager)] = new SimulatedManager(this, manager.Name, ++_lastGid);
     }
 
     private void RestartMonitors(List<string> names, TimeSpan downtime)
@@ -181,6 +200,7 @@ internal sealed class HostSimulation
             Cluster.Pass(StepTime);
             Time.Advance(StepTime);
             Array.ForEach(_managers, static manager => manager.Step());
+            Array.ForEach(Array.FindAll(_managers, static manager => manager.HasCrashed), Restart);
         }
     }
 }

@@ -8,7 +8,7 @@ public sealed class HostSimulationTests
     private const int Rounds = 10;
 
     [Fact]
-    public void No_write_is_lost_no_ended_term_has_an_effect_and_the_command_table_converges() => RunSeeds(6);
+    public void No_write_or_job_is_lost_no_ended_term_has_an_effect_and_the_command_table_converges() => RunSeeds(6);
 
     [Fact]
     [Trait("matrix", "full")]
@@ -28,8 +28,16 @@ public sealed class HostSimulationTests
 
     private static void RunSeeds(int count)
     {
-        var refusals = Enumerable.Range(TestSeed.Choose(), count).Sum(static seed => new HostSimulation(seed).Run(Rounds).Refusals);
+        var refusals = 0;
+        HashSet<JobEvent> seen = [];
+        foreach (var seed in Enumerable.Range(TestSeed.Choose(), count))
+        {
+            var history = new HostSimulation(seed).Run(Rounds);
+            refusals += history.Refusals;
+            seen.UnionWith(history.Jobs.Seen);
+        }
 
         Assert.True(refusals > 0, "no ended term tried to write");
+        Assert.Empty(Enum.GetValues<JobEvent>().Except(seen));
     }
 }

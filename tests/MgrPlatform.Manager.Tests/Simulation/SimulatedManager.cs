@@ -46,6 +46,9 @@ internal sealed class SimulatedManager
 
     public TimeSpan PausedUntil { get; set; }
 
+    /// <summary>The simulation replaces the process after its current step.</summary>
+    public bool HasCrashed { get; set; }
+
     /// <summary>The module's only command, which differs on each manager and after each reload.</summary>
     public MonCommand Command => RoleScene.Command($"module {Name}{Gid} v{_reloads}");
 

@@ -13,7 +13,7 @@ namespace MgrPlatform.Manager.Tests.Simulation;
 
 /// <summary>
 /// One term, with the real fence, store cache and schedule machine. Its module increments two counters, overwrites a shared key from
-/// two workers and from its shutdown hook, and has a schedule that increments a third counter.
+/// two workers and from its shutdown hook, and has a schedule that increments a third counter. A second module has jobs.
 /// </summary>
 internal sealed class SimulatedTerm : ICommandSender, IClusterStore
 {
@@ -41,6 +41,9 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
 
     public KeySnapshot Store => _keys.Store.Current;
 
+    /// <summary>A run of a schedule or a step of a job can start.</summary>
+    public bool IsReady => IsWorking && !_isStopping && _reloading == 0;
+
     private bool IsWorking => !_hasStopped && !_world.IsWindingDown;
 
     public void Follow(MonitorEvent happened)
@@ -66,6 +69,9 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
         Repeat(() => IncrementAsync(HostHistory.SecondCounter));
         Repeat(OverwriteAsync);
         Repeat(OverwriteAsync);
+        var jobs = new SimulatedJobs(_world, _manager, this);
+        Repeat(jobs.TickAsync);
+        Repeat(new SimulatedOperator(_world, jobs).ActAsync);
         _manager.Thread.Start(() => _schedule = RunScheduleAsync());
         return true;
     }
@@ -153,15 +159,14 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
         while (!_isStopping || !machine.IsSettled)
         {
             List<ScheduleEffect> effects = [];
-            var isReady = IsWorking && !_isStopping && _reloading == 0;
-            machine.Step(input, new ScheduleSettings(IntervalTiming.FromSeconds(3), isReady), _world.Time.GetUtcNow(), effects);
+            machine.Step(input, new ScheduleSettings(IntervalTiming.FromSeconds(3), IsReady), _world.Time.GetUtcNow(), effects);
             try
             {
                 input = await ExecuteAsync(store, effects.SingleOrDefault());
             }
             catch (CommandException error) when (error.Errno == Errno.Stale)
             {
-                input = new ScheduleInput.StoreFailed();
+                input = new ScheduleInput.StoreFailed(error.Message);
             }
         }
     }

@@ -12,6 +12,8 @@ public sealed class ObserveModeTests : IAsyncDisposable
 {
     private static readonly PluginCapabilities All = PluginCapabilities.Unrestricted with { Rados = false };
 
+    private static readonly PluginCapabilities Gateway = new() { CallRoutes = true, Commands = ["*"], Remote = ["*"], Options = ["*"] };
+
     private readonly FakeHost _host = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -51,6 +53,42 @@ public sealed class ObserveModeTests : IAsyncDisposable
         Assert.Equal(isChange || target == "mgr" ? 0 : 1, _host.Backend.Sent.Count);
         Assert.Equal(isChange ? [ModuleAction.Observed] : [], Actions().Select(static action => action.Result));
         Assert.Empty(_host.Backend.ClusterLog);
+    }
+
+    [Theory]
+    [InlineData("send_command", """{"cmd": {"prefix": "osd set", "key": "noout"}}""")]
+    [InlineData("set_module_option", """{"module": "other", "name": "active", "value": "true"}""")]
+    [InlineData("remote", """{"module": "other", "method": "wipe"}""")]
+    public async Task A_change_of_an_observed_gateway_fails_and_names_the_command_that_allows_it(string method, string parameters)
+    {
+        await _host.RunAsync("other", "{}", static _ => { });
+        var gateway = _host.Add("watched", Gateway);
+        await _host.Get<ModuleModes>().ObserveAsync(gateway.Plugin!, Token);
+
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => _host.CallAsync(gateway, method, parameters));
+
+        Assert.Equal(-Errno.PermissionDenied, error.Errno);
+        Assert.EndsWith("run: ceph module mode watched act", error.Message, StringComparison.Ordinal);
+        Assert.Equal(ModuleAction.Observed, Assert.Single(Actions()).Result);
+        Assert.Empty(_host.Backend.Sent);
+    }
+
+    [Theory]
+    [InlineData("command 'watched change' by mgr.x.rest", true)]
+    [InlineData("serve", false)]
+    public async Task A_gateways_command_fails_if_its_module_had_a_change_for_it_held_back(string trigger, bool fails)
+    {
+        await _host.RunAsync("watched", Declare(("watched change", "rw")), call =>
+        {
+            _host.Get<ActionLog>().Add("watched", trigger, "osd set", ModuleAction.Observed);
+            call.Answer("""{"retval": 0, "stdout": "", "stderr": ""}""");
+        });
+
+        var error = await Record.ExceptionAsync(() => SendAsync(_host.Add("rest", Gateway), """{"prefix": "watched change"}""", "mgr"));
+
+        const string Refusal = "module 'watched' is in observe mode, so 1 change(s) were recorded and not sent; "
+            + "to allow changes, run: ceph module mode watched act";
+        Assert.Equal(fails ? Refusal : null, error?.Message);
     }
 
     [Fact]

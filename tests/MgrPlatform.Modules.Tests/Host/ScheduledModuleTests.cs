@@ -40,6 +40,23 @@ public sealed class ScheduledModuleTests
     }
 
     [Fact]
+    [Trait("matrix", "full")] // The store is tried again after 5 s.
+    public async Task A_run_that_cannot_be_stored_is_in_health_and_in_the_list_until_it_starts()
+    {
+        await using var host = await PlannerHost.StartAsync();
+        await host.SayAsync("module schedule run planner job");
+
+        host.Test.Backend.IsStoreDown = true;
+        var run = host.SayAsync("module schedule run planner job");
+        await host.UntilCheckAsync(Check, "no run can start, because its record cannot be stored: the monitors did not respond");
+        Assert.Equal("failing", $"{(await host.RowAsync(List, "job"))["state"]}");
+
+        host.Test.Backend.IsStoreDown = false;
+        Assert.True((await run).IsSuccess);
+        await host.UntilCheckAsync(Check, null);
+    }
+
+    [Fact]
     public async Task In_observe_mode_a_schedule_runs_and_its_changes_are_only_recorded()
     {
         await using var host = await PlannerHost.StartAsync();

@@ -76,6 +76,8 @@ public sealed class SchedulerFaultTests
     {
         public override string Rule => "scripted";
 
+        public override TimeSpan ToleratedClockStep(DateTimeOffset handled) => TimeSpan.MaxValue;
+
         public override DateTimeOffset? Next(DateTimeOffset cursor, DateTimeOffset notBefore)
         {
             onNext();

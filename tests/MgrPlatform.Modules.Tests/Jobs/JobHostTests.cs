@@ -35,16 +35,19 @@ public sealed class JobHostTests
         await host.Backend.UntilAsync(static backend => backend.Progress.IsEmpty, "the progress event is gone", Eventually.Limit);
     }
 
-    [Fact]
-    public async Task A_result_that_arrives_in_a_monitor_outage_is_stored_afterwards_and_no_change_is_acknowledged_meanwhile()
+    [Theory]
+    [InlineData(false, "the monitors")]
+    [InlineData(true, "the sidecar's store")]
+    public async Task A_result_that_arrives_in_an_outage_is_stored_afterwards_and_no_change_is_acknowledged_meanwhile(
+        bool isSidecar, string store)
     {
-        await using var host = await WalkerHost.StartWithJobAsync();
+        await using var host = await WalkerHost.StartWithJobAsync(isSidecar);
         await host.StepAsync("hold");
         await host.UntilCallsAsync("0 1");
 
         host.Backend.IsStoreDown = true;
         await host.BehaveAsync(null);
-        await host.UntilAsync("waiting_for", "the monitors");
+        await host.UntilAsync("waiting_for", store);
         await host.UntilCheckAsync("the monitors did not respond");
         Assert.False((await host.RunAsync("module job pause walker walk/a")).IsSuccess);
         host.Backend.IsStoreDown = false;
@@ -136,7 +139,7 @@ public sealed class JobHostTests
         await host.RunAsync("walker start a");
         await host.Backend.UntilAsync(static backend => !backend.Progress.IsEmpty, "there is a progress event", Eventually.Limit);
 
-        Assert.Equal("Walking\n      running, 25%", host.Backend.Progress["job/walker/walk/a"].Message);
+        Assert.Equal("Walking\n      running (observed), 25%", host.Backend.Progress["job/walker/walk/a"].Message);
         var actions = (await host.RunAsync("module actions walker")).OutputText;
         Assert.Matches("command 'walker start' .* job start walk/a", actions);
         Assert.Matches("job 'walk/a' +observed +osd set", actions);
@@ -166,15 +169,63 @@ public sealed class JobHostTests
         Assert.Empty(host.Calls);
         await host.StepAsync();
         await host.UntilAsync("state", "1");
+        await host.RunAsync("module job cancel walker walk/a --force");
 
         await host.RunAsync("module mode walker observe");
-        await host.StepAsync();
-        await host.UntilAsync("state", "2");
+        await host.RunAsync("walker start a");
+        await host.UntilAsync("state", "1");
         await host.RunAsync("module mode walker act");
         await host.ChangeAsync("cancel");
 
         await host.UntilAsync("status", "paused");
         Assert.Equal("0", host.Calls);
+    }
+
+    [Fact]
+    public async Task A_real_job_and_its_cleanup_wait_while_the_module_is_observed()
+    {
+        const string Remedy = "run: ceph module mode walker act";
+        await using var host = await WalkerHost.StartWithJobAsync();
+        await host.RunAsync("module mode walker observe");
+        await host.UntilCheckAsync(Remedy);
+        await host.StepAsync();
+        Assert.Equal("1", $"{(await host.UntilAsync("waiting_for", "act mode"))["state"]}");
+        await host.RunAsync("module mode walker act");
+        await host.UntilAsync("state", "2");
+        await host.UntilCheckAsync(null);
+
+        await host.RunAsync("module mode walker observe");
+        Assert.EndsWith(Remedy, (await host.RunAsync("module job cancel walker walk/a")).Status, StringComparison.Ordinal);
+        await host.UntilCheckAsync(Remedy);
+        await host.RunAsync("module mode walker act");
+
+        await host.UntilAsync("status", "cancelled");
+        Assert.Equal("0 1 undo2", host.Calls);
+    }
+
+    [Fact]
+    public async Task Two_stuck_jobs_of_one_module_do_not_count_as_two_modules()
+    {
+        await using var host = await WalkerHost.StartWithJobAsync();
+        await host.StepAsync("block");
+        await host.RunAsync("walker start b");
+
+        await host.UntilCheckAsync("Module 'walker' has a blocked job 'walk/a': no room (and 1 more)");
+    }
+
+    [Fact]
+    public async Task A_purge_names_the_job_and_waits_for_its_step_and_for_the_modules_shutdown()
+    {
+        await using var host = await WalkerHost.StartWithJobAsync();
+        await host.StepAsync("hold");
+        await host.UntilCallsAsync("0 1");
+
+        host.Backend.Disable("walker");
+        var result = await host.RunAsync("module purge walker --yes-i-really-mean-it");
+
+        Assert.EndsWith("and the unfinished job 'walk/a' without any clean-up\n", result.OutputText, StringComparison.Ordinal);
+        await host.Test.UntilAsync("walker", static module => module.State == ModuleState.Disabled, "disabled");
+        Assert.DoesNotContain(host.Backend.Store.Keys, static key => key.Contains("walker", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -197,23 +248,43 @@ public sealed class JobHostTests
     [Fact]
     public async Task An_upgrade_that_breaks_a_job_is_rolled_back_and_a_good_one_finishes_it()
     {
-        static string WithStep(string result) => $"""
-            import mgrp
-                def serve(self): self.mgrp.list_jobs() or self.mgrp.start_job("work", state="kept")
-                @mgrp.job()
-                def work(self, job): return self.mgrp.JobStep.{result}
-            """;
         await using var host = await PackageHost.StartAsync();
-        Task UntilListedAsync(string text) => Eventually.SeeAsync(
-            () => host.AskAsync("module job ls"), list => list.Contains(text, StringComparison.Ordinal), text, Token);
         await host.AskAsync("module install", host.Package("1.0.0", more: WithStep("next(message='first', after_s=1)")));
-        await UntilListedAsync("first");
+        await UntilListedAsync(host, "first");
 
-        await host.RefusesAsync("module upgrade hello --watch-seconds 120", host.Package("2.0.0"), "no longer declares the job 'work'");
+        await host.RefusesAsync("module upgrade hello --watch-seconds 120", host.Package("2.0.0", more: WithStep("gone()")), "restored");
         await host.AskAsync("module job pause hello work");
         await host.AskAsync("module upgrade hello", host.Package("3.0.0", more: WithStep("done(job.state)")));
         await host.AskAsync("module job resume hello work");
 
-        await UntilListedAsync("kept");
+        await UntilListedAsync(host, "kept");
     }
+
+    [Fact]
+    public async Task No_package_command_takes_the_code_of_an_unfinished_job_without_naming_the_job()
+    {
+        const string Job = "the unfinished job 'work'";
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        await host.AskAsync("module upgrade hello", host.Package("2.0.0", more: WithStep("next(message='first', after_s=3600)")));
+        await UntilListedAsync(host, "first");
+        var withoutJob = host.Package("3.0.0");
+
+        Assert.Contains(Job, await host.AskAsync("module upgrade hello --dry-run", withoutJob), StringComparison.Ordinal);
+        await host.RefusesAsync("module upgrade hello", withoutJob, $"hello 3.0.0 has no code for {Job}, so nothing was changed");
+        await host.RefusesAsync("module rollback hello", null, $"hello 1.0.0 has no code for {Job}, so nothing was changed");
+        Assert.Contains(Job, await host.AskAsync("module remove hello"), StringComparison.Ordinal);
+        Assert.Contains($"but it has no code for {Job}", await host.AskAsync("module install", withoutJob), StringComparison.Ordinal);
+        await host.UntilHealthAsync("MGR_MODULE_JOB", "no longer declares the job 'work'");
+    }
+
+    private static string WithStep(string result) => $"""
+        import mgrp
+            def serve(self): self.mgrp.list_jobs() or self.mgrp.start_job("work", state="kept")
+            @mgrp.job()
+            def work(self, job): return self.mgrp.JobStep.{result}
+        """;
+
+    private static Task<string> UntilListedAsync(PackageHost host, string text) => Eventually.SeeAsync(
+        () => host.AskAsync("module job ls"), list => list.Contains(text, StringComparison.Ordinal), text, Token);
 }

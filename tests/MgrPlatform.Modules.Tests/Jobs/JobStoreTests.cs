@@ -1,6 +1,8 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Administration;
 using MgrPlatform.Modules.Jobs;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 
@@ -51,6 +53,25 @@ public sealed class JobStoreTests
         Assert.True(next.HasUnknownJobs);
     }
 
+    [Fact]
+    public async Task A_job_of_format_1_counts_as_real_work()
+    {
+        var jobs = await new JobStore(_backend, "m").LoadAsync(Token);
+
+        Assert.All(jobs, static job => Assert.True(JobModes.MustWait(job, isObserved: true)));
+    }
+
+    [Fact]
+    public async Task An_interrupted_purge_does_not_bring_an_older_record_back()
+    {
+        var jobs = new JobStore(_backend, "m");
+        var store = new WatchedStore(_backend, () => Assert.DoesNotContain(jobs.Peek(), static job => job.Steps == 0));
+
+        await PurgeSteps.DeleteRecordsAsync(store, [JobStore.Records], "m", Token);
+
+        Assert.Empty(_backend.Store.Below(JobStore.Prefix));
+    }
+
     [Theory]
     [InlineData("\"format\":1", "\"format\":2")]
     [InlineData("running", "walking")]
@@ -64,5 +85,20 @@ public sealed class JobStoreTests
 
         Assert.Equal("drain", Assert.Single(await store.LoadAsync(Token)).Id);
         Assert.False(store.HasUnknownJobs);
+    }
+
+    private sealed class WatchedStore(MemoryBackend backend, Action afterWrite) : IClusterStore
+    {
+        public KeySnapshot Store => backend.Store;
+
+        public async Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken)
+        {
+            await backend.SetStoreAsync(key, value, cancellationToken);
+            afterWrite();
+        }
+
+        public Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken) => Task.FromResult(Store);
+
+        public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) => backend.ConfirmActiveAsync(cancellationToken);
     }
 }

@@ -11,7 +11,8 @@ namespace MgrPlatform.Modules.Tests.Jobs;
 /// <summary>A host with a module whose job counts to 4. Its clock stands still, so only <c>module job resume</c> starts a step.</summary>
 internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
 {
-    private const string Manifest = """{"name": "walker", "language": "python", "capabilities": {"commands": ["osd set"]}}""";
+    private const string Manifest =
+        """{"name": "walker", "language": "python", "capabilities": {"commands": ["osd set"], "store": ["*"]}}""";
 
     private const string Source = """
         import os
@@ -41,6 +42,9 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
                     "block": lambda: JobStep.blocked("no room"),
                 }.get(self.get_module_option("behavior"), lambda: self.count(job.state + 1))()
 
+            def shutdown(self):
+                self.set_store("stopped", "yes")
+
             def count(self, count):
                 return JobStep.done(state=count) if count == 4 else JobStep.next(state=count, progress=count / 4)
 
@@ -67,7 +71,7 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static async Task<WalkerHost> StartAsync(Action<MemoryBackend>? prepare = null)
+    public static async Task<WalkerHost> StartAsync(Action<MemoryBackend>? prepare = null, bool isSidecar = false)
     {
         var test = await TestModuleHost.StartAsync(
             (plugins, backend) =>
@@ -79,16 +83,19 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
                 backend.Enable("walker");
                 prepare?.Invoke(backend);
             },
-            static options => options with { ScanInterval = TimeSpan.Zero, WorkClock = static () => DateTimeOffset.UnixEpoch },
+            options => options with
+            {
+                ScanInterval = TimeSpan.Zero, WorkClock = static () => DateTimeOffset.UnixEpoch, IsSidecar = isSidecar,
+            },
             configure: static services => services.AddSingleton(new WorkOptions { DrainTimeout = TimeSpan.FromMilliseconds(100) }));
         await test.UntilRunningAsync("walker");
         return new WalkerHost(test);
     }
 
     /// <summary>Returns when the first step of the job <c>walk/a</c> is stored.</summary>
-    public static async Task<WalkerHost> StartWithJobAsync()
+    public static async Task<WalkerHost> StartWithJobAsync(bool isSidecar = false)
     {
-        var host = await StartAsync();
+        var host = await StartAsync(isSidecar: isSidecar);
         Assert.Equal("a", (await host.RunAsync("walker start a")).OutputText);
         await host.UntilAsync("state", "1");
         return host;

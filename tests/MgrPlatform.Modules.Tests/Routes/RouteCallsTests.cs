@@ -70,6 +70,21 @@ public sealed class RouteCallsTests : IAsyncLifetime
         Assert.Contains("\"call_routes\": true", denied.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_request_fails_if_its_changes_were_held_back()
+    {
+        _handler = call =>
+        {
+            var trigger = _host.Get<ActionTriggers>().Describe(_flaps, _flaps.Current!.Number, JsonElement.Parse("{}"));
+            _host.Get<ActionLog>().Add("flaps", trigger, "osd out", ModuleAction.Observed);
+            call.Answer("{}");
+        };
+
+        var error = await RefusalAsync(() => CallAsync("DELETE", "/osds/1"));
+
+        Assert.EndsWith("run: ceph module mode flaps act", error.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(null, "a stack trace")]
     [InlineData("""{"status": 101}""", "from 200 to 599")]

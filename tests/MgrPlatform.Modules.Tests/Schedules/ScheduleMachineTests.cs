@@ -10,6 +10,7 @@ public sealed class ScheduleMachineTests
     private ScheduleMachine _machine = new();
     private ScheduleSettings _settings = new(IntervalTiming.FromSeconds(60), IsReady: true);
     private ScheduleRecord? _stored;
+    private string? _storeError;
     private DateTimeOffset _now = Zero;
 
     public ScheduleMachineTests() => At(0);
@@ -122,9 +123,10 @@ public sealed class ScheduleMachineTests
     }
 
     [Theory]
-    [InlineData(-600, 120)]
+    [InlineData(59, 120)]
+    [InlineData(-600, -540)]
     [InlineData(-86400, -86340)]
-    public void A_small_step_back_of_the_clock_repeats_nothing_and_a_large_one_restarts_the_schedule(int now, int next)
+    public void After_the_clock_is_set_back_nothing_is_repeated_and_the_next_run_is_one_interval_away(int now, int next)
     {
         At(60);
         Finish();
@@ -132,6 +134,45 @@ public sealed class ScheduleMachineTests
 
         Assert.Equal([60], Dues);
         Assert.Equal(Zero.AddSeconds(next), _machine.WakeAt);
+    }
+
+    [Theory]
+    [InlineData("* * * * *", 60)]
+    [InlineData("0 2 * * *", 3000 + 86400)]
+    public void After_the_clock_is_set_back_a_frequent_cron_schedule_goes_on_and_a_daily_one_is_not_repeated(string cron, int wait)
+    {
+        _settings = _settings with { Timing = CronTiming.Parse(cron, "UTC") };
+        At(0);
+        At(7200);
+        Finish();
+        At(7200 - 3000);
+
+        Assert.Equal([7200], Dues);
+        Assert.Equal(_now.AddSeconds(wait), _machine.WakeAt);
+    }
+
+    [Fact]
+    public void A_pause_that_ended_before_the_clock_was_set_back_does_not_stop_the_schedule()
+    {
+        _settings = _settings with { ResumedAt = Zero.AddSeconds(30) };
+        At(-3000);
+        At(-2940);
+
+        Assert.Equal([-2940], Dues);
+    }
+
+    [Fact]
+    public void A_store_that_cannot_be_written_is_reported_until_a_run_starts()
+    {
+        _storeError = "no space left";
+        At(60);
+        At(70);
+        Assert.Equal(("no space left", 0), (_machine.StoreError, _started.Count));
+
+        _storeError = null;
+        At(80);
+        At(81);
+        Assert.Equal((null, 1), (_machine.StoreError, _started.Count));
     }
 
     private void At(int seconds)
@@ -151,6 +192,9 @@ public sealed class ScheduleMachineTests
         {
             case ScheduleEffect.Load:
                 Step(new ScheduleInput.Loaded(_stored));
+                break;
+            case ScheduleEffect.Save when _storeError is not null:
+                Step(new ScheduleInput.StoreFailed(_storeError));
                 break;
             case ScheduleEffect.Save save:
                 _stored = save.Record;

@@ -189,9 +189,9 @@ internal sealed class ScheduleSimulation(int seed, int intervalSeconds)
                         break;
                 }
             }
-            catch (CommandException)
+            catch (CommandException error)
             {
-                Step(new ScheduleInput.StoreFailed());
+                Step(new ScheduleInput.StoreFailed(error.Message));
             }
         }
     }

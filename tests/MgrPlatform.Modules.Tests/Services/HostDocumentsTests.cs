@@ -43,7 +43,8 @@ public sealed class HostDocumentsTests : IAsyncDisposable
 
         var expected = JsonNode.Parse("""
             {"description": "", "routes": [{"method": "PUT", "path": "/x", "desc": "", "perm": "rw"}], "pages": [],
-             "secret_args": {"a b": ["c"]}, "health": {"A": {"explanation": "", "remedy": "Do this."}}}
+             "secret_args": {"a b": ["c"]}, "health": {"A": {"explanation": "", "remedy": "Do this."}},
+             "mode": "act", "cli": "ceph", "commands": ["a b"]}
             """)!;
         Assert.Equal(expected.ToJsonString(), Read("module_features")["a"]!.ToJsonString());
 

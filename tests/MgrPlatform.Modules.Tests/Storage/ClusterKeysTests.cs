@@ -38,7 +38,7 @@ public sealed class ClusterKeysTests : IKeySource
     {
         var write = _keys.SetAsync(Key, "1", Token);
         (await CommitAsync("1")).SetResult();
-        await _readBack.Task.WaitAsync(Token);
+        await Task.WhenAny(_readBack.Task, write).WaitAsync(Token);
         Assert.False(write.IsCompleted);
         Assert.Empty(_seen);
 

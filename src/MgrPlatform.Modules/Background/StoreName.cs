@@ -1,0 +1,9 @@
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Background;
+
+/// <summary>What work waits for while its record cannot be read or written.</summary>
+internal static class StoreName
+{
+    public static string Of(ModuleHostOptions options) => options.IsSidecar ? "the sidecar's store" : "the monitors";
+}
