@@ -2,6 +2,7 @@ import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { events, get, listen, setKey, type Session } from './api';
 import { SessionContext, useLive } from './hooks';
+import { HostContext, MANAGER, type ModuleHost } from './moduleHost';
 import { linkToPage, type PagesByModule } from './pageModel';
 import { Cluster } from './pages/Cluster';
 import { Commands } from './pages/Commands';
@@ -12,6 +13,7 @@ import { ModulePages } from './pages/ModulePages';
 import { Modules } from './pages/Modules';
 import { Osds } from './pages/Osds';
 import { Pools } from './pages/Pools';
+import { ObserveNote } from './parts/ObserveNote';
 import { DEFAULT_RANGE, RangeContext } from './parts/TimeRange';
 
 const PAGES = { cluster: 'Cluster', osds: 'OSDs', pools: 'Pools', modules: 'Modules', commands: 'Commands', logs: 'Logs' };
@@ -27,6 +29,7 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
   const range = useState(Number(sessionStorage.getItem('range')) || DEFAULT_RANGE);
   useEffect(() => sessionStorage.setItem('range', String(range[0])), [range[0]]);
   const [modulePages] = useLive<PagesByModule>('page', 3, ['changed']);
+  const [host = MANAGER] = useLive<ModuleHost>('module_host', 3, ['changed']);
   const [, asked, name, tab, query = ''] = /^#(\w+)(?:\/([\w+.-]+))?(?:\/([\w-]+))?(?:\?(.*))?$/.exec(hash) ?? [];
   const module = asked === 'pages' ? name : undefined;
   const page = module ? undefined : (Object.hasOwn(PAGES, asked) ? asked : 'cluster') as keyof typeof PAGES;
@@ -49,20 +52,25 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
               aria-current={owner === module && 'page'}>{pages[0].title}</a>
           ))}
         </nav>
+        {host.cli !== MANAGER.cli && <span class="badge info">sidecar</span>}
         <span class="faint who">{session.name}{session.read_only && ' (read-only)'}</span>
         <button onClick={switchTheme} aria-label="Switch between light and dark theme">◐</button>
         {session.name && <button onClick={onLeave}>Log out</button>}
       </header>
       <main>
-        <RangeContext.Provider value={range}>
-          {page === 'cluster' && <Cluster />}
-          {page === 'osds' && <Osds />}
-          {page === 'pools' && <Pools />}
-          {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
-          {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
-          {page === 'logs' && <Logs />}
-          {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
-        </RangeContext.Provider>
+        <HostContext.Provider value={host}>
+          <ObserveNote module="rest" effect="the console cannot change anything" />
+          {module && module !== 'rest' && <ObserveNote module={module} effect="its changes are recorded and not sent" />}
+          <RangeContext.Provider value={range}>
+            {page === 'cluster' && <Cluster />}
+            {page === 'osds' && <Osds />}
+            {page === 'pools' && <Pools />}
+            {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
+            {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
+            {page === 'logs' && <Logs />}
+            {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
+          </RangeContext.Provider>
+        </HostContext.Provider>
       </main>
     </SessionContext.Provider>
   );

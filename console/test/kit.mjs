@@ -134,6 +134,33 @@ export async function startDev(...options) {
   return dev;
 }
 
+/** A sidecar of the dev cluster, with its default modes. Its directory has a space, which a copied command must quote. */
+export async function startSidecar(dev, ...options) {
+  const directory = join(dev.cwd, 'side car');
+  const words = ['sidecar', '--dir', directory, '-c', join(dev.cwd, 'cluster/ceph.conf'), ...options];
+  const child = spawn(MGRP, words, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const ended = once(child, 'exit');
+  process.on('exit', () => child.kill());
+  for await (const line of createInterface({ input: child.stdout, signal: AbortSignal.timeout(120_000) })) {
+    if (line.includes('READY')) break;
+  }
+  child.stdout.resume();
+  const ceph = (...command) => dev.ceph('--dir', directory, ...command);
+  return {
+    ceph,
+    key: `ada:${await ceph('auth_key_create', 'ada')}`,
+    address: JSON.parse(await ceph('mgr', 'services', '-f', 'json')).rest,
+    /** Runs a command line as it was copied from the page. */
+    async shell(line) {
+      return (await promisify(execFile)('bash', ['-c', `mgrp() { "$0" "$@"; }; ${line}`, MGRP])).stdout;
+    },
+    async stop() {
+      child.kill();
+      await ended;
+    },
+  };
+}
+
 /** The login page. `page.troubles` gathers exceptions, alerts and requests to other places. */
 export async function open(browser, address, settings = {}) {
   const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1200, height: 760 }, locale: 'en-GB', ...settings });

@@ -8,6 +8,22 @@ namespace MgrPlatform.Plugins.Rest.Tests;
 public sealed class ChangeTests
 {
     [Fact]
+    public async Task In_observe_mode_a_change_is_refused_with_the_command_that_allows_it()
+    {
+        await using var rest = await RestFixture.StartAsync(static options => options.Documents["module_features"] = """
+            {"rest": {"mode": "observe", "cli": "mgrp ceph --dir /s", "commands": []}, "a": {"mode": "act", "commands": ["a b"]}}
+            """);
+
+        var (status, problem) = await rest.SendAsync("PATCH", "cluster/osd_config", """{"noup": true}""");
+
+        Assert.Equal(HttpStatusCode.Forbidden, status);
+        Assert.EndsWith("run: mgrp ceph --dir /s module mode rest act", (string?)problem!["detail"], StringComparison.Ordinal);
+        Assert.Empty(rest.Host.SentCommands);
+        Assert.Equal(
+            """{"observed":["rest"],"cli":"mgrp ceph --dir /s","commands":["a b"]}""", (await rest.GetAsync("module_host")).ToJsonString());
+    }
+
+    [Fact]
     public async Task A_request_is_complete_only_when_our_own_map_shows_the_change()
     {
         await using var rest = await RestFixture.StartAsync(options => options.AnswerCommand = Accept(epoch: 41));

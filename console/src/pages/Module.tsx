@@ -64,9 +64,6 @@ export function Module({ name }: { name: string }) {
       </div>
       {info?.description && <p>{info.description}</p>}
       <Problem text={problem || module.reload_problem || module.reason} />
-      {modules?.some((one) => one.name === 'rest' && one.mode === 'observe') && (
-        <p class="note warn">Module rest is in observe mode, so the console cannot make changes. Run: ceph module mode rest act</p>
-      )}
       <div class="tiles five">
         {FIGURES.map(([figure, title, format, floor]) => (
           <section class="card tile">

@@ -5,7 +5,7 @@ import { useChange, type Ask } from '../parts/Confirm';
 import { Problem } from '../parts/Notes';
 
 interface Job {
-  module: string; id: string; title: string; status: string; finished: boolean; waiting_for: string | null;
+  module: string; id: string; title: string; status: string; finished: boolean; observed: boolean; waiting_for: string | null;
   progress: number | null; remaining_s: number | null; message: string; error: string; started: string; updated: string;
 }
 
@@ -25,7 +25,9 @@ function Row({ job, onChange }: { job: Job; onChange: Ask }) {
   return (
     <div class={`entry ${MOODS[status] ?? ''}`} role="listitem">
       <div class="bar">
-        <p class="grow"><b>{job.title || id}</b> <span class="badge">{status}</span> <small class="faint">{id}</small></p>
+        <p class="grow">
+          <b>{job.title || id}</b> <span class="badge">{status}{job.observed && ' (observed)'}</span> <small class="faint">{id}</small>
+        </p>
         {actions.map((action) => (
           <button disabled={isReadOnly} aria-label={`${action} ${id}`}
             onClick={() => onChange(`module job ${action.toLowerCase()}`, { module, job: id })}>{action}</button>

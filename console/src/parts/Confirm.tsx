@@ -44,7 +44,8 @@ export function useChange(): [Ask, ComponentChildren] {
     if (isMeant && change) {
       setOutcome({ said: `${change.prefix}…` });
       setOutcome(await run(change.prefix, change.values).then(
-        ({ stdout, stderr }) => ({ said: stdout || stderr || `Done: ${change.line}` }), (error) => ({ failure: sentence(error) })));
+        ({ stdout, stderr }) => ({ said: `${stdout.trim()}\n${stderr}`.trim() || `Done: ${change.line}` }),
+        (error) => ({ failure: sentence(error) })));
       events.dispatchEvent(new Event('changed'));
     }
   }

@@ -1,4 +1,5 @@
-import { useState } from 'preact/hooks';
+import { useContext, useState } from 'preact/hooks';
+import { HostContext, lineFor } from '../moduleHost';
 
 export function Problem({ text }: { text?: string }) {
   return text ? <p class="note bad" role="alert">{text}</p> : null;
@@ -10,7 +11,8 @@ export function Meter({ share }: { share: number }) {
 }
 
 /** Over plain HTTP there is no clipboard; a click selects the line then. */
-export function ShellLine({ line }: { line: string }) {
+export function ShellLine(props: { line: string }) {
+  const line = lineFor(useContext(HostContext), props.line);
   const [copied, setCopied] = useState('');
   const copy = () => navigator.clipboard.writeText(line).then(() => setCopied(line));
   return (

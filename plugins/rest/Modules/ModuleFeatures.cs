@@ -1,4 +1,6 @@
 using System.Text.Json;
+using MgrPlatform.PluginSdk;
+using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Modules;
 
@@ -6,6 +8,8 @@ namespace MgrPlatform.Plugins.Rest.Modules;
 internal sealed class ModuleFeatures(JsonElement document)
 {
     public const string DocumentName = "module_features";
+
+    private const string OwnName = "rest";
 
     /// <summary>One route of a module. The path is relative to the module's root and begins with a slash.</summary>
     public sealed record Route(string Module, string Method, string Path, string Description, string Permission);
@@ -20,6 +24,29 @@ internal sealed class ModuleFeatures(JsonElement document)
 
     public IEnumerable<string> ModulesWithPages =>
         document.Members().Select(static module => module.Name).Where(module => PagesOf(module).Any()).Order(StringComparer.Ordinal);
+
+    public IEnumerable<string> ObservedModules =>
+        document.Members().Where(static module => module.Value.Text("mode") == "observe").Select(static module => module.Name);
+
+    /// <summary>The prefixes of all modules' commands.</summary>
+    public IEnumerable<string> Commands =>
+        document.Members().SelectMany(static module => module.Value.Items("commands")).Select(static prefix => $"{prefix}");
+
+    /// <summary>What an operator types before a module's command. In a sidecar, it is not <c>ceph</c>.</summary>
+    public string Cli => document.At(OwnName).Text("cli") is { Length: > 0 } cli ? cli : "ceph";
+
+    /// <summary>The host would refuse each command too, but only after the client has been told that its request is accepted.</summary>
+    /// <exception cref="ProblemException">403: this module is in observe mode.</exception>
+    public void RequireActMode()
+    {
+        if (ObservedModules.Contains(OwnName))
+        {
+            throw new ProblemException(
+                StatusCodes.Status403Forbidden,
+                $"module '{OwnName}' is in observe mode, so nothing was sent; to allow changes, run: {Cli} module mode {OwnName} act",
+                -ErrorCode.PermissionDenied);
+        }
+    }
 
     public static async Task<ModuleFeatures> ReadAsync(ClusterView cluster, CancellationToken cancellationToken) =>
         new(await cluster.FindAsync(DocumentName, cancellationToken) ?? default);

@@ -34,6 +34,7 @@ internal static class ResponseSchemas
         ["Server"] = "hostname:string services:object[] ceph_version:string",
         ["Setting"] = "key:string value:string",
         ["Session"] = "name:string read_only:boolean",
+        ["ModuleHost"] = "observed:string[] cli:string commands:string[]",
         ["Status"] = "fsid:string health:Health quorum_names:string[] active_manager:string monmap:object mgrmap:object osdmap:object "
             + "fsmap:object pgmap:object",
         ["Health"] = "status:string checks:HealthCheck{}",
@@ -97,6 +98,7 @@ internal static class ResponseSchemas
         ["/command"] = "Command[]|CommandResult",
         ["/events"] = "string",
         ["/session"] = "Session",
+        ["/module_host"] = "ModuleHost",
         ["/page"] = "ModulePage[]{}",
         ["/module"] = "Module[]",
         ["/module/{name}"] = "ModuleDetails",

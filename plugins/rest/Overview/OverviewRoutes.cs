@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Rest.History;
 using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
 using MgrPlatform.PluginSdk;
@@ -21,6 +22,14 @@ internal static class OverviewRoutes
     [
         new("GET", RouteScope.Root + "/session", "The API key's name and whether it is read-only", static context => Responses.WriteAsync(
             context, new JsonObject { ["name"] = Caller.Of(context).Name, ["read_only"] = Caller.Of(context).IsReadOnly })),
+        new("GET", RouteScope.Root + "/module_host", "The modules in observe mode, and how to run the commands of modules", async context =>
+        {
+            var features = await ModuleFeatures.ReadAsync(cluster, context.RequestAborted);
+            await Responses.WriteAsync(context, new JsonObject
+            {
+                ["observed"] = ToArray(features.ObservedModules), ["cli"] = features.Cli, ["commands"] = ToArray(features.Commands),
+            });
+        }),
         new("GET", Root + "/status", "Cluster status, with an explanation and a command for each health check", async context =>
             await Responses.WriteAsync(context, await status.ReadAsync(cluster, time, context.RequestAborted))),
         new("GET", Root + "/osd_usage", "OSDs by rack and host: [id, up, in, fraction used, latency in ms, PGs]", async context =>
@@ -39,6 +48,8 @@ internal static class OverviewRoutes
             Query = new Dictionary<string, string> { ["channel"] = "cluster (the default) or audit" },
         },
     ];
+
+    private static JsonArray ToArray(IEnumerable<string> texts) => new([.. texts.Select(static text => (JsonNode)text)]);
 
     private static JsonObject LogCommand(HttpContext context)
     {

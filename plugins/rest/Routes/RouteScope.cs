@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.Requests;
 using MgrPlatform.Plugins.Rest.Server;
 using Microsoft.AspNetCore.Http;
@@ -24,6 +25,7 @@ internal sealed record RouteScope(ClusterView Cluster, RequestLog Requests, Audi
             return;
         }
 
+        (await ModuleFeatures.ReadAsync(Cluster, context.RequestAborted)).RequireActMode();
         foreach (var prefix in plan.Commands.Select(static command => $"{command["prefix"]}").Distinct())
         {
             await Audit.RecordAsync(context, prefix);

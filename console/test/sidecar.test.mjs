@@ -1,0 +1,51 @@
+// The console of a sidecar, whose modules start in observe mode.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { go, launch, logIn, open, press, see, startDev, startSidecar, submit } from './kit.mjs';
+
+test('the console of a sidecar reports what it cannot do, and the commands that it offers work', async (context) => {
+  const dev = await startDev('--dir', 'cluster', '--mgrs', '1');
+  await dev.packGreeter('1.0.0');
+  const sidecar = await startSidecar(dev, '--plugin-path', join(dev.cwd, 'greeter'));
+  context.after(() => sidecar.stop().then(dev.stop));
+  await sidecar.ceph('mgr', 'module', 'enable', 'greeter');
+  const browser = await launch();
+  context.after(() => browser.close());
+  const page = await open(browser, sidecar.address, { permissions: ['clipboard-read', 'clipboard-write'] });
+  const noteOf = (module) => page.getByRole('complementary', { name: `Observe mode of ${module}` });
+  async function copy(place) {
+    await press(place, 'Copy');
+    await see(place, 'Copied');
+    return page.evaluate(() => navigator.clipboard.readText());
+  }
+  await logIn(page, sidecar.key);
+
+  for (const hash of ['cluster', 'osds', 'pools', 'modules', 'commands', 'logs', 'pages/greeter', 'modules/greeter']) {
+    await go(page, hash);
+    await page.locator(`nav [aria-current=page][href="#${hash.replace('modules/greeter', 'modules')}"]`).waitFor();
+    await see(noteOf('rest'), 'the console cannot change anything');
+  }
+  await press(page, 'Disable');
+  await press(page, 'Run mgr module disable');
+  await see(page.getByRole('alert'), /nothing was sent; to allow changes, run: mgrp ceph --dir '.*side car' module mode rest act/);
+  if (process.env.SCREENSHOT) await page.screenshot({ path: process.env.SCREENSHOT });
+
+  await go(page, 'commands/osd+set');
+  assert.match(await submit(page, 'osd set', { key: 'noout' }), /module 'rest' is in observe mode/);
+  assert.equal(await copy(page.getByRole('form', { name: 'osd set' })), 'ceph osd set noout');
+  await go(page, 'commands/greet');
+  assert.match(await submit(page, 'greet', { whom: 'Ada' }), /hello Ada/);
+  assert.match(await sidecar.shell(await copy(page.getByRole('form', { name: 'greet' }))), /hello Ada/);
+
+  await sidecar.shell(await copy(noteOf('rest')));
+  await noteOf('rest').waitFor({ state: 'detached' });
+  await go(page, 'commands/announce');
+  assert.match(await submit(page, 'announce', { text: 'held back' }), /module 'greeter' is in observe mode, so 1 change/);
+  await go(page, 'pages/greeter');
+  await sidecar.shell(await copy(noteOf('greeter')));
+  await go(page, 'commands/announce');
+  await submit(page, 'announce', { text: 'sent for real' });
+  assert.match(await dev.ceph('--dir', 'cluster', 'log', 'last', '100'), /sent for real/);
+  assert.deepEqual(page.troubles, []);
+});
