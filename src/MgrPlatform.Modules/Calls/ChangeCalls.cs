@@ -20,7 +20,7 @@ namespace MgrPlatform.Modules.Calls;
 /// <summary>The calls by which a run can change something outside its own module: commands and remote calls.</summary>
 internal sealed class ChangeCalls(
     HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, CommandRouter router, CallerSessions sessions,
-    ActionGate gate, ActionTriggers triggers) : IHostFeature
+    ActionGate gate, ActionTriggers triggers, ModuleRegistry plugins) : IHostFeature
 {
     public void Register(FeatureRegistry registry)
     {
@@ -102,6 +102,12 @@ internal sealed class ChangeCalls(
         }
 
         var callee = modules.Find(module);
+        if (callee is not null && agent.Runs.TryFind(caller.Run, out _))
+        {
+            // A caller that is still loading does not wait, because the callee may be waiting for it or for its place among the starts.
+            await plugins.WaitForStartAsync(callee, cancellationToken);
+        }
+
         if (callee is null || callee.State == ModuleState.Disabled)
         {
             throw new ModuleCallException(-Errno.NotFound, $"there is no module '{module}', or it is not enabled");

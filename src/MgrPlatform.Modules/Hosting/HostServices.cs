@@ -83,7 +83,7 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionGate>()))
         .AddFeature(static s => new ChangeCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(),
-            s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>()))
+            s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>(), s.Get<ModuleRegistry>()))
         .AddFeature(static s => new RadosCalls(s.Get<HostEnvironment>(), s.Get<RunReports>(), s.Get<ModuleModes>()))
         .AddFeature(static _ => new TemplateCall());
 
