@@ -129,6 +129,9 @@ public sealed partial class MonitorClient : IAsyncDisposable
     public ValueTask SubscribeAsync(string name, ulong start = 0, bool once = false) =>
         PostAsync(new MonitorClientInput.SubscriptionWanted(name, start, once));
 
+    /// <summary>Reconnects as a new instance, as after a restart. <see cref="MonitorEvent.SessionOpened"/> has the new global ID.</summary>
+    public ValueTask RenewGlobalIdAsync() => PostAsync(new MonitorClientInput.NewGlobalIdWanted());
+
     public ValueTask UnsubscribeAsync(string name) => PostAsync(new MonitorClientInput.SubscriptionDropped(name));
 
     /// <summary>

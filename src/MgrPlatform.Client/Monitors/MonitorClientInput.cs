@@ -63,5 +63,8 @@ public abstract record MonitorClientInput
     /// <summary>The current content of the keyring and the configuration.</summary>
     public sealed record Reloaded(CephxKey? Key, IReadOnlyList<EntityAddress> Seeds) : MonitorClientInput;
 
+    /// <summary>Authenticate again as a new instance, with a new global ID.</summary>
+    public sealed record NewGlobalIdWanted : MonitorClientInput;
+
     public sealed record Stopped : MonitorClientInput;
 }

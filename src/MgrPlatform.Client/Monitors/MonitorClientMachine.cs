@@ -28,10 +28,11 @@ public sealed class MonitorClientMachine
     private readonly PendingCommands _commands;
     private readonly ClusterLogQueue _log;
     private readonly UndecodableMaps _undecodable = new();
-    private readonly List<Message> _waiting = [];
+    private readonly WaitingMessages _waiting;
     private Phase _phase;
     private MonitorSession? _session;
     private ulong _globalId;
+    private bool _wantsNewGlobalId;
     private bool _wasConnected;
     private string _closedReason = "the client is closed";
 
@@ -45,6 +46,7 @@ public sealed class MonitorClientMachine
         _tickets = new TicketKeeper(options.Key, options.Services, options.RotatingService, random);
         _commands = new PendingCommands(options.CommandLimit, options.CommandBytes);
         _log = new ClusterLogQueue(options.Name, options.LogLimit);
+        _waiting = new WaitingMessages(options.MessageLimit);
         foreach (var name in (string[])["config", "monmap", .. options.Subscriptions])
         {
             _subscriptions.Want(name, 0, once: false);
@@ -82,7 +84,7 @@ public sealed class MonitorClientMachine
                 return TimeSpan.MaxValue;
             }
 
-            var wake = Min(_hunt.NextWake, _commands.NextDeadline ?? TimeSpan.MaxValue);
+            var wake = _commands.NextDeadline is { } deadline && deadline < _hunt.NextWake ? deadline : _hunt.NextWake;
             return _session is null
                 ? wake
                 : new[] { wake, _tickets.NextWake, _log.NextSend ?? TimeSpan.MaxValue, _session.CalmAt, _undecodable.RetryAt }.Min();
@@ -130,6 +132,9 @@ public sealed class MonitorClientMachine
             case MonitorClientInput.Reloaded reloaded when _session is null:
                 OnReloaded(reloaded, effects);
                 break;
+            case MonitorClientInput.NewGlobalIdWanted when _phase == Phase.Running:
+                RenewGlobalId(now, effects);
+                break;
             case MonitorClientInput.ConnectionOpened opened when _phase == Phase.Running:
                 OnOpened(opened, now, effects);
                 break;
@@ -153,8 +158,6 @@ public sealed class MonitorClientMachine
     }
 
     private EntityInstance Instance => new(_options.Name.Type, long.TryParse(_options.Name.Id, out var number) ? number : (long)_globalId);
-
-    private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
     private void OnTime(Moment now, ICollection<MonitorClientEffect> effects)
     {
@@ -232,12 +235,13 @@ public sealed class MonitorClientMachine
         Refusal = null;
         _tickets.TakeLogin(opened.Tickets, now);
         effects.Add(new MonitorClientEffect.TicketsChanged(opened.Tickets, opened.GlobalId));
-        if (_globalId != 0 && _globalId != opened.GlobalId)
+        if (_globalId != 0 && _globalId != opened.GlobalId && !_wantsNewGlobalId)
         {
             Happened(new MonitorEvent.GlobalIdChanged(_globalId, opened.GlobalId), effects);
         }
 
         _globalId = opened.GlobalId;
+        _wantsNewGlobalId = false;
         Send(new MMonGetMap(), 0, effects);
         _check.Begin().ForEach(query => Send(query, 0, effects));
         Send(new MMonSubscribe(_subscriptions.TakeNew(), _options.HostName), 0, effects);
@@ -246,13 +250,7 @@ public sealed class MonitorClientMachine
             SendCommands(map.Fsid, effects); // The monitors of another cluster refuse them, because of this fsid.
         }
 
-        foreach (var message in _waiting)
-        {
-            Send(message, 0, effects);
-        }
-
-        _waiting.Clear();
-
+        _waiting.TakeAll().ForEach(message => Send(message, 0, effects));
         var shown = monitor.Name.Length > 0 ? monitor.Name : $"{monitor.Address}"; // Before the first map it has no name.
         Happened(new MonitorEvent.SessionOpened(shown, opened.GlobalId), effects);
     }
@@ -274,12 +272,27 @@ public sealed class MonitorClientMachine
         }
     }
 
+    private void RenewGlobalId(Moment now, ICollection<MonitorClientEffect> effects)
+    {
+        _wantsNewGlobalId = true;
+        _tickets.Forget();
+        _waiting.TakeAll(); // They describe the former instance.
+        if (_session is not null)
+        {
+            LoseSession("re-authenticating to get a new global ID", now, effects, isPlanned: true);
+            return;
+        }
+
+        _hunt.End(effects); // Its attempts would reclaim the old ID.
+        _hunt.Begin(now.Uptime, isAgain: false, null, effects);
+    }
+
     private void LoseSession(string reason, Moment now, ICollection<MonitorClientEffect> effects, bool isPlanned = false)
     {
         var session = _session!;
         _session = null;
         effects.Add(new MonitorClientEffect.Close(session.Connection));
-        if (now.Uptime - session.OpenedAt < ShortSession)
+        if (now.Uptime - session.OpenedAt < ShortSession && !_wantsNewGlobalId)
         {
             _hunt.Punish(session.Address, now.Uptime);
         }
@@ -440,17 +453,7 @@ public sealed class MonitorClientMachine
             return;
         }
 
-        if (given.ReplacesEarlier)
-        {
-            _waiting.RemoveAll(earlier => earlier.Kind.Type == given.Message.Kind.Type);
-        }
-
-        if (_waiting.Count >= _options.MessageLimit)
-        {
-            _waiting.RemoveAt(0); // The older, the less it matters: they are reports of a state that has gone on.
-        }
-
-        _waiting.Add(given.Message);
+        _waiting.Add(given.Message, given.ReplacesEarlier);
     }
 
     private void SendCommands(Guid fsid, ICollection<MonitorClientEffect> effects)

@@ -385,6 +385,9 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
                 await _starting!.CancelAsync();
                 _changing = EndAsync(_changing);
                 break;
+            case RoleEffect.RenewGlobalId:
+                await _monitors.RenewGlobalIdAsync();
+                break;
             case RoleEffect.RunModules run:
                 Volatile.Write(ref _modules, run.Modules);
                 (_term ?? _next)?.Backend.SetEnabledModules(run.Modules);

@@ -21,6 +21,9 @@ public abstract record RoleEffect
     /// <param name="Reason">A message for the log.</param>
     public sealed record Stop(string Reason) : RoleEffect;
 
+    /// <summary>Authenticate again with a new global ID; then <see cref="RoleInput.Identified"/>.</summary>
+    public sealed record RenewGlobalId : RoleEffect;
+
     /// <summary>The set of enabled modules has changed.</summary>
     public sealed record RunModules(ImmutableSortedSet<string> Modules) : RoleEffect;
 

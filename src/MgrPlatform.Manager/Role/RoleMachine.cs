@@ -16,6 +16,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     private readonly CommandPublication _commands = new(options);
     private readonly ModuleListing _modules = new();
     private ulong _gid;
+    private ulong _termGid; // The global ID of the current or last term.
     private MgrMap? _map;
     private string? _mapProblem;
     private UTime _term; // When the monitors made us active; another time is another term.
@@ -89,6 +90,12 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
             case RoleInput.Stopped:
                 if (Role == ManagerRole.Stopping)
                 {
+                    if (IsReplaced)
+                    {
+                        _gid = 0;
+                        effects.Add(new RoleEffect.RenewGlobalId());
+                    }
+
                     Role = ManagerRole.Standby;
                     Follow(now, effects);
                 }
@@ -140,9 +147,16 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
 
     private bool IsNamed => _gid != 0 && _map is { } map && map.ActiveGid == _gid;
 
+    /// <summary>
+    /// The monitors activate the standby with the lowest global ID. A replaced manager therefore rejoins only with a new one, as ceph-mgr
+    /// does by restarting. Otherwise two managers would alternate, and a third would never become active.
+    /// </summary>
+    private bool IsReplaced => Role == ManagerRole.Stopping && _gid == _termGid && !IsNamed;
+
     private void Identify(ulong gid, TimeSpan now, ICollection<RoleEffect> effects)
     {
-        if (gid == _gid)
+        var isGivenUp = _gid == 0 && gid == _termGid; // From a session that was opened before the renewal.
+        if (gid == _gid || isGivenUp)
         {
             return;
         }
@@ -169,6 +183,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         {
             Role = ManagerRole.Starting;
             _term = _map!.ActiveChange;
+            _termGid = _gid;
             _startedAt = now;
             (_isStarted, _isSettled) = (false, false);
             _addresses = EntityAddressVector.Empty;
@@ -254,7 +269,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     private void Beacon(TimeSpan now, ICollection<RoleEffect> effects)
     {
         // Without beacons the monitors drop a manager that cannot follow the maps, and never choose it.
-        if (_gid == 0 || _metadata is null || _mapProblem is not null)
+        if (_gid == 0 || _metadata is null || _mapProblem is not null || IsReplaced)
         {
             return;
         }

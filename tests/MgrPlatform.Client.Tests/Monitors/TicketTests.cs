@@ -41,6 +41,28 @@ public sealed class TicketTests
         Assert.InRange(renewals, 79, 81);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_client_that_wants_a_new_global_id_authenticates_without_its_tickets(bool hasSession)
+    {
+        var harness = new MachineHarness().Connect();
+        if (!hasSession)
+        {
+            harness.Pass(TimeSpan.FromSeconds(5)).Close(1);
+            Assert.NotNull(Assert.Single(harness.Opens).Earlier);
+        }
+
+        harness.Step(new MonitorClientInput.NewGlobalIdWanted());
+
+        var attempt = Assert.Single(harness.Opens);
+        Assert.Null(attempt.Earlier);
+        Assert.Single(harness.Last.OfType<MonitorClientEffect.Close>());
+        harness.Open(attempt.Connection, globalId: 5000);
+        var happened = Assert.Single(harness.Last.OfType<MonitorClientEffect.Happened>());
+        Assert.Equal(5000UL, Assert.IsType<MonitorEvent.SessionOpened>(happened.Event).GlobalId);
+    }
+
     [Fact]
     public void A_request_that_an_election_has_swallowed_is_repeated()
     {

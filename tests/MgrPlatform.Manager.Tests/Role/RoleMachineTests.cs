@@ -235,19 +235,26 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void A_replaced_manager_stops_everything_and_stands_by_again()
+    public void A_replaced_manager_stops_everything_and_stands_by_again_with_a_new_global_id()
     {
         _scene.MakeAvailable("a");
 
         var effects = _scene.Map(active: 17);
 
         Assert.Contains("mgr.x is active now", Assert.Single(effects.OfType<RoleEffect.Stop>()).Reason, StringComparison.Ordinal);
-        _scene.Wait(2);
-        Assert.False(_scene.LastBeacon.Available);
-        Assert.Empty(_scene.LastBeacon.ServerAddresses.Addresses);
-        _scene.Do(new RoleInput.Stopped());
+        Assert.Empty(_scene.Wait(4));
+        Assert.IsType<RoleEffect.RenewGlobalId>(Assert.Single(_scene.Do(new RoleInput.Stopped())));
         Assert.Equal(ManagerRole.Standby, _scene.Machine.Role);
-        Assert.Contains(_scene.Map(RoleScene.Gid, term: 2), static effect => effect is RoleEffect.Start);
+
+        // A reconnection and a delayed beacon still had the old ID.
+        Assert.Empty(_scene.Do(new RoleInput.Identified(RoleScene.Gid)));
+        Assert.Empty(_scene.Map(RoleScene.Gid, term: 2));
+        Assert.Empty(_scene.Wait(4));
+
+        _scene.Do(new RoleInput.Identified(5000));
+        Assert.Equal((5000UL, false), (_scene.LastBeacon.Gid, _scene.LastBeacon.Available));
+        Assert.Empty(_scene.LastBeacon.ServerAddresses.Addresses);
+        Assert.Contains(_scene.Map(5000, term: 3), static effect => effect is RoleEffect.Start);
     }
 
     [Fact]
@@ -334,11 +341,12 @@ public sealed class RoleMachineTests
 
         Assert.Contains(_scene.Do(new RoleInput.Dismissed()), static effect => effect is RoleEffect.Stop);
         Assert.DoesNotContain(_scene.Do(new RoleInput.Stopped()), static effect => effect is RoleEffect.Start);
+        _scene.Do(new RoleInput.Identified(5000));
         _scene.Wait(4);
         Assert.Equal(ManagerRole.Standby, _scene.Machine.Role);
         Assert.False(_scene.LastBeacon.Available);
         _scene.Map(active: 17, term: 2);
-        Assert.Contains(_scene.Map(RoleScene.Gid, term: 3), static effect => effect is RoleEffect.Start);
+        Assert.Contains(_scene.Map(5000, term: 3), static effect => effect is RoleEffect.Start);
     }
 
     [Fact]
@@ -347,9 +355,10 @@ public sealed class RoleMachineTests
         _scene.MakeAvailable("fs status");
         _scene.Map(active: 17, term: 2);
         _scene.Do(new RoleInput.Stopped());
+        _scene.Do(new RoleInput.Identified(5000));
 
         Assert.Empty(_scene.Do(new RoleInput.Dismissed()));
-        Assert.Contains(_scene.Map(RoleScene.Gid, term: 3), static effect => effect is RoleEffect.Start);
+        Assert.Contains(_scene.Map(5000, term: 3), static effect => effect is RoleEffect.Start);
         Assert.DoesNotContain(_scene.Do(new RoleInput.Dismissed()), static effect => effect is RoleEffect.Stop);
     }
 

@@ -64,6 +64,8 @@ internal sealed class HostSimulation
 
     private SimulatedManager? Active => Array.Find(_managers, manager => manager.Gid == History.Map.ActiveGid);
 
+    public ulong NewGid() => ++_lastGid;
+
     public TimeSpan UpTo(double seconds) => TimeSpan.FromSeconds(Random.NextDouble() * seconds);
 
     public Task DelayAsync(double maxSeconds) => Task.Delay(StepTime + UpTo(maxSeconds), Time, CancellationToken.None);

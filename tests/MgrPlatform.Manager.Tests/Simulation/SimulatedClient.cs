@@ -11,11 +11,12 @@ internal sealed class SimulatedClient
 {
     private readonly HostSimulation _world;
     private readonly EntityName _name;
-    private readonly ulong _gid;
     private readonly Action<MonitorEvent> _listener;
     private readonly MonitorClientMachine _machine;
     private readonly Queue<MonitorClientInput> _inputs = [];
     private readonly Dictionary<ulong, TaskCompletionSource<CommandResult>> _replies = [];
+    private ulong _gid;
+    private ulong _nextGid;
     private ulong _lastId;
 
     public SimulatedClient(HostSimulation world, string name, ulong gid, Action<MonitorEvent> listener)
@@ -36,6 +37,12 @@ internal sealed class SimulatedClient
     public SimulatedLink? Link { get; private set; }
 
     public void Post(MonitorClientInput input) => _inputs.Enqueue(input);
+
+    public void RenewGlobalId(ulong gid)
+    {
+        _nextGid = gid;
+        Post(new MonitorClientInput.NewGlobalIdWanted());
+    }
 
     public Task<CommandResult> CommandAsync(string command)
     {
@@ -67,6 +74,11 @@ internal sealed class SimulatedClient
 
         while ((_inputs.TryDequeue(out var posted) ? posted : Link?.TakeForManager()) is { } input)
         {
+            if (input is MonitorClientInput.NewGlobalIdWanted)
+            {
+                _gid = _nextGid;
+            }
+
             List<MonitorClientEffect> effects = [];
             _machine.Step(new Moment(_world.Now, _world.Cluster.Wall), input, effects);
             thread.Run(() => effects.ForEach(Execute));

@@ -18,12 +18,14 @@ internal sealed class SimulatedManager
 
     private readonly HostSimulation _world;
     private readonly RoleMachine _role;
+    private readonly ulong _firstGid;
     private MgrMap _map = new();
     private int _reloads;
 
     public SimulatedManager(HostSimulation world, string name, ulong gid)
     {
         (_world, Name, Gid) = (world, name, gid);
+        _firstGid = gid;
         _role = new RoleMachine(new RoleOptions(), name, TestCluster.Fsid);
         Client = new SimulatedClient(world, name, gid, Follow);
         Term = new SimulatedTerm(world, this);
@@ -36,7 +38,7 @@ internal sealed class SimulatedManager
 
     public string Name { get; }
 
-    public ulong Gid { get; }
+    public ulong Gid { get; private set; }
 
     public SimulatedThread Thread { get; } = new();
 
@@ -50,7 +52,7 @@ internal sealed class SimulatedManager
     public bool HasCrashed { get; set; }
 
     /// <summary>The module's only command, which differs on each manager and after each reload.</summary>
-    public MonCommand Command => RoleScene.Command($"module {Name}{Gid} v{_reloads}");
+    public MonCommand Command => RoleScene.Command($"module {Name}{_firstGid} v{_reloads}");
 
     public bool HasPublished => _role.HasPublished([Command]);
 
@@ -126,6 +128,10 @@ internal sealed class SimulatedManager
                 await Term.StopAsync();
                 Term = new SimulatedTerm(_world, this);
                 Post(new RoleInput.Stopped());
+                break;
+            case RoleEffect.RenewGlobalId:
+                Gid = _world.NewGid();
+                Client.RenewGlobalId(Gid);
                 break;
             default:
                 break;
