@@ -64,8 +64,10 @@ internal sealed class OsdAccount(OsdStat? stat, bool isUp)
                 return 0;
             }
 
+            // Without a figure for data, a partial copy cannot be told from fixed usage. Assuming none errs towards a fuller OSD.
             var data = ReportsData ? stat.Statfs.Allocated : (long)stat.Statfs.UsedRaw;
-            return Math.Clamp(data - HeldData, -RecoveringData, IncomingData + (UndeletedPgs * LargestShard));
+            var partialCopies = ReportsData ? IncomingData : 0;
+            return Math.Clamp(data - HeldData, -RecoveringData, partialCopies + (UndeletedPgs * LargestShard));
         }
     }
 }

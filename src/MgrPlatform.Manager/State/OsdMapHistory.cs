@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Manager.State;
 
 /// <summary>
-/// The recent OSD maps, reduced to what maps PGs. Modules hold on to maps: <c>progress</c> compares two epochs, and a <c>balancer</c> plan
-/// keeps the epoch that it was made for. One loop adds maps, and any thread reads.
+/// The recent OSD maps, reduced to what placement needs. Modules hold on to maps: <c>progress</c> compares two epochs, and a
+/// <c>balancer</c> plan keeps the epoch that it was made for. One loop adds maps, and any thread reads.
 /// </summary>
 /// <param name="memoryLimit">In bytes, estimated. It does not apply to the newest <see cref="MinEpochs"/> maps.</param>
 internal sealed class OsdMapHistory(long memoryLimit = 128 << 20)
@@ -15,8 +15,6 @@ internal sealed class OsdMapHistory(long memoryLimit = 128 << 20)
     // Rough sizes of a dictionary's entry with its value, and of a CRUSH item with its name and its compiled form.
     private const int EntryBytes = 100;
     private const int CrushItemBytes = 250;
-
-    private static readonly OsdMapDaemonPart NoDaemons = new();
 
     private volatile Entry[] _newestFirst = [];
 
@@ -37,7 +35,14 @@ internal sealed class OsdMapHistory(long memoryLimit = 128 << 20)
             OsdWeights = Shared(last.OsdWeights, map.Client.OsdWeights),
             PrimaryAffinity = Shared(last.PrimaryAffinity, map.Client.PrimaryAffinity),
         };
-        var added = new Entry(new OsdMap(client, NoDaemons, map.Crc), AddedBytes(last, client));
+        var daemons = new OsdMapDaemonPart
+        {
+            Uuids = Shared(Newest?.Daemons.Uuids ?? [], map.Daemons.Uuids),
+            NearFullRatio = map.Daemons.NearFullRatio,
+            BackfillFullRatio = map.Daemons.BackfillFullRatio,
+            FullRatio = map.Daemons.FullRatio,
+        };
+        var added = new Entry(new OsdMap(client, daemons, map.Crc), AddedBytes(last, client));
         var bytes = added.Bytes;
         var kept = 0;
         while (kept < Math.Min(entries.Length, MaxEpochs - 1))
@@ -54,7 +59,7 @@ internal sealed class OsdMapHistory(long memoryLimit = 128 << 20)
         _newestFirst = [added, .. entries.AsSpan(0, kept)];
     }
 
-    private static IReadOnlyList<uint> Shared(IReadOnlyList<uint> last, IReadOnlyList<uint> next) => last.SequenceEqual(next) ? last : next;
+    private static IReadOnlyList<T> Shared<T>(IReadOnlyList<T> last, IReadOnlyList<T> next) => last.SequenceEqual(next) ? last : next;
 
     // An incremental leaves the parts that it does not change as the same objects.
     private static long AddedBytes(OsdMapClientPart last, OsdMapClientPart next) =>

@@ -1,6 +1,7 @@
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Placement;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Monitor.Services.Config;
 using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Osd;
@@ -16,8 +17,9 @@ public sealed class OsdUsageTests
     private const long Shard = 1000;
     private const long Size = 1_000_000;
     private const long Db = 50_000;
+    private const float FullRatio = 0.75f;
 
-    private readonly OsdMap _map = RackMap.Load();
+    private readonly OsdMap _map = RackMap.Load() with { Daemons = new OsdMapDaemonPart { FullRatio = FullRatio } };
 
     [Theory]
     [InlineData(0)]
@@ -51,10 +53,14 @@ public sealed class OsdUsageTests
 
         var result = await model.WhatIfAsync(new PlacementChange { Out = [0, 1, 2] }, TestContext.Current.CancellationToken);
 
-        var most = pool.Pgs.SelectMany(static pg => pg.Mapped).CountBy(static osd => osd).Max(static osd => osd.Value);
-        var fullRatio = _map.Daemons.FullRatio > 0 ? _map.Daemons.FullRatio : 0.95;
-        Assert.Equal(((fullRatio * Size) - Db - (most * Shard)) * pool.Pgs.Count / most, pool.Free!.Value, 2.0);
+        var room = model.Osds.Values.Min(osd => (((double)FullRatio * Size) - osd.Used!.Value) / ShareOf(osd.Id));
+        Assert.Equal(room, pool.Free!.Value, 2.0);
         Assert.InRange(result.Free["by_host"]!.Value, 1, pool.Free.Value);
+
+        // Unless pg_num is a power of two, some PGs get twice as much of the new data.
+        double ShareOf(int osd) => Enumerable.Range(0, 4096)
+            .Select(hash => pool.Pgs[(int)PgMapper.StableModulo((uint)hash, (uint)pool.Pgs.Count)])
+            .Average(pg => pg.Mapped.Contains(osd) ? 1 : 0);
     }
 
     [Fact]
@@ -79,12 +85,13 @@ public sealed class OsdUsageTests
     public void A_drained_mark_does_not_apply_to_a_replacement_with_the_same_id()
     {
         var uuid = Guid.NewGuid();
-        var map = _map with { Daemons = _map.Daemons with { Uuids = [uuid, Guid.NewGuid()] } };
+        var history = new OsdMapHistory();
+        history.Add(_map with { Daemons = _map.Daemons with { Uuids = [uuid, Guid.NewGuid()] } });
         ConfigEntry[] entries = [new("osd.0", "", "mgrp_drained", $"{uuid}"), new("osd.1", "", "mgrp_drained", $"{uuid}")];
 
         var settings = new OsdSettings(entries, new ConfigSnapshot(ManagerKeys.All));
 
-        Assert.Equal([true, false, false], Enumerable.Range(0, 3).Select(osd => settings.IsDrained(map, osd)));
+        Assert.Equal([true, false, false], Enumerable.Range(0, 3).Select(osd => settings.IsDrained(history.Newest!, osd)));
     }
 
     private PgMapSnapshot Report(Func<int, int> undeleted, bool isBlueStore = true)
