@@ -42,7 +42,10 @@ internal sealed class HoldCommand(ModuleHost host, string[] names, string? pool,
             return new CommandReply(-ErrorCode.InputOutput, output, Upmaps.Describe(failures));
         }
 
-        if (Waits.ForStatistics(model, new JobScope(Select(model).SelectMany(static pg => pg.Osds()))) is { } wait)
+        var selected = Select(model);
+        var peering = selected.Where(pg => plan.Unheld.ContainsKey(pg.Id) && MayStillPeer(model, pg));
+        var scope = new JobScope(selected.SelectMany(static pg => pg.Osds()));
+        if ((Waits.ForStatistics(model, scope) ?? Waits.ForPgs(model, "PGs to peer and report", peering)) is { } wait)
         {
             return new CommandReply(-ErrorCode.TryAgain, output, $"timed out {wait.Reason}; run the command again");
         }

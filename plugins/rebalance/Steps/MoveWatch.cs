@@ -35,14 +35,9 @@ internal sealed class MoveWatch(ImmutableDictionary<string, MoveWatch.Entry> ent
         var next = entries.ToBuilder();
         foreach (var move in sent)
         {
-            if (move.IsCancellation)
-            {
-                next.Remove(move.Pg);
-            }
-            else
-            {
-                next[move.Pg] = new Entry(move, Phase.Peering, time, next.GetValueOrDefault(move.Pg)?.Reverts ?? 0);
-            }
+            // A cancellation is never taken back, but somebody else can revert it too.
+            var phase = move.IsCancellation ? Phase.Finished : Phase.Peering;
+            next[move.Pg] = new Entry(move, phase, time, next.GetValueOrDefault(move.Pg)?.Reverts ?? 0);
         }
 
         return new MoveWatch(next.ToImmutable());

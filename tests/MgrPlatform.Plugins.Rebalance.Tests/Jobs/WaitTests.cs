@@ -139,6 +139,23 @@ public sealed class WaitTests
     }
 
     [Fact]
+    public void A_cancellation_that_keeps_disappearing_blocks_the_job_too()
+    {
+        var drained = _cluster.AddHost(0, "hdd", 4)[0];
+        var pg = _cluster.Pgs[0];
+        var job = new SimulatedJob(_cluster) { Options = new Planning.PlanOptions { Excluded = new HashSet<int> { drained } } };
+        pg.Crush[0] = drained;
+
+        var decisions = Enumerable.Range(0, 3).Select(_ =>
+        {
+            pg.Mapped = [.. pg.Crush];
+            return job.Step();
+        });
+
+        Assert.Equal([Outcome.Running, Outcome.Running, Outcome.Blocked], decisions.Select(static decision => decision.Outcome).ToList());
+    }
+
+    [Fact]
     public void A_drain_waits_for_deletion_that_makes_room_for_it()
     {
         var others = _cluster.Osds[1..];
