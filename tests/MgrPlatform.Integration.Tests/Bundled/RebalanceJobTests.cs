@@ -7,12 +7,90 @@ using MgrPlatform.TestKit.Processes;
 namespace MgrPlatform.Integration.Tests.Bundled;
 
 /// <summary>The jobs of the module <c>rebalance</c> on a generated cluster.</summary>
-[Trait("matrix", "full")]
 public sealed class RebalanceJobTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task A_drain_marks_its_osd_in_the_cluster_and_can_be_undone()
+    {
+        await using var cluster = await TestCluster.StartAsync(
+            static options => options with { IsHeld = false, Osds = 12, Pgs = 128, BackfillSpeed = double.PositiveInfinity });
+        await cluster.PresetOptionAsync("rebalance", "interval", "1");
+        await cluster.PresetOptionAsync("rebalance", "max_backfills", "100");
+        await cluster.PresetOptionAsync("rebalance", "max_misplaced", "1");
+        await cluster.EnableAsync("rebalance");
+
+        await cluster.UntilTextAsync("rebalance drain osd.0", "The fullest OSD afterwards");
+        await cluster.UntilTextAsync("rebalance status", "Draining osd.0: done");
+        Assert.Equal(0, await CountPgsOfFirstOsdAsync(cluster));
+        Assert.Contains("mgrp_drained", await cluster.AskAsync("config dump"), StringComparison.Ordinal);
+
+        await cluster.AskAsync("rebalance undo drain");
+        await cluster.UntilTextAsync("rebalance status", "Undoing drain: done");
+        Assert.Equal(0, await CountUpmapsAsync(cluster));
+        Assert.DoesNotContain("mgrp_drained", await cluster.AskAsync("config dump"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task Printed_commands_drain_and_hold_without_a_job_and_their_reverse_restores_the_upmaps()
+    {
+        await using var cluster = await StartClusterAsync();
+        await cluster.AskAsync("osd pool create empty 1");
+        var reverse = await RunAsync("drain osd.0 --reverse");
+        await ApplyAsync(await RunAsync("drain osd.0 --commands"));
+        var moving = await CountUpmapsAsync(cluster);
+        Assert.Contains("osd.0 (drained)", await RunAsync("plan"), StringComparison.Ordinal);
+
+        Assert.Equal("", await RunAsync("hold --pool empty --commands"));
+        Assert.InRange((await RunAsync("hold osd.0 --commands")).Count(static letter => letter == '\n'), moving - 1, moving);
+        await ApplyAsync(reverse);
+
+        Assert.InRange(moving, 1, 100);
+        Assert.Equal(0, await CountUpmapsAsync(cluster));
+        Assert.DoesNotContain("(drained)", await RunAsync("plan"), StringComparison.Ordinal);
+
+        async Task<string> RunAsync(string command)
+        {
+            var run = await Eventually.SeeAsync(
+                () => Mgrp.RunAsync(cluster.Folder, ["run", "-c", cluster.Dev.Directory.Conf, "rebalance", .. command.Split(' ')]),
+                static run => run.ExitCode == 0,
+                command,
+                Token);
+            return run.Output;
+        }
+
+        Task ApplyAsync(string lines) =>
+            Task.WhenAll(lines.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => cluster.AskAsync(line["ceph ".Length..])));
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task Hold_after_a_change_of_the_failure_domain_leaves_only_the_necessary_moves_and_fails()
+    {
+        await using var cluster = await StartWithModuleAsync();
+        var hosts = (await cluster.JsonAsync("osd tree"))["nodes"]!.AsArray().Where(static node => $"{node!["type"]}" == "host").ToList();
+        Dictionary<int, int> rackOf = [];
+        foreach (var (index, host) in hosts.Index())
+        {
+            await cluster.AskAsync($"osd crush move {host!["name"]} root=default rack=r{index % 3}");
+            host["children"]!.AsArray().GetValues<int>().ToList().ForEach(osd => rackOf[osd] = index % 3);
+        }
+
+        await cluster.AskAsync("osd crush rule create-replicated racks default rack");
+        await cluster.AskAsync("osd pool set rbd crush_rule racks");
+
+        var hold = await cluster.SayAsync("rebalance hold --pool rbd");
+
+        var pgs = (await cluster.JsonAsync("pg ls-by-pool rbd"))["pg_stats"]!.AsArray();
+        var necessary = pgs.Sum(pg => 3 - pg!["acting"]!.AsArray().GetValues<int>().DistinctBy(osd => rackOf[osd]).Count());
+        Assert.Equal(-16, hold.Code);
+        Assert.Contains($"will still move ({necessary} shards", hold.OutputText, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
     public async Task A_drain_keeps_its_limits_through_a_failover_a_reload_and_a_monitor_outage_and_is_not_undone_by_balancing()
     {
         await using var cluster = await StartWithModuleAsync();
@@ -41,6 +119,7 @@ public sealed class RebalanceJobTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Commands_refuse_bad_requests_and_a_job_obeys_its_options_and_can_be_stopped()
     {
         await using var cluster = await StartWithModuleAsync();
@@ -86,6 +165,7 @@ public sealed class RebalanceJobTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task In_a_sidecar_an_observed_job_is_blocked_and_an_acting_one_finishes_after_a_restart()
     {
         await using var cluster = await StartClusterAsync();

@@ -9,13 +9,16 @@ public sealed class RebalancePlanTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_plan_for_a_report_warns_that_its_sizes_are_estimates()
+    public async Task A_plan_for_a_report_warns_that_its_sizes_are_estimates_and_prints_no_commands()
     {
         var report = RepositoryFolder.File("tests/assets/snapshots/report.json.gz");
 
         var run = await Mgrp.RunAsync(Path.GetTempPath(), ["run", "--from", report, "rebalance", "plan", "--max-bytes", "1T"]);
 
         Assert.Matches("(?s)^CLASS +OSDS +FULLEST OSD .*Warnings:.*are estimates", run.Output);
+        var refused = await Mgrp.RunAsync(Path.GetTempPath(), ["run", "--from", report, "rebalance", "plan", "--commands"]);
+        Assert.Equal((1, ""), (refused.ExitCode, refused.Output));
+        Assert.Contains("--allow-estimates", refused.Error, StringComparison.Ordinal);
     }
 
     [Fact]

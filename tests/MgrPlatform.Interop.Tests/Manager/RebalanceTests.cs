@@ -64,7 +64,7 @@ public sealed partial class RebalanceTests
 
         var status = JsonNode.Parse(await cluster.AskAsync("rebalance status -f json", Token))!;
         var removal = string.Join('\n', status["removal_commands"]!.AsArray().GetValues<string>());
-        await AssertHoldsAsync(() => RunAsync("/bin/bash", "-ec", removal));
+        await AssertHoldsAsync(() => RunAsync("/bin/bash", "-c", $"{removal}\nceph osd unset nobackfill && ceph osd unset norebalance"));
         var before = await UntilCleanAsync();
         await cluster.UntilDoneAsync("osd safe-to-destroy 0", Token);
         await cluster.KillAsync("osd.0", Token);
@@ -100,15 +100,23 @@ public sealed partial class RebalanceTests
         await _cluster.UntilOutputAsync("status", "standbys: ", Token);
         await CephAsync("osd set norebalance", "osd set nobackfill");
         await CephAsync("osd crush reweight osd.5 1", "osd crush reweight osd.6 1", "osd crush reweight osd.7 1");
-        var interrupted = _cluster.AskAsync("rebalance hold", Token);
+        var interrupted = _cluster.CephAsync("rebalance hold", Token);
         await _cluster.KillAsync("osd.7", Token);
         await CephAsync("mgr fail", "osd down 7");
-        Print(await interrupted);
+        Print((await interrupted).Everything);
 
         await CephAsync("osd out 7");
-        var output = await _cluster.AskAsync("rebalance hold", Token);
+        var output = await HoldAsync();
         await CephAsync("osd unset nobackfill", "osd unset norebalance");
         return output;
+    }
+
+    /// <summary>It fails with EBUSY if it leaves a PG unpinned.</summary>
+    private async Task<string> HoldAsync()
+    {
+        var run = await _cluster.CephAsync("rebalance hold", Token);
+        Assert.True(run.ExitCode == (run.Text.Contains("will still move", StringComparison.Ordinal) ? 16 : 0), run.Everything);
+        return run.Text;
     }
 
     /// <summary>Only the PGs that <c>hold</c> reports as cycles may have moved after the change.</summary>

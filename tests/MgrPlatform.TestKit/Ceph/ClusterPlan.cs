@@ -8,6 +8,9 @@ public sealed record ClusterPlan(CephRelease Release)
 
     public int Osds { get; init; } = 2;
 
+    /// <summary>How many of the OSDs have a DB device, if they use BlueStore on files of 1 GiB; null for OSDs in memory.</summary>
+    public int? BlueStoreDbs { get; init; }
+
     /// <summary>Whether there is an MDS <c>m</c> with the file system <c>cephfs</c>.</summary>
     public bool HasFileSystem { get; init; } = true;
 

@@ -223,6 +223,7 @@ public sealed class RealCluster : IAsyncDisposable
         info.Environment["MGR_MODULE_PATH"] = Plan.ModulePath;
         info.Environment["MGR_MODULES"] = Plan.HasAllModules ? "" : FewModules;
         info.Environment["GLOBAL_LINES"] = Plan.Options;
+        info.Environment["BLUESTORE"] = $"{Plan.BlueStoreDbs}";
         info.Environment["NO_MGR"] = Plan.HasManager ? "" : "1";
         info.Environment["NO_MDS"] = Plan.HasFileSystem ? "" : "1";
         var run = await ToolRun.RunAsync(info, cancellationToken);
