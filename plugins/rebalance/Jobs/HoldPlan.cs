@@ -6,7 +6,7 @@ namespace MgrPlatform.Plugins.Rebalance.Jobs;
 
 /// <summary>What <c>rebalance hold</c> can pin, and what still moves afterwards.</summary>
 /// <param name="Holds">The PGs that block I/O come first.</param>
-/// <param name="Unheld">The PGs that still move, wholly or in part, with the reason.</param>
+/// <param name="Unheld">The PGs that still move, wholly or in part, with the reason; in the same order.</param>
 internal sealed record HoldPlan(IReadOnlyList<Remap> Holds, IReadOnlyDictionary<string, string> Unheld, int ShardsLeft, long? BytesLeft)
 {
     /// <param name="jobMoves">The last move of each PG that a job has moved.</param>
@@ -21,9 +21,12 @@ internal sealed record HoldPlan(IReadOnlyList<Remap> Holds, IReadOnlyDictionary<
         var after = holds.ToDictionary(static hold => hold.Pg, static hold => hold.To);
         foreach (var pg in pgs.Where(pg => !after.ContainsKey(pg.Id) && (pg.IsMoving || pg.IsPeering())))
         {
-            unheld[pg.Id] = pg.IsPeering() && FindCrowdedOsd(model, pg) is { } crowded
-                ? $"it is {pg.State}, and osd.{crowded.Id} has reached its limit of {crowded.MaxPgs} PGs ({PgLimit.Options})"
-                : $"it is {pg.State}";
+            unheld[pg.Id] = $"it is {pg.State}";
+        }
+
+        foreach (var pg in pgs.Where(pg => pg.IsPeering() && unheld.ContainsKey(pg.Id)))
+        {
+            unheld[pg.Id] = $"it is {pg.State} and blocks I/O; {Waits.RemedyFor(model, pg)}";
         }
 
         holds.RemoveAll(static hold => hold.To.SequenceEqual(hold.From));
@@ -33,7 +36,8 @@ internal sealed record HoldPlan(IReadOnlyList<Remap> Holds, IReadOnlyDictionary<
         var bytes = left.TrueForAll(static entry => entry.Pg.ShardBytes is not null)
             ? left.Sum(static entry => entry.Pg.ShardBytes * entry.Shards)
             : null;
-        return new HoldPlan(holds, unheld, left.Sum(static entry => entry.Shards), bytes);
+        var urgentFirst = new OrderedDictionary<string, string>(unheld.OrderBy(pg => byId[pg.Key].IsActive()));
+        return new HoldPlan(holds, urgentFirst, left.Sum(static entry => entry.Shards), bytes);
     }
 
     public static PlacementOsd? FindCrowdedOsd(PlacementModel model, PlacementPg pg) =>

@@ -67,7 +67,9 @@ internal static class Waits
 
         if (pg.IsPeering() && osds.Find(PgLimit.IsReached) is { } crowded)
         {
-            return $"osd.{crowded.Id} has reached its limit of {crowded.MaxPgs} PGs, so run 'rebalance hold' or raise {PgLimit.Options}";
+            // An OSD that has room again does not always create the PGs that it has refused.
+            return $"osd.{crowded.Id} has reached its limit of {crowded.MaxPgs} PGs, so raise osd_max_pg_per_osd_hard_ratio "
+                + $"and run 'ceph pg repeer {pg.Id}'";
         }
 
         if (pg.Mapped.Count(static osd => osd != PlacementModel.NoOsd) < pg.Pool.Size)

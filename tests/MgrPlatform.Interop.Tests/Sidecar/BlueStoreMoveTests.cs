@@ -192,6 +192,8 @@ public sealed class BlueStoreMoveTests
 
     private async Task ChangeFailureDomainAsync()
     {
+        // As the manual advises: Ceph creates every remapped PG before hold can pin it, which would take some OSDs to 60 PGs.
+        await CephAsync("config set osd osd_max_pg_per_osd_hard_ratio 2");
         await SlowDownDeletionAsync();
         await HoldDuringAsync(() => CephAsync(
             "osd crush reweight osd.0 0", "osd crush reweight osd.1 0", "osd pool set replicated crush_rule racks"));
@@ -203,7 +205,7 @@ public sealed class BlueStoreMoveTests
     /// <summary>A sidecar cannot see options that are set in the OSDs alone.</summary>
     private async Task TakeBackMovesBeyondAnUnknownLimitAsync()
     {
-        await CephAsync("config set osd osd_max_pg_per_osd_hard_ratio 3", "tell osd.* config set mon_max_pg_per_osd 1");
+        await CephAsync("tell osd.* config set mon_max_pg_per_osd 1");
         await SidecarAsync("config set mgr mgr/rebalance/max_backfills 1");
         await SidecarAsync("rebalance drain osd.9");
         await UntilJobAsync("so the move was taken back");
