@@ -83,8 +83,15 @@ internal sealed class BackfillLoad
     private static IEnumerable<int> OsdsOf(PlacementPg pg, Transfer[] transfers) => transfers
         .SelectMany(static transfer => new[] { transfer.Source, transfer.Target }.Where(static osd => osd != PlacementModel.NoOsd))
         .Where(osd => pg.Acting.Contains(osd) || Array.Exists(transfers, transfer => transfer.Target == osd))
-        .Append(pg.Primary())
+        .Concat(PossiblePrimaries(pg, transfers))
         .Distinct();
+
+    /// <summary>When the first replica moves, peering chooses a primary among all complete ones, and that holds the reservation.</summary>
+    private static IEnumerable<int> PossiblePrimaries(PlacementPg pg, Transfer[] transfers)
+    {
+        var isChosenAgain = !pg.Pool.IsErasure && !pg.IsMoving && Array.Exists(transfers, transfer => transfer.Source == pg.Mapped[0]);
+        return isChosenAgain ? pg.Acting.Where(static osd => osd != PlacementModel.NoOsd) : [pg.Primary()];
+    }
 
     private Wait? FindPgObstacle(PlacementPg pg, Transfer[] transfers)
     {
