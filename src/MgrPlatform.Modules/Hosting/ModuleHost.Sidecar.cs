@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Calls;
+using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Hosting;
 

@@ -109,7 +109,8 @@ internal sealed class SimulatedJob(FakeCluster cluster, params int[] drain)
 
         double misplaced = moving.Sum(static pg => pg.Bytes * TargetsOf(pg).Length);
         var total = cluster.Pgs.Sum(static pg => pg.Bytes * pg.Rule.Size);
-        Assert.True(healthy.Count == 0 || moving.Count == 1 || misplaced <= Limits.MaxMisplaced * total, $"{misplaced / total} of the data is misplaced");
+        var isWithinLimit = moving.Count == 1 || misplaced <= Limits.MaxMisplaced * total;
+        Assert.True(healthy.Count == 0 || isWithinLimit, $"{misplaced / total} of the data is misplaced");
 
         static IEnumerable<int> Involved(FakePg pg) => TargetsOf(pg).Union(Difference(pg, pg.Acting, pg.Mapped)).Union(pg.Acting[..1]);
     }

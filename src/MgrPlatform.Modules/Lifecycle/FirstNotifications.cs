@@ -1,7 +1,6 @@
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Lifecycle;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
 /// Lets a module catch up with the cluster before a command. A module that keeps state in <c>notify</c> would otherwise report its initial
