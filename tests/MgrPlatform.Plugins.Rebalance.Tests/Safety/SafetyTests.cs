@@ -12,21 +12,25 @@ public sealed class SafetyTests
 {
     private const int DisturbedTicks = 25;
 
-    /// <summary>The full tier adds 20 seeds, which start at <c>MGRP_SEED</c>.</summary>
-    public static IEnumerable<TheoryDataRow<int>> Seeds()
+    /// <summary>20 seeds, which start at <c>MGRP_SEED</c>.</summary>
+    /// <param name="inCi">How many of them also run outside the full tier.</param>
+    public static IEnumerable<TheoryDataRow<int>> Seeds(int inCi)
     {
-        yield return new TheoryDataRow<int>(1);
-        var first = int.Parse(Environment.GetEnvironmentVariable("MGRP_SEED") ?? "2", CultureInfo.InvariantCulture);
-        foreach (var seed in Enumerable.Range(first, 20).Where(static seed => seed != 1))
+        var first = int.Parse(Environment.GetEnvironmentVariable("MGRP_SEED") ?? "1", CultureInfo.InvariantCulture);
+        foreach (var seed in Enumerable.Range(first, 20))
         {
             var row = new TheoryDataRow<int>(seed);
-            row.Traits["matrix"] = ["full"];
+            if (seed - first >= inCi)
+            {
+                row.Traits["matrix"] = ["full"];
+            }
+
             yield return row;
         }
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(Seeds), 2)]
     public async Task A_balance_gains_the_promised_space_and_a_second_plan_during_deletion_keeps_it(int seed)
     {
         await using var scenario = await Scenario.StartAsync(seed, fullest: 0.3 + (0.1 * (seed % 4)));
@@ -54,7 +58,7 @@ public sealed class SafetyTests
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(Seeds), 0)]
     public async Task A_host_that_is_added_to_a_full_cluster_is_held_and_then_filled(int seed)
     {
         await using var scenario = await Scenario.StartAsync(seed, fullest: 0.88);
@@ -77,7 +81,7 @@ public sealed class SafetyTests
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(Seeds), 1)]
     public async Task A_drain_near_the_PG_limit_is_refused_or_finishes(int seed)
     {
         await using var scenario = await Scenario.StartAsync(seed, fullest: 0.45);
@@ -100,7 +104,7 @@ public sealed class SafetyTests
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(Seeds), 1)]
     public async Task A_pool_merges_while_a_job_keeps_a_host_empty(int seed)
     {
         const int merged = 62;
@@ -122,7 +126,7 @@ public sealed class SafetyTests
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(Seeds), 0)]
     public async Task A_job_is_blocked_or_done_while_an_OSD_is_dead_and_continues_when_it_is_out(int seed)
     {
         await using var scenario = await Scenario.StartAsync(seed, fullest: 0.5 + (0.1 * (seed % 4)));
@@ -144,7 +148,7 @@ public sealed class SafetyTests
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(Seeds), 1)]
     public async Task A_forgotten_flag_blocks_a_job_until_it_is_unset(int seed)
     {
         await using var scenario = await Scenario.StartAsync(seed, fullest: 0.6);
