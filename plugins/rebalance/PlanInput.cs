@@ -10,6 +10,11 @@ internal static class PlanInput
 {
     public static async Task<PlanOptions> ReadOptionsAsync(ModuleHost host, PlacementModel model, CancellationToken cancellationToken)
     {
+        if (model.StatisticsError is { } error)
+        {
+            throw new CommandException(ErrorCode.TryAgain, error);
+        }
+
         var map = await host.GetAsync("osd_map", cancellationToken)
             ?? throw new CommandException(ErrorCode.TryAgain, "the OSD map is not available yet; try again");
         var defaults = new PlanOptions();

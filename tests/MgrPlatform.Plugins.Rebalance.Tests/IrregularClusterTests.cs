@@ -136,6 +136,10 @@ public sealed class IrregularClusterTests
         Assert.Empty(_cluster.PlanBalance().Moves);
 
         _cluster.Drift(0.5);
+        Assert.Contains(PlanChecks.Targets(_cluster.PlanBalance().Moves), static osd => osd < 6);
+
+        // Now they are exactly at backfillfull.
+        _cluster.Osds[..6].ForEach(osd => osd.Undeleted[0] = (long)(0.9 * osd.Size) - _cluster.Used(osd.Id));
         Assert.DoesNotContain(PlanChecks.Targets(_cluster.PlanBalance().Moves), static osd => osd < 6);
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.PluginSdk.Conformance;
@@ -18,6 +19,7 @@ internal static class PlacementReport
             Mapped = new Dictionary<string, IReadOnlyList<int>> { [pg.Id] = pg.Crush },
         };
         var result = await model.WhatIfAsync(change, cancellationToken);
+        var assessment = await model.AssessAsync(new JsonObject { ["script"] = "osd out 7" }, rebuilds: true, cancellationToken);
         object?[] move = [result.Moves[0].Pg, Id(result.Moves[0].Source), Id(result.Moves[0].Target), result.Moves[0].Bytes];
         return JsonSerializer.Serialize(new Dictionary<string, object?[]>
         {
@@ -31,6 +33,7 @@ internal static class PlacementReport
             ["pg"] = [pg.Id, pg.State, pg.ShardBytes, pg.Crush.Select(Id), pg.Up.Select(Id), pg.Acting.Select(Id), pg.IsMoving],
             ["targets"] = [.. model.Pgs.Select(static each => each.Mapped.Select((_, position) => each.Targets(position)))],
             ["planned"] = [model.Pgs[0].CanMove(1, 1), model.Pgs[0].CanMove(1, 1, [3, 2, 4, 5])],
+            ["assessment"] = [assessment.GetProperty("verdict").GetString(), model.StatisticsError],
             ["usage"] =
             [
                 osd.Fixed, osd.Undeleted, osd.PgCount, osd.UndeletedPgs, osd.MaxPgs, osd.IsDrained, pg.ObjectsToCopy,

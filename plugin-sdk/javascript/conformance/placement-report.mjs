@@ -15,6 +15,7 @@ export async function placementReport(model) {
     pg: [pg.id, pg.state, pg.shardBytes, pg.crush, pg.up, pg.acting, pg.isMoving],
     targets: model.pgs.map((each) => each.mapped.map((_, position) => each.targets(position))),
     planned: [model.pgs[0].canMove(1, 1), model.pgs[0].canMove(1, 1, [3, 2, 4, 5])],
+    assessment: [(await model.assess({ script: 'osd out 7' }, true)).verdict, model.statisticsError],
     usage: osd && [
       osd.fixed, osd.undeleted, osd.pgCount, osd.undeletedPgs, osd.maxPgs, osd.isDrained, pg.objectsToCopy,
       pool.free, result.free.get('ec'),

@@ -127,7 +127,8 @@ async function whatIf(call, epoch, change) {
 
 /** @type {(call: Call) => Promise<PlacementModel>} */
 async function loadPlacementModel(call) {
-  const { epoch, is_complete: isComplete, osds, buckets, pools, rules, states } = await callBulk(call, 'get_placement_model', {});
+  const model = await callBulk(call, 'get_placement_model', {});
+  const { epoch, is_complete: isComplete, osds, buckets, pools, rules, states } = model;
   const compiled = rules.map(readRule);
   /** @type {PlacementPool[]} */
   const loaded = [];
@@ -139,11 +140,13 @@ async function loadPlacementModel(call) {
   return {
     epoch,
     isComplete,
+    statisticsError: model.statistics_error ?? null,
     osds: indexBy(osds.map(camelCase), 'id'),
     buckets: indexBy(buckets.map(camelCase), 'name'),
     pools: indexBy(loaded, 'name'),
     pgs: loaded.flatMap((pool) => pool.pgs),
     whatIf: (change) => whatIf(call, epoch, change),
+    assess: (change, rebuilds = false) => callBulk(call, 'get_assessment', { change, rebuilds }),
   };
 }
 

@@ -8,12 +8,16 @@ export interface PlacementModel {
   readonly epoch: number;
   /** Whether every PG, and every OSD that is up and in, has a known size. */
   readonly isComplete: boolean;
+  /** Why the statistics could not be fetched, such as a manager that does not respond. */
+  readonly statisticsError: string | null;
   readonly osds: ReadonlyMap<number, PlacementOsd>;
   readonly buckets: ReadonlyMap<string, PlacementBucket>;
   readonly pools: ReadonlyMap<string, PlacementPool>;
   readonly pgs: readonly PlacementPg[];
   /** Has the host simulate a change to this epoch. The cluster is not changed. */
   whatIf(change: PlacementChange): Promise<WhatIfResult>;
+  /** Has the host judge Ceph commands on a copy of the newest OSD map. It rejects if Ceph would refuse one. `input` is base64. */
+  assess(change: { script?: string; input?: string; new_osds?: object[] }, rebuilds?: boolean): Promise<Record<string, unknown>>;
 }
 
 export interface PlacementOsd {

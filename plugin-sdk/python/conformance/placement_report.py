@@ -19,6 +19,7 @@ def placement_report() -> Dict[str, Any]:
         "pg": [pg.id, pg.state, pg.shard_bytes, pg.crush, pg.up, pg.acting, pg.is_moving],
         "targets": [[each.targets(position) for position in range(each.pool.size)] for each in model.pgs],
         "planned": [model.pgs[0].can_move(1, 1), model.pgs[0].can_move(1, 1, [3, 2, 4, 5])],
+        "assessment": [model.assess("osd out 7", rebuilds=True)["verdict"], model.statistics_error],
         "usage": [osd.fixed, osd.undeleted, osd.pg_count, osd.undeleted_pgs, osd.max_pgs, osd.is_drained, pg.objects_to_copy,
                   pool.free, result.free["ec"]],
         "result": [[move.pg, move.source, move.target, move.bytes], result.moved_bytes, result.projected[0], result.mapped["1.0"],

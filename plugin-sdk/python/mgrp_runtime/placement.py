@@ -5,6 +5,7 @@ docs/module-authors/placement.md explains the model. Treat all attributes as rea
 
 from __future__ import annotations
 
+import base64
 from typing import Any, Callable, Dict, FrozenSet, Iterable, List, Mapping, Optional, Sequence
 
 from .host import current
@@ -203,6 +204,8 @@ class PlacementModel:
         self.epoch: int = data["epoch"]
         self.is_complete: bool = data["is_complete"]
         """Whether every PG, and every OSD that is up and in, has a known size."""
+        self.statistics_error: Optional[str] = data.get("statistics_error")
+        """Why the statistics could not be fetched, such as a manager that does not respond; otherwise None."""
         self.osds: Dict[int, PlacementOsd] = {osd["id"]: PlacementOsd(osd) for osd in data["osds"]}
         self.buckets: Dict[str, PlacementBucket] = {bucket["name"]: PlacementBucket(bucket) for bucket in data["buckets"]}
         self.pools: Dict[str, PlacementPool] = {
@@ -221,6 +224,12 @@ class PlacementModel:
             "mapped": {pg: list(osds) for pg, osds in (mapped or {}).items()},
         }
         return WhatIfResult(self._call("get_what_if", {"epoch": self.epoch, "change": change}))
+
+    def assess(self, script: str = "", *, input: bytes = b"", new_osds: Iterable[Mapping[str, Any]] = (),
+               rebuilds: bool = False) -> Dict[str, Any]:
+        """Has the host judge Ceph commands on a copy of the newest OSD map. Raises HostError if Ceph would refuse one."""
+        change = {"script": script, "input": base64.b64encode(input).decode(), "new_osds": [dict(osd) for osd in new_osds]}
+        return dict(self._call("get_assessment", {"change": change, "rebuilds": rebuilds}))
 
 
 def placement_model() -> PlacementModel:

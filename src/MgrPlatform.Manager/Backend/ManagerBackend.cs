@@ -51,7 +51,7 @@ public sealed class ManagerBackend(
 
     public IPerfQueries? PerfQueries { get; init; } = daemons.Queries;
 
-    public IPlacement Placement { get; } = CreatePlacement(state, new OsdSettingsSource(sender, state, daemons, time));
+    public IPlacement Placement { get; } = CreatePlacement(state, daemons, new OsdSettingsSource(sender, state, daemons, time));
 
     public ImmutableSortedSet<string> EnabledModules => Volatile.Read(ref _enabled);
 
@@ -144,10 +144,11 @@ public sealed class ManagerBackend(
 
     public void ReportModules(ImmutableArray<ModuleReport> modules) => ModulesReported?.Invoke(modules);
 
-    private static ClusterPlacement CreatePlacement(ClusterState state, OsdSettingsSource settings) =>
+    private static ClusterPlacement CreatePlacement(ClusterState state, DaemonStateIndex daemons, OsdSettingsSource settings) =>
         new(state.OsdMaps, () => state.Statistics(), () => state.IsStale())
         {
             Settings = () => settings.Current,
+            HostnameOf = osd => daemons.Find(new DaemonKey("osd", $"{osd}"))?.Metadata.GetValueOrDefault("hostname"),
             RefreshSettings = settings.RefreshAsync,
         };
 

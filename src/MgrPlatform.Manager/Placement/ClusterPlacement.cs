@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Manager.Placement.Assessments;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.PluginSdk;
@@ -30,6 +31,9 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
 
     /// <summary>Brings <see cref="Settings"/> up to date.</summary>
     public Func<CancellationToken, Task> RefreshSettings { get; init; } = static _ => Task.CompletedTask;
+
+    /// <summary>The <c>hostname</c> in an OSD's metadata.</summary>
+    public Func<int, string?> HostnameOf { get; init; } = static _ => null;
 
     public Task PrepareModelAsync(CancellationToken cancellationToken) => RefreshSettings(cancellationToken);
 
@@ -72,8 +76,16 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
     public IPlacementView Open(long epoch)
     {
         var reported = statistics?.Invoke() ?? PgMapSnapshot.Empty;
-        var mapper = MapperOf(epoch) ?? throw new ModuleCallException(-Errno.TryAgain, "the manager has not received an OSD map yet");
+        var mapper = MapperOf(epoch) ?? throw NoMap();
         return new View(mapper, reported, Settings(), isStale?.Invoke() ?? false);
+    }
+
+    public void WriteAssessment(Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken)
+    {
+        var map = maps.Complete ?? throw NoMap();
+        var usage = new ClusterUsage(MapperOf(map.Epoch)!, statistics?.Invoke() ?? PgMapSnapshot.Empty);
+        var baseline = new Baseline(usage, Settings() ?? OsdSettings.Defaults, HostnameOf, IsStale: isStale?.Invoke() ?? false);
+        new AssessmentWriter(json).Write(Assessment.Of(map, baseline, request, cancellationToken));
     }
 
     /// <summary>Null before the first map.</summary>
@@ -138,6 +150,8 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
 
     private static PlacedPg Convert(PgPlacement found) => new(found.Up, found.UpPrimary, found.Acting, found.ActingPrimary);
 
+    private static ModuleCallException NoMap() => new(-Errno.TryAgain, "the manager has not received an OSD map yet");
+
     private ModuleCallException NotKept(long epoch) => new(
         -Errno.Stale,
         $"the manager does not have OSD map epoch {epoch}; it keeps epochs {maps.Oldest?.Epoch} to {maps.Newest?.Epoch}. "
@@ -147,7 +161,10 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
     {
         private ClusterUsage Usage => field ??= new ClusterUsage(mapper, reported);
 
-        public void WriteModel(Utf8JsonWriter json) => new ModelWriter(json, mapper, Usage, settings, isStale).Write();
+        public void WriteModel(Utf8JsonWriter json) => WriteModel(json, null);
+
+        public void WriteModel(Utf8JsonWriter json, string? statisticsError) =>
+            new ModelWriter(json, mapper, Usage, settings, isStale).Write(statisticsError);
 
         public void WriteWhatIf(Utf8JsonWriter json, MapChange change) =>
             new WhatIfWriter(json, mapper, Usage).Write(new WhatIf(mapper, change));

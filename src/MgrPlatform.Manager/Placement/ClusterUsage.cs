@@ -1,15 +1,20 @@
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Placement;
 
-/// <summary>What each OSD stores now, and how large each shard is.</summary>
+/// <summary>What each OSD stores now, and how large each shard is. Not thread-safe.</summary>
 internal sealed class ClusterUsage
 {
     private readonly PgMapper _mapper;
     private readonly OsdAccount[] _osds;
     private readonly Dictionary<long, PoolReports> _pools;
+    private readonly Dictionary<int, OsdAccount> _added = [];
+    private readonly Dictionary<long, PgCursor> _cursors = [];
+    private readonly Dictionary<(long Pool, uint PgCount), long?[]> _sizes = [];
 
     public ClusterUsage(PgMapper mapper, PgMapSnapshot statistics)
     {
@@ -34,10 +39,63 @@ internal sealed class ClusterUsage
 
     public OsdMap Map => _mapper.OsdMap;
 
+    public PgMapper Mapper => _mapper;
+
     public PoolReports ReportsOf(long pool) => _pools[pool];
 
     /// <summary>Null for <see cref="Shards.NoOsd"/> and for IDs beyond the map.</summary>
-    public OsdAccount? Find(int osd) => (uint)osd < _osds.Length ? _osds[osd] : null;
+    public OsdAccount? Find(int osd) => _added.GetValueOrDefault(osd) ?? ((uint)osd < _osds.Length ? _osds[osd] : null);
+
+    /// <summary>Records an empty OSD that a simulated change adds.</summary>
+    public void AddOsd(int osd, long size, long fixedUsage)
+    {
+        var space = StoreStatfs.Zero with { Total = (ulong)size, Available = (ulong)(size - fixedUsage) };
+        _added[osd] = new OsdAccount(new OsdStat { Statfs = space }, isUp: true);
+    }
+
+    /// <summary>The OSDs that have the data of a PG, or of its parent if it is yet to split off. Valid until the next call.</summary>
+    public ReadOnlySpan<int> HoldersOf(long pool, uint seed)
+    {
+        if (!_pools.TryGetValue(pool, out var reports))
+        {
+            return [];
+        }
+
+        if (!_cursors.TryGetValue(pool, out var cursor))
+        {
+            _cursors[pool] = cursor = _mapper.OpenPool(pool);
+        }
+
+        var parent = PgMapper.StableModulo(seed, cursor.Count);
+        if (reports.FindActing(parent) is { } reported)
+        {
+            return reported;
+        }
+
+        cursor.MoveTo(parent);
+        return cursor.Acting;
+    }
+
+    /// <summary>By PG number, the size of a shard if the pool had this many PGs. Those of a new pool are empty.</summary>
+    public long?[] ShardSizes(long pool, uint pgCount)
+    {
+        if (_sizes.TryGetValue((pool, pgCount), out var sizes))
+        {
+            return sizes;
+        }
+
+        _sizes[(pool, pgCount)] = sizes = [.. Enumerable.Repeat<long?>(0, (int)pgCount)];
+        var present = Map.Client.Pools.GetValueOrDefault(pool)?.PgCount ?? 0;
+        for (var piece = 0u; present > 0 && piece < Math.Max(present, pgCount); piece++)
+        {
+            var parent = PgMapper.StableModulo(piece, present);
+            var bytes = _pools[pool].ShardBytes(parent);
+            var share = pgCount > present ? PgEstimates.WidthOf(piece, pgCount) / PgEstimates.WidthOf(parent, present) : 1;
+            sizes[PgMapper.StableModulo(piece, pgCount)] += pgCount > present ? (long?)(bytes * share) : bytes;
+        }
+
+        return sizes;
+    }
 
     private static void AddHeld(PoolReports pool, uint seed, OsdAccount osd)
     {

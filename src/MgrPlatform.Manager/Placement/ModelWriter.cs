@@ -19,7 +19,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
     private readonly OrderedDictionary<PgState, string> _states = [];
     private bool _isComplete = !isStale && settings is not null;
 
-    public void Write()
+    public void Write(string? statisticsError)
     {
         json.WriteStartObject();
         json.WriteNumber("epoch", _map.Epoch);
@@ -37,7 +37,8 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
         }
 
         json.WriteEndArray();
-        json.WriteBoolean("is_complete", _isComplete);
+        json.WriteBoolean("is_complete", _isComplete && statisticsError is null);
+        json.WriteString("statistics_error", statisticsError);
         json.WriteEndObject();
     }
 

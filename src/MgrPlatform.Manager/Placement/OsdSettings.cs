@@ -24,6 +24,16 @@ internal sealed class OsdSettings(IEnumerable<ConfigEntry> entries, ConfigSnapsh
     /// <summary>The number of PGs at which an OSD refuses to create another.</summary>
     public int MaxPgs(OsdMap map, int osd) => int.CreateSaturating(Number(map, osd, PgLimit) * Number(map, osd, HardRatio));
 
+    /// <summary>The monitors' options. This program's own count where the database has none, because ceph.conf is usually shared.</summary>
+    public IEnumerable<KeyValuePair<string, string>> OfMonitors()
+    {
+        var stored = ConfigEntry.Resolve(_entries.SelectMany(static named => named), new EntityName(EntityType.Monitor, ""), crush: null);
+        var local = own.Settings.Where(static setting => setting.Level == ConfigLevel.File && setting.Error is null);
+        return stored.Select(static entry => KeyValuePair.Create(entry.Key, entry.Value.Value))
+            .Concat(local.Select(static setting => KeyValuePair.Create(setting.Name, setting.Value)))
+            .DistinctBy(static option => option.Key);
+    }
+
     /// <summary>The mark has the OSD's UUID, because a replacement gets the same ID.</summary>
     public bool IsDrained(OsdMap map, int osd) => _entries[SnapshotOption.DrainedMark].Any(entry =>
         entry.Section == $"osd.{osd}" && Guid.TryParse(entry.Value, out var uuid) && uuid == map.Daemons.Uuids.ElementAtOrDefault(osd));

@@ -77,8 +77,9 @@ internal sealed class PoolReports
     }
 
     /// <summary>Where the data is. The map's own acting set jumps to the new OSDs until the primary has asked for a pg_temp.</summary>
-    public ReadOnlySpan<int> Acting(uint seed, PgCursor cursor) =>
-        FindLasting(seed) is { Acting: var reported } ? reported as int[] ?? [.. reported] : cursor.Acting;
+    public ReadOnlySpan<int> Acting(uint seed, PgCursor cursor) => FindActing(seed) is { } reported ? reported : cursor.Acting;
+
+    public int[]? FindActing(uint seed) => FindLasting(seed) is { Acting: var reported } ? reported as int[] ?? [.. reported] : null;
 
     private long? Count(uint seed, ObjectStat stat) => FindLasting(seed) is null ? null : _pgs!.Counters((int)seed).CountOf(stat);
 

@@ -6,9 +6,6 @@ namespace MgrPlatform.Manager.Placement;
 /// <summary>The usage under a mapping, when all backfill and deletion have finished.</summary>
 internal sealed class UsageProjection
 {
-    // A map that osdmaptool created has ratios of 0.
-    private const double DefaultFullRatio = 0.95;
-
     private readonly ClusterUsage _usage;
     private readonly PgMapper _mapper;
     private readonly long?[] _used;
@@ -38,7 +35,7 @@ internal sealed class UsageProjection
     public long? FreeSpace(long pool)
     {
         var shares = new double[_used.Length];
-        var dataShards = _usage.ReportsOf(pool).DataShards;
+        var dataShards = PgEstimates.DataShardsOf(Map, Map.Client.Pools[pool]);
         var cursor = _mapper.OpenPool(pool);
         for (var seed = 0u; seed < cursor.Count; seed++)
         {
@@ -53,7 +50,7 @@ internal sealed class UsageProjection
             }
         }
 
-        var fullRatio = Map.Daemons.FullRatio > 0 ? Map.Daemons.FullRatio : DefaultFullRatio;
+        var fullRatio = FullRatios.Of(Map).Full;
         var room = Osds.Where(osd => shares[osd] > 0)
             .Select(osd => ((fullRatio * _usage.Find(osd)?.Size) - Used(osd)) / shares[osd])
             .ToList();
@@ -62,12 +59,12 @@ internal sealed class UsageProjection
 
     private void AddPool(long id)
     {
-        var reports = _usage.ReportsOf(id);
         var cursor = _mapper.OpenPool(id);
+        var sizes = _usage.ShardSizes(id, cursor.Count);
         for (var seed = 0u; seed < cursor.Count; seed++)
         {
             cursor.MoveTo(seed);
-            if (reports.ShardBytes(seed) is { } bytes)
+            if (sizes[seed] is { } bytes)
             {
                 foreach (var osd in cursor.Upmapped)
                 {
@@ -78,7 +75,7 @@ internal sealed class UsageProjection
             }
 
             // A shard of unknown size that stays is part of the OSD's remainder.
-            foreach (var (source, target) in Shards.Moves(Map.Client.Pools[id], reports.Acting(seed, cursor), cursor.Upmapped))
+            foreach (var (source, target) in Shards.Moves(Map.Client.Pools[id], _usage.HoldersOf(id, seed), cursor.Upmapped))
             {
                 Add(source, null);
                 Add(Map.IsUp(target) ? target : Shards.NoOsd, null);

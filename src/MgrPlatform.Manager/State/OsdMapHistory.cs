@@ -17,8 +17,12 @@ internal sealed class OsdMapHistory(long memoryLimit = 128 << 20)
     private const int CrushItemBytes = 250;
 
     private volatile Entry[] _newestFirst = [];
+    private volatile OsdMap? _complete;
 
     public OsdMap? Newest => _newestFirst is [var newest, ..] ? newest.Map : null;
+
+    /// <summary>The newest map with nothing left out.</summary>
+    public OsdMap? Complete => _complete;
 
     public OsdMap? Oldest => _newestFirst is [.., var oldest] ? oldest.Map : null;
 
@@ -57,6 +61,7 @@ internal sealed class OsdMapHistory(long memoryLimit = 128 << 20)
         }
 
         _newestFirst = [added, .. entries.AsSpan(0, kept)];
+        _complete = map;
     }
 
     private static IReadOnlyList<T> Shared<T>(IReadOnlyList<T> last, IReadOnlyList<T> next) => last.SequenceEqual(next) ? last : next;

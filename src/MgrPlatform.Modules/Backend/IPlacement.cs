@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace MgrPlatform.Modules.Backend;
 
 /// <summary>Read-only calculations on the cluster's current OSD map: where PGs are placed, and how to balance them. Thread-safe.</summary>
@@ -21,6 +23,10 @@ public interface IPlacement
 
     /// <summary>Fetches what only a model needs. It ends within seconds, also without monitors.</summary>
     Task PrepareModelAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Writes the result of <c>get_assessment</c> for the newest map. It may take minutes.</summary>
+    /// <exception cref="PluginSdk.ModuleCallException">The monitors would refuse a command.</exception>
+    void WriteAssessment(Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken);
 
     /// <summary>Joins an OSD map with the newest statistics. It computes no mapping yet.</summary>
     /// <param name="epoch">0 for the newest.</param>

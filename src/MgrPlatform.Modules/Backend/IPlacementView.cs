@@ -7,6 +7,9 @@ public interface IPlacementView
 {
     void WriteModel(Utf8JsonWriter json);
 
+    /// <param name="statisticsError">Why the statistics could not be fetched.</param>
+    void WriteModel(Utf8JsonWriter json, string? statisticsError);
+
     /// <exception cref="PluginSdk.ModuleCallException">The change names an OSD, PG, pool or rule that does not exist.</exception>
     void WriteWhatIf(Utf8JsonWriter json, MapChange change);
 }

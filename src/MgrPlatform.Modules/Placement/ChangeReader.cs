@@ -9,6 +9,8 @@ namespace MgrPlatform.Modules.Placement;
 /// <summary>Reads hypothetical map changes. It is strict, because an ignored mistake would look like "nothing moves".</summary>
 internal static class ChangeReader
 {
+    private const int MaxNewOsds = 4096;
+
     public static OsdMapDraft Draft(JsonElement parameters)
     {
         var draft = Section(parameters, "draft", ["weights", "compat_weights", "upmap_items"]);
@@ -37,6 +39,31 @@ internal static class ChangeReader
             Rules = Read(change, "rules", "map pool names to rule names", static rules => Map(rules, Name)) ?? [],
             Mapped = [.. mapped.Select(static pg => (pg.Key, pg.Value))],
         };
+    }
+
+    public static AssessmentRequest Assessment(JsonElement parameters)
+    {
+        var change = Section(parameters, "change", ["script", "input", "new_osds"]);
+        return new AssessmentRequest(Read(change, "script", "be a string", Name) ?? "")
+        {
+            Input = Read(change, "input", "be base64", static input => input.GetBytesFromBase64()),
+            NewOsds = Read(change, "new_osds", $"be a list of up to {MaxNewOsds} new OSDs", NewOsds) ?? [],
+            Rebuilds = parameters.TryGetProperty("rebuilds", out var rebuilds) && rebuilds.ValueKind == JsonValueKind.True,
+        };
+    }
+
+    private static NewOsd[] NewOsds(JsonElement osds) =>
+        osds.GetArrayLength() <= MaxNewOsds ? [.. osds.EnumerateArray().Select(OneNewOsd)] : throw new FormatException();
+
+    private static NewOsd OneNewOsd(JsonElement json)
+    {
+        var osd = new NewOsd(
+            json.GetProperty("size").GetInt64(),
+            json.TryGetProperty("fixed", out var overhead) ? overhead.GetInt64() : 0,
+            json.GetProperty("crush_weight").GetDouble(),
+            json.TryGetProperty("device_class", out var name) ? name.GetString() : null,
+            Map(json.GetProperty("location"), Name));
+        return osd.Fixed >= 0 && osd.Size > osd.Fixed ? osd : throw new FormatException();
     }
 
     private static OrderedDictionary<string, JsonElement> Section(JsonElement parameters, string name, string[] known)
@@ -76,7 +103,8 @@ internal static class ChangeReader
             return value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null ? null : read(value);
         }
         catch (Exception error) when (
-            error is InvalidOperationException or FormatException or OverflowException or IndexOutOfRangeException or ArgumentException)
+            error is InvalidOperationException or FormatException or OverflowException or IndexOutOfRangeException or ArgumentException
+                or KeyNotFoundException)
         {
             throw new ModuleCallException(-Errno.Invalid, $"'{name}' must {expected}");
         }

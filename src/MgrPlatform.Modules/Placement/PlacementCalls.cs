@@ -28,6 +28,7 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         registry.AddCall("get_upmaps", GetUpmapsAsync, onStandby: true);
         registry.AddCall("get_placement_model", GetModelAsync, onStandby: true);
         registry.AddCall("get_what_if", WhatIfAsync, onStandby: true);
+        registry.AddCall("get_assessment", AssessAsync, onStandby: true);
     }
 
     public void Dispose() => _turn.Dispose();
@@ -107,22 +108,44 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
     {
         var placement = RequirePlacement(caller, ModelCapability);
         await placement.PrepareModelAsync(cancellationToken);
-        return await WithStatisticsAsync(json => placement.Open(0).WriteModel(json), cancellationToken);
+        var error = await TryPrepareAsync("pg_stats", cancellationToken);
+        return await WriteAsync(json => placement.Open(0).WriteModel(json, error), cancellationToken);
     }
 
-    private Task<Action<Utf8JsonWriter>?> WhatIfAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    // The module has just loaded the model, which has fetched the statistics or found that no manager has them.
+    private async Task<Action<Utf8JsonWriter>?> AssessAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var placement = RequirePlacement(caller, ModelCapability);
+        var request = ChangeReader.Assessment(parameters);
+        await env.Backend.PrepareAsync("osd_metadata", cancellationToken);
+        return await WriteAsync(json => placement.WriteAssessment(json, request, cancellationToken), cancellationToken);
+    }
+
+    /// <returns>Why the document is not available; null if it is.</returns>
+    private async Task<string?> TryPrepareAsync(string document, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await env.Backend.PrepareAsync(document, cancellationToken);
+            return null;
+        }
+        catch (Exception error) when (error is ModuleCallException or Commands.CommandException)
+        {
+            return error.Message;
+        }
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> WhatIfAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var placement = RequirePlacement(caller, ModelCapability);
         var change = ChangeReader.Change(parameters);
         var epoch = Number(parameters, "epoch");
-        return WithStatisticsAsync(json => placement.Open(epoch).WriteWhatIf(json, change), cancellationToken);
+        await env.Backend.PrepareAsync("pg_stats", cancellationToken);
+        return await WriteAsync(json => placement.Open(epoch).WriteWhatIf(json, change), cancellationToken);
     }
 
-    private async Task<Action<Utf8JsonWriter>?> WithStatisticsAsync(Action<Utf8JsonWriter> write, CancellationToken cancellationToken)
-    {
-        await env.Backend.PrepareAsync("pg_stats", cancellationToken);
-        return await ComputeAsync(() => InlineOrFile(JsonBytes.Write(write)), cancellationToken);
-    }
+    private Task<Action<Utf8JsonWriter>> WriteAsync(Action<Utf8JsonWriter> write, CancellationToken cancellationToken) =>
+        ComputeAsync(() => InlineOrFile(JsonBytes.Write(write)), cancellationToken);
 
     private Action<Utf8JsonWriter> InlineOrFile(ReadOnlyMemory<byte> json)
     {

@@ -212,6 +212,12 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         return true;
     }
 
+    /// <summary>The store content of a service that starts from one full map.</summary>
+    internal MonitorTransaction Seed(ulong version, byte[] full) => new MonitorTransaction()
+        .Put(Name, FirstCommittedKey, version)
+        .Put(Name, LastCommittedKey, version)
+        .Put(Name, FullKey(version), full);
+
     internal void RunPostRefresh() => PostRefresh();
 
     /// <summary>We lead, and what earlier leaders left is committed.</summary>

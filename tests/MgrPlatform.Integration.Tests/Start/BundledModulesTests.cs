@@ -15,7 +15,7 @@ public sealed class BundledModulesTests
 
         Assert.Equal(
             [
-                "checkup python Disabled", "fsstatus python Running", "prometheus dotnet Disabled",
+                "checkup python Disabled", "fsstatus python Running", "preview dotnet Disabled", "prometheus dotnet Disabled",
                 "rebalance dotnet Disabled", "rest dotnet Running", "webhook javascript Running",
             ],
             cluster.Dev.Managers.Modules.Select(module => $"{module.Name} {module.Kind} {module.State}"));

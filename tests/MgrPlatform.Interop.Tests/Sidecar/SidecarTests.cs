@@ -119,6 +119,7 @@ public sealed class SidecarTests : IDisposable
 
         Assert.Matches("active.* m ", (await RunAsync($"run {Reader} fs status")).Output);
         Assert.Matches("^CLASS +OSDS", (await RunAsync($"run {Reader} rebalance plan")).Output);
+        Assert.StartsWith("Verdict: unsafe\n- Client I/O is paused.", (await RunAsync($"run {Reader} preview osd pause", 125)).Output);
         Assert.Matches("not sent.*\n  osd set key=noout", (await RunAsync($"run --module {Probe} side noout")).Error);
         Assert.DoesNotMatch("noout", await cluster.AskAsync("osd dump", Token));
     }

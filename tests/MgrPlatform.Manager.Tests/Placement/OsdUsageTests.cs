@@ -1,22 +1,17 @@
 using MgrPlatform.Configuration;
-using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Monitor.Services.Config;
 using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mgr;
-using MgrPlatform.Wire.Primitives;
+using static MgrPlatform.Manager.Tests.Placement.RackReports;
 
 namespace MgrPlatform.Manager.Tests.Placement;
 
 /// <summary>The three parts of an OSD's usage, and its PG limit. Only the pool <c>by_host</c> has data.</summary>
 public sealed class OsdUsageTests
 {
-    private const long Shard = 1000;
-    private const long Size = 1_000_000;
-    private const long Db = 50_000;
     private const float FullRatio = 0.75f;
 
     private readonly OsdMap _map = RackMap.Load() with { Daemons = new OsdMapDaemonPart { FullRatio = FullRatio } };
@@ -26,7 +21,7 @@ public sealed class OsdUsageTests
     [InlineData(3)]
     public async Task A_db_device_is_fixed_usage_and_undeleted_pgs_are_not_projected(int undeleted)
     {
-        var model = await ModelChannel.LoadAsync(_map, Report(osd => osd % 2 == 0 ? undeleted : 0));
+        var model = await ModelChannel.LoadAsync(_map, Report(_map, osd => osd % 2 == 0 ? undeleted : 0));
 
         var osd = model.Osds[0];
         var shards = model.Pools["by_host"].Pgs.Count(static pg => pg.Mapped.Contains(0));
@@ -39,7 +34,7 @@ public sealed class OsdUsageTests
     [Fact]
     public async Task A_store_that_does_not_report_its_data_has_unknown_parts_while_it_deletes()
     {
-        var model = await ModelChannel.LoadAsync(_map, Report(static osd => osd == 0 ? 3 : 0, isBlueStore: false));
+        var model = await ModelChannel.LoadAsync(_map, Report(_map, static osd => osd == 0 ? 3 : 0, isBlueStore: false));
 
         Assert.Equal((null, null, 3), (model.Osds[0].Fixed, model.Osds[0].Undeleted, model.Osds[0].UndeletedPgs));
         Assert.Equal(Db, model.Osds[1].Fixed);
@@ -48,7 +43,7 @@ public sealed class OsdUsageTests
     [Fact]
     public async Task The_free_space_of_a_pool_ends_where_its_first_osd_is_full()
     {
-        var model = await ModelChannel.LoadAsync(_map, Report(static _ => 0));
+        var model = await ModelChannel.LoadAsync(_map, Report(_map, static _ => 0));
         var pool = model.Pools["by_host"];
 
         var result = await model.WhatIfAsync(new PlacementChange { Out = [0, 1, 2] }, TestContext.Current.CancellationToken);
@@ -92,40 +87,5 @@ public sealed class OsdUsageTests
         var settings = new OsdSettings(entries, new ConfigSnapshot(ManagerKeys.All));
 
         Assert.Equal([true, false, false], Enumerable.Range(0, 3).Select(osd => settings.IsDrained(history.Newest!, osd)));
-    }
-
-    private PgMapSnapshot Report(Func<int, int> undeleted, bool isBlueStore = true)
-    {
-        var mapper = new PgMapper(_map);
-        var pgs = _map.Client.Pools
-            .SelectMany(static pool => Enumerable.Range(0, (int)pool.Value.PgCount).Select(seed => new PgId(pool.Key, (uint)seed)))
-            .ToDictionary(static pg => pg, pg => new PgStat
-            {
-                State = PgState.Active | PgState.Clean,
-                Up = mapper.Map(pg).Up,
-                Acting = mapper.Map(pg).Up,
-                Stats = ObjectStatSum.Of((ObjectStat.Bytes, pg.Pool == RackMap.ByHost ? Shard : 0)),
-            });
-        var osds = Enumerable.Range(0, _map.Client.MaxOsd).ToList();
-        return PgMap.Restore(_map, new PgMapImage
-        {
-            Pgs = pgs,
-            Osds = osds.ToDictionary(static osd => osd, Stat),
-            PoolStatfs = osds.Where(_ => isBlueStore)
-                .ToDictionary(static osd => (RackMap.ByHost, osd), osd => StoreStatfs.Zero with { Allocated = DataOn(osd) }),
-        });
-
-        long DataOn(int osd) => Shard * (undeleted(osd) + pgs.Count(pg => pg.Key.Pool == RackMap.ByHost && pg.Value.Up.Contains(osd)));
-
-        OsdStat Stat(int osd) => new()
-        {
-            PgCount = (uint)(undeleted(osd) + pgs.Values.Count(pg => pg.Up.Contains(osd))),
-            Statfs = StoreStatfs.Zero with
-            {
-                Total = Size,
-                Available = (ulong)(Size - Db - DataOn(osd)),
-                Allocated = isBlueStore ? DataOn(osd) : 0,
-            },
-        };
     }
 }

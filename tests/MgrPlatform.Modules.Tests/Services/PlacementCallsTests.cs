@@ -73,6 +73,8 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     [InlineData(
         "get_placement", """{"draft": {"weight": {}}}""", "'draft' has no member 'weight'; use weights, compat_weights, upmap_items")]
     [InlineData("get_what_if", """{"change": {"down": [1]}}""", "'change' has no member 'down'; use out, reweights, rules, mapped")]
+    [InlineData("get_assessment", """{"change": {"script": 1}}""", "'script' must be a string")]
+    [InlineData("get_assessment", """{"change": {"new_osds": [{"size": 0}]}}""", "'new_osds' must be a list of up to 4096 new OSDs")]
     [InlineData("get_what_if", """{"change": []}""", "'change' must be an object")]
     [InlineData("get_what_if", """{"change": {"out": 1}}""", "'out' must be a list of OSD ids")]
     [InlineData("get_what_if", """{"change": {"reweights": {"1": 2}}}""", "'reweights' must be from 0 to 1")]
@@ -118,6 +120,9 @@ public sealed class PlacementCallsTests : IAsyncDisposable
             Draft = draft;
             return pool == 1 ? [new PlacedPg([0, 1], 0, [1], 1), new PlacedPg([], -1, [], -1)] : null;
         }
+
+        public void WriteAssessment(System.Text.Json.Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
         public IPlacementView Open(long epoch) => throw new NotSupportedException();
 

@@ -21,6 +21,7 @@ public sealed class PlacementModel
         _channel = channel;
         Epoch = json.GetProperty("epoch").GetInt64();
         IsComplete = json.GetProperty("is_complete").GetBoolean();
+        StatisticsError = json.TryGetProperty("statistics_error", out var error) ? error.GetString() : null;
         Osds = json.GetProperty("osds").GetList(static osd => new PlacementOsd(osd)).ToDictionary(static osd => osd.Id);
         Buckets = buckets.ToDictionary(static bucket => bucket.Name);
         Pools = pools.ToDictionary(static pool => pool.Name);
@@ -32,6 +33,9 @@ public sealed class PlacementModel
 
     /// <summary>Whether every PG, and every OSD that is up and in, has a known size.</summary>
     public bool IsComplete { get; }
+
+    /// <summary>Why the statistics could not be fetched, such as a manager that does not respond; otherwise null.</summary>
+    public string? StatisticsError { get; }
 
     /// <summary>By ID.</summary>
     public IReadOnlyDictionary<int, PlacementOsd> Osds { get; }
@@ -55,6 +59,19 @@ public sealed class PlacementModel
         ArgumentNullException.ThrowIfNull(change);
         var parameters = new JsonObject { ["epoch"] = Epoch, ["change"] = change.ToJson() };
         return new WhatIfResult(await CallAsync(_channel, "get_what_if", parameters, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>Has the host judge Ceph commands on a copy of the newest OSD map. The cluster is not changed.</summary>
+    /// <param name="change">The members <c>script</c>, <c>input</c> and <c>new_osds</c>, as the placement guide describes them.</param>
+    /// <param name="rebuilds">Whether to simulate the recovery after each failure too, which takes longer.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The verdict, its reasons, and the cluster before and after.</returns>
+    /// <exception cref="ModuleCallException">Ceph would refuse a command; the error is the monitors'.</exception>
+    public ValueTask<JsonElement> AssessAsync(JsonObject change, bool rebuilds, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        var parameters = new JsonObject { ["change"] = change.DeepClone(), ["rebuilds"] = rebuilds };
+        return CallAsync(_channel, "get_assessment", parameters, cancellationToken);
     }
 
     internal static async ValueTask<PlacementModel> LoadAsync(IHostChannel channel, CancellationToken cancellationToken) =>

@@ -1,0 +1,79 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Preview;
+
+/// <summary>Shows the host's assessment of a change. It sends no command to the cluster.</summary>
+public sealed class PreviewModule : MgrModule
+{
+    [ModuleCommand("preview", Permission = "r", Description = "Show what a Ceph command, or a script given with -i, would do")]
+    public async Task<CommandReply> PreviewAsync(
+        CommandContext context,
+        [Argument(Description = "A Ceph command, such as: osd out 3")] string[]? words = null,
+        CancellationToken cancellationToken = default)
+    {
+        var change = words is { Length: > 0 }
+            ? new JsonObject { ["script"] = Join(words), ["input"] = Convert.ToBase64String(context.Input.Span) }
+            : new JsonObject { ["script"] = ReadScript(context.Input) };
+        var assessment = await AssessAsync(await Host.GetPlacementModelAsync(cancellationToken), change, cancellationToken);
+        return assessment.GetProperty("steps").GetArrayLength() > 0
+            ? await ReplyAsync(context, assessment, cancellationToken)
+            : throw new CommandException(ErrorCode.Invalid, "no command given; try 'preview osd out 3' or 'preview -i runbook.sh'");
+    }
+
+    [ModuleCommand("preview add-hosts", Permission = "r", Description = "Show what adding hosts like an existing one would do")]
+    public async Task<CommandReply> AddHostsAsync(
+        CommandContext context,
+        [Argument(Range = "1|256", Description = "How many hosts to add")] int count,
+        [Argument(Description = "The host to copy, or several with commas, to spread the new ones over their racks")] string like,
+        CancellationToken cancellationToken)
+    {
+        var model = await Host.GetPlacementModelAsync(cancellationToken);
+        var change = new JsonObject { ["new_osds"] = NewHosts.Describe(model, count, like.Split(',')) };
+        return await ReplyAsync(context, await AssessAsync(model, change, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>A single argument is a whole line, which the operator has quoted to get its options past the CLI.</summary>
+    private static string Join(string[] words) => words is [var line] ? line : string.Join(' ', words.Select(Quote));
+
+    private static string Quote(string word) =>
+        word.Length > 0 && word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "-_.=/:,+~&;".Contains(letter))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private static string ReadScript(ReadOnlyMemory<byte> input)
+    {
+        using var reader = new StreamReader(new MemoryStream(input.ToArray()), Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
+        var script = reader.ReadToEnd();
+        return script.Contains('\0', StringComparison.Ordinal)
+            ? throw new CommandException(
+                ErrorCode.Invalid, "the input is not UTF-8 text; for a compiled CRUSH map, use 'preview osd setcrushmap -i FILE'")
+            : script;
+    }
+
+    private static async Task<JsonElement> AssessAsync(PlacementModel model, JsonObject change, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await model.AssessAsync(change, rebuilds: true, cancellationToken);
+        }
+        catch (ModuleCallException error)
+        {
+            throw new CommandException(error.Errno, error.Message);
+        }
+    }
+
+    private async Task<CommandReply> ReplyAsync(CommandContext context, JsonElement assessment, CancellationToken cancellationToken)
+    {
+        var source = await Host.GetAsync("data_source", cancellationToken);
+        var isEstimated = source?.Root.GetProperty("sizes_estimated").GetBoolean() == true;
+        var note = isEstimated ? "The sizes in a report are estimates, so check the result on the cluster or on a snapshot." : "";
+        var output = context.WantsData ? assessment.GetRawText() + "\n" : new AssessmentText(assessment).Format();
+        return assessment.GetProperty("verdict").ValueEquals("unsafe")
+            ? new CommandReply(-ErrorCode.Canceled, output, $"the change is unsafe. {note}".TrimEnd())
+            : CommandReply.Success(output, note);
+    }
+}

@@ -1,0 +1,146 @@
+using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
+
+namespace MgrPlatform.Manager.Placement.Assessments;
+
+/// <summary>A failure that the cluster does not survive.</summary>
+/// <param name="StoppedPgs">By pool, the PGs that fall below <c>min_size</c>.</param>
+/// <param name="IsExpected">Whether the cluster is meant to survive it. Many record their racks, but no rule uses them.</param>
+internal sealed record Failure(FailureDomain Domain, IReadOnlyDictionary<long, int> StoppedPgs, bool IsExpected)
+{
+    /// <summary>The OSD that the recovery would take furthest above backfillfull.</summary>
+    public (int Osd, double Level)? Overflow { get; init; }
+}
+
+/// <summary>Finds the failures that stop I/O, and on request those whose recovery does not fit.</summary>
+internal sealed class FailureAnalysis
+{
+    private readonly Outlook _outlook;
+    private readonly Baseline _baseline;
+    private readonly Dictionary<long, HashSet<string>> _ruleTypes = [];
+    private readonly Dictionary<FailureDomain, Failure> _failures = new(ReferenceEqualityComparer.Instance);
+
+    public FailureAnalysis(Outlook outlook, Baseline baseline)
+    {
+        _outlook = outlook;
+        _baseline = baseline;
+        Domains = FailureDomain.Of(Map, baseline.HostnameOf);
+        var domainsOf = Domains.SelectMany(static domain => domain.Osds.Select(osd => (Osd: osd, Domain: domain)))
+            .ToLookup(static entry => entry.Osd, static entry => entry.Domain);
+        FailureDomain[][] byOsd = [.. Enumerable.Range(0, Map.Client.OsdStates.Count).Select(osd => domainsOf[osd].ToArray())];
+        foreach (var (id, pool) in Map.Client.Pools)
+        {
+            var steps = StepsOf(pool);
+            _ruleTypes[id] = [.. steps.Where(IsChoice).Select(step => Tree.Map.TypeNames.GetValueOrDefault(step.Second, ""))];
+            AddStops(id, CountStoppedPgs(id, byOsd), steps);
+        }
+    }
+
+    public List<FailureDomain> Domains { get; }
+
+    public IEnumerable<Failure> Found => Domains.Select(_failures.GetValueOrDefault).OfType<Failure>();
+
+    private OsdMap Map => _outlook.Map;
+
+    private CrushIndex Tree => CrushIndex.Of(Map.Client.Crush);
+
+    public bool IsExpected(string type, long pool) =>
+        type is FailureDomain.Osd or FailureDomain.Machine or "host" || _ruleTypes.GetValueOrDefault(pool, []).Contains(type);
+
+    public void SimulateRecovery(CancellationToken cancellationToken)
+    {
+        var simulator = new RecoverySimulator(_outlook, _baseline.Usage);
+        var limit = FullRatios.Of(Map).BackfillFull;
+        foreach (var domain in Domains)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (simulator.FindFullestTarget(domain.Osds, out var pools) is { } fullest && fullest.Level > limit)
+            {
+                var isExpected = pools.Any(pool => IsExpected(domain.Type, pool));
+                var known = _failures.GetValueOrDefault(domain) ?? new Failure(domain, new Dictionary<long, int>(), isExpected);
+                _failures[domain] = known with { Overflow = fullest };
+            }
+        }
+    }
+
+    private static bool IsChoice(CrushStep step) => step.Operation is CrushOperation.ChooseFirst or CrushOperation.ChooseIndependent
+        or CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent or CrushOperation.ChooseMsr;
+
+    private IReadOnlyList<CrushStep> StepsOf(PgPool pool) =>
+        new CrushMapper(Tree.Map).FindRule(pool.CrushRule, pool.Type, pool.Size) is >= 0 and var rule ? Tree.Map.Rules[rule]!.Steps : [];
+
+    private Dictionary<FailureDomain, int> CountStoppedPgs(long id, FailureDomain[][] domainsOf)
+    {
+        Dictionary<FailureDomain, int> stopped = new(ReferenceEqualityComparer.Instance);
+        List<FailureDomain> seen = [];
+        var cursor = _outlook.Mapper.OpenPool(id);
+        for (var seed = 0u; seed < cursor.Count; seed++)
+        {
+            cursor.MoveTo(seed);
+
+            // If CRUSH finds too few OSDs, the PG keeps using earlier ones.
+            var holders = _baseline.Usage.HoldersOf(id, seed);
+            var size = Map.Client.Pools[id].Size;
+            var mapped = CountPresent(cursor.Upmapped);
+            var osds = mapped < size && CountPresent(holders) > mapped ? holders : cursor.Upmapped;
+            var spare = CountPresent(osds) - Map.Client.Pools[id].MinSize;
+            seen.Clear();
+            foreach (var osd in osds)
+            {
+                foreach (var domain in spare >= 0 && Map.Exists(osd) ? domainsOf[osd] : [])
+                {
+                    // Each PG counts once, at the shard that is one too many.
+                    if (CountSame(seen, domain) == spare)
+                    {
+                        stopped[domain] = stopped.GetValueOrDefault(domain) + 1;
+                    }
+
+                    seen.Add(domain);
+                }
+            }
+        }
+
+        return stopped;
+    }
+
+    private static int CountSame(List<FailureDomain> domains, FailureDomain domain)
+    {
+        var count = 0;
+        foreach (var other in domains)
+        {
+            count += ReferenceEquals(other, domain) ? 1 : 0;
+        }
+
+        return count;
+    }
+
+    private int CountPresent(ReadOnlySpan<int> osds)
+    {
+        var count = 0;
+        foreach (var osd in osds)
+        {
+            count += Map.Exists(osd) ? 1 : 0;
+        }
+
+        return count;
+    }
+
+    private void AddStops(long pool, Dictionary<FailureDomain, int> stopped, IReadOnlyList<CrushStep> steps)
+    {
+        if (stopped.Count == 0)
+        {
+            return;
+        }
+
+        // Nobody expects a pool to survive the loss of everything that its rule takes, whatever the device class.
+        var roots = steps.Where(static step => step.Operation == CrushOperation.Take)
+            .Select(step => Tree.Find(Tree.NameOf(step.First).Split('~')[0]) ?? step.First);
+        var taken = roots.SelectMany(Tree.DevicesBelow).Where(Map.IsIn).ToHashSet();
+        foreach (var (domain, pgs) in stopped.Where(entry => entry.Key.Osds.Length < taken.Count || !taken.IsSubsetOf(entry.Key.Osds)))
+        {
+            var known = _failures.GetValueOrDefault(domain);
+            var pools = new Dictionary<long, int>(known?.StoppedPgs ?? new Dictionary<long, int>()) { [pool] = pgs };
+            _failures[domain] = new Failure(domain, pools, known?.IsExpected == true || IsExpected(domain.Type, pool));
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Pg;
+using MgrPlatform.Manager.Placement;
+using MgrPlatform.Manager.Placement.Assessments;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Placement;
+using MgrPlatform.Wire.Maps.Osd;
+
+namespace MgrPlatform.Manager.Tests.Placement;
+
+public sealed class AssessmentTests
+{
+    private readonly OsdMap _map = LoadMap();
+    private PgMapSnapshot _statistics;
+    private Func<int, string?> _hostnameOf = static _ => null;
+    private bool _isStale;
+
+    public AssessmentTests() => _statistics = RackReports.Report(_map, static _ => 0);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("osd out 3", "safe", "")]
+    [InlineData("osd tree; ceph -s; osd set noout", "safe", "")]
+    [InlineData("osd pause", "unsafe", "paused")]
+    [InlineData("osd pause; osd unpause", "unsafe", "paused")]
+    [InlineData("osd down 0 1 2 3 4 5 6", "unsafe", "inactive")]
+    [InlineData("osd crush rule create-replicated x h0 host; osd pool set by_host crush_rule x", "unsafe", "unplaced")]
+    [InlineData("osd pool set by_host size 2", "warning", "fewer_copies")]
+    [InlineData("osd pool set by_host min_size 3", "warning", "failure_stops_io")]
+    [InlineData("osd pool set by_host crush_rule hdd", "warning", "much_data")]
+    [InlineData("systemctl stop ceph-osd@3", "warning", "not_simulated")]
+    [InlineData("config set osd osd_max_backfills 9", "warning", "not_simulated")]
+    [InlineData("osd pool set by_host pg_autoscale_mode on", "warning", "not_simulated")]
+    [InlineData("for i in 1 2; do ceph osd out $i; done", "warning", "not_simulated")]
+    public void A_script_gets_a_verdict_with_its_reason(string script, string verdict, string code)
+    {
+        var reasons = Assess(script).Reasons;
+
+        Assert.Equal(verdict, Reason.VerdictOf(reasons));
+        Assert.Contains(code, reasons.Select(static reason => reason.Code).DefaultIfEmpty(""));
+    }
+
+    [Fact]
+    public async Task The_moves_equal_those_of_a_what_if()
+    {
+        var model = await ModelChannel.LoadAsync(_map, _statistics);
+        var expected = await model.WhatIfAsync(new PlacementChange { Out = [3, 20] }, Token);
+
+        var assessment = Assess("osd out 3 20");
+
+        Assert.NotEmpty(expected.Moves);
+        Assert.Equal((expected.Moves.Count, expected.MovedBytes), (assessment.Movement.ShardCount, assessment.Movement.Bytes));
+        Assert.True(_map.IsIn(3));
+    }
+
+    [Fact]
+    public void A_refused_command_fails_with_its_line_and_an_ignored_one_has_a_reply()
+    {
+        var error = Assert.Throws<ModuleCallException>(() => Assess("osd out 1\nosd pool set nosuch size 2"));
+
+        Assert.Equal((-Errno.NotFound, "line 2, 'osd pool set nosuch size 2': unrecognized pool 'nosuch'"), (error.Errno, error.Message));
+        Assert.StartsWith("osd.99 does not exist", Assess("osd out 99").Steps[0].Reply, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Data_that_does_not_fit_is_unsafe_but_an_osd_that_is_already_full_is_no_reason()
+    {
+        var fullest = _statistics.Osds.Values.Max(static osd => (long)(osd.Statfs.Total - osd.Statfs.Available));
+        _statistics = RackReports.Report(_map, static _ => 0, size: (long)(fullest / 0.92));
+
+        Assert.Contains(Assess("osd pool set by_host size 4").Reasons, static reason => reason is { Code: "full", IsUnsafe: true });
+        Assert.Empty(Assess("osd set noout").Reasons);
+    }
+
+    [Fact]
+    public void A_move_is_not_safe_with_unknown_or_stale_sizes()
+    {
+        _isStale = true;
+        Assert.Equal("unknown_sizes", Assert.Single(Assess("osd out 3").Reasons).Code);
+
+        _isStale = false;
+        _statistics = PgMapSnapshot.Empty;
+        var assessment = Assess("osd out 3");
+        Assert.Contains(assessment.Reasons, static reason => reason.Code == "unknown_sizes");
+        Assert.Null(assessment.Movement.Bytes);
+    }
+
+    [Fact]
+    public void Crush_hosts_on_one_machine_fail_together()
+    {
+        Assert.DoesNotContain(Assess("").Before.Failures.Found, static failure => failure.IsExpected && failure.Domain.Type != "rack");
+
+        _hostnameOf = static osd => osd < 7 ? "shared" : null;
+
+        var failure = Assert.Single(Assess("").Before.Failures.Found, static failure => failure.Domain.Type == "machine");
+        Assert.Equal(("shared", true), (failure.Domain.Name, failure.IsExpected));
+        Assert.Contains(RackMap.ByHost, failure.StoppedPgs.Keys);
+    }
+
+    [Fact]
+    public void The_recovery_from_a_failure_equals_marking_its_osds_out()
+    {
+        var cluster = Assess("");
+        var simulator = new RecoverySimulator(cluster.Before, cluster.Baseline.Usage);
+        foreach (var domain in cluster.Before.Failures.Domains.Where(static domain => domain.Type == "host"))
+        {
+            var after = Assess($"osd out {string.Join(' ', domain.Osds)}").After;
+
+            var expected = after.Osds.Where(osd => after.UsedBy(osd) > cluster.Before.UsedBy(osd)).Max(after.LevelOf);
+            Assert.Equal(expected, simulator.FindFullestTarget(domain.Osds, out _)?.Level);
+        }
+    }
+
+    [Fact]
+    public void New_osds_receive_data()
+    {
+        var location = new Dictionary<string, string> { ["root"] = "default", ["rack"] = "r1", ["host"] = "new" };
+        var osd = new NewOsd(RackReports.Size, RackReports.Db, 2, "hdd", location);
+
+        var assessment = Assess(new AssessmentRequest("") { NewOsds = [osd, osd] });
+
+        Assert.Equal([39, 40], assessment.NewOsds);
+        Assert.All(assessment.NewOsds, id => Assert.True(assessment.After.UsedBy(id) > RackReports.Db));
+    }
+
+    private static OsdMap LoadMap()
+    {
+        var map = RackMap.Load();
+        return map with { Daemons = map.Daemons with { FullRatio = 0.95f, BackfillFullRatio = 0.9f, NearFullRatio = 0.85f } };
+    }
+
+    private Assessment Assess(string script) => Assess(new AssessmentRequest(script) { Rebuilds = true });
+
+    private Assessment Assess(AssessmentRequest request)
+    {
+        var baseline = new Baseline(new ClusterUsage(new PgMapper(_map), _statistics), OsdSettings.Defaults, _hostnameOf, _isStale);
+        return Assessment.Of(_map, baseline, request, Token);
+    }
+}
