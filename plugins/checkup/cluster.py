@@ -2,30 +2,37 @@
 
 import errno
 import json
+import time
 from collections import defaultdict
+from datetime import date, datetime
 from functools import cached_property
 from typing import Any, Callable, Dict, Iterator, List, Tuple, TypeVar
 
 from mgr_module import CommandResult, HandleCommandResult, HostError, MgrModule
-from mgrp import PlacementModel, PlacementOsd, placement_model
+from mgrp import PlacementModel, PlacementOsd, now, placement_model
 
 from .findings import Skip, SkipForNow, count
 from .options import Options
 
 COMMAND_TIMEOUT_S = 10
+ASSESSMENT_TIMEOUT_S = 240  # For all assessments of a run; below command_deadline_s in plugin.json.
 
 T = TypeVar("T")
 Json = Dict[str, Any]
 
 
 class Cluster:
-    def __init__(self, module: MgrModule, load_placement: Callable[[], PlacementModel] = placement_model) -> None:
+    def __init__(self, module: MgrModule, load_placement: Callable[[], PlacementModel] = placement_model,
+                 clock: Callable[[], datetime] = now) -> None:
         self._module = module
         self._load_placement = load_placement
+        self._clock = clock
         self._loaded: Dict[str, Any] = {}
+        self._assessments: Dict[Tuple[str, bool], Json] = {}
+        self._deadline = time.monotonic() + ASSESSMENT_TIMEOUT_S
 
     def get(self, document: str) -> Any:
-        return self._once(document, lambda: self._module.get(document))
+        return self.once(document, lambda: self._module.get(document))
 
     def command(self, target: str, prefix: str, **arguments: object) -> HandleCommandResult:
         result = CommandResult()
@@ -35,13 +42,34 @@ class Cluster:
             raise SkipForNow(f"the cluster did not respond to '{prefix}', so its data may be stale")
         return reply
 
+    def assess(self, script: str = "", rebuilds: bool = False) -> Json:
+        """Has the host simulate Ceph commands and failures. Raises HostError if the monitors would refuse a command."""
+        if (script, rebuilds) not in self._assessments:
+            if time.monotonic() > self._deadline:
+                raise Skip(f"the simulations took more than {ASSESSMENT_TIMEOUT_S} s")
+            self._assessments[script, rebuilds] = self.placement.assess(script, rebuilds=rebuilds)
+        return self._assessments[script, rebuilds]
+
+    @property
+    def today(self) -> date:
+        return self._clock().date()
+
+    @property
+    def health(self) -> Json:
+        """Ceph's own health report."""
+        return self.once("health report", lambda: json.loads(self.get("health")["json"]))
+
+    @cached_property
+    def pg_count(self) -> int:
+        return sum(pool["pg_num"] for pool in self.pools.values())
+
     @property
     def placement(self) -> PlacementModel:
-        return self._once("placement", self._load_placement)
+        return self.once("placement", self._load_placement)
 
     @property
     def options(self) -> Options:
-        return self._once("options", self._load_options)
+        return self.once("options", self._load_options)
 
     @property
     def is_live(self) -> bool:
@@ -97,7 +125,7 @@ class Cluster:
 
     def require_monitors(self) -> None:
         """Documents keep their last content during an outage. Only a reply shows that they are current."""
-        self._once("options", self._load_options)
+        self.once("options", self._load_options)
 
     def require_statistics(self) -> None:
         if not self.placement.is_complete:
@@ -107,14 +135,7 @@ class Cluster:
         if self.get("data_source")["replica"]:
             raise Skip("a replica has its own monitors and managers")
 
-    def _load_options(self) -> Options:
-        source = self.get("data_source")
-        if source["known_options"] == "none":
-            return Options(problem=f"the {source['kind']} has no options")
-        reply = self.command("mon", "config dump", format="json")
-        return Options(problem=f"'config dump' failed: {reply.stderr}") if reply.retval else Options(json.loads(reply.stdout))
-
-    def _once(self, name: str, load: Callable[[], T]) -> T:
+    def once(self, name: str, load: Callable[[], T]) -> T:
         """Also remembers a failure, so that only one check waits for its timeout."""
         if name not in self._loaded:
             try:
@@ -130,3 +151,10 @@ class Cluster:
         if value is None:
             raise SkipForNow(f"the manager has no {name} yet")
         return value
+
+    def _load_options(self) -> Options:
+        source = self.get("data_source")
+        if source["known_options"] == "none":
+            return Options(problem=f"the {source['kind']} has no options")
+        reply = self.command("mon", "config dump", format="json")
+        return Options(problem=f"'config dump' failed: {reply.stderr}") if reply.retval else Options(json.loads(reply.stdout))

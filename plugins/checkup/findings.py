@@ -9,11 +9,14 @@ if TYPE_CHECKING:
 CRITICAL, WARNING, INFO = "critical", "warning", "info"
 SEVERITIES = (CRITICAL, WARNING, INFO)
 
-BEFORE_MOVING = "First wait until all PGs are clean, and check that the OSDs have space for the backfill."
+BEFORE_MOVING = "First wait until all PGs are clean."
 
 
 class Finding(NamedTuple):
-    """`fix` is a shell command line. `advice` says what to consider before running it, or what to do if no command helps."""
+    """`fix` is a shell command line. `advice` says what to consider before running it, or what to do if no command helps.
+
+    `effect` says what the fix will do, or why it is withheld. The guard in fixes.py sets it, and `bytes_moved`.
+    """
 
     severity: str
     subject: str
@@ -21,6 +24,11 @@ class Finding(NamedTuple):
     fix: Optional[str] = None
     moves_data: bool = False
     advice: Optional[str] = None
+    effect: Optional[str] = None
+    bytes_moved: Optional[int] = None
+
+    def withheld(self, reason: str, advice: Optional[str]) -> "Finding":
+        return self._replace(fix=None, effect=f"The fix is withheld. {reason}", advice=advice, bytes_moved=None)
 
 
 class Skip(Exception):
@@ -63,3 +71,11 @@ def chain(*commands: str) -> str:
 
 def count(number: int, noun: str) -> str:
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
+
+
+def format_bytes(size: float) -> str:
+    for unit in ("B", "KiB", "MiB", "GiB", "TiB"):
+        if size < 1024:
+            return f"{size:.0f} B" if unit == "B" else f"{size:.1f} {unit}"
+        size /= 1024
+    return f"{size:.1f} PiB"

@@ -3,7 +3,7 @@
 import errno
 import threading
 from datetime import datetime
-from typing import Any, Dict, Iterable, List, Optional, Set
+from typing import AbstractSet, Any, Dict, Iterable, List, Optional, Set
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule, Option
 from mgrp import Gauge, Table, every, now
@@ -12,7 +12,7 @@ from object_format import ErrorResponse, ErrorResponseHandler, ObjectFormatAdapt
 from . import output
 from .cluster import Cluster
 from .findings import CHECKS, SEVERITIES
-from .report import Result, run_check
+from .report import Report, Result, read_health, run_check
 
 # Stored format 1: the key is mute/ID or mute/ID:SUBJECT, and the value is the time of the mute in ISO 8601.
 MUTE_PREFIX = "mute/"
@@ -20,12 +20,12 @@ MAX_RETRY_DELAY_S = 900
 
 
 class ResultFormatter(ObjectFormatAdapter):
-    def __init__(self, results: List[Result]) -> None:
-        super().__init__(output.as_json(results))
-        self._results = results
+    def __init__(self, report: Report) -> None:
+        super().__init__({**output.as_json(report.results), "health": output.health_as_json(report.health)})
+        self._report = report
 
     def format_plain(self) -> str:
-        return output.as_text(self._results)
+        return output.health_as_text(self._report.health) + output.as_text(self._report.results)
 
 
 class Module(MgrModule):
@@ -70,10 +70,11 @@ class Module(MgrModule):
 
     @CLIReadCommand("checkup")
     @Responder(ResultFormatter, default_format="plain")
-    def checkup(self, check: Optional[str] = None, mute: str = "") -> List[Result]:
+    def checkup(self, check: Optional[str] = None, mute: str = "") -> Report:
         """Run all checks, or one with all its findings; --mute takes ID or ID:SUBJECT, separated by commas"""
         mutes = self._mutes() | {_mute_name(*entry.strip().split(":", 1)) for entry in mute.split(",") if entry}
-        return [result.without(mutes) for result in self._run(_select(check))]
+        report = self._run(_select(check), mutes, is_selected=bool(check))
+        return report._replace(results=[result.without(mutes) for result in report.results])
 
     @CLIReadCommand("checkup summary")
     def summary(self) -> Table:
@@ -121,17 +122,18 @@ class Module(MgrModule):
     def _mutes(self) -> Set[str]:
         return {key[len(MUTE_PREFIX):] for key in self.get_store_prefix(MUTE_PREFIX)}
 
-    def _run(self, check_ids: Iterable[str]) -> List[Result]:
+    def _run(self, check_ids: Iterable[str], mutes: AbstractSet[str] = frozenset(), is_selected: bool = False) -> Report:
         with self._run_lock:
             cluster = Cluster(self)
-            results = [run_check(check_id, cluster, self.log) for check_id in check_ids]
+            mutes = self._mutes() | mutes
+            results = [run_check(check_id, cluster, self.log, mutes, is_selected) for check_id in check_ids]
             updates = {result.id: result.or_last_known(self._results.get(result.id)) for result in results}
             has_data = not all(result.is_unknown for result in results)
             if has_data and (len(results) == len(CHECKS) or not self._checked):
                 self._checked = now()
             self._results = {**self._results, **updates}
             self._publish()
-            return results
+            return Report(read_health(cluster), results)
 
     def _run_pending(self) -> None:
         pending = [check_id for check_id in CHECKS if check_id not in self._results or self._results[check_id].should_retry]

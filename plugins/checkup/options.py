@@ -12,12 +12,10 @@ DEFAULTS = {
     "mgr/balancer/active": "true",
     "mgr/balancer/mode": "upmap",
     "mgr/balancer/upmap_max_deviation": "5",
-    "mon_max_pg_per_osd": "250",
     "mon_min_osdmap_epochs": "500",
     "mon_warn_on_insecure_global_id_reclaim_allowed": "true",
     "mon_warn_pg_not_deep_scrubbed_ratio": "0.75",
     "osd_deep_scrub_interval": "604800",
-    "osd_max_pg_per_osd_hard_ratio": "3",
     "osd_memory_target": "4294967296",
 }
 

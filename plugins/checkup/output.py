@@ -8,10 +8,12 @@ from typing import Any, Dict, Iterator, List, Optional
 
 from mgrp import Column, Table
 
+from .cluster import Json
 from .findings import CHECKS, INFO, SEVERITIES, Finding, count
 from .report import Result, with_findings
 
 MAX_SHOWN = 3
+MAX_SUBJECTS = 6
 WIDTH = 120
 
 
@@ -22,10 +24,27 @@ def as_json(results: List[Result]) -> Dict[str, Any]:
     }
 
 
+def health_as_json(health: Optional[Json]) -> Optional[Json]:
+    if health is None:
+        return None
+    checks = [
+        {"id": code, "severity": entry.get("severity"), "message": entry.get("summary", {}).get("message")}
+        for code, entry in health["checks"].items() if not entry.get("muted")]
+    checks.sort(key=lambda entry: (entry["severity"] != "HEALTH_ERR", entry["id"]))
+    return {"status": health["status"], "checks": checks}
+
+
+def health_as_text(health: Optional[Json]) -> str:
+    fields = health_as_json(health) or {"status": "unknown", "checks": []}
+    lines = [f"Ceph health: {fields['status']}"]
+    lines += (f"  {entry['id']}: {entry['message']}" if entry["message"] else f"  {entry['id']}" for entry in fields["checks"])
+    return "".join(_printable(line) + "\n" for line in lines) + "\n"
+
+
 def as_text(results: List[Result]) -> str:
     lines: List[str] = []
     for result in with_findings(results):
-        lines += _paragraph(result, _shown(result, results))
+        lines += _paragraph(result, is_selected=len(results) == 1)
     skipped = defaultdict(list)
     for result in results:
         if result.skipped:
@@ -49,14 +68,15 @@ def summary_table(results: List[Result], checked: Optional[datetime]) -> Table:
 
 
 def findings_table(results: List[Result]) -> Table:
-    table = Table(Column(key, title=key.capitalize()) for key in ("finding", "severity", "reason", "fix", "advice", "more"))
+    table = Table(Column(key, title=key.capitalize()) for key in ("finding", "severity", "reason", "fix", "effect", "advice", "more"))
     for result in with_findings(results):
         shown = _shown(result, results)
         hidden = len(result.findings) - len(shown)
         for finding in shown:
             more = f"Select the check {result.id} to see {hidden} more." if hidden and finding is shown[-1] else ""
             heading = f"{result.id} {finding.subject}"
-            table.add_row([heading, finding.severity, _reason(result.id, finding), _command(finding), finding.advice or "", more])
+            reason = _reason(result.id, finding)
+            table.add_row([heading, finding.severity, reason, _command(finding), finding.effect or "", finding.advice or "", more])
     return table
 
 
@@ -85,24 +105,41 @@ def _shown(result: Result, results: List[Result]) -> List[Finding]:
     return result.findings if len(results) == 1 else result.findings[:MAX_SHOWN]
 
 
-def _paragraph(result: Result, shown: List[Finding]) -> Iterator[str]:
+def _paragraph(result: Result, is_selected: bool) -> Iterator[str]:
+    """Findings that differ only in their subject share a line."""
+    subjects: Dict[Finding, List[str]] = defaultdict(list)
+    for finding in result.findings:
+        subjects[finding._replace(subject="")].append(finding.subject)
+    shown = list(subjects) if is_selected else list(subjects)[:MAX_SHOWN]
     for severity, findings in itertools.groupby(shown, lambda finding: finding.severity):
         yield f"{severity.upper()} {result.id}: {CHECKS[result.id].risk}"
         for finding in findings:
-            yield f"  {finding.subject}: {finding.fact}"
+            yield from _wrap(f"{_names(subjects[finding], is_selected)}: {finding.fact}", "  ", "      ")
             if finding.fix:
                 yield f"    {_command(finding)}"
-    if len(shown) < len(result.findings):
-        yield f"  ... and {len(result.findings) - len(shown)} more; 'checkup {result.id}' lists all"
+            yield from _wrap(finding.effect or "", "    ", "    ")
+    if hidden := len(result.findings) - sum(len(subjects[finding]) for finding in shown):
+        yield f"  ... and {hidden} more; 'checkup {result.id}' lists all"
     for advice in dict.fromkeys(finding.advice for finding in shown if finding.advice):
-        yield from textwrap.wrap(advice, WIDTH, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False)
+        yield from _wrap(advice, "  ", "  ")
     yield ""
+
+
+def _names(subjects: List[str], is_selected: bool) -> str:
+    if is_selected or len(subjects) <= MAX_SUBJECTS:
+        return ", ".join(subjects)
+    return f"{', '.join(subjects[:MAX_SUBJECTS])} and {len(subjects) - MAX_SUBJECTS} more"
+
+
+def _wrap(text: str, first_indent: str, indent: str) -> List[str]:
+    return textwrap.wrap(text, WIDTH, initial_indent=first_indent, subsequent_indent=indent, break_on_hyphens=False, break_long_words=False)
 
 
 def _fields(check_id: str, finding: Finding) -> Dict[str, Any]:
     return {
         "id": check_id, "severity": finding.severity, "subject": finding.subject, "reason": _reason(check_id, finding),
         "fix": finding.fix, "moves_data": finding.moves_data, "advice": finding.advice,
+        "effect": finding.effect, "bytes_moved": finding.bytes_moved,
     }
 
 

@@ -36,12 +36,14 @@ def understood_pools(cluster: Cluster) -> Iterator[PlacementPool]:
 
 
 def levels(cluster: Cluster) -> Iterator[Tuple[PlacementPool, Level]]:
-    known: Dict[Tuple[str, int], List[Level]] = {}
     for pool in understood_pools(cluster):
-        key = (pool.rule, pool.size)
-        if key not in known:
-            known[key] = list(_levels_of(cluster, pool))
-        yield from ((pool, level) for level in known[key] if level.weights)
+        yield from ((pool, level) for level in levels_of(cluster, pool))
+
+
+def levels_of(cluster: Cluster, pool: PlacementPool) -> List[Level]:
+    if pool.unsupported:
+        return []
+    return cluster.once(f"levels of {pool.size} {pool.rule}", lambda: [level for level in _levels_of(cluster, pool) if level.weights])
 
 
 def takes(cluster: Cluster, pool: PlacementPool) -> List[Take]:
@@ -60,13 +62,16 @@ def weights_below(cluster: Cluster, take: Take, bucket_type: str) -> Dict[str, f
     return weights
 
 
-def change_rule(cluster: Cluster, pool: PlacementPool, *, domain: str = "", device_class: str = "") -> Optional[str]:
-    """Returns None if the rule has several steps, which commands cannot create, or if the pool would not find enough buckets."""
+def change_rule(cluster: Cluster, pool: PlacementPool, *, domain: str = "", device_class: Optional[str] = None) -> Optional[str]:
+    """Returns None if the rule has several steps, which commands cannot create, or if the pool would not find enough buckets.
+
+    A `device_class` of None keeps the class, and an empty one selects all classes.
+    """
     choices = [step for step in _steps(cluster, pool) if step["op"].startswith("choose")]
     if len(choices) != 1:
         return None
     old = takes(cluster, pool)[0]
-    take = Take(old.root, device_class or old.device_class)
+    take = Take(old.root, old.device_class if device_class is None else device_class)
     domain = domain or choices[0]["type"]
     if len(weights_below(cluster, take, domain)) < pool.size:
         return None

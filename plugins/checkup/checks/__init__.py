@@ -1,5 +1,5 @@
 """Importing a file registers its checks."""
 
-from . import balancing, crush, daemons, losses, pgs, pools, releases, settings
+from . import balancing, crush, daemons, losses, pgs, pools, releases, settings, space
 
-__all__ = ["balancing", "crush", "daemons", "losses", "pgs", "pools", "releases", "settings"]
+__all__ = ["balancing", "crush", "daemons", "losses", "pgs", "pools", "releases", "settings", "space"]

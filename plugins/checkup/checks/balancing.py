@@ -1,7 +1,7 @@
 """Weights, and what the balancer needs."""
 
 from statistics import median_low
-from typing import NamedTuple, Optional
+from typing import List, NamedTuple, Optional
 
 from mgrp import PlacementOsd
 
@@ -12,7 +12,7 @@ from .pgs import pg_counts
 TIB = 1 << 40
 WEIGHT_TOLERANCE = 1.15  # A weight in TB is 10% above the same weight in TiB.
 COMPAT_WEIGHT_SET = "-1"
-BEFORE_REWEIGHTING = "First wait for clean PGs and check the OSDs' free space. Skip an OSD that is being drained or filled on purpose."
+BEFORE_REWEIGHTING = "First wait until all PGs are clean. Skip an OSD that is being drained or filled on purpose."
 
 
 class DeviceSize(NamedTuple):
@@ -28,7 +28,7 @@ class DeviceSize(NamedTuple):
 @check("OSD_WEIGHT", "An OSD whose CRUSH weight does not match its size fills early or stays underused.")
 def osd_weight(cluster: Cluster) -> Findings:
     unknown = 0
-    for group in cluster.osd_groups.values():
+    for name, group in cluster.osd_groups.items():
         weighted = [osd for osd in group if osd.crush_weight]  # Weight 0 is how an OSD is drained.
         sizes = {osd: size for osd in weighted if (size := _size_of(cluster, osd))}
         unknown += len(weighted) - len(sizes)
@@ -36,11 +36,14 @@ def osd_weight(cluster: Cluster) -> Findings:
         matching = sum(size.matches(osd.crush_weight) for osd, size in sizes.items())
         if sizes and matching <= len(sizes) / 2:
             unit = median_low(osd.crush_weight / size.data for osd, size in sizes.items())  # Only the proportions matter.
-        for osd, size in sizes.items():
-            if not size.matches(osd.crush_weight / unit):
-                fact = f"has {osd.crush_weight / size.data:.2f} weight units per TiB, and other OSDs have {unit:.2f}"
-                fix = ceph("osd crush reweight", f"osd.{osd.id}", f"{size.data * unit:.5f}")
-                yield Finding(WARNING, f"osd.{osd.id}", fact, fix, moves_data=True, advice=BEFORE_REWEIGHTING)
+        outliers = {osd: size for osd, size in sizes.items() if not size.matches(osd.crush_weight / unit)}
+        if by_default := [osd for osd, size in outliers.items() if size.matches(osd.crush_weight)]:
+            yield _two_units(name, by_default, unit)
+            continue
+        for osd, size in outliers.items():
+            fact = f"has {osd.crush_weight / size.data:.2f} weight units per TiB, and other OSDs have {unit:.2f}"
+            fix = ceph("osd crush reweight", f"osd.{osd.id}", f"{size.data * unit:.5f}")
+            yield Finding(WARNING, f"osd.{osd.id}", fact, fix, moves_data=True, advice=BEFORE_REWEIGHTING)
     if unknown:
         raise SkipForNow(f"the size of {count(unknown, 'OSD')} is unknown")
 
@@ -64,7 +67,7 @@ def weight_set(cluster: Cluster) -> Findings:
         cluster.options.require()  # Without upmaps, only the options show the balancer's mode.
     if cluster.options.get("mgr", "mgr/balancer/mode") != "crush-compat":
         fix = ceph("osd crush weight-set rm-compat")
-        advice = f"The fullest OSDs can receive more data. {BEFORE_MOVING}"
+        advice = f"This cannot be undone without a saved CRUSH map. {BEFORE_MOVING}"
         yield Finding(WARNING, "cluster", "a compat weight set exists", fix, moves_data=True, advice=advice)
 
 
@@ -73,8 +76,10 @@ def min_client(cluster: Cluster) -> Findings:
     release = cluster.get("osd_map").get("require_min_compat_client") or "unknown"
     if release == "unknown" or release < "luminous":  # Releases are named in alphabetical order.
         fix = ceph("osd set-require-min-compat-client luminous")
-        advice = "Older clients can then no longer connect; 'ceph features' lists the connected ones."
-        yield Finding(WARNING, "cluster", f"require_min_compat_client is {release}", fix, advice=advice)
+        advice = (
+            "Ceph's balancer, which is on by default, then starts to move data. Once it has created upmaps, this cannot be undone. "
+            "Older clients can no longer connect; 'ceph features' lists the connected ones.")
+        yield Finding(WARNING, "cluster", f"require_min_compat_client is {release}", fix, moves_data=True, advice=advice)
 
 
 @check("BALANCER_OFF", "Without a balancer, the fullest OSD limits the usable space early.")
@@ -101,7 +106,16 @@ def balancer_deviation(cluster: Cluster) -> Findings:
     for group in pg_counts(cluster):
         if 1 < deviation < group.mean <= 10 * deviation:
             fact = f"{deviation} PGs are {deviation / group.mean:.0%} of an average OSD"
-            yield Finding(INFO, group.name, fact, ceph("config set mgr", option, 1), moves_data=True, advice=BEFORE_MOVING)
+            advice = f"The balancer then moves more PGs. {BEFORE_MOVING}"
+            yield Finding(INFO, group.name, fact, ceph("config set mgr", option, 1), moves_data=True, advice=advice)
+
+
+def _two_units(group: str, by_default: List[PlacementOsd], unit: float) -> Finding:
+    """The weights cannot tell whether the other OSDs are being weighted in, or whether the cluster uses another unit."""
+    subject = f"osd.{by_default[0].id}" if len(by_default) == 1 else group
+    fact = f"Ceph's default of 1 weight unit per TiB applies to {count(len(by_default), 'OSD')}, and other OSDs have {unit:.2f}"
+    advice = "Finish weighting in new OSDs. If the other unit is intended, give all OSDs weights in that unit."
+    return Finding(WARNING, subject, fact, moves_data=True, advice=advice)
 
 
 def _has_balancer(cluster: Cluster) -> bool:

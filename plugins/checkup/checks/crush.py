@@ -1,13 +1,13 @@
 """CRUSH rules, failure domains and tunables."""
 
 from collections import Counter, defaultdict
-from typing import Dict, Iterable
+from typing import Dict, Iterable, List, Optional, Set
 
-from mgrp import PlacementOsd
+from mgrp import PlacementOsd, PlacementPool
 
 from .. import rules
 from ..cluster import Cluster
-from ..findings import BEFORE_MOVING, CRITICAL, INFO, WARNING, Finding, Findings, ceph, check, count
+from ..findings import BEFORE_MOVING, CRITICAL, INFO, WARNING, Finding, Findings, ceph, chain, check, count
 
 WEIGHT_TOLERANCE = 1.1
 JEWEL_TUNABLES = {
@@ -59,21 +59,24 @@ def domain_weight(cluster: Cluster) -> Findings:
 @check("RULE_OVERLAP", "Rules with and without a device class share OSDs, so the autoscaler skips their pools.")
 def rule_overlap(cluster: Cluster) -> Findings:
     model = cluster.placement
-    takes = {pool: rules.takes(cluster, pool) for pool in model.pools.values()}
-    with_class = {take for steps in takes.values() for take in steps if take.device_class}
-    claimed = {osd for take in with_class for osd in model.buckets[take.root].osds if model.osds[osd].device_class == take.device_class}
+    with_class = {pool: _osds_of(cluster, pool, with_class=True) for pool in model.pools.values()}
+    claimed = set().union(*with_class.values())
+    without_class = {pool: _osds_of(cluster, pool, with_class=False) for pool in model.pools.values()}
+    overlapping = {pool: osds for pool, osds in without_class.items() if not osds.isdisjoint(claimed)}
+    shared = set().union(*overlapping.values())
+    rivals = [pool for pool, osds in with_class.items() if not osds.isdisjoint(shared)]
+    # A new rule moves most data of its pool, even between equal disks, so the side with less data changes.
+    drop_classes = _drop_classes(cluster, rivals) if _stored(rivals) < _stored(overlapping) else None
     autoscales = any(pool.get("pg_autoscale_mode") == "on" for pool in cluster.pools.values())
-    for pool, steps in takes.items():
-        osds = {osd for take in steps if not take.device_class for osd in model.buckets[take.root].osds}
-        if osds.isdisjoint(claimed):
-            continue
+    for pool, osds in overlapping.items():
         weights = _weights_by_class(model.osds[osd] for osd in osds)
         mixes_media = len(weights) > 1 and len(pool.pgs) > 1
-        largest = max(weights, key=weights.__getitem__)
-        # The new rule must not undo the fix of DOMAIN_OSD.
-        by_host = None if pool.limits else rules.change_rule(cluster, pool, domain="host", device_class=largest)
-        fix = by_host or rules.change_rule(cluster, pool, device_class=largest)
-        advice = f"Give each rule a device class that suits its pools and has space for them. {BEFORE_MOVING}"
+        if drop_classes:
+            fix: Optional[str] = drop_classes
+            advice = f"All OSDs have one class, and it moves less data to remove it from the other pools' rules. {BEFORE_MOVING}"
+        else:
+            fix = _change_class(cluster, pool, max(weights, key=weights.__getitem__))
+            advice = f"Give each rule a device class that suits its pools. {BEFORE_MOVING}"
         fact = f"rule {pool.rule} has no class and uses {', '.join(sorted(weights))}"
         yield Finding(WARNING if autoscales or mixes_media else INFO, pool.name, fact, fix, moves_data=True, advice=advice)
 
@@ -84,8 +87,38 @@ def crush_tunables(cluster: Cluster) -> Findings:
     tunables = cluster.get("osd_map_crush")["tunables"]
     old = [f"{name} is {tunables[name]}" for name, value in JEWEL_TUNABLES.items() if tunables[name] != value]
     if old:
-        advice = f"Almost all data can move. The minimum client release must be jewel or later. {BEFORE_MOVING}"
+        advice = f"The minimum client release must be jewel or later. {BEFORE_MOVING}"
         yield Finding(WARNING, "cluster", ", ".join(old), ceph("osd crush tunables jewel"), moves_data=True, advice=advice)
+
+
+def _osds_of(cluster: Cluster, pool: PlacementPool, with_class: bool) -> Set[int]:
+    """The OSDs that the pool's rule takes by a device class, or those that it takes without one."""
+    model = cluster.placement
+    osds: Set[int] = set()
+    for take in rules.takes(cluster, pool):
+        if bool(take.device_class) == with_class:
+            osds.update(osd for osd in model.buckets[take.root].osds if take.device_class in ("", model.osds[osd].device_class))
+    return osds
+
+
+def _stored(pools: Iterable[PlacementPool]) -> int:
+    return sum((pg.shard_bytes or 0) * pool.size for pool in pools for pg in pool.pgs)
+
+
+def _change_class(cluster: Cluster, pool: PlacementPool, device_class: str) -> Optional[str]:
+    # The new rule must not undo the fix of DOMAIN_OSD.
+    by_host = None if pool.limits else rules.change_rule(cluster, pool, domain="host", device_class=device_class)
+    return by_host or rules.change_rule(cluster, pool, device_class=device_class)
+
+
+def _drop_classes(cluster: Cluster, pools: List[PlacementPool]) -> Optional[str]:
+    """Returns None if a pool would get OSDs of another class, or if commands cannot create its rule."""
+    model = cluster.placement
+    roots = {take.root for pool in pools for take in rules.takes(cluster, pool)}
+    if len({model.osds[osd].device_class for root in roots for osd in model.buckets[root].osds}) > 1:
+        return None
+    fixes = [_change_class(cluster, pool, "") for pool in pools]
+    return chain(*filter(None, fixes)) if all(fixes) else None
 
 
 def _weights_by_class(osds: Iterable[PlacementOsd]) -> Dict[str, float]:

@@ -36,6 +36,14 @@ def host_memory(cluster: Cluster) -> Findings:
     cluster.options.require()
 
 
+@check("HOST_SWAP", "An OSD that is swapped out stays up and slows down all its PGs.")
+def host_swap(cluster: Cluster) -> Findings:
+    for host, osds in cluster.osds_by("hostname", "mem_swap_kb"):
+        if swap := int(cluster.osd_metadata(osds[0])["mem_swap_kb"]) * 1024:
+            advice = "Turn swap off once the host has enough memory for its daemons. An OSD reports the change when it restarts."
+            yield Finding(INFO, host, f"has {swap / GIB:.1f} GiB of swap", advice=advice)
+
+
 @check("HDD_NO_FLASH", "Without a WAL or DB on flash, metadata competes with data for the HDD's seeks.")
 def hdd_no_flash(cluster: Cluster) -> Findings:
     for host, osds in cluster.osds_by("hostname", "rotational", "journal_rotational"):

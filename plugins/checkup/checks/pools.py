@@ -1,11 +1,12 @@
 """The redundancy of pools."""
 
+from .. import rules
 from ..cluster import Cluster
 from ..findings import CRITICAL, WARNING, Finding, Findings, Skip, ceph, chain, check
 
 REPLICATED = 1
 SECOND_REPLICA = "A second replica doubles the pool's usage. Go to size 3 only when the pool is clean, or I/O will stop."
-THIRD_REPLICA = "Size 3 sets min_size to 2, and needs free space and a third failure domain."
+THIRD_REPLICA = "Size 3 also sets min_size to 2."
 ONLY_IF_CLEAN = "Run this only while the pool is clean, because PGs below the new min_size stop I/O."
 WAIT_FOR_RECOVERY = "Let degraded pools recover and check again, because a higher size or min_size can stop their I/O now."
 
@@ -21,7 +22,8 @@ def pool_size(cluster: Cluster) -> Findings:
             yield Finding(CRITICAL, name, "size is 1", fix, moves_data=True, advice=SECOND_REPLICA)
         elif pool["size"] == 2:
             fix = ceph("osd pool set", name, "size", 3)
-            yield _guard(cluster, Finding(WARNING, name, "size is 2", fix, moves_data=True, advice=THIRD_REPLICA), min_size=2)
+            fact = f"size is 2{_missing_domain(cluster, name)}"
+            yield _if_clean(cluster, Finding(WARNING, name, fact, fix, moves_data=True, advice=THIRD_REPLICA), min_size=2)
 
 
 @check("POOL_MIN_SIZE", "An acknowledged write may exist on only one disk.")
@@ -33,11 +35,12 @@ def pool_min_size(cluster: Cluster) -> Findings:
             continue
         fix = ceph("osd pool set", name, "min_size", 2)
         if pool["size"] > 2:
-            yield _guard(cluster, Finding(CRITICAL, name, "min_size is 1", fix), min_size=2)
+            yield _if_clean(cluster, Finding(CRITICAL, name, "min_size is 1", fix), min_size=2)
         elif pool["size"] == 2:
             # With min_size equal to size, every restart of an OSD would block I/O.
             fix = chain(ceph("osd pool set", name, "size", 3), fix)
-            yield _guard(cluster, Finding(CRITICAL, name, "min_size is 1", fix, moves_data=True, advice=THIRD_REPLICA), min_size=2)
+            fact = f"min_size is 1{_missing_domain(cluster, name)}"
+            yield _if_clean(cluster, Finding(CRITICAL, name, fact, fix, moves_data=True, advice=THIRD_REPLICA), min_size=2)
 
 
 @check("EC_MIN_SIZE", "An erasure-coded pool with min_size k accepts writes without redundancy.")
@@ -48,16 +51,27 @@ def ec_min_size(cluster: Cluster) -> Findings:
             fact = f"min_size is {pool.min_size} with k={k} and m={m}"
             if m > 1:
                 fix = ceph("osd pool set", pool.name, "min_size", k + 1)
-                yield _guard(cluster, Finding(CRITICAL, pool.name, fact, fix), min_size=k + 1)
+                yield _if_clean(cluster, Finding(CRITICAL, pool.name, fact, fix), min_size=k + 1)
             else:
                 advice = "With m=1, a higher min_size blocks I/O after any failure. Move the data to a pool with m=2 or more."
                 yield Finding(WARNING, pool.name, fact, moves_data=True, advice=advice)
 
 
-def _guard(cluster: Cluster, finding: Finding, min_size: int) -> Finding:
-    """Withholds a fix that would deactivate PGs. Otherwise it warns, because a file or a day-old result does not show the present."""
+def _missing_domain(cluster: Cluster, name: str) -> str:
+    """A clause that names the failure domain which a third replica lacks, or nothing."""
+    try:
+        levels = rules.levels_of(cluster, cluster.placement.pools[name])
+    except Skip:
+        return ""
+    if len(levels) == 1 and len(levels[0].weights) < 3:
+        return f", and size 3 needs a third {levels[0].type}"
+    return ""
+
+
+def _if_clean(cluster: Cluster, finding: Finding, min_size: int) -> Finding:
+    """Withholds a fix while PGs recover. Otherwise it warns, because a file or a day-old result does not show the present."""
     if _is_known_below(cluster, finding.subject, min_size):
-        return finding._replace(fix=None, advice=WAIT_FOR_RECOVERY)
+        return finding.withheld(f"Some PGs have fewer than {min_size} complete shards.", WAIT_FOR_RECOVERY)
     return finding._replace(advice=f"{finding.advice} {ONLY_IF_CLEAN}" if finding.advice else ONLY_IF_CLEAN)
 
 

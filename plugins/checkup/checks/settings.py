@@ -1,7 +1,5 @@
 """Cluster-wide flags and options."""
 
-import json
-
 from ..cluster import Cluster
 from ..findings import WARNING, Finding, Findings, Skip, SkipForNow, ceph, chain, check
 
@@ -21,7 +19,13 @@ def full_ratio(cluster: Cluster) -> Findings:
         # The three ratios must stay in ascending order.
         commands = [ceph(f"osd set-{name}-ratio", default) for name, default in DEFAULT_RATIOS.items() if ratios[name] > default]
         advice = "First bring every OSD below the new ratios, or writes and backfill will stop."
-        yield Finding(WARNING, "cluster", f"full_ratio is {ratios['full']}", chain(*commands), advice=advice)
+        finding = Finding(WARNING, "cluster", f"full_ratio is {ratios['full']}", chain(*commands), advice=advice)
+        # A ratio stops writes or backfill on an OSD that is already above it, without any change of the placement.
+        lowered = "backfillfull" if ratios["backfillfull"] > DEFAULT_RATIOS["backfillfull"] else "full"
+        usage, osd = max(((osd.used / osd.size, osd.id) for osd in cluster.osds if osd.used and osd.size), default=(0, None))
+        if usage >= DEFAULT_RATIOS[lowered]:
+            finding = finding.withheld(f"At {usage:.1%}, osd.{osd} would be {lowered} at once.", advice)
+        yield finding
 
 
 @check("FLAG_SET", "A flag that is left set after maintenance suspends repair or error detection.")
@@ -70,7 +74,7 @@ def insecure_global_id(cluster: Cluster) -> Findings:
 
 def _allows_insecure_reclaim(cluster: Cluster) -> bool:
     """Both the option and the switch for Ceph's own warning can be in ceph.conf, which only the running monitors know."""
-    if "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED" in json.loads(cluster.get("health")["json"])["checks"]:
+    if "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED" in cluster.health["checks"]:
         return True
     options = cluster.options
     options.require()

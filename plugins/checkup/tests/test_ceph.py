@@ -93,7 +93,8 @@ class CephTests(unittest.TestCase):
                 self.assertNotIn((finding["id"], finding["subject"]), fixed)
                 self.shell(finding["fix"])
                 fixed.add((finding["id"], finding["subject"]))
-        self.assertEqual({case.expected.split()[0] for case in CASES if case.fix}, {check_id for check_id, _ in fixed})
+        # PG_TOO_LARGE needs more data than these OSDs get. It prints the same command as PG_TOO_FEW.
+        self.assertEqual({case.expected.split()[0] for case in CASES if case.fix} - {"PG_TOO_LARGE"}, {check_id for check_id, _ in fixed})
 
     def next_fixes(self):
         """Waits if the only fixes left are withheld until a pool has recovered."""
@@ -148,7 +149,7 @@ class CephTests(unittest.TestCase):
         """Waits for the statistics."""
         return eventually(
             lambda: json.loads(self.mgrp("run", *READER, "checkup", "-f", "json")),
-            lambda report: ids(report["skipped"]) <= {"BAD_RELEASE", "LOSS_INACTIVE"})
+            lambda report: ids(report["skipped"]) <= {"BAD_RELEASE", "LOSS_INACTIVE", "SECURITY_ADVISORY"})
 
     def shell(self, script):
         chroot = [] if self.root == Path("/") else ["chroot", self.root]

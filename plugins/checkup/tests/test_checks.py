@@ -1,17 +1,20 @@
 """Each check passes, is triggered and is cleared. test_ceph.py runs the printed commands on a real cluster."""
 
+import re
 import shlex
 import unittest
+from datetime import datetime
 from typing import Callable, NamedTuple, Optional
 from unittest.mock import Mock, patch
 
 from support import PLUGIN
-from world import TIB, World
+from world import TIB, World, failure
 
 from checkup import output
 from checkup.checks.pools import ONLY_IF_CLEAN, WAIT_FOR_RECOVERY
-from checkup.findings import CHECKS, Skip
+from checkup.findings import CHECKS
 from checkup.module import Module
+from checkup.report import read_health
 
 
 class Case(NamedTuple):
@@ -25,6 +28,14 @@ class Case(NamedTuple):
 
 def few_pgs(world):
     world.rbd.update(pg_num=64)
+
+
+def loss(expected, *arguments, **fields):
+    return Case(expected, lambda w: w.failures.append(failure(*arguments, **fields)), None, lambda w: w.failures.clear())
+
+
+def large_shards(world, **fields):
+    world.add_pool("big", **{"pg_num": 8, "shard_bytes": TIB // 5, **fields})
 
 
 CASES = [
@@ -46,16 +57,16 @@ CASES = [
     Case("RULE_OVERLAP warning .mgr", lambda w: w.pools[".mgr"].update(take="default"),
          "ceph osd crush rule create-replicated default-host-hdd default host hdd && ceph osd pool set .mgr crush_rule default-host-hdd",
          lambda w: w.pools[".mgr"].update(take="default~hdd")),
-    Case("RULE_OVERLAP warning rbd", lambda w: w.rbd.update(take="default", domain="osd"),
+    Case("RULE_OVERLAP warning rbd", lambda w: w.rbd.update(take="default", domain="osd", shard_bytes=0),
          "ceph osd crush rule create-replicated default-host-hdd default host hdd && ceph osd pool set rbd crush_rule default-host-hdd",
          lambda w: w.rbd.update(take="default~hdd", domain="host")),
     Case("CRUSH_TUNABLES warning cluster", lambda w: w.crush["tunables"].update(chooseleaf_stable=0),
          "ceph osd crush tunables jewel", lambda w: w.crush["tunables"].update(chooseleaf_stable=1)),
-    Case("LOSS_INACTIVE warning h0", lambda w: w.rbd.update(domain="osd"), None, lambda w: w.rbd.update(domain="host")),
-    Case("LOSS_INACTIVE warning h0", lambda w: w.ec.update(min_size=4), None, lambda w: w.ec.update(size=5)),
-    Case("LOSS_INACTIVE info r0", lambda w: w.set_racks(2), None, lambda w: w.set_racks(6)),
-    Case("LOSS_FULL warning h0", lambda w: w.set_osds(used=3.1 * TIB), None, lambda w: w.add_hosts(2)),
-    Case("LOSS_FULL info r0", lambda w: w.set_racks(2), None, lambda w: w.set_osds(used=TIB)),
+    loss("LOSS_INACTIVE warning h0", "host", "h0", stopped_pgs=3),
+    loss("LOSS_INACTIVE warning worker", "machine", "worker", stopped_pgs=3),
+    loss("LOSS_INACTIVE info r0", "rack", "r0", stopped_pgs=3, is_expected=False),
+    loss("LOSS_FULL warning osd.0", "osd", "osd.0", fullest=0.93),
+    loss("LOSS_FULL info r0", "rack", "r0", fullest=0.93),
     Case("OSD_WEIGHT warning osd.3", lambda w: w.osds[3].set(crush_weight=8),
          "ceph osd crush reweight osd.3 4.00000", lambda w: w.osds[3].set(crush_weight=4)),
     Case("OSD_REWEIGHT info osd.3", lambda w: w.osds[3].set(reweight=0.8), "ceph osd reweight 3 1.0", lambda w: w.osds[3].set(reweight=1)),
@@ -72,6 +83,18 @@ CASES = [
     Case("PG_POWER_OF_TWO warning rbd", lambda w: w.rbd.update(pg_num=200),
          "ceph osd pool set rbd pg_num 256", lambda w: w.rbd.update(pg_num_target=256)),
     Case("PG_TOO_FEW warning default~hdd", few_pgs, "ceph osd pool set rbd pg_num 512", lambda w: w.rbd.update(pg_num_target=512)),
+    Case("PG_TOO_LARGE warning big", large_shards, "ceph osd pool set big pg_num 32", lambda w: w.pools["big"].update(pg_num_target=32)),
+    Case("PG_TOO_LARGE warning big", lambda w: large_shards(w, pg_autoscale_mode="on"), None, lambda w: large_shards(w, shard_bytes=1)),
+    Case("SPACE_AMPLIFICATION warning big", lambda w: large_shards(w, amplification=2), None, large_shards),
+    Case("SPACE_AMPLIFICATION info big", lambda w: large_shards(w, amplification=1.3), None, large_shards),
+    Case("MIN_ALLOC_SIZE info h0", lambda w: w.set_metadata(bluestore_min_alloc_size="65536"),
+         None, lambda w: w.set_metadata(bluestore_min_alloc_size="4096")),
+    Case("HOST_SWAP info h0", lambda w: w.set_metadata(mem_swap_kb="8388608"), None, lambda w: w.set_metadata(mem_swap_kb="0")),
+    Case("SECURITY_ADVISORY info 18.2.7", lambda w: w.set_version("18.2.7", "reef"), None, lambda w: w.set_version("19.2.6", "squid")),
+    Case("SECURITY_ADVISORY info 20.2.3", lambda w: w.set_version("20.2.3", "tentacle"),
+         None, lambda w: w.set_version("20.2.4", "tentacle")),
+    Case("END_OF_LIFE info squid", lambda w: setattr(w, "today", datetime(2026, 12, 3)),
+         None, lambda w: w.set_version("20.2.4", "tentacle")),
     Case("PG_TOO_MANY warning osd.0", lambda w: w.rbd.update(pg_num=2048), None, lambda w: w.rbd.update(pg_num_target=1024)),
     Case("FULL_RATIO warning cluster", lambda w: w.osd_map.update(full_ratio=0.97, backfillfull_ratio=0.96),
          "ceph osd set-backfillfull-ratio 0.9 && ceph osd set-full-ratio 0.95", lambda w: w.osd_map.update(full_ratio=0.95)),
@@ -125,11 +148,17 @@ class CheckTests(unittest.TestCase):
         readme = (PLUGIN / "README.md").read_text()
         self.assertEqual([], [check_id for check_id in CHECKS if f"`{check_id}`" not in readme])
 
-    def test_a_large_cluster_needs_few_simulations_to_find_its_one_critical_host(self):
-        world = World(hosts=256)
-        world.osds[77].set(used=1000 * TIB, size=2000 * TIB)
-        self.assertEqual(["h38"], [finding.subject for finding in world.run("LOSS_FULL").findings])
-        self.assertLess(world.simulations, 64)
+    def test_both_loss_checks_share_one_simulation(self):
+        world = World()
+        world.run_all()
+        self.assertEqual([""], world.assessed)
+
+    def test_every_bug_of_a_version_is_shown(self):
+        world = World()
+        world.set_version("16.2.4", "pacific")
+        [finding] = world.run("BAD_RELEASE").findings
+        self.assertEqual("critical", finding.severity)
+        self.assertRegex(finding.advice, "53062 and .*53729")
 
 
 class SafeFixTests(unittest.TestCase):
@@ -156,19 +185,68 @@ class SafeFixTests(unittest.TestCase):
                 finding = world.run(check_id).findings[0]
                 self.assertEqual((None, WAIT_FOR_RECOVERY), (finding.fix, finding.advice))
 
-    def test_unknown_acting_sets_keep_the_command_with_a_warning(self):
-        world = World()
-        world.rbd.update(min_size=1)
-        with patch.object(world, "_model", side_effect=Skip("the file has no placement")):
-            finding = world.run("POOL_MIN_SIZE").findings[0]
-        self.assertEqual(("ceph osd pool set rbd min_size 2", ONLY_IF_CLEAN), (finding.fix, finding.advice))
-
     def test_the_majority_decides_the_unit_of_weights(self):
         world = World(hosts=50)
         world.set_metadata(bluestore_bdev_size=8 * TIB)
         world.set_osds(crush_weight=1)
-        world.osds[7].set(crush_weight=8)
+        world.osds[7].set(crush_weight=3)
         self.assertEqual(["ceph osd crush reweight osd.7 1.00000"], [finding.fix for finding in world.run("OSD_WEIGHT").findings])
+
+    def test_a_weight_that_equals_the_size_is_never_lowered(self):
+        for correct, subject in ((1, "osd.0"), (6, "default~hdd")):
+            world = World()
+            for osd in world.osds[correct:]:
+                osd.set(crush_weight=1)
+            self.assertEqual([(subject, None)], [(finding.subject, finding.fix) for finding in world.run("OSD_WEIGHT").findings])
+
+    def test_the_side_with_less_data_ends_an_overlap_unless_it_would_get_other_media(self):
+        world = World()
+        del world.pools["ec"]
+        world.rbd.update(take="default")
+        self.assertEqual(
+            "ceph osd crush rule create-replicated default-host default host && ceph osd pool set .mgr crush_rule default-host",
+            world.run("RULE_OVERLAP").findings[0].fix)
+        world.osds[0].set(device_class="ssd")
+        self.assertIn("set rbd crush_rule default-host-hdd", world.run("RULE_OVERLAP").findings[0].fix)
+
+    def test_two_hosts_are_named_as_the_obstacle_to_size_3(self):
+        world = World(hosts=2)
+        world.rbd.update(size=2)
+        self.assertEqual("size is 2, and size 3 needs a third host", world.run("POOL_SIZE").findings[0].fact)
+
+    def test_the_minimum_client_starts_the_balancer(self):
+        world = World()
+        world.osd_map.update(require_min_compat_client="jewel")
+        [finding] = world.run("MIN_CLIENT").findings
+        self.assertTrue(finding.moves_data)
+        self.assertIn("balancer", finding.advice)
+
+    def test_pg_num_is_not_changed_on_versions_where_that_exhausts_memory(self):
+        world = World()
+        world.set_version("16.2.10", "pacific")
+        world.rbd.update(pg_num=60)
+        for check_id in ("PG_POWER_OF_TWO", "PG_TOO_FEW"):
+            [finding] = world.run(check_id).findings
+            self.assertIsNone(finding.fix)
+            self.assertIn("53729", finding.advice)
+
+    def test_an_old_osd_that_is_out_is_not_locked_out_unless_it_is_destroyed(self):
+        world = World()
+        world.osd_map.update(require_osd_release="reef")
+        world.osds[2].set(is_in=False)
+        world.osds[2].metadata.update(ceph_version="ceph version 18.2.7 (abc) reef (stable)")
+        [finding] = world.run("UPGRADE_UNFINISHED").findings
+        self.assertIsNone(finding.fix)
+        self.assertIn("osd.2", finding.effect)
+        world.osds[2].state.append("destroyed")
+        self.assertEqual("ceph osd require-osd-release squid", world.run("UPGRADE_UNFINISHED").findings[0].fix)
+
+    def test_the_full_ratio_is_not_lowered_below_an_osd(self):
+        world = World()
+        world.osd_map.update(full_ratio=0.97)
+        world.osds[5].set(used=0.96 * 4 * TIB)
+        [finding] = world.run("FULL_RATIO").findings
+        self.assertEqual((None, "The fix is withheld. At 96.0%, osd.5 would be full at once."), (finding.fix, finding.effect))
 
 
 class StoredFormatTests(unittest.TestCase):
@@ -240,7 +318,7 @@ class FalseAlarmTests(unittest.TestCase):
             "a weight that includes the DB": lambda w: w.osds[0].metadata.update(bluestore_bdev_size=3 * TIB, bluefs_db_size=TIB),
             "more CRUSH tries": lambda w: w.crush["tunables"].update(choose_total_tries=100, profile="unknown"),
             "a global scrub interval": lambda w: w.set_option("global", "osd_deep_scrub_interval", 2419200),
-            "an upgrade in progress": lambda w: w.osds[0].metadata.update(ceph_version="ceph version 20.2.0 (abc) tentacle (stable)"),
+            "an upgrade in progress": lambda w: w.osds[0].metadata.update(ceph_version="ceph version 20.2.4 (abc) tentacle (stable)"),
             "a copy that only pg_temp keeps": lambda w: w.rbd.update(mapped=2),
         }
         for name, change in changes.items():
@@ -266,7 +344,7 @@ class MissingDataTests(unittest.TestCase):
     def test_checks_that_lack_data_are_skipped(self):
         cases = [
             (lambda w: setattr(w, "has_monitors", False), " ".join(CHECKS)),
-            (lambda w: setattr(w, "is_complete", False), "LOSS_FULL LOSS_INACTIVE"),
+            (lambda w: setattr(w, "is_complete", False), "LOSS_FULL LOSS_INACTIVE PG_TOO_LARGE SPACE_AMPLIFICATION"),
             (lambda w: w.source.update(sizes_estimated=True), "LOSS_FULL"),
             (lambda w: w.source.update(kind="snapshot"), "INSECURE_GLOBAL_ID OSD_MAPS_KEPT"),
             (lambda w: w.source.update(known_options="none"),
@@ -274,10 +352,12 @@ class MissingDataTests(unittest.TestCase):
             (lambda w: w.source.update(replica=True),
              "BALANCER_OFF BALANCER_DEVIATION INSECURE_GLOBAL_ID MGR_STANDBY MON_COUNT OSD_MAPS_KEPT"),
             (lambda w: w.osds[0].set(metadata={}, size=None),
-             "BAD_RELEASE HDD_NO_FLASH HOST_MEMORY LOSS_FULL OSD_WEIGHT UPGRADE_UNFINISHED"),
+             "BAD_RELEASE END_OF_LIFE HDD_NO_FLASH HOST_MEMORY HOST_SWAP MIN_ALLOC_SIZE OSD_WEIGHT SECURITY_ADVISORY UPGRADE_UNFINISHED"),
+            (lambda w: w.osds[0].set(max_pgs=None), "PG_TOO_MANY"),
+            (lambda w: w.osds[0].metadata.pop("bluestore_min_alloc_size"), "MIN_ALLOC_SIZE"),
             (lambda w: w.ec.update(unsupported="it uses MSR"), "DOMAIN_COUNT DOMAIN_OSD DOMAIN_WEIGHT"),
             (lambda w: w.rbd.update(acting=2), "LOSS_INACTIVE"),
-            (lambda w: w.set_version("18.2.99", "reef"), "BAD_RELEASE"),
+            (lambda w: w.set_version("18.2.99", "reef"), "BAD_RELEASE SECURITY_ADVISORY"),
             (lambda w: w.mgr_map.update(available_modules=[], modules=["rebalance"]), "BALANCER_OFF"),
         ]
         for change, expected in cases:
@@ -299,8 +379,8 @@ class MissingDataTests(unittest.TestCase):
         self.assertTrue(World().run("OSD_WEIGHT").or_last_known(before).has_passed)
 
     def test_simulations_that_time_out_are_skipped(self):
-        with patch("checkup.checks.losses.SIMULATION_TIMEOUT_S", -1):
-            self.assertIn("not every host", World().run("LOSS_FULL").skipped)
+        with patch("checkup.cluster.ASSESSMENT_TIMEOUT_S", -1):
+            self.assertIn("the simulations took more", World().run("LOSS_FULL").skipped)
 
     def test_a_failing_check_does_not_hide_the_others(self):
         world = World()
@@ -322,9 +402,27 @@ class OutputTests(unittest.TestCase):
         world.set_osds(reweight=0.9)
         results = [world.run("OSD_REWEIGHT"), world.run("POOL_SIZE")]
         self.assertIn("... and 497 more", output.as_text(results))
-        self.assertLess(len(output.as_text(results).splitlines()), 12)
-        self.assertEqual(500, output.as_text(results[:1]).count("# moves data"))
+        self.assertLess(len(output.as_text(results).splitlines()), 15)
+        self.assertEqual(500, len(set(re.findall(r"osd\.\d+", output.as_text(results[:1])))))
         self.assertEqual(500, len(output.as_json(results)["findings"]))
+
+    def test_equal_findings_share_a_line_and_are_muted_one_by_one(self):
+        world = World(hosts=9)
+        world.set_metadata(journal_rotational="1")
+        results = [world.run("HDD_NO_FLASH").without({"HDD_NO_FLASH:h1"}), world.run("POOL_SIZE")]
+        self.assertIn("\n  h0, h2, h3, h4, h5, h6 and 2 more: has 2 HDD OSDs without flash\n", output.as_text(results))
+        self.assertIn("h6, h7, h8: has", output.as_text(results[:1]))
+
+    def test_the_health_of_ceph_has_errors_first_and_is_unknown_without_monitors(self):
+        world = World()
+        world.health.update(
+            A_WARNING={}, MDS_DAMAGE={"severity": "HEALTH_ERR", "summary": {"message": "1 MDSs report damaged metadata"}},
+            MUTED={"muted": True})
+        self.assertEqual(
+            "Ceph health: HEALTH_ERR\n  MDS_DAMAGE: 1 MDSs report damaged metadata\n  A_WARNING\n\n",
+            output.health_as_text(read_health(world.cluster())))
+        world.has_monitors = False
+        self.assertEqual("Ceph health: unknown\n\n", output.health_as_text(read_health(world.cluster())))
 
     def test_names_are_quoted_and_cannot_control_the_terminal(self):
         world = World()

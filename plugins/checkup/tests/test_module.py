@@ -24,7 +24,7 @@ class FileTests(unittest.TestCase):
 
     def test_a_snapshot_has_options_sizes_and_managers(self):
         report = self.check(SAMPLES / "format-1.snapshot", "--mute", "MON_COUNT:cluster,POOL_SIZE")
-        self.assertEqual(["findings", "skipped"], list(report))
+        self.assertEqual(["findings", "skipped", "health"], list(report))
         self.assertFalse(ids(report["skipped"]) & {"MGR_STANDBY", "BALANCER_OFF", "SCRUB_INTERVAL", "LOSS_FULL"})
         self.assertFalse(ids(report["findings"]) & {"MON_COUNT", "POOL_SIZE"})
 
@@ -50,7 +50,10 @@ class ManagerTests(unittest.TestCase):
 
     def test_the_schedule_publishes_results_that_survive_a_failover_and_a_reload(self):
         cluster = self.cluster
-        self.assertEqual([], [finding for finding in cluster.json("checkup")["findings"] if finding["severity"] != "info"])
+        # The only risk of this cluster is real, as test_the_predicted_loss_of_one_osd_comes_true shows.
+        serious = [finding for finding in cluster.json("checkup")["findings"] if finding["severity"] != "info"]
+        self.assertEqual({("LOSS_FULL", "osd")}, {(finding["id"], finding["subject"].partition(".")[0]) for finding in serious})
+        cluster.ceph("checkup mute LOSS_FULL")
         cluster.ceph("osd pool set rbd min_size 1")
         cluster.ceph("osd pool set fsdata min_size 1")
         cluster.advance("23h")
@@ -76,6 +79,16 @@ class ManagerTests(unittest.TestCase):
         self.assertEqual((0, None), self.published())
         self.assertRaisesRegex(ClusterError, "no check 'TYPO'", cluster.ceph, "checkup mute TYPO")
         self.assertRaisesRegex(ClusterError, "is not muted", cluster.ceph, "checkup unmute POOL_SIZE")
+
+    def test_the_predicted_loss_of_one_osd_comes_true(self):
+        cluster = self.cluster
+        finding = cluster.json("checkup LOSS_FULL")["findings"][0]
+        cluster.ceph("osd set-full-ratio 0.995")
+        cluster.ceph("osd set-backfillfull-ratio 0.99")
+        cluster.ceph(f"osd out {finding['subject']}")
+        cluster.finish_backfill()
+        fullest = max(cluster.json("osd df")["nodes"], key=lambda osd: osd["utilization"])
+        self.assertIn(f"fills {fullest['name']} to {fullest['utilization']:.1f}%", finding["reason"])
 
     def test_predicted_losses_come_true(self):
         cluster = self.cluster

@@ -2,6 +2,7 @@
 
 import errno
 import json
+from datetime import datetime
 from types import SimpleNamespace
 from unittest.mock import Mock
 
@@ -12,6 +13,13 @@ from checkup.findings import CHECKS
 from checkup.report import run_check
 
 TIB = 1 << 40
+
+
+def failure(failure_type, name, stopped_pgs=0, is_expected=True, fullest=None, pool="rbd"):
+    return {
+        "type": failure_type, "name": name, "stopped_pgs": stopped_pgs, "pools": [pool] if stopped_pgs else [], "is_expected": is_expected,
+        "fullest_osd": fullest and 1, "fullest": fullest,
+    }
 
 
 class Item:
@@ -34,7 +42,7 @@ class World:
         self.add_pool(".mgr", pg_num=1, pg_autoscale_mode="on")
         self.osd_map = {
             "epoch": 5000, "flags": "sortbitwise", "nearfull_ratio": 0.85000002, "backfillfull_ratio": 0.89999997, "full_ratio": 0.94999998,
-            "require_min_compat_client": "luminous", "require_osd_release": "reef", "pg_upmap_items": [],
+            "require_min_compat_client": "luminous", "require_osd_release": "squid", "pg_upmap_items": [],
         }
         self.crush = {"tunables": dict(JEWEL_TUNABLES), "choose_args": {}}
         self.source = {"kind": "cluster", "replica": False, "sizes_estimated": False, "known_options": "all"}
@@ -49,7 +57,10 @@ class World:
         self.oldest_epoch = 4400
         self.is_complete = True
         self.has_monitors = True
-        self.simulations = 0
+        self.failures = []
+        self.assessment_of = lambda script: {}
+        self.assessed = []
+        self.today = datetime(2026, 12, 1)
         self.log = Mock()
 
     def add_hosts(self, number):
@@ -57,17 +68,18 @@ class World:
             host = f"h{osd // 2}"
             metadata = {
                 "hostname": host, "mem_total_kb": str(16 << 20), "rotational": "1", "journal_rotational": "0",
-                "bluestore_bdev_size": str(4 * TIB), "ceph_version": "ceph version 18.2.7 (abc) reef (stable)",
+                "bluestore_bdev_size": str(4 * TIB), "ceph_version": "ceph version 19.2.6 (abc) squid (stable)",
+                "mem_swap_kb": "0", "osd_objectstore": "bluestore", "bluestore_min_alloc_size": "4096",
             }
             self.osds.append(Item(
                 id=osd, is_in=True, reweight=1, crush_weight=4.0, device_class="hdd", size=4 * TIB, used=2 * TIB, state=["up"],
-                is_up=True, location={"host": host, "root": "default"}, metadata=metadata))
+                is_up=True, max_pgs=750, location={"host": host, "root": "default"}, metadata=metadata))
 
     def add_pool(self, name, **fields):
         self.pools[name] = {
             "pool_name": name, "type": 1, "size": 3, "min_size": 2, "k": 1, "pg_num": 8, "flags_names": "hashpspool",
             "pg_autoscale_mode": "off", "take": "default~hdd", "domain": "host", "per_domain": 1, "shard_bytes": 1,
-            "state": "active+clean", **fields,
+            "state": "active+clean", "amplification": 1, **fields,
         }
         return self.pools[name]
 
@@ -90,12 +102,15 @@ class World:
         for osd in self.osds:
             osd.location = {"host": osd.location["host"], "rack": f"r{osd.id // 2 % number}", "root": "default"}
 
-    def run(self, check_id):
-        return run_check(check_id, Cluster(self, self._model), self.log)
+    def run(self, check_id, **arguments):
+        return run_check(check_id, self.cluster(), self.log, **arguments)
 
     def run_all(self):
-        cluster = Cluster(self, self._model)
+        cluster = self.cluster()
         return [run_check(check_id, cluster, self.log) for check_id in CHECKS]
+
+    def cluster(self):
+        return Cluster(self, self._model, lambda: self.today)
 
     # The methods of MgrModule that checks use.
 
@@ -107,11 +122,12 @@ class World:
         filesystem = {"mdsmap": {"fs_name": "fs", "info": dict(enumerate(self.ranks))}}
         return {
             "data_source": self.source,
-            "health": {"json": json.dumps({"checks": self.health})},
+            "health": {"json": json.dumps({"status": "HEALTH_ERR" if self.health else "HEALTH_OK", "checks": self.health})},
             "osd_map": {**self.osd_map, "pools": list(self.pools.values()), "osds": osds},
             "osd_map_crush": {**self.crush, "rules": rules, "buckets": [{"id": bucket, "name": bucket} for bucket in self._buckets()]},
             "osd_metadata": {str(osd.id): osd.metadata for osd in self.osds},
             "mon_map": {"mons": [{"name": monitor} for monitor in self.monitors]},
+            "pool_stats": {"pool_stats": [self._pool_stats(pool) for pool in self.pools.values()]},
             "mgr_map": self.mgr_map,
             "fs_map": {"standbys": self.mds_standbys, "filesystems": [filesystem]},
         }[name]
@@ -130,6 +146,11 @@ class World:
         else:
             result.complete(0, json.dumps(list(self.options.values())), "")
 
+    def _pool_stats(self, pool):
+        stored = pool["shard_bytes"] * pool["pg_num"] * pool["k"]
+        allocated = stored * pool["size"] / pool["k"] * pool["amplification"]
+        return {"poolid": pool["pool_name"], "stat_sum": {"num_bytes": stored}, "store_stats": {"allocated": allocated}}
+
     def _buckets(self):
         buckets = {"default": Item(name="default", type="root", crush_weight=0, osds=[])}
         for osd in self.osds:
@@ -143,7 +164,7 @@ class World:
         pools = {name: self._place(name, pool) for name, pool in self.pools.items()}
         return SimpleNamespace(
             is_complete=self.is_complete, osds=dict(enumerate(self.osds)), buckets=self._buckets(), pools=pools,
-            pgs=[pg for pool in pools.values() for pg in pool.pgs], what_if=self._what_if)
+            pgs=[pg for pool in pools.values() for pg in pool.pgs], assess=self._assess)
 
     def _place(self, name, fields):
         """Deals the PGs to consecutive hosts, or to consecutive OSDs for the failure domain 'osd'."""
@@ -153,7 +174,7 @@ class World:
             bucket_of=[osd.location.get(domain) for osd in self.osds])
         pool = Item(
             name=name, rule=name, size=size, min_size=fields["min_size"], is_erasure=fields["type"] == 3, data_shards=fields["k"], pgs=[],
-            unsupported=fields.get("unsupported"), limits=[] if domain == "osd" else [limit],
+            id=name, unsupported=fields.get("unsupported"), limits=[] if domain == "osd" else [limit],
             allowed=[frozenset(range(len(self.osds)))] * size)
         step = 1 if domain == "osd" else 2
         for seed in range(fields["pg_num"]):
@@ -162,11 +183,12 @@ class World:
             pool.pgs.append(Item(pool=pool, mapped=mapped, acting=acting, state=fields["state"], shard_bytes=fields["shard_bytes"]))
         return pool
 
-    def _what_if(self, out):
-        """Spreads the lost data evenly."""
-        self.simulations += 1
-        lost = set(out)
-        left = [osd for osd in self.osds if osd.id not in lost]
-        share = sum(self.osds[osd].used for osd in lost) / len(left)
-        moves = [SimpleNamespace(target=osd.id) for osd in left]
-        return SimpleNamespace(moves=moves, projected={osd.id: osd.used + share for osd in left})
+    def _assess(self, script, rebuilds):
+        """Simulates nothing: a test supplies the host's result. test_replica.py uses the real one."""
+        self.assessed.append(script)
+        state = {"fullest_osd": 4, "fullest": 0.61, "failures": self.failures}
+        return {
+            "verdict": "safe", "reasons": [], "steps": [{"is_simulated": script.startswith("ceph osd")}], "shards_moved": 0,
+            "bytes_moved": 0, "bytes_moved_if_held": 0, "dropped_upmaps": 0, "before": state, "after": state,
+            **self.assessment_of(script),
+        }
