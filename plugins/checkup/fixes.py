@@ -52,7 +52,7 @@ class FixGuard:
         return [by_subject[finding.subject] for finding in findings]
 
     def _review_one(self, finding: Finding) -> Finding:
-        if not finding.fix or not (finding.moves_data or _changes_osd_map(finding.fix)):
+        if not finding.fix or not (finding.moves_data or _can_affect_placement(finding.fix)):
             return finding
         if obstacle := self._over_budget(finding.fix) or self._obstacle(finding.fix):
             return self._withhold(finding, obstacle)
@@ -98,9 +98,11 @@ class FixGuard:
         return finding.withheld(obstacle.reason, obstacle.remedy)
 
 
-def _changes_osd_map(fix: str) -> bool:
+def _can_affect_placement(fix: str) -> bool:
+    """'osd require-osd-release' moves no PG, and the monitors judge it by their own features, which a copy of the OSD map lacks."""
     words = shlex.split(fix)
-    return ("ceph", "osd") in zip(words, words[1:])
+    commands = zip(words, words[1:], words[2:])
+    return any(tool == "ceph" and group == "osd" and name != "require-osd-release" for tool, group, name in commands)
 
 
 def _judge(assessment: Json) -> Optional[Obstacle]:

@@ -88,6 +88,11 @@ class GuardTests(unittest.TestCase):
             self.assertEqual(4, len(self.world.assessed))
             self.assertTrue(all(finding.fix for finding in self.world.run("OSD_REWEIGHT", is_selected=True).findings))
 
+    def test_finishing_an_upgrade_needs_no_assessment(self):
+        self.world.osd_map.update(require_osd_release="reef")
+        self.assertTrue(self.world.run("UPGRADE_UNFINISHED").findings[0].fix)
+        self.assertEqual([], self.world.assessed)
+
     def test_a_fix_that_cannot_be_simulated_says_so(self):
         self.world.set_option("mgr", "mgr/balancer/active", "false")
         self.assertEqual("The data that it moves cannot be simulated.", self.world.run("BALANCER_OFF").findings[0].effect)
