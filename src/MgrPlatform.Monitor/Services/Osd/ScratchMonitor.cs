@@ -21,11 +21,13 @@ public sealed class ScratchMonitor : IDisposable
 {
     private const int MaxRetries = 4;
 
+    private static readonly EntityName Admin = new(EntityType.Client, "admin");
+
     private readonly MemoryMonitorStore _store = new();
     private readonly OsdMapService _service;
     private readonly Dictionary<string, MonitorCommand> _commands;
     private readonly MonitorSession _session = new(
-        0, new EntityName(EntityType.Client, "admin"), 0, EntityAddressVector.Empty, EntityAddress.None, Features.Default, MonitorCaps.AllowAll);
+        0, Admin, 0, EntityAddressVector.Empty, EntityAddress.None, Features.Default, MonitorCaps.AllowAll);
 
     /// <param name="options">The options that the cluster's monitors have.</param>
     public ScratchMonitor(OsdMap map, IEnumerable<KeyValuePair<string, string>> options)
