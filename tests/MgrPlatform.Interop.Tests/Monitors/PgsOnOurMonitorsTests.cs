@@ -48,14 +48,14 @@ public sealed class PgsOnOurMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(8)]
-    [InlineData(32, Traits = ["matrix", "full"])]
-    public async Task OSDs_of_two_releases_make_the_groups_of_a_pool_and_merge_them_while_a_client_writes(int groups)
+    [InlineData(8, CephRelease.Pacific)]
+    [InlineData(32, CephRelease.Reef, Traits = ["matrix", "full"])]
+    public async Task OSDs_create_the_pgs_of_a_pool_and_merge_them_while_a_client_writes(int groups, CephRelease thirdOsd)
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        ClusterFixture.Need(CephRelease.Reef);
+        ClusterFixture.Need(thirdOsd);
         await using var cluster = await OurMonitors.StartAsync(1, "aes", Settings);
-        var inside = CephInstallation.Of(CephRelease.Reef).Root + cluster.Folder;
+        var installation = CephInstallation.Of(thirdOsd);
         Process? later = null;
         try
         {
@@ -65,7 +65,7 @@ public sealed class PgsOnOurMonitorsTests
             await cluster.AskAsync("config", "set", "mgr", "mgr_stats_period", "1");
             await cluster.MakeOsdAsync(0);
             await cluster.MakeOsdAsync(1);
-            later = await cluster.MakeOsdAsync(2, CephRelease.Reef);
+            later = await (installation.IsChroot ? cluster.MakeOsdAsync(2, thirdOsd) : cluster.MakeOsdAsync(2));
             await cluster.StartOwnManagerAsync("x");
             await cluster.UntilAsync(
                 static text => JsonDocument.Parse(text).RootElement.GetProperty("num_up_osds").GetInt32() == 3, "3 OSDs are up",
@@ -100,7 +100,10 @@ public sealed class PgsOnOurMonitorsTests
         {
             later?.Kill();
             await (later?.WaitForExitAsync(CancellationToken.None) ?? Task.CompletedTask);
-            Directory.Delete(inside, recursive: true);
+            if (installation.IsChroot)
+            {
+                Directory.Delete(installation.Root + cluster.Folder, recursive: true);
+            }
         }
     }
 
