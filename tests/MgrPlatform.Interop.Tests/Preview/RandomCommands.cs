@@ -3,7 +3,8 @@ using static System.FormattableString;
 namespace MgrPlatform.Interop.Tests.Preview;
 
 /// <summary>Seeded commands that change placement. Many name something that does not exist, or are invalid for another reason.</summary>
-internal sealed class RandomCommands(int seed)
+/// <param name="hasWeightSets">Whether they change weight sets or the tree. With both, ceph-mon 16.2 fails an assertion.</param>
+internal sealed class RandomCommands(int seed, bool hasWeightSets)
 {
     public const int Osds = 18;
 
@@ -46,26 +47,32 @@ internal sealed class RandomCommands(int seed)
         yield return "osd pool create coded 16 16 erasure small";
     }
 
-    public string Next() => Pick(
+    public string Next() => _random.Next(4) > 0 ? Common() : hasWeightSets ? WeightSetChange() : TreeChange();
+
+    private string TreeChange() => Pick(
+        $"osd crush set {Osd} {Weight} root=default host={Host}",
+        $"osd crush move {Host} root=default rack={Rack}",
+        $"osd crush move {Osd} host={Host}",
+        $"osd crush rm {Pick(Osd, Host)}",
+        $"osd crush add-bucket {Host} host",
+        $"osd crush rename-bucket {Host} {Host}");
+
+    private string WeightSetChange() => Pick(
+        $"osd crush weight-set {Pick("create-compat", "create-compat", "rm-compat", $"create {Pool} flat")}",
+        $"osd crush weight-set {Pick("reweight-compat", $"reweight {Pool}")} {Osd} {Weight}");
+
+    private string Common() => Pick(
         $"osd out {Osd}",
         $"osd in {Osd} {Osd}",
         $"osd reweight {Osd} {Share}",
         $"osd primary-affinity {Osd} {Share}",
         $"osd crush reweight {Osd} {Weight}",
         $"osd crush reweight-subtree {Host} {Weight}",
-        $"osd crush set {Osd} {Weight} root=default host={Host}",
-        $"osd crush move {Host} root=default rack={Rack}",
-        $"osd crush move {Osd} host={Host}",
-        $"osd crush rm {Pick(Osd, Host)}",
-        $"osd crush add-bucket {Host} host",
-        $"osd crush rename-bucket {Host} {Host}",
         $"osd crush rm-device-class {Osd}",
         $"osd crush set-device-class {Class} {Osd}",
         $"osd crush rule create-replicated {Rule} default {Pick("osd", "host", "rack")} {Pick(Class, "")}",
         $"osd crush rule rm {Rule}",
         $"osd crush tunables {Pick("firefly", "hammer", "optimal")}",
-        $"osd crush weight-set {Pick("create-compat", "create-compat", "rm-compat", $"create {Pool} flat")}",
-        $"osd crush weight-set {Pick("reweight-compat", $"reweight {Pool}")} {Osd} {Weight}",
         $"osd pg-upmap-items {Pg} {Osd} {Osd}",
         $"osd pg-upmap-items {Pg} {Osd} {Osd} {Osd} {Osd}",
         $"osd pg-upmap {Pg} {Osd} {Osd} {Osd}",

@@ -19,6 +19,8 @@ public sealed class SimulatedCommandsTests
     private const int Scripts = 40;
     private const int CommandsPerScript = 6;
 
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+
     private ClusterClient _client = null!;
     private CommandTable _table = CommandTable.Empty;
 
@@ -43,7 +45,7 @@ public sealed class SimulatedCommandsTests
         await using var client = _client = await RealClient.ConnectAsync(cluster);
         using var described = JsonDocument.Parse((await SendJsonAsync("""{"prefix":"get_command_descriptions"}""")).Output);
         _table = CommandDescriptions.FromJson(described.RootElement).Table;
-        var commands = new RandomCommands(seed);
+        var commands = new RandomCommands(seed, hasWeightSets: seed % 2 == 0);
         foreach (var command in commands.Setup())
         {
             Assert.Equal((command, 0), (command, (await SendAsync(command)).Code));
@@ -101,6 +103,7 @@ public sealed class SimulatedCommandsTests
         {
             var simulated = Simulate(simulator, command);
             var real = await SendAsync(command);
+            Assert.True(real.Code != -Errno.TimedOut, $"ceph-mon stopped responding at '{command}'");
             refused += real.IsSuccess ? 0 : 1;
             var wrong = MappingsOf(simulator.Map).Zip(MappingsOf(await GetMapAsync())).Where(static pair => pair.First != pair.Second);
             if (simulated.Code != real.Code || wrong.Any())
@@ -121,5 +124,5 @@ public sealed class SimulatedCommandsTests
         return binding.Command is { } json ? await SendJsonAsync(json.ToJsonString()) : CommandResult.Failure(Errno.Invalid, binding.Error);
     }
 
-    private Task<CommandResult> SendJsonAsync(string json) => _client.Monitors.CommandAsync(json, default, RealClient.Limit, Token);
+    private Task<CommandResult> SendJsonAsync(string json) => _client.Monitors.CommandAsync(json, default, Limit, Token);
 }

@@ -14,7 +14,7 @@ internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposab
     [
         "osd lost", "osd force-create-pg", "osd blocklist", "osd blacklist", "osd tier", "osd pg-temp", "osd primary-temp",
         "osd pool set-quota", "osd pool rmsnap", "osd pool force-remove-snap", "osd pool application disable", "osd pool application rm",
-        "osd require-osd-release", "osd set-require-min-compat-client",
+        "osd set-require-min-compat-client",
     ];
 
     /// <summary>The autoscaler acts on most of these later.</summary>
@@ -81,6 +81,11 @@ internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposab
         if (prefix is "osd purge" or "osd destroy")
         {
             return new(Reply: Remove(prefix, command));
+        }
+
+        if (prefix == "osd require-osd-release")
+        {
+            return new(Gap: "it depends on the versions of the daemons");
         }
 
         if (!_monitor.Handles(prefix))

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace MgrPlatform.Plugins.Preview.Tests;
+
+public sealed class AssessmentTextTests
+{
+    private const string State = """
+        {"inactive_pgs": 0, "degraded_pgs": 0, "fullest_osd": 1, "fullest": 0.5, "most_pgs": 9, "free": {"rbd": 1024}, "space": [],
+         "failures_checked": {"host": 3}, "failures": []}
+        """;
+
+    private readonly JsonNode _assessment = JsonNode.Parse($$"""
+        {"verdict": "safe", "reasons": [], "steps": [], "new_osds": [], "shards_moved": 2, "bytes_moved": 4096, "bytes_moved_if_held": 4096,
+         "dropped_upmaps": 0, "before": {{State}}, "after": {{State}} }
+        """)!;
+
+    private string Text => new AssessmentText(JsonElement.Parse(_assessment.ToJsonString())).Format();
+
+    [Fact]
+    public void Unknown_sizes_are_not_shown_as_zero()
+    {
+        _assessment["bytes_moved"] = null;
+        _assessment["after"]!["fullest_osd"] = null;
+        _assessment["after"]!["free"]!["rbd"] = null;
+
+        Assert.Matches("Data to move: unknown in 2 shards", Text);
+        Assert.Matches(@"Fullest OSD +50.0% \(osd.1\) +unknown\n", Text);
+        Assert.Matches("Failures survived: host +3 of 3 +at most 3 of 3\n", Text);
+        Assert.Matches("Free: rbd +1.0 KiB +unknown\n", Text);
+    }
+
+    [Fact]
+    public void Hold_is_mentioned_only_if_it_moves_much_less()
+    {
+        Assert.DoesNotMatch("hold", Text);
+
+        _assessment["bytes_moved_if_held"] = 1024;
+
+        Assert.Matches("With 'rebalance hold', only about 1.0 KiB would move", Text);
+    }
+
+    [Fact]
+    public void A_long_script_lists_only_the_steps_that_change_the_verdict()
+    {
+        _assessment["steps"] = new JsonArray([.. Enumerable.Range(1, 100).Select(static line => new JsonObject
+        {
+            ["line"] = line,
+            ["command"] = "x",
+            ["reply"] = "",
+            ["is_simulated"] = line != 100,
+            ["verdict"] = line < 70 ? "safe" : "unsafe",
+        })]);
+
+        Assert.Matches("REPLY\n1 +safe +x *\n70 +unsafe +x *\n100 +not simulated +x *\n$", Text);
+    }
+}
