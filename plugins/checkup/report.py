@@ -54,7 +54,7 @@ class Report(NamedTuple):
 def read_health(cluster: Cluster) -> Optional[Json]:
     try:
         cluster.require_monitors()
-        return _without_own_schedule(cluster.health)
+        return cluster.health
     except Skip:
         return None
 
@@ -72,16 +72,6 @@ def run_check(check_id: str, cluster: Cluster, log: logging.Logger, mutes: Abstr
         reason = f"Its assessment failed with {type(error).__name__}: {error}."
         findings = [finding.withheld(reason, None) if finding.fix else finding for finding in result.findings]
     return result._replace(findings=findings, should_retry=result.should_retry or guard.should_retry)
-
-
-def _without_own_schedule(health: Json) -> Json:
-    """'mgrp run' starts no schedules, and adds a warning about that to a cluster that may be healthy."""
-    others = dict(health["checks"])
-    message = others.pop("MGR_MODULE_SCHEDULE", {}).get("summary", {}).get("message", "")
-    if not (message.startswith("Module 'checkup'") and "'mgrp run' exits" in message):
-        return health
-    has_others = any(not entry.get("muted") for entry in others.values())
-    return {**health, "checks": others, "status": health["status"] if has_others else "HEALTH_OK"}
 
 
 def _find(check_id: str, cluster: Cluster, log: logging.Logger) -> Result:

@@ -424,12 +424,6 @@ class OutputTests(unittest.TestCase):
         world.has_monitors = False
         self.assertEqual("Ceph health: unknown\n\n", output.health_as_text(read_health(world.cluster())))
 
-    def test_the_schedule_that_mgrp_run_cannot_start_is_not_the_health_of_ceph(self):
-        world = World()
-        for cause, is_shown in (("'mgrp run' exits after one command", False), ("the disk is full", True)):
-            world.health.update(MGR_MODULE_SCHEDULE={"summary": {"message": f"Module 'checkup' has a failing schedule 'scan': {cause}"}})
-            self.assertEqual(is_shown, output.health_as_text(read_health(world.cluster())) != "Ceph health: HEALTH_OK\n\n")
-
     def test_names_are_quoted_and_cannot_control_the_terminal(self):
         world = World()
         name = "it's $HOME; \x1b[2J"

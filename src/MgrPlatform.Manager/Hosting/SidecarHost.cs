@@ -41,7 +41,13 @@ public sealed class SidecarHost : IAsyncDisposable
         };
         settings.Load(_backend, options);
         _services = new ServiceCollection()
-            .AddSingleton(options.Host with { IsSidecar = true, ObservesByDefault = !options.Acts, CommandLine = options.CommandLine })
+            .AddSingleton(options.Host with
+            {
+                IsSidecar = true,
+                RunsSchedules = options.StoreDirectory is not null,
+                ObservesByDefault = !options.Acts,
+                CommandLine = options.CommandLine,
+            })
             .AddSingleton<IModuleBackend>(_backend)
             .AddSingleton(TimeProvider.System)
             .AddSingleton(loggers)

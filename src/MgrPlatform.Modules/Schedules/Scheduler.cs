@@ -130,7 +130,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
 
     private void TickAll()
     {
-        foreach (var agent in _modules.All)
+        foreach (var agent in _modules.All.Where(_ => _env.Options.RunsSchedules))
         {
             foreach (var schedule in agent.Current?.Declarations.All<ScheduleDeclaration>() ?? [])
             {

@@ -75,6 +75,9 @@ public sealed record ModuleHostOptions
     /// <summary>The cluster's managers are separate from this host: they have their own modules, and never take over from it.</summary>
     public bool IsSidecar { get; init; }
 
+    /// <summary>False for a host that exits after one command.</summary>
+    public bool RunsSchedules { get; init; } = true;
+
     /// <summary>What an operator types in a shell before a command of this host or its modules.</summary>
     public string CommandLine { get; init; } = "ceph";
 
