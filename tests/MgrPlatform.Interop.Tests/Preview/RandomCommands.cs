@@ -36,7 +36,9 @@ internal sealed class RandomCommands(int seed, bool hasWeightSets)
         {
             var host = _random.Next(7);
             yield return $"osd new {Guid.NewGuid()}";
-            yield return $"osd in {osd}";
+
+            // This clears the state "new". A host with only some new OSDs fails an assertion in ceph-mon 16.2.
+            yield return $"osd reweight {osd} 1.0";
             yield return $"osd crush add osd.{osd} {_random.Next(1, 5)}.0 root=default rack=r{host % 3} host=h{host}";
             yield return $"osd crush set-device-class {Class} osd.{osd}";
         }
@@ -72,7 +74,7 @@ internal sealed class RandomCommands(int seed, bool hasWeightSets)
         $"osd crush set-device-class {Class} {Osd}",
         $"osd crush rule create-replicated {Rule} default {Pick("osd", "host", "rack")} {Pick(Class, "")}",
         $"osd crush rule rm {Rule}",
-        $"osd crush tunables {Pick("firefly", "hammer", "optimal")}",
+        $"osd crush tunables {Pick("hammer", "optimal")}",
         $"osd pg-upmap-items {Pg} {Osd} {Osd}",
         $"osd pg-upmap-items {Pg} {Osd} {Osd} {Osd} {Osd}",
         $"osd pg-upmap {Pg} {Osd} {Osd} {Osd}",

@@ -57,10 +57,24 @@ internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposab
         { NeedsShell: true } => new(Gap: "it needs a shell"),
         { Words: ["-s" or "--status" or "-w" or "--watch"] } => new(),
         _ when command.Words.Any(static word => word is "-i" or "--in-file") => new(Gap: "it reads a file"),
+        { Words: ["osd", "crush" or "purge", ..] } => EditCrush(command.Words, input),
         _ => Run(command.Words, input),
     };
 
     public void Dispose() => _monitor.Dispose();
+
+    /// <summary>Our monitors cannot change the older kinds of bucket, but Ceph's can.</summary>
+    private Outcome EditCrush(IReadOnlyList<string> words, ReadOnlyMemory<byte> input)
+    {
+        try
+        {
+            return Run(words, input);
+        }
+        catch (CommandException error) when (Math.Abs(error.Errno) == Errno.NotSupported)
+        {
+            return new(Gap: $"of a limit of the simulation: {error.Message}");
+        }
+    }
 
     private Outcome Run(IReadOnlyList<string> words, ReadOnlyMemory<byte> input)
     {

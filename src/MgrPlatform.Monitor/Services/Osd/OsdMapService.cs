@@ -85,6 +85,9 @@ public sealed class OsdMapService : PaxosService
     /// <summary>As this monitor was started, with what the operator has configured since.</summary>
     internal OsdMapOptions Options => Monitor.Options.Osds;
 
+    /// <summary>Whether an invalid upmap is accepted and then dropped, as by ceph-mon, instead of being refused.</summary>
+    internal bool AcceptsInvalidUpmaps { get; init; }
+
     /// <summary>The next epoch. At the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
     internal PendingOsdMap Pending => _pending ?? throw new InvalidOperationException("the OSD map has no pending changes here");
 

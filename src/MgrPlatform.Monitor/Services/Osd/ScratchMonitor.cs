@@ -43,7 +43,7 @@ public sealed class ScratchMonitor : IDisposable
             IsReadable = true,
         };
         context.Configure(MonitorSettings.Unset.With(ConfigLevel.Monitor, options));
-        _service = new OsdMapService(context);
+        _service = new OsdMapService(context) { AcceptsInvalidUpmaps = true };
         context.Services = [_service];
         _commands = _service.Commands.Where(static command => command.WriteHandler is not null).ToDictionary(static one => one.Prefix);
         _store.Apply(_service.Seed(map.Epoch, WireWriter.Encode(map, OsdReleases.Encoding(map.Daemons.RequireOsdRelease))));

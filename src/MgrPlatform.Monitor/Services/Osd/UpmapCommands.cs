@@ -162,7 +162,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         return CommandOutcome.AfterCommit("cleared all pg_upmap_primary mappings");
     }
 
-    private string? FindFault(PgId pg) => new UpmapCheck(Pending.Placement.View()).Judge(pg).Fault;
+    private string? FindFault(PgId pg) => service.AcceptsInvalidUpmaps ? null : new UpmapCheck(Pending.Placement.View()).Judge(pg).Fault;
 
     private static CommandException Refused(PgId pg, IEnumerable<int> osds, string said, string fault) => new(
         Errno.Invalid,
