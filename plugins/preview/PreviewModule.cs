@@ -72,8 +72,13 @@ public sealed class PreviewModule : MgrModule
         var isEstimated = source?.Root.GetProperty("sizes_estimated").GetBoolean() == true;
         var note = isEstimated ? "The sizes in a report are estimates, so check the result on the cluster or on a snapshot." : "";
         var output = context.WantsData ? assessment.GetRawText() + "\n" : new AssessmentText(assessment).Format();
-        return assessment.GetProperty("verdict").ValueEquals("unsafe")
-            ? new CommandReply(-ErrorCode.Canceled, output, $"the change is unsafe. {note}".TrimEnd())
-            : CommandReply.Success(output, note);
+        if (!assessment.GetProperty("verdict").ValueEquals("unsafe"))
+        {
+            return CommandReply.Success(output, note);
+        }
+
+        // The console shows only the status of a failed command.
+        var reason = assessment.GetProperty("reasons")[0].GetProperty("text");
+        return new CommandReply(-ErrorCode.Canceled, output, $"the change is unsafe. {reason} {note}".TrimEnd());
     }
 }
