@@ -23,7 +23,8 @@ public sealed class PreviewTests
     [Fact]
     public async Task A_preview_changes_nothing_and_is_the_same_after_a_failover()
     {
-        await using var cluster = await TestCluster.StartAsync(static options => options with { IsHeld = false, Osds = 24, Pgs = 256 });
+        await using var cluster = await TestCluster.StartAsync(
+            static options => options with { IsHeld = false, Managers = 2, Osds = 24, Pgs = 256 });
         await cluster.EnableAsync("preview");
         var tree = await cluster.AskAsync("osd tree");
 

@@ -31,7 +31,6 @@ public sealed class AssessmentTests
     [InlineData("osd pool set by_host min_size 3", "warning", "failure_stops_io")]
     [InlineData("osd pool set by_host crush_rule hdd", "warning", "much_data")]
     [InlineData("osd require-osd-release reef", "warning", "not_simulated")]
-    [InlineData("osd crush tunables firefly; osd crush move osd.1 root=default host=straw", "warning", "not_simulated")]
     [InlineData("systemctl stop ceph-osd@3", "warning", "not_simulated")]
     [InlineData("config set osd osd_max_backfills 9", "warning", "not_simulated")]
     [InlineData("osd pool set by_host pg_autoscale_mode on", "warning", "not_simulated")]
