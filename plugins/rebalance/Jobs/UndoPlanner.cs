@@ -3,7 +3,7 @@ using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Rebalance.Jobs;
 
-/// <summary>Reverses a journal. A PG that somebody else has remapped since then stays as it is.</summary>
+/// <summary>Reverses a journal. A PG that another client has remapped since then stays as it is.</summary>
 internal static class UndoPlanner
 {
     /// <param name="drained">OSDs that must not get data back.</param>

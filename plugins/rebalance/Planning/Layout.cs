@@ -6,7 +6,7 @@ namespace MgrPlatform.Plugins.Rebalance.Planning;
 internal sealed class Layout
 {
     /// <summary>
-    /// Somebody is emptying an OSD that has about half of the usual weight per byte or less, or is filling it slowly. The reweights that
+    /// An OSD with about half of the usual weight per byte or less is being emptied or filled slowly. The reweights that
     /// <c>osd reweight-by-utilization</c> leaves are higher.
     /// </summary>
     private const double MinRelativeWeight = 0.55;

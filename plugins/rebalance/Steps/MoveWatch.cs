@@ -7,7 +7,7 @@ namespace MgrPlatform.Plugins.Rebalance.Steps;
 /// <summary>What became of the moves that a job has started. Immutable.</summary>
 internal sealed class MoveWatch(ImmutableDictionary<string, MoveWatch.Entry> entries)
 {
-    /// <summary>The monitors also remove an upmap for good reasons, such as an OSD that is marked out, but only once.</summary>
+    /// <summary>The monitors also remove an upmap for valid reasons, such as an OSD that is marked out, but only once.</summary>
     private const int MaxReverts = 2;
 
     private static readonly TimeSpan PeeringTimeout = TimeSpan.FromMinutes(1);
@@ -24,7 +24,7 @@ internal sealed class MoveWatch(ImmutableDictionary<string, MoveWatch.Entry> ent
         Copying,
         Finished,
 
-        /// <summary>Somebody else has restored the old mapping.</summary>
+        /// <summary>Another client has restored the old mapping.</summary>
         Reverted,
     }
 
@@ -35,7 +35,7 @@ internal sealed class MoveWatch(ImmutableDictionary<string, MoveWatch.Entry> ent
         var next = entries.ToBuilder();
         foreach (var move in sent)
         {
-            // A cancellation is never taken back, but somebody else can revert it too.
+            // A cancellation is never taken back, but another client can revert it too.
             var phase = move.IsCancellation ? Phase.Finished : Phase.Peering;
             next[move.Pg] = new Entry(move, phase, time, next.GetValueOrDefault(move.Pg)?.Reverts ?? 0);
         }
@@ -77,7 +77,7 @@ internal sealed class MoveWatch(ImmutableDictionary<string, MoveWatch.Entry> ent
         }
     }
 
-    /// <summary>A PG whose upmap somebody else keeps removing.</summary>
+    /// <summary>A PG whose upmap another client keeps removing.</summary>
     public string? FindContested(DateTimeOffset now) => entries.Values
         .Where(entry => entry is { Phase: Phase.Reverted, Reverts: >= MaxReverts } && now - entry.Since < RetryAfterReverts)
         .Select(static entry => entry.Move.Pg)

@@ -269,7 +269,7 @@ internal sealed class NextStep
     private Wait? FindUnfinishedMoves() =>
         Waits.ForPgs(Model, "the last moves", Model.Pgs.Where(pg => _memory.Watch.FindUnfinished(pg) is not null));
 
-    /// <summary>Backfill that is in progress may solve a problem that would not end by itself.</summary>
+    /// <summary>Backfill that is in progress may solve a problem that would otherwise remain.</summary>
     private Decision WaitOrBlock(Wait problem)
     {
         var wait = problem.CanEnd ? problem : Waits.ForBackfill(Model, _load);

@@ -13,7 +13,7 @@ internal static class PgFacts
     /// <summary>Whether it can recover, although it may have too few shards for I/O.</summary>
     public static bool IsPeered(this PlacementPg pg) => pg.IsActive() || (pg.Has("peered") && !pg.Has("stale"));
 
-    /// <summary>Whether it waits for its OSDs to accept a new mapping. Nobody reports a PG that its new primary does not create.</summary>
+    /// <summary>Whether it waits for its OSDs to accept a new mapping. No OSD reports a PG that its new primary does not create.</summary>
     public static bool IsPeering(this PlacementPg pg) =>
         pg.Has("activating") || pg.Has("peering") || (pg.IsUnreported() && pg.Up.Any(static osd => osd != PlacementModel.NoOsd));
 

@@ -4,7 +4,7 @@ namespace MgrPlatform.Plugins.Rebalance.Steps;
 /// <param name="Remedy">What an operator can do if the wait does not end; null if the reason includes that.</param>
 internal sealed record Wait(string Reason, string? Remedy = null)
 {
-    /// <summary>False if Ceph does not remove the cause by itself.</summary>
+    /// <summary>False if Ceph does not remove the cause automatically.</summary>
     public bool CanEnd { get; init; } = true;
 
     public bool IsForDeletion { get; init; }

@@ -35,7 +35,7 @@ internal sealed class ModuleFeatures(JsonElement document)
     /// <summary>What an operator types before a module's command. In a sidecar, it is not <c>ceph</c>.</summary>
     public string Cli => document.At(OwnName).Text("cli") is { Length: > 0 } cli ? cli : "ceph";
 
-    /// <summary>The host would refuse each command too, but only after the client has been told that its request is accepted.</summary>
+    /// <summary>The host would refuse each command too, but only after the request has been acknowledged.</summary>
     /// <exception cref="ProblemException">403: this module is in observe mode.</exception>
     public void RequireActMode()
     {

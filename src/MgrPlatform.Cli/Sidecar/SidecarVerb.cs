@@ -129,7 +129,7 @@ internal sealed class SidecarVerb(
         return ExitCode.Failure;
     }
 
-    /// <summary>The store checks itself. An open <c>--dir</c> is only a warning, because a pod's volume is writable by everybody.</summary>
+    /// <summary>The store checks itself. An open <c>--dir</c> is only a warning, because a pod's volume is world-writable.</summary>
     private void CheckDirectory()
     {
         var state = options.Host.StateDirectory;

@@ -25,7 +25,7 @@ internal sealed class ModelPool
 
     public bool IsErasure => Settings.Type == PoolType.Erasure;
 
-    /// <summary>The two PGs that the manager has told to merge, or null.</summary>
+    /// <summary>The two PGs that the manager has selected for a merge, or null.</summary>
     public (ModelPg Source, ModelPg Target)? PendingMerge =>
         Settings.PgCountPending is > 0 and var last && last + 1 == Settings.PgCount && Pgs.Count == Settings.PgCount
             ? (Pgs[(int)last], Pgs[(int)PgMapper.StableModulo(last, last)])

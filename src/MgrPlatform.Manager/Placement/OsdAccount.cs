@@ -64,7 +64,7 @@ internal sealed class OsdAccount(OsdStat? stat, bool isUp)
                 return 0;
             }
 
-            // Without a figure for data, a partial copy cannot be told from fixed usage. Assuming none errs towards a fuller OSD.
+            // Without a figure for data, a partial copy looks like fixed usage. Assuming none errs towards a fuller OSD.
             var data = ReportsData ? stat.Statfs.Allocated : (long)stat.Statfs.UsedRaw;
             var partialCopies = ReportsData ? IncomingData : 0;
             return Math.Clamp(data - HeldData, -RecoveringData, partialCopies + (UndeletedPgs * LargestShard));

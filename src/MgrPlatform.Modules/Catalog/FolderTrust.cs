@@ -3,12 +3,12 @@ using MgrPlatform.Modules.Basics;
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>
-/// Code that runs as the manager, and the settings that a sidecar obeys, must not be writable by anybody but the process's user and root.
+/// Code that runs as the manager, and the settings that a sidecar obeys, must be writable only by the process's user and root.
 /// As in ssh, a group may write only when it is its owner's private one (same number).
 /// </summary>
 public static class FolderTrust
 {
-    /// <summary>Says who else can change a file or a directory's list of entries; null when nobody can.</summary>
+    /// <summary>Says who else can change a file or a directory's list of entries; null if no other user can.</summary>
     /// <param name="isParent">Only the entries that exist matter, so the sticky bit protects them.</param>
     public static string? FindOtherWriter(string path, bool isParent = false) => FindWriter(path, isParent, trustedOwner: 0)?.Description;
 

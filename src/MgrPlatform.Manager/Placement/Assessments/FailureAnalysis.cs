@@ -132,7 +132,7 @@ internal sealed class FailureAnalysis
             return;
         }
 
-        // Nobody expects a pool to survive the loss of everything that its rule takes, whatever the device class.
+        // A pool is not expected to survive the loss of everything that its rule takes, whatever the device class.
         var roots = steps.Where(static step => step.Operation == CrushOperation.Take)
             .Select(step => Tree.Find(Tree.NameOf(step.First).Split('~')[0]) ?? step.First);
         var taken = roots.SelectMany(Tree.DevicesBelow).Where(Map.IsIn).ToHashSet();
