@@ -15,8 +15,8 @@ public sealed class BundledModulesTests
 
         Assert.Equal(
             [
-                "checkup python Disabled", "fsstatus python Running", "preview dotnet Disabled", "prometheus dotnet Disabled",
-                "rebalance dotnet Disabled", "rest dotnet Running", "webhook javascript Running",
+                "checkup python Disabled", "diagnose dotnet Disabled", "fsstatus python Running", "preview dotnet Disabled",
+                "prometheus dotnet Disabled", "rebalance dotnet Disabled", "rest dotnet Running", "webhook javascript Running",
             ],
             cluster.Dev.Managers.Modules.Select(module => $"{module.Name} {module.Kind} {module.State}"));
         await AssertAnswersAsync(cluster, "fs status", "webhook ls", "auth_key_list", "status", "osd tree");

@@ -1,0 +1,105 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Documents;
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Diagnose;
+
+/// <summary>
+/// The data that the analyses of one run share. Each part is loaded when it is first read, and throws
+/// <see cref="MissingDataException"/> if it is not available. It is not thread-safe.
+/// </summary>
+internal sealed class ClusterData(ModuleHost host, CancellationToken cancellationToken)
+{
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<string, Task> _loaded = [];
+
+    public ModuleHost Host => host;
+
+    public CancellationToken CancellationToken => cancellationToken;
+
+    public Task<JsonElement> GetAsync(string document) => OnceAsync(
+        document,
+        async () => (await host.GetAsync(document, cancellationToken))?.Root
+            ?? throw new MissingDataException($"the manager has no {document} yet"));
+
+    public Task<T> GetAsync<T>()
+        where T : class, IClusterDocument =>
+        OnceAsync($"{T.DocumentName} document", () => host.GetAsync<T>(cancellationToken).AsTask());
+
+    public Task<HealthReport> GetHealthAsync() => OnceAsync("health report", async () =>
+    {
+        var report = (await GetAsync<HealthDocument>()).ReadReport();
+        return report.Status.Length > 0 ? report : throw new MissingDataException("the monitors have not sent their health checks yet");
+    });
+
+    public Task<PlacementModel> GetPlacementAsync() =>
+        OnceAsync("placement", () => host.GetPlacementModelAsync(cancellationToken).AsTask());
+
+    /// <summary>False for a snapshot or a report.</summary>
+    public async Task<bool> IsLiveAsync() => (await GetAsync("data_source")).Text("kind") == "cluster";
+
+    /// <summary>Documents keep their content during an outage, so this command is also the proof that the monitors respond.</summary>
+    public Task<CephOptions> GetOptionsAsync() => OnceAsync("options", async () =>
+    {
+        var source = await GetAsync("data_source");
+        if (source.Text("known_options") == "none")
+        {
+            return CephOptions.Unknown($"the {source.Text("kind")} has no options");
+        }
+
+        var reply = await SendAsync(CephTarget.Mon, new JsonObject { ["prefix"] = "config dump", ["format"] = "json" });
+        return reply.IsSuccess
+            ? new CephOptions(JsonElement.Parse(reply.Output))
+            : CephOptions.Unknown($"'config dump' failed: {reply.Status}");
+    });
+
+    /// <summary>Sends a command that the manifest lists. A refusal is in the reply.</summary>
+    /// <exception cref="MissingDataException">There was no response in time.</exception>
+    public async Task<CommandReply> SendAsync(CephTarget target, JsonObject command)
+    {
+        var recipient = target == CephTarget.Mon ? "the monitors" : $"{target.Type}.{target.Id}".TrimEnd('.');
+        var noResponse = $"{recipient} did not respond to '{command["prefix"]}'";
+        using var timeout = new CancellationTokenSource(CommandTimeout, host.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            const int NotConnected = 107;
+            var reply = await host.SendCommandAsync(target, command, either.Token);
+            return -reply.Code is ErrorCode.TimedOut or ErrorCode.TryAgain or NotConnected
+                ? throw new MissingDataException(noResponse)
+                : reply;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new MissingDataException(noResponse);
+        }
+    }
+
+    /// <summary>Also remembers a failure, so that only one analysis waits for its timeout.</summary>
+    public Task<T> OnceAsync<T>(string name, Func<Task<T>> load)
+    {
+        if (!_loaded.TryGetValue(name, out var task))
+        {
+            task = LoadAsync(name, load);
+            _loaded[name] = task;
+        }
+
+        return (Task<T>)task;
+    }
+
+    private async Task<T> LoadAsync<T>(string name, Func<Task<T>> load)
+    {
+        try
+        {
+            return await load();
+        }
+        catch (ModuleCallException error)
+        {
+            var isAbsent = error.Errno == -ErrorCode.NotSupported && name != "data_source" && !await IsLiveAsync();
+            throw new MissingDataException(isAbsent ? $"the file has no {name}" : error.Message);
+        }
+    }
+}

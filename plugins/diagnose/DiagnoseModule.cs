@@ -1,0 +1,40 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Plugins.Diagnose;
+
+/// <summary>Names the causes of an incident. It sends only commands that read.</summary>
+public sealed partial class DiagnoseModule : MgrModule
+{
+    private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    private IReadOnlyList<IAnalysis> Analyses => field ??=
+    [
+    ];
+
+    [ModuleCommand("diagnose", Permission = "r", Description = "Name the cause of blocked I/O, stuck PGs, slow OSDs and late scrubs")]
+    public async Task<CommandReply> DiagnoseAsync(
+        CommandContext context,
+        [Argument(Description = "Run only this analysis: pgs, slow or scrubs")] string? analysis = null,
+        CancellationToken cancellationToken = default)
+    {
+        var diagnosis = await RunAsync(analysis, cancellationToken);
+        return CommandReply.Success(context.WantsData
+            ? DiagnosisJson.Format(diagnosis).ToJsonString(Unescaped) + "\n"
+            : DiagnosisText.Format(diagnosis, showsAll: analysis is not null));
+    }
+
+    /// <param name="id">Null for all analyses.</param>
+    private Task<Diagnosis> RunAsync(string? id, CancellationToken cancellationToken)
+    {
+        var selected = Analyses.Where(analysis => id is null || analysis.Id == id).ToList();
+        if (id is not null && selected.Count == 0)
+        {
+            var ids = Wording.List(Analyses.Select(static analysis => analysis.Id));
+            throw new CommandException(ErrorCode.Invalid, $"there is no analysis '{id}'; the analyses are {ids}");
+        }
+
+        return AnalysisRunner.RunAsync(selected, new ClusterData(Host, cancellationToken), Log);
+    }
+}

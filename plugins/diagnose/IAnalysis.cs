@@ -1,0 +1,14 @@
+namespace MgrPlatform.Plugins.Diagnose;
+
+/// <summary>Answers one question about an incident. The module keeps one instance, which concurrent commands share.</summary>
+internal interface IAnalysis
+{
+    /// <summary>The word that selects it, as in <c>diagnose pgs</c>.</summary>
+    string Id { get; }
+
+    /// <summary>The health checks that it looks into. One that is raised and that no finding explains is listed as unexplained.</summary>
+    IReadOnlyCollection<string> Symptoms { get; }
+
+    /// <exception cref="MissingDataException">The analysis is listed as skipped. What it has already added is kept.</exception>
+    Task RunAsync(ClusterData cluster, Diagnosis diagnosis);
+}

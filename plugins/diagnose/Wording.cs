@@ -1,0 +1,41 @@
+namespace MgrPlatform.Plugins.Diagnose;
+
+/// <summary>The parts from which findings build their sentences and commands.</summary>
+internal static class Wording
+{
+    private const int MaxNames = 6;
+
+    /// <summary>Such as "1 PG" or "2 PGs".</summary>
+    public static string Count(long number, string noun) => number == 1 ? $"1 {noun}" : $"{number:N0} {noun}s";
+
+    /// <summary>Such as "a, b and c". A long list ends with the number of the other names.</summary>
+    public static string List(IEnumerable<string> names)
+    {
+        var all = names.ToList();
+        return all.Count switch
+        {
+            0 or 1 => string.Concat(all),
+            <= MaxNames => $"{string.Join(", ", all[..^1])} and {all[^1]}",
+            _ => $"{string.Join(", ", all[..(MaxNames - 1)])} and {all.Count - MaxNames + 1:N0} more",
+        };
+    }
+
+    public static string Osds(IEnumerable<int> ids) => List(ids.Order().Select(static id => $"osd.{id}"));
+
+    public static string Duration(TimeSpan time) => time.TotalSeconds switch
+    {
+        < 120 => Count((long)time.TotalSeconds, "second"),
+        < 2 * 3600 => Count((long)Math.Round(time.TotalMinutes), "minute"),
+        < 48 * 3600 => Count((long)Math.Round(time.TotalHours), "hour"),
+        _ => Count((long)Math.Round(time.TotalDays), "day"),
+    };
+
+    /// <summary>A command line of Ceph's CLI. The arguments are quoted for a shell, because names can contain anything.</summary>
+    public static string Ceph(string prefix, params IEnumerable<object> arguments) =>
+        string.Join(' ', arguments.Select(static argument => Quote($"{argument}")).Prepend($"ceph {prefix}"));
+
+    public static string Quote(string word) =>
+        word.Length > 0 && word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "-_.=/:,+@".Contains(letter))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}
