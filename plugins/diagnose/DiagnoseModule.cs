@@ -11,6 +11,7 @@ public sealed partial class DiagnoseModule : MgrModule
 
     private IReadOnlyList<IAnalysis> Analyses => field ??=
     [
+        new Scrubs.ScrubAnalysis(),
     ];
 
     [ModuleCommand("diagnose", Permission = "r", Description = "Name the cause of blocked I/O, stuck PGs, slow OSDs and late scrubs")]

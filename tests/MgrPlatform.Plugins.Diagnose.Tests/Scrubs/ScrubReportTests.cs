@@ -1,0 +1,178 @@
+using MgrPlatform.Plugins.Diagnose.Scrubs;
+
+namespace MgrPlatform.Plugins.Diagnose.Tests.Scrubs;
+
+/// <summary>Pools of 3 copies on 20 OSDs. With Ceph's defaults, a deep scrub is late after 12.25 days.</summary>
+public sealed class ScrubReportTests
+{
+    private const double Day = 86400;
+    private const string Clean = "active+clean";
+    private const string Scrubbing = "active+clean+scrubbing+deep";
+
+    private readonly Dictionary<string, ScrubOption> _options = [];
+    private readonly HashSet<string> _flags = [];
+    private int _release = 20;
+
+    [Fact]
+    public void A_pool_that_is_on_schedule_has_its_rates_and_no_finding()
+    {
+        var report = Report(Steady(cycleDays: 7));
+
+        Assert.Empty(report.Findings);
+        Assert.Equal(100, report.Backlogs[0].RequiredPgsPerDay, tolerance: 0.01);
+        Assert.Equal(100, report.Backlogs[0].AchievedPgsPerDay!.Value, tolerance: 2);
+    }
+
+    [Fact]
+    public void A_flag_explains_only_its_own_kind_of_scrub()
+    {
+        _flags.Add("noscrub");
+
+        var report = Report(Pool(static _ => 20, shallowDays: 20));
+
+        Assert.Equal(["PG_NOT_SCRUBBED"], Assert.Single(report.Findings).Explains);
+        Assert.Equal("PG_NOT_DEEP_SCRUBBED", Assert.Single(report.Unexplained).Id);
+    }
+
+    [Fact]
+    public void The_rate_after_a_pause_excludes_the_pause()
+    {
+        // 50 scrubs in the last 6 hours, a pause of 5 days, and 300 late PGs. One more becomes late every 0.02 days.
+        var report = Report(Pool(static index => index < 50 ? index * 0.005 : 5.25 + ((index - 50) * 0.02)));
+
+        Assert.Equal(Harm.None, Assert.Single(report.Findings).Harm);
+        Assert.Equal(200, report.Backlogs[0].AchievedPgsPerDay!.Value, tolerance: 5);
+        Assert.Equal(300 / (200.0 - 50), report.Backlogs[0].Forecast()!.Value / Day, tolerance: 0.1);
+    }
+
+    [Fact]
+    public void Scrubs_that_have_just_resumed_have_no_rate_and_blame_nothing()
+    {
+        var report = Report(Pool(static index => index < 20 ? 0.001 : 20));
+
+        Assert.Equal("SCRUB_CATCHING_UP", Assert.Single(report.Findings).Id);
+        Assert.Null(report.Backlogs[0].AchievedPgsPerDay);
+        Assert.Null(report.Backlogs[0].Forecast());
+    }
+
+    [Fact]
+    public void Scrubs_that_have_stopped_get_no_forecast()
+    {
+        var report = Report(Pool(static index => index < 690 ? 0.3 + (index * 0.005) : 20));
+
+        Assert.Empty(report.Findings);
+        Assert.Single(report.Unexplained);
+        Assert.Null(report.Backlogs[0].Forecast());
+    }
+
+    [Fact]
+    public void A_cycle_beyond_the_limit_gets_a_longer_interval_and_a_tiny_pool_joins_it()
+    {
+        var report = Report(Steady(cycleDays: 18.5, Scrubbing), new ScrubPool(".mgr", [new ScrubPg(Clean, [0, 1, 2], Day, 15 * Day)]));
+
+        Assert.Equal("ceph osd pool set p deep_scrub_interval 2073600", Assert.Single(report.Findings).Fix);
+        Assert.Empty(report.Unexplained);
+    }
+
+    [Theory]
+    [InlineData(22, 6, "SCRUB_TIME_WINDOW")]
+    [InlineData(1, 0, "SCRUB_INTERVAL_TOO_SHORT")]
+    [InlineData(5, 5, "SCRUB_INTERVAL_TOO_SHORT")]
+    public void A_window_is_the_cause_only_if_scrubs_would_keep_up_without_it(int begin, int end, string id)
+    {
+        Set("osd", "osd_scrub_begin_hour", $"{begin}");
+        Set("osd", "osd_scrub_end_hour", $"{end}");
+
+        Assert.Equal(id, Assert.Single(Report(Steady(cycleDays: 20, Scrubbing)).Findings).Id);
+    }
+
+    [Theory]
+    [InlineData(16, 2, "SCRUB_LOAD_THRESHOLD")]
+    [InlineData(16, 8, null)]
+    [InlineData(20, 2, null)]
+    public void The_load_is_suspected_only_where_a_low_threshold_applies(int release, double shallowDays, string? id)
+    {
+        _release = release;
+
+        Assert.Equal(id, Report(Pool(static _ => 20, shallowDays)).Findings.SingleOrDefault()?.Id);
+    }
+
+    [Theory]
+    [InlineData(16, "ceph config set osd osd_scrub_min_interval 151200")]
+    [InlineData(20, null)]
+    public void A_long_minimum_interval_delays_deep_scrubs_only_in_older_releases(int release, string? fix)
+    {
+        _release = release;
+        Set("osd", "osd_scrub_min_interval", "518400");
+
+        Assert.Equal(fix, Report(Pool(static _ => 13, shallowDays: 6.5)).Findings.SingleOrDefault()?.Fix);
+    }
+
+    [Fact]
+    public void A_value_from_ceph_conf_gets_no_command()
+    {
+        _options["osd osd_max_scrubs"] = new ScrubOption("osd_max_scrubs", "0", IsLocal: true);
+
+        var finding = Assert.Single(Report(Pool(static _ => 20)).Findings);
+
+        Assert.Null(finding.Fix);
+        Assert.Contains("Change osd_max_scrubs in the daemons' ceph.conf", finding.Advice, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("false", "SCRUB_PG_NOT_CLEAN SCRUB_RECOVERY")]
+    [InlineData("true", "SCRUB_PG_NOT_CLEAN")]
+    public void Recovery_stops_its_own_pg_and_by_default_the_others_on_its_osds(string duringRecovery, string ids)
+    {
+        Set("osd", "osd_scrub_during_recovery", duringRecovery);
+        ScrubPg[] pgs = [new("active+remapped+backfilling", [0, 1], Day, 20 * Day) { Targets = [2] }, new(Clean, [3, 2], Day, 20 * Day)];
+
+        Assert.Equal(ids.Split(' '), Report(new ScrubPool("p", pgs)).Findings.Select(static finding => finding.Id));
+    }
+
+    [Theory]
+    [InlineData(1, "SCRUB_COMMON_OSD osd.7")]
+    [InlineData(10, "SCRUB_CATCHING_UP scrubs")]
+    public void An_osd_is_blamed_only_if_many_of_its_pgs_are_late(int every, string cause)
+    {
+        var pgs = Steady(cycleDays: 7).Pgs
+            .Select((pg, index) => pg.Acting.Contains(7) && index % every == 0 ? pg with { DeepAge = 20 * Day } : pg);
+
+        var finding = Assert.Single(Report(new ScrubPool("p", [.. pgs])).Findings);
+
+        Assert.Equal(cause, $"{finding.Id} {finding.Subject}");
+    }
+
+    [Theory]
+    [InlineData(16, null)]
+    [InlineData(20, "ceph config rm osd.7 osd_mclock_max_capacity_iops_hdd")]
+    public void A_low_capacity_matters_only_with_mclock(int release, string? fix)
+    {
+        _release = release;
+        Set("osd.7", "osd_mclock_max_capacity_iops_hdd", "0.4");
+
+        Assert.Equal(fix, Report(Pool(static _ => 20, shallowDays: 8)).Findings.SingleOrDefault()?.Fix);
+    }
+
+    private static ScrubPool Steady(double cycleDays, string state = Clean) => Pool(index => (index + 0.5) * cycleDays / 700, state: state);
+
+    /// <param name="state">That of every 50th PG.</param>
+    private static ScrubPool Pool(Func<int, double> deepDays, double shallowDays = 1, string state = Clean)
+    {
+        var random = new Random(1);
+        return new ScrubPool("p", [.. Enumerable.Range(0, 700).Select(index => new ScrubPg(
+            index % 50 == 0 ? state : Clean, [.. Enumerable.Range(0, 20).OrderBy(_ => random.Next()).Take(3)],
+            Math.Min(shallowDays, deepDays(index)) * Day, deepDays(index) * Day))]);
+    }
+
+    private void Set(string who, string name, string value) => _options[$"{who} {name}"] = new ScrubOption(name, value, who);
+
+    private ScrubReport Report(params ScrubPool[] pools)
+    {
+        var options = new ScrubOptions(
+            name => _options.GetValueOrDefault($"mgr {name}"),
+            (osd, name) => _options.GetValueOrDefault($"osd.{osd} {name}") ?? _options.GetValueOrDefault($"osd {name}"),
+            _ => new ScrubOsd(_release, IsRotational: true));
+        return ScrubReport.Of(new ScrubState(DateTimeOffset.UnixEpoch, _flags, pools, options), ScrubKind.All);
+    }
+}
