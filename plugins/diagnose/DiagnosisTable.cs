@@ -1,0 +1,41 @@
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Plugins.Diagnose;
+
+/// <summary>A diagnosis as one table, so that the console's page needs only one run.</summary>
+internal static class DiagnosisTable
+{
+    /// <param name="healthCheck">The code of the health check whose causes are shown, or null for all.</param>
+    public static ResultTable Format(Diagnosis diagnosis, string? healthCheck) => ResultTable.Of(Rows(diagnosis, healthCheck))
+        .Text("finding", static row => row.Heading, "Finding")
+        .Text("severity", static row => row.Severity, "Severity")
+        .Text("reason", static row => row.Reason, "Reason")
+        .Text("evidence", static row => string.Join(' ', row.Finding?.Evidence ?? []), "Evidence")
+        .Text("affects", static row => row.Finding?.Affects ?? "", "Affects")
+        .Text("advice", static row => $"{row.Finding?.Advice} {row.Finding?.Link}".Trim(), "Next step")
+        .Text("fix", static row => row.Finding?.Fix + (row.Finding is { Fix: not null, MovesData: true } ? "  # moves data" : ""), "Run")
+        .Text("effect", static row => row.Finding?.Effect ?? "", "Effect");
+
+    internal static List<Row> Rows(Diagnosis diagnosis, string? healthCheck)
+    {
+        var findings = diagnosis.Findings.Where(finding => healthCheck is null || finding.Explains.Contains(healthCheck)).ToList();
+        var symptoms = diagnosis.Unexplained.Where(symptom => healthCheck is null || symptom.Id == healthCheck).ToList();
+        List<Row> rows =
+        [
+            .. findings.Select(static finding => new Row(
+                $"{finding.Id} {finding.Subject} ({DiagnosisText.Title(finding.Harm)})", DiagnosisJson.Severity(finding.Harm),
+                finding.Cause, finding)),
+            .. symptoms.Select(static symptom => new Row($"The cause of {symptom.Id} is not known", "warning", symptom.Message)),
+            .. diagnosis.Skipped.GroupBy(static skipped => skipped.Reason, static skipped => skipped.Id)
+                .Select(static group => new Row($"Skipped: {string.Join(", ", group)}", "info", group.Key)),
+        ];
+        if (diagnosis.Findings.Count + diagnosis.Unexplained.Count > findings.Count + symptoms.Count)
+        {
+            rows.Add(new Row($"There are results that do not concern {healthCheck}", "info", "Clear the health check to see them."));
+        }
+
+        return rows.Count > 0 ? rows : [new Row(DiagnosisText.Summary(diagnosis), "ok", "")];
+    }
+
+    internal sealed record Row(string Heading, string Severity, string Reason, Finding? Finding = null);
+}
