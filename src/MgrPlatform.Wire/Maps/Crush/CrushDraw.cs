@@ -1,8 +1,14 @@
 namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>How a bucket of each kind picks one of its items. It keeps working memory, so each thread needs its own.</summary>
-internal sealed class CrushDraw
+/// <param name="remembers">Whether to keep recent straw2 draws, for a caller that places the same input several times in a row.</param>
+internal sealed class CrushDraw(bool remembers)
 {
+    private const int MemoryBits = 10;
+    private const int Probes = 4;
+    private const uint GoldenRatio = 0x9e3779b1;
+
+    private readonly KnownDraw[]? _known = remembers ? new KnownDraw[(1 << MemoryBits) + Probes] : null;
     private float[] _bounds = [];
     private int[] _order = [];
 
@@ -16,7 +22,7 @@ internal sealed class CrushDraw
         CrushAlgorithm.List => FromList(bucket, input, attempt),
         CrushAlgorithm.Tree => FromTree(bucket, input, attempt),
         CrushAlgorithm.Straw => LongestStraw(bucket, input, attempt),
-        _ => bucket.Straws[Math.Min(position, bucket.Straws.Length - 1)].Pick(input, attempt, ref _bounds),
+        _ => FromStraw2(bucket, input, attempt, Math.Min(position, bucket.Straws.Length - 1)),
     };
 
     /// <summary>Each item in turn, in an order that the input shuffles.</summary>
@@ -38,6 +44,32 @@ internal sealed class CrushDraw
         }
 
         return order[place];
+    }
+
+    private int FromStraw2(CompiledBucket bucket, uint input, int attempt, int weightSet)
+    {
+        if (_known is null)
+        {
+            return bucket.Straws[weightSet].Pick(input, attempt, ref _bounds);
+        }
+
+        // The entries of other inputs count as free. No bucket has the ID 0, so an unused entry is free too.
+        var first = (((uint)bucket.Id * GoldenRatio) + (uint)attempt) * GoldenRatio >> (32 - MemoryBits);
+        foreach (ref var known in _known.AsSpan((int)first, Probes))
+        {
+            if (known.Input != input || known.Bucket == 0)
+            {
+                known = new KnownDraw(input, bucket.Id, attempt, weightSet, bucket.Straws[weightSet].Pick(input, attempt, ref _bounds));
+                return known.Item;
+            }
+
+            if (known.Bucket == bucket.Id && known.Attempt == attempt && known.WeightSet == weightSet)
+            {
+                return known.Item;
+            }
+        }
+
+        return bucket.Straws[weightSet].Pick(input, attempt, ref _bounds);
     }
 
     private static int FromList(CompiledBucket bucket, uint input, int attempt)
@@ -82,4 +114,6 @@ internal sealed class CrushDraw
 
         return bucket.Items[best];
     }
+
+    private readonly record struct KnownDraw(uint Input, int Bucket, int Attempt, int WeightSet, int Item);
 }

@@ -17,10 +17,12 @@ internal sealed class CrushRuleRunner
     /// <param name="rule">A rule that does not exist places nothing.</param>
     /// <param name="count">How many devices are wanted.</param>
     /// <param name="weights">By device, 0x10000 for one that takes its whole share.</param>
-    public CrushRuleRunner(CompiledCrushMap crush, int rule, int count, IReadOnlyList<uint> weights, long chooseArgs)
+    /// <param name="remembersDraws">Makes it cheaper to run the same input again with other weights.</param>
+    public CrushRuleRunner(
+        CompiledCrushMap crush, int rule, int count, IReadOnlyList<uint> weights, long chooseArgs, bool remembersDraws = false)
     {
         _map = crush.Map;
-        _selection = new CrushSelection(crush.Buckets(chooseArgs), _map.MaxDevices, weights);
+        _selection = new CrushSelection(crush.Buckets(chooseArgs), _map.MaxDevices, weights, remembersDraws);
         var found = count > 0 && rule >= 0 && rule < _map.Rules.Count ? _map.Rules[rule] : null;
         _steps = [.. found?.Steps ?? []];
         _msr = found is { IsMsr: true } ? new MsrSelection(_selection, count, found.Type) : null;

@@ -1,13 +1,14 @@
 namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>The choose steps of a rule: distinct items of one type below a bucket, by depth-first or by independent draws.</summary>
-internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, IReadOnlyList<uint> weights)
+internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, IReadOnlyList<uint> weights, bool remembersDraws)
 {
     public const int None = 0x7fffffff;
     private const int Undecided = 0x7ffffffe;
     private const uint FullWeight = 0x10000;
 
-    private readonly CrushDraw _draw = new();
+    private readonly CrushDraw _draw = new(remembersDraws);
+    private readonly int _weightCount = weights.Count;
     private uint _input;
 
     /// <summary>How often a draw is repeated, and how. The steps of a rule can change what the map says.</summary>
@@ -222,8 +223,39 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
             return true;
         }
 
-        Independent(BucketOf(item)!, 1, wanted, 0, leaves, position, tries with { Total = tries.Leaf, Leaf = 0 }, default, false, attempt);
+        // The first attempt almost always decides, and needs none of the general search.
+        var bucket = BucketOf(item)!;
+        if (bucket is { Algorithm: CrushAlgorithm.Straw2, Items.Length: > 0 }
+            && _draw.Pick(bucket, _input, position + attempt, position) is >= 0 and var device && device < maxDevices)
+        {
+            if (!IsOut(device))
+            {
+                leaves[position] = device;
+                return true;
+            }
+
+            if (IsWhollyOut(bucket))
+            {
+                leaves[position] = None;
+                return false;
+            }
+        }
+
+        Independent(bucket, 1, wanted, 0, leaves, position, tries with { Total = tries.Leaf, Leaf = 0 }, default, false, attempt);
         return leaves[position] != None;
+    }
+
+    private bool IsWhollyOut(CompiledBucket bucket)
+    {
+        foreach (var item in bucket.Items)
+        {
+            if (item < 0 || !IsOut(item))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Down to the first item of a type, or to a device; <see cref="None"/> if the way ends before.</summary>
@@ -271,11 +303,7 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
     public bool IsOut(int device)
     {
         CheckedDevices++;
-        if (device >= weights.Count || weights[device] == 0)
-        {
-            return true;
-        }
-
-        return weights[device] < FullWeight && (CrushHash.Of(_input, (uint)device) & 0xffff) >= weights[device];
+        var weight = device < _weightCount ? weights[device] : 0;
+        return weight == 0 || (weight < FullWeight && (CrushHash.Of(_input, (uint)device) & 0xffff) >= weight);
     }
 }

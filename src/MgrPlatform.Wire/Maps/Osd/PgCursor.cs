@@ -6,7 +6,7 @@ namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
 /// Reads the mappings of one pool's PGs, one at a time and without allocating. The spans are valid until the next <see cref="MoveTo"/>.
-/// Each thread needs its own cursor; <see cref="PgMapper.OpenPool"/> creates one.
+/// Each thread needs its own cursor; <see cref="PgMapper.OpenPool(long)"/> creates one.
 /// </summary>
 public sealed class PgCursor
 {
@@ -22,9 +22,20 @@ public sealed class PgCursor
     private readonly List<int> _up = [];
     private readonly List<int> _temporary = [];
     private CrushRuleRunner? _runner;
+    private int _upPrimary = -1;
+    private int _actingPrimary = -1;
 
-    internal PgCursor(OsdMap map, PgPool pool, PoolCrushInput input, PoolCrushTable? table) =>
-        (_map, _pool, _input, _table) = (map, pool, input, table);
+    // Many readers need only the upmapped OSDs, so the up and acting sets of this PG are computed when they are first read.
+    private PgId? _unresolved;
+
+    internal PgCursor(OsdMap map, PgPool pool, PoolCrushInput input, PoolCrushTable? table, CrushRuleRunner? runner = null)
+    {
+        _map = map;
+        _pool = pool;
+        _input = input;
+        _table = table;
+        _runner = runner;
+    }
 
     /// <summary>The pool's <c>pg_num</c>.</summary>
     public uint Count => _pool.PgCount;
@@ -36,15 +47,15 @@ public sealed class PgCursor
     public ReadOnlySpan<int> Upmapped => CollectionsMarshal.AsSpan(_upmapped);
 
     /// <summary>The up set; in an erasure-coded pool, <see cref="CrushMapper.NoDevice"/> marks a missing shard.</summary>
-    public ReadOnlySpan<int> Up => CollectionsMarshal.AsSpan(_up);
+    public ReadOnlySpan<int> Up => CollectionsMarshal.AsSpan(Resolved()._up);
 
-    public ReadOnlySpan<int> Acting => CollectionsMarshal.AsSpan(_temporary.Count > 0 ? _temporary : _up);
-
-    /// <summary>-1 for none.</summary>
-    public int UpPrimary { get; private set; } = -1;
+    public ReadOnlySpan<int> Acting => CollectionsMarshal.AsSpan(Resolved()._temporary.Count > 0 ? _temporary : _up);
 
     /// <summary>-1 for none.</summary>
-    public int ActingPrimary { get; private set; } = -1;
+    public int UpPrimary => Resolved()._upPrimary;
+
+    /// <summary>-1 for none.</summary>
+    public int ActingPrimary => Resolved()._actingPrimary;
 
     /// <exception cref="ArgumentOutOfRangeException">The pool has no such PG.</exception>
     public void MoveTo(uint seed)
@@ -55,9 +66,7 @@ public sealed class PgCursor
         var chosen = _table is null ? (_runner ??= _input.CreateRunner()).Run(_input.InputOf(placementSeed)) : _table[placementSeed];
         Keep(chosen, OsdState.Exists, _crush);
         ApplyUpmap(pg);
-        Keep(Upmapped, OsdState.Exists | OsdState.Up, _up);
-        UpPrimary = ApplyAffinity(placementSeed);
-        ApplyTemporary(pg);
+        _unresolved = pg;
     }
 
     /// <summary>A copy of the current PG's mapping.</summary>
@@ -67,13 +76,28 @@ public sealed class PgCursor
         return new PgPlacement(up, UpPrimary, _temporary.Count > 0 ? Acting.ToArray() : up, ActingPrimary);
     }
 
+    private PgCursor Resolved()
+    {
+        if (_unresolved is { } pg)
+        {
+            _unresolved = null;
+            Keep(Upmapped, OsdState.Exists | OsdState.Up, _up);
+            _upPrimary = ApplyAffinity(PgMapper.StableModulo(pg.Seed, _pool.PgpCount));
+            ApplyTemporary(pg);
+        }
+
+        return this;
+    }
+
     // In a replicated pool the others move up. In an erasure-coded one, each position is a shard.
     private void Keep(ReadOnlySpan<int> osds, OsdState required, List<int> kept)
     {
         kept.Clear();
+        var states = _map.Client.OsdStates;
+        var count = states.Count;
         foreach (var osd in osds)
         {
-            if ((_map.StateOf(osd) & required) == required)
+            if ((uint)osd < count && ((OsdState)states[osd] & required) == required)
             {
                 kept.Add(osd);
             }
@@ -159,7 +183,7 @@ public sealed class PgCursor
             primary = first < 0 ? -1 : _temporary[first];
         }
 
-        ActingPrimary = primary != -1 ? primary : UpPrimary;
+        _actingPrimary = primary != -1 ? primary : _upPrimary;
         if (_temporary.Count > 0)
         {
             _pool.FromPgTemp(_temporary).CopyTo(CollectionsMarshal.AsSpan(_temporary));

@@ -79,6 +79,27 @@ public sealed class PgMapper
         return new PgCursor(OsdMap, pool, InputOf(poolId, pool), table);
     }
 
+    /// <summary>
+    /// A reader that maps with other reweights, which the caller may change between reads. Reading one PG several times in a row is
+    /// cheap, because reweights do not affect the draws in the buckets.
+    /// </summary>
+    /// <exception cref="KeyNotFoundException">The map has no such pool.</exception>
+    public PgCursor OpenPool(long poolId, IReadOnlyList<uint> reweights)
+    {
+        var pool = OsdMap.Client.Pools[poolId];
+        var map = OsdMap with { Client = OsdMap.Client with { OsdWeights = reweights } };
+        var input = InputOf(poolId, pool) with { Weights = reweights };
+        return new PgCursor(map, pool, input, table: null, input.CreateRunner(remembersDraws: true));
+    }
+
+    /// <summary>Whether both maps have a pool, and CRUSH maps it in the same way when the reweights are equal.</summary>
+    public bool PlacesLike(PgMapper other, long poolId) =>
+        OsdMap.Client.Pools.TryGetValue(poolId, out var pool)
+        && other.OsdMap.Client.Pools.TryGetValue(poolId, out var otherPool)
+        && pool.PgCount == otherPool.PgCount
+        && pool.PgpCount == otherPool.PgpCount
+        && InputOf(poolId, pool).EqualsExceptForWeights(other.InputOf(poolId, otherPool));
+
     /// <summary>The mapping of a PG; <see cref="PgPlacement.None"/> if the map has no such PG.</summary>
     public PgPlacement Map(PgId pg) => Find(pg)?.ToPlacement() ?? PgPlacement.None;
 

@@ -6,7 +6,7 @@ namespace MgrPlatform.Wire.Maps.Osd;
 /// <param name="Weights">The OSDs' reweights.</param>
 internal sealed record PoolCrushInput(CompiledCrushMap Crush, IReadOnlyList<uint> Weights, long PoolId, int Rule, int Size, bool HashesPool)
 {
-    public CrushRuleRunner CreateRunner() => new(Crush, Rule, Size, Weights, PoolId);
+    public CrushRuleRunner CreateRunner(bool remembersDraws = false) => new(Crush, Rule, Size, Weights, PoolId, remembersDraws);
 
     /// <summary>The number that CRUSH places, for a PG's seed modulo <c>pgp_num</c>.</summary>
     public uint InputOf(uint placementSeed) => HashesPool ? CrushHash.Of(placementSeed, (uint)PoolId) : placementSeed + (uint)PoolId;
