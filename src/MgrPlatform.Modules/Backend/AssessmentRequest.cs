@@ -1,11 +1,15 @@
 namespace MgrPlatform.Modules.Backend;
 
-/// <summary>What <c>get_assessment</c> simulates. The OSDs are added first.</summary>
+/// <summary>What <c>get_assessment</c> simulates. The upmaps are set first, then the OSDs are added, and then the script runs.</summary>
 /// <param name="Script">Ceph commands, as in a shell script.</param>
 public sealed record AssessmentRequest(string Script)
 {
     /// <summary>What <c>ceph -i</c> would give to the commands.</summary>
     public ReadOnlyMemory<byte> Input { get; init; }
+
+    /// <summary>By PG, all of its upmap pairs. They count as one step, however many there are.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<(int From, int To)>> UpmapItems { get; init; } =
+        new Dictionary<string, IReadOnlyList<(int From, int To)>>();
 
     public IReadOnlyList<NewOsd> NewOsds { get; init; } = [];
 

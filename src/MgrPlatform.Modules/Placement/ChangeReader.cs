@@ -18,7 +18,7 @@ internal static class ChangeReader
         {
             Weights = Weights(draft, "weights"),
             CompatWeights = Weights(draft, "compat_weights"),
-            UpmapItems = Read(draft, "upmap_items", "map each PG to pairs of OSD ids", static items => Map(items, Pairs)) ?? [],
+            UpmapItems = UpmapItems(draft),
         };
     }
 
@@ -43,10 +43,11 @@ internal static class ChangeReader
 
     public static AssessmentRequest Assessment(JsonElement parameters)
     {
-        var change = Section(parameters, "change", ["script", "input", "new_osds"]);
+        var change = Section(parameters, "change", ["script", "input", "upmap_items", "new_osds"]);
         return new AssessmentRequest(Read(change, "script", "be a string", Name) ?? "")
         {
             Input = Read(change, "input", "be base64", static input => input.GetBytesFromBase64()),
+            UpmapItems = UpmapItems(change),
             NewOsds = Read(change, "new_osds", $"be a list of up to {MaxNewOsds} new OSDs", NewOsds) ?? [],
             Rebuilds = parameters.TryGetProperty("rebuilds", out var rebuilds) && rebuilds.ValueKind == JsonValueKind.True,
         };
@@ -78,6 +79,9 @@ internal static class ChangeReader
     private static Dictionary<int, double> Weights(OrderedDictionary<string, JsonElement> section, string name) =>
         Read(section, name, "map OSD ids to weights", static weights => weights.EnumerateObject().ToDictionary(
             static osd => int.Parse(osd.Name, NumberStyles.None, CultureInfo.InvariantCulture), static osd => osd.Value.GetDouble())) ?? [];
+
+    private static OrderedDictionary<string, IReadOnlyList<(int From, int To)>> UpmapItems(OrderedDictionary<string, JsonElement> given) =>
+        Read(given, "upmap_items", "map each PG to pairs of OSD ids", static items => Map(items, Pairs)) ?? [];
 
     private static IReadOnlyList<(int From, int To)> Pairs(JsonElement pairs) =>
         [.. pairs.EnumerateArray().Select(static pair => (pair[0].GetInt32(), pair[1].GetInt32()))];

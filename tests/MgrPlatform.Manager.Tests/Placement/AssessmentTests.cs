@@ -5,13 +5,14 @@ using MgrPlatform.Manager.Placement.Assessments;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
+using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Manager.Tests.Placement;
 
 public sealed class AssessmentTests
 {
-    private readonly OsdMap _map = LoadMap();
+    private OsdMap _map = LoadMap();
     private PgMapSnapshot _statistics;
     private Func<int, string?> _hostnameOf = static _ => null;
     private bool _isStale;
@@ -104,14 +105,79 @@ public sealed class AssessmentTests
     public void The_recovery_from_a_failure_equals_marking_its_osds_out()
     {
         var cluster = Assess("");
-        var simulator = new RecoverySimulator(cluster.Before, cluster.Baseline.Usage);
-        foreach (var domain in cluster.Before.Failures.Domains.Where(static domain => domain.Type == "host"))
+        var simulator = new RecoverySimulator(cluster.Before, cluster.Before, cluster.Baseline.Usage, Token).Before;
+        foreach (var (index, domain) in cluster.Before.Failures.Domains.Index())
         {
-            var after = Assess($"osd out {string.Join(' ', domain.Osds)}").After;
+            var after = Assess(new AssessmentRequest($"osd out {string.Join(' ', domain.Osds)}")).After;
 
             var expected = after.Osds.Where(osd => after.UsedBy(osd) > cluster.Before.UsedBy(osd)).Max(after.LevelOf);
-            Assert.Equal(expected, simulator.FindFullestTarget(domain.Osds, out _)?.Level);
+            Assert.Equal((domain.Name, expected), (domain.Name, simulator.FindFullestTarget(index)?.Level));
         }
+    }
+
+    [Theory]
+    [InlineData("osd out 3")]
+    [InlineData("osd out 0 1 2 3 4 5 6")]
+    [InlineData("osd reweight 20 0.5")]
+    [InlineData("osd down 3; osd purge 3 --force")]
+    [InlineData("osd crush rename-bucket h0 other")]
+    [InlineData("osd crush reweight osd.3 0")]
+    [InlineData("osd pool set by_host size 2")]
+    [InlineData("osd pool set by_host pg_num 256")]
+    public void Sharing_the_recovery_with_the_present_cluster_changes_no_result(string command)
+    {
+        var cluster = Assess(command);
+
+        var shared = new RecoverySimulator(cluster.Before, cluster.After, cluster.Baseline.Usage, Token).After;
+        var reversed = new RecoverySimulator(cluster.After, cluster.Before, cluster.Baseline.Usage, Token).After;
+
+        AssertEqualsAlone(cluster.After, shared);
+        AssertEqualsAlone(cluster.Before, reversed);
+
+        void AssertEqualsAlone(Outlook outlook, RecoveryTotals totals)
+        {
+            var alone = new RecoverySimulator(outlook, outlook, cluster.Baseline.Usage, Token).Before;
+            var domains = Enumerable.Range(0, outlook.Failures.Domains.Count);
+            Assert.Equal(domains.Select(alone.FindFullestTarget), domains.Select(totals.FindFullestTarget));
+        }
+    }
+
+    [Fact]
+    public async Task Upmap_items_have_the_effect_of_their_commands()
+    {
+        var model = await ModelChannel.LoadAsync(_map, _statistics);
+        var drained = await model.WhatIfAsync(new PlacementChange { Out = [3] }, Token);
+        var pairs = drained.Moves.DistinctBy(static move => move.Pg).ToDictionary(
+            static move => move.Pg, static IReadOnlyList<(int From, int To)> (move) => [(move.Source, move.Target)]);
+        var commands = pairs.Select(static pg => $"osd pg-upmap-items {pg.Key} {pg.Value[0].From} {pg.Value[0].To}\n");
+        var expected = Assess("osd set-require-min-compat-client luminous --yes-i-really-mean-it\n" + string.Concat(commands));
+
+        var assessment = Assess(new AssessmentRequest("") { UpmapItems = pairs });
+
+        Assert.InRange(expected.Movement.ShardCount, 10, int.MaxValue);
+        Assert.Equal(expected.Movement.Bytes, assessment.Movement.Bytes);
+        Assert.Equal(expected.After.PgsOn(3), assessment.After.PgsOn(3));
+    }
+
+    [Fact]
+    public void A_change_to_a_straw_bucket_is_not_called_safe()
+    {
+        var crush = _map.Client.Crush!;
+        var straws = crush.Buckets.Select(static bucket =>
+            bucket is null ? null : bucket with { Algorithm = CrushAlgorithm.Straw, Derived = bucket.Weights });
+        _map = _map with { Client = _map.Client with { Crush = crush with { Buckets = [.. straws] } } };
+
+        Assert.Equal("not_simulated", Assert.Single(Assess("osd crush reweight osd.3 0").Reasons).Code);
+    }
+
+    [Fact]
+    public void A_new_bucket_is_not_called_safe_if_the_tunables_forbid_straw2()
+    {
+        Assert.Empty(Assess("osd crush add-bucket spare rack").Reasons);
+
+        var reasons = Assess("osd crush tunables firefly; osd crush add-bucket spare rack").Reasons;
+
+        Assert.Contains(reasons, static reason => reason.Text.Contains("older than hammer", StringComparison.Ordinal));
     }
 
     [Fact]

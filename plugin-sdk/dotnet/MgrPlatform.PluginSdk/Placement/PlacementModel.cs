@@ -62,7 +62,7 @@ public sealed class PlacementModel
     }
 
     /// <summary>Has the host judge Ceph commands on a copy of the newest OSD map. The cluster is not changed.</summary>
-    /// <param name="change">The members <c>script</c>, <c>input</c> and <c>new_osds</c>, as the placement guide describes them.</param>
+    /// <param name="change">The members <c>script</c>, <c>input</c>, <c>upmap_items</c> and <c>new_osds</c> of the protocol.</param>
     /// <param name="rebuilds">Whether to simulate the recovery after each failure too, which takes longer.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The verdict, its reasons, and the cluster before and after.</returns>

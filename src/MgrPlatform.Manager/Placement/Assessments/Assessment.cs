@@ -39,6 +39,13 @@ internal sealed class Assessment
     {
         var commands = ScriptReader.Read(request.Script);
         var assessment = new Assessment(baseline);
+        if (request.UpmapItems.Count > 0)
+        {
+            map = DraftedMap.Of(map, new OsdMapDraft { UpmapItems = request.UpmapItems });
+            map = DraftedMap.DropWrongUpmaps(new PgMapper(map), pg => request.UpmapItems.ContainsKey(pg.ToString())).OsdMap;
+            assessment.Advance(map, removesUpmaps: true);
+        }
+
         if (commands.Count > 0 || request.NewOsds.Count > 0)
         {
             using var simulator = new ScriptSimulator(map, baseline);
@@ -107,9 +114,14 @@ internal sealed class Assessment
 
     private void Conclude(bool rebuilds, CancellationToken cancellationToken)
     {
-        foreach (var outlook in rebuilds ? new[] { Before, After }.Distinct() : [])
+        if (rebuilds)
         {
-            outlook.Failures.SimulateRecovery(cancellationToken);
+            var recovery = new RecoverySimulator(Before, After, Baseline.Usage, cancellationToken);
+            Before.Failures.AddOverflows(recovery.Before);
+            if (After != Before)
+            {
+                After.Failures.AddOverflows(recovery.After);
+            }
         }
 
         var final = JudgeState(estimatesHold: true);

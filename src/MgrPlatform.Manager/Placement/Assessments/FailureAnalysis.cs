@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 
@@ -18,27 +19,31 @@ internal sealed class FailureAnalysis
     private readonly Outlook _outlook;
     private readonly Baseline _baseline;
     private readonly Dictionary<long, HashSet<string>> _ruleTypes = [];
-    private readonly Dictionary<FailureDomain, Failure> _failures = new(ReferenceEqualityComparer.Instance);
+    private readonly Failure?[] _failures;
 
     public FailureAnalysis(Outlook outlook, Baseline baseline)
     {
         _outlook = outlook;
         _baseline = baseline;
         Domains = FailureDomain.Of(Map, baseline.HostnameOf);
-        var domainsOf = Domains.SelectMany(static domain => domain.Osds.Select(osd => (Osd: osd, Domain: domain)))
+        _failures = new Failure?[Domains.Count];
+        var domainsOf = Domains.SelectMany(static (domain, index) => domain.Osds.Select(osd => (Osd: osd, Domain: index)))
             .ToLookup(static entry => entry.Osd, static entry => entry.Domain);
-        FailureDomain[][] byOsd = [.. Enumerable.Range(0, Map.Client.OsdStates.Count).Select(osd => domainsOf[osd].ToArray())];
+        DomainsOf = [.. Enumerable.Range(0, Map.Client.OsdStates.Count).Select(osd => domainsOf[osd].ToArray())];
         foreach (var (id, pool) in Map.Client.Pools)
         {
             var steps = StepsOf(pool);
             _ruleTypes[id] = [.. steps.Where(IsChoice).Select(step => Tree.Map.TypeNames.GetValueOrDefault(step.Second, ""))];
-            AddStops(id, CountStoppedPgs(id, byOsd), steps);
+            AddStops(id, CountStoppedPgs(id), steps);
         }
     }
 
     public List<FailureDomain> Domains { get; }
 
-    public IEnumerable<Failure> Found => Domains.Select(_failures.GetValueOrDefault).OfType<Failure>();
+    /// <summary>By OSD, the positions of its domains in <see cref="Domains"/>.</summary>
+    public int[][] DomainsOf { get; }
+
+    public IEnumerable<Failure> Found => _failures.OfType<Failure>();
 
     private OsdMap Map => _outlook.Map;
 
@@ -47,18 +52,16 @@ internal sealed class FailureAnalysis
     public bool IsExpected(string type, long pool) =>
         type is FailureDomain.Osd or FailureDomain.Machine or "host" || _ruleTypes.GetValueOrDefault(pool, []).Contains(type);
 
-    public void SimulateRecovery(CancellationToken cancellationToken)
+    public void AddOverflows(RecoveryTotals recovery)
     {
-        var simulator = new RecoverySimulator(_outlook, _baseline.Usage);
         var limit = FullRatios.Of(Map).BackfillFull;
-        foreach (var domain in Domains)
+        foreach (var (index, domain) in Domains.Index())
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (simulator.FindFullestTarget(domain.Osds, out var pools) is { } fullest && fullest.Level > limit)
+            if (recovery.FindFullestTarget(index) is { } fullest && fullest.Level > limit)
             {
-                var isExpected = pools.Any(pool => IsExpected(domain.Type, pool));
-                var known = _failures.GetValueOrDefault(domain) ?? new Failure(domain, new Dictionary<long, int>(), isExpected);
-                _failures[domain] = known with { Overflow = fullest };
+                var isExpected = recovery.PoolsOf(index).Any(pool => IsExpected(domain.Type, pool));
+                var known = _failures[index] ?? new Failure(domain, new Dictionary<long, int>(), isExpected);
+                _failures[index] = known with { Overflow = fullest };
             }
         }
     }
@@ -69,30 +72,36 @@ internal sealed class FailureAnalysis
     private IReadOnlyList<CrushStep> StepsOf(PgPool pool) =>
         new CrushMapper(Tree.Map).FindRule(pool.CrushRule, pool.Type, pool.Size) is >= 0 and var rule ? Tree.Map.Rules[rule]!.Steps : [];
 
-    private Dictionary<FailureDomain, int> CountStoppedPgs(long id, FailureDomain[][] domainsOf)
+    /// <returns>By position in <see cref="Domains"/>.</returns>
+    private Dictionary<int, int> CountStoppedPgs(long id)
     {
-        Dictionary<FailureDomain, int> stopped = new(ReferenceEqualityComparer.Instance);
-        List<FailureDomain> seen = [];
+        Dictionary<int, int> stopped = [];
+        List<int> seen = [];
+        var pool = Map.Client.Pools[id];
         var cursor = _outlook.Mapper.OpenPool(id);
         for (var seed = 0u; seed < cursor.Count; seed++)
         {
             cursor.MoveTo(seed);
 
             // If CRUSH finds too few OSDs, the PG keeps using earlier ones.
-            var holders = _baseline.Usage.HoldersOf(id, seed);
-            var size = Map.Client.Pools[id].Size;
-            var mapped = CountPresent(cursor.Upmapped);
-            var osds = mapped < size && CountPresent(holders) > mapped ? holders : cursor.Upmapped;
-            var spare = CountPresent(osds) - Map.Client.Pools[id].MinSize;
+            var osds = cursor.Upmapped;
+            var present = CountPresent(osds);
+            if (present < pool.Size && _baseline.Usage.HoldersOf(id, seed) is var holders && CountPresent(holders) > present)
+            {
+                osds = holders;
+                present = CountPresent(holders);
+            }
+
+            var spare = present - pool.MinSize;
             seen.Clear();
             foreach (var osd in osds)
             {
-                foreach (var domain in spare >= 0 && Map.Exists(osd) ? domainsOf[osd] : [])
+                foreach (var domain in spare >= 0 && (uint)osd < DomainsOf.Length ? DomainsOf[osd] : [])
                 {
                     // Each PG counts once, at the shard that is one too many.
-                    if (CountSame(seen, domain) == spare)
+                    if (CollectionsMarshal.AsSpan(seen).Count(domain) == spare)
                     {
-                        stopped[domain] = stopped.GetValueOrDefault(domain) + 1;
+                        CollectionsMarshal.GetValueRefOrAddDefault(stopped, domain, out _)++;
                     }
 
                     seen.Add(domain);
@@ -101,17 +110,6 @@ internal sealed class FailureAnalysis
         }
 
         return stopped;
-    }
-
-    private static int CountSame(List<FailureDomain> domains, FailureDomain domain)
-    {
-        var count = 0;
-        foreach (var other in domains)
-        {
-            count += ReferenceEquals(other, domain) ? 1 : 0;
-        }
-
-        return count;
     }
 
     private int CountPresent(ReadOnlySpan<int> osds)
@@ -125,7 +123,7 @@ internal sealed class FailureAnalysis
         return count;
     }
 
-    private void AddStops(long pool, Dictionary<FailureDomain, int> stopped, IReadOnlyList<CrushStep> steps)
+    private void AddStops(long pool, Dictionary<int, int> stopped, IReadOnlyList<CrushStep> steps)
     {
         if (stopped.Count == 0)
         {
@@ -136,11 +134,17 @@ internal sealed class FailureAnalysis
         var roots = steps.Where(static step => step.Operation == CrushOperation.Take)
             .Select(step => Tree.Find(Tree.NameOf(step.First).Split('~')[0]) ?? step.First);
         var taken = roots.SelectMany(Tree.DevicesBelow).Where(Map.IsIn).ToHashSet();
-        foreach (var (domain, pgs) in stopped.Where(entry => entry.Key.Osds.Length < taken.Count || !taken.IsSubsetOf(entry.Key.Osds)))
+        foreach (var (index, pgs) in stopped)
         {
-            var known = _failures.GetValueOrDefault(domain);
+            var domain = Domains[index];
+            if (domain.Osds.Length >= taken.Count && taken.IsSubsetOf(domain.Osds))
+            {
+                continue;
+            }
+
+            var known = _failures[index];
             var pools = new Dictionary<long, int>(known?.StoppedPgs ?? new Dictionary<long, int>()) { [pool] = pgs };
-            _failures[domain] = new Failure(domain, pools, known?.IsExpected == true || IsExpected(domain.Type, pool));
+            _failures[index] = new Failure(domain, pools, known?.IsExpected == true || IsExpected(domain.Type, pool));
         }
     }
 }

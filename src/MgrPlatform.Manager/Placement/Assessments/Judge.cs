@@ -1,4 +1,5 @@
 using System.Globalization;
+using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Manager.Placement.Assessments;
@@ -14,10 +15,12 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     /// <summary>The unsafe ones first.</summary>
     public List<Reason> FindReasons()
     {
+        var full = FindFull();
         Reason?[] reasons =
         [
-            FindDeletedData(), FindPause(), FindInactive(), FindUnplaced(), FindFull(), FindPgLimit(),
-            FindDegraded(), FindFewerCopies(), FindNewStops(), FindNewOverflows(), FindNearFull(), FindMuchData(), FindUnknownSizes(),
+            FindDeletedData(), FindPause(), FindInactive(), FindUnplaced(), full, FindPgLimit(),
+            FindDegraded(), FindFewerCopies(), FindNewStops(), FindNewOverflows(), full is null ? FindNearFull() : null,
+            FindMuchData(), FindUnknownSizes(), FindOldBuckets(),
         ];
         return [.. reasons.OfType<Reason>()];
     }
@@ -100,9 +103,7 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     {
         var oldRatio = FullRatios.Of(before.Map).NearFull;
         var osds = FindOsds(osd => after.LevelOf(osd) >= _ratios.NearFull && !(before.LevelOf(osd) >= oldRatio));
-        return osds is null || FindFull() is not null
-            ? null
-            : Reason.Warning("nearfull", $"Usage passes nearfull ({Percent(_ratios.NearFull)}): {osds}.");
+        return osds is null ? null : Reason.Warning("nearfull", $"Usage passes nearfull ({Percent(_ratios.NearFull)}): {osds}.");
     }
 
     /// <returns>Such as "osd.3 reaches 91.0% (and 2 other OSDs)"; null if no OSD matches.</returns>
@@ -171,6 +172,21 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     {
         var share = (double?)movement.Bytes / before.Pools.Sum(pool => pool.Value.Bytes * before.Map.Client.Pools[pool.Key].Size);
         return share > MuchData ? Reason.Warning("much_data", $"The change moves {Percent(share)} of the cluster's data.") : null;
+    }
+
+    /// <summary>The simulation creates only straw2 buckets. Ceph creates an older kind if the tunables do not allow those.</summary>
+    private Reason? FindOldBuckets()
+    {
+        const uint Straw2 = 1 << (int)CrushAlgorithm.Straw2;
+        if (before.Map.Client.Crush is not { } old || after.Map.Client.Crush is not { } crush
+            || (crush.Tunables.AllowedBucketAlgorithms & Straw2) != 0)
+        {
+            return null;
+        }
+
+        return crush.Buckets.Any(bucket => bucket is { Algorithm: CrushAlgorithm.Straw2 } && old.BucketOf(bucket.Id) is null)
+            ? Reason.Warning("not_simulated", "The CRUSH tunables are older than hammer, so Ceph places data in new buckets differently.")
+            : null;
     }
 
     private Reason? FindUnknownSizes()
