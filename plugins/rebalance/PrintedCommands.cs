@@ -18,6 +18,9 @@ internal sealed record PrintedCommands(bool IsRequested, bool IsReversed = false
         return CommandReply.Success(string.Concat(lines.Select(static line => line + "\n")), summary.TrimEnd() + advice);
     }
 
+    /// <summary>The pairs of an upmap command, in one list.</summary>
+    public static int[] OsdsOf(JsonObject command) => [.. command["id"]?.AsArray().GetValues<int>() ?? []];
+
     public async Task RequireMeasuredSizesAsync(ModuleHost host, CancellationToken cancellationToken)
     {
         if (IsWanted && !AllowsEstimates && await PlanInput.AreSizesEstimatedAsync(host, cancellationToken))
@@ -41,8 +44,6 @@ internal sealed record PrintedCommands(bool IsRequested, bool IsReversed = false
         var pgs = outcome.Commands.Select(static command => $"{command["pgid"]}");
         return [.. pgs.Select(pg => Line(pg, [.. present[pg].SelectMany(static pairs => pairs).SelectMany(OsdsOf)]))];
     }
-
-    private static int[] OsdsOf(JsonObject command) => [.. command["id"]?.AsArray().GetValues<int>() ?? []];
 
     private static int[] OsdsOf(OsdMove pair) => [pair.From, pair.To];
 

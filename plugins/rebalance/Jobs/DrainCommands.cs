@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Rebalance.Planning;
 using MgrPlatform.Plugins.Rebalance.Steps;
 using MgrPlatform.PluginSdk;
@@ -28,7 +29,8 @@ internal sealed class DrainCommands(ModuleHost host, JobRunner runner)
         RequireFit(estimate, outcome);
         var title = $"Draining {string.Join(' ', request.Names)}";
         var warnings = await PlanInput.ListWarningsAsync(host, model, cancellationToken);
-        var summary = new DrainText(model, osds, options, outcome).Format(title, estimate, warnings);
+        var risks = await ListRisksAsync(model, outcome, isPaced: !request.Printing.IsWanted, cancellationToken);
+        var summary = new DrainText(model, osds, options, outcome).Format(title, estimate, risks.Concat(warnings));
         if (request.Printing.IsWanted)
         {
             // The marks come first, so that no job moves the data back.
@@ -61,6 +63,28 @@ internal sealed class DrainCommands(ModuleHost host, JobRunner runner)
         var model = await host.GetPlacementModelAsync(cancellationToken);
         var count = await DrainedOsds.ReleaseAsync(host, model, OsdNames.Resolve(model, names), cancellationToken);
         return $"{Wording.Count(count, "drained OSD")} can receive data again.\n";
+    }
+
+    /// <summary>The reasons of the host's assessment that the drain's own checks and summary do not cover.</summary>
+    /// <param name="isPaced">Whether a job makes the moves. It waits for deletion, so it stays below the PG limit.</param>
+    private static async Task<List<string>> ListRisksAsync(
+        PlacementModel model, WhatIfResult outcome, bool isPaced, CancellationToken cancellationToken)
+    {
+        var items = new JsonObject();
+        foreach (var command in outcome.Commands)
+        {
+            var pairs = PrintedCommands.OsdsOf(command).Chunk(2).Select(static pair => new JsonArray(pair[0], pair[1]));
+            items[$"{command["pgid"]}"] = new JsonArray([.. pairs]);
+        }
+
+        var assessment = await model.AssessAsync(new JsonObject { ["upmap_items"] = items }, rebuilds: true, cancellationToken);
+        return
+        [
+            .. from reason in assessment.GetProperty("reasons").EnumerateArray()
+               let code = reason.GetProperty("code").GetString()
+               where code is not ("much_data" or "nearfull") && !(isPaced && code == "pg_limit")
+               select reason.GetProperty("text").GetString()!,
+        ];
     }
 
     private static void RequireFit(DrainEstimate estimate, WhatIfResult outcome)

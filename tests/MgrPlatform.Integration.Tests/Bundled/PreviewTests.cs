@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Integration.Tests.Bundled;
 
@@ -40,6 +41,41 @@ public sealed class PreviewTests
         Assert.InRange(moved, 1, int.MaxValue);
         Assert.Equal(moved, await ShardsMovedAsync(cluster));
         Assert.Equal(tree, await cluster.AskAsync("osd tree"));
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_manager_and_a_sidecar_give_the_same_preview_after_a_reload_and_a_monitor_outage()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var cluster = await TestCluster.StartAsync(static options => options with { IsHeld = false, Osds = 24, Pgs = 256 });
+        var start = Mgrp.StartInfo(cluster.Folder, "sidecar", "--dir", "side", "-c", cluster.Dev.Directory.Conf);
+        await using var sidecar = await DevPrompt.StartAsync(start, token);
+        await cluster.EnableAsync("preview");
+        await InSidecarAsync("mgr module enable preview");
+        var moved = await ShardsMovedAsync(cluster);
+        await AssertSameAsync();
+
+        await cluster.AskAsync("module reload preview");
+        await InSidecarAsync("module reload preview");
+        await AssertSameAsync();
+
+        await cluster.Dev.Monitors.StopAsync("mon.a", token);
+        await InSidecarAsync("preview osd out 3", "out of date");
+        await cluster.Dev.Monitors.StartAsync("mon.a", token);
+        await AssertSameAsync();
+
+        async Task AssertSameAsync()
+        {
+            Assert.Equal(moved, await ShardsMovedAsync(cluster));
+            await InSidecarAsync("preview osd out 3", $" in {moved} shards.");
+        }
+
+        Task InSidecarAsync(string command, string text = "") => Eventually.SeeAsync(
+            () => cluster.MgrpCephAsync(["--dir", "side", .. command.Split(' ')]),
+            run => run.ExitCode is 0 or Canceled && run.Output.Contains(text, StringComparison.Ordinal),
+            $"'{command}' prints '{text}'",
+            token);
     }
 
     private static async Task<int> ShardsMovedAsync(TestCluster cluster)
