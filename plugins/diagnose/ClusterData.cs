@@ -25,6 +25,19 @@ internal sealed class ClusterData(ModuleHost host, CancellationToken cancellatio
         async () => (await host.GetAsync(document, cancellationToken))?.Root
             ?? throw new MissingDataException($"the manager has no {document} yet"));
 
+    /// <summary>For a document that only adds evidence. It is undefined if it is not available.</summary>
+    public async Task<JsonElement> FindAsync(string document)
+    {
+        try
+        {
+            return await GetAsync(document);
+        }
+        catch (MissingDataException)
+        {
+            return default;
+        }
+    }
+
     public Task<T> GetAsync<T>()
         where T : class, IClusterDocument =>
         OnceAsync($"{T.DocumentName} document", () => host.GetAsync<T>(cancellationToken).AsTask());
@@ -40,6 +53,20 @@ internal sealed class ClusterData(ModuleHost host, CancellationToken cancellatio
 
     /// <summary>False for a snapshot or a report.</summary>
     public async Task<bool> IsLiveAsync() => (await GetAsync("data_source")).Text("kind") == "cluster";
+
+    /// <summary>For a file, the time at which it was saved.</summary>
+    public Task<DateTimeOffset> GetNowAsync() => OnceAsync("time", async () =>
+    {
+        if (await IsLiveAsync())
+        {
+            return host.Time.GetUtcNow();
+        }
+
+        var command = new JsonObject { ["prefix"] = "pg dump", ["dumpcontents"] = new JsonArray("summary"), ["format"] = "json" };
+        var reply = await SendAsync(CephTarget.Mgr, command);
+        var summary = reply.IsSuccess ? JsonElement.Parse(reply.Output).At("pg_map") : default;
+        return CephTime.Parse(summary.Text("stamp")) ?? host.Time.GetUtcNow();
+    });
 
     /// <summary>Documents keep their content during an outage, so this command is also the proof that the monitors respond.</summary>
     public Task<CephOptions> GetOptionsAsync() => OnceAsync("options", async () =>

@@ -11,6 +11,7 @@ public sealed partial class DiagnoseModule : MgrModule
 
     private IReadOnlyList<IAnalysis> Analyses => field ??=
     [
+        new Pgs.PgAnalysis(),
         new Scrubs.ScrubAnalysis(),
     ];
 

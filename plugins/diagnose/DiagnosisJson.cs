@@ -8,7 +8,7 @@ internal static class DiagnosisJson
 {
     public static JsonObject Format(Diagnosis diagnosis) => new()
     {
-        ["findings"] = Array(diagnosis.Findings, Format),
+        ["findings"] = Array(diagnosis.Findings, finding => Format(finding, diagnosis.Health)),
         ["unexplained"] = Array(diagnosis.Unexplained, static entry => new JsonObject { ["id"] = entry.Id, ["message"] = entry.Message }),
         ["skipped"] = Array(diagnosis.Skipped, static entry => new JsonObject { ["id"] = entry.Id, ["reason"] = entry.Reason }),
         ["health"] = diagnosis.Health is { } health ? Format(health) : null,
@@ -27,7 +27,7 @@ internal static class DiagnosisJson
         .OrderBy(static check => check.Value.Severity != "HEALTH_ERR")
         .ThenBy(static check => check.Key, StringComparer.Ordinal);
 
-    private static JsonObject Format(Finding finding) => new()
+    private static JsonObject Format(Finding finding, HealthReport? health) => new()
     {
         ["id"] = finding.Id,
         ["severity"] = Severity(finding.Harm),
@@ -42,7 +42,7 @@ internal static class DiagnosisJson
         ["reason"] = finding.Cause,
         ["evidence"] = Array(finding.Evidence, static line => line),
         ["affects"] = finding.Affects,
-        ["explains"] = Array(finding.Explains, static code => code),
+        ["explains"] = Array(finding.Explains.Where(code => health?.Checks.ContainsKey(code) == true), static code => code),
         ["fix"] = finding.Fix,
         ["moves_data"] = finding.MovesData,
         ["advice"] = finding.Advice,

@@ -9,9 +9,9 @@ internal static class Wording
     public static string Count(long number, string noun) => number == 1 ? $"1 {noun}" : $"{number:N0} {noun}s";
 
     /// <summary>Such as "a, b and c". A long list ends with the number of the other names.</summary>
-    public static string List(IEnumerable<string> names)
+    public static string List(IEnumerable<object> names)
     {
-        var all = names.ToList();
+        var all = names.Select(static name => $"{name}").ToList();
         return all.Count switch
         {
             0 or 1 => string.Concat(all),
@@ -19,6 +19,20 @@ internal static class Wording
             _ => $"{string.Join(", ", all[..(MaxNames - 1)])} and {all.Count - MaxNames + 1:N0} more",
         };
     }
+
+    /// <summary>Such as "pool a" or "pools a and b".</summary>
+    public static string Named(string noun, IEnumerable<string> names) =>
+        names.ToList() is var all && all.Count == 1 ? $"{noun} {all[0]}" : $"{noun}s {List(all)}";
+
+    public static string Is(int count) => count == 1 ? "is" : "are";
+
+    public static string Has(int count) => count == 1 ? "has" : "have";
+
+    /// <summary>Unlike <see cref="Osds"/>, it names every OSD, for scripts.</summary>
+    public static string OsdSubject(IEnumerable<int> ids) => string.Join(',', ids.Order().Select(static id => $"osd.{id}"));
+
+    /// <summary>Null if there is no command.</summary>
+    public static string? Chain(IEnumerable<string> commands) => string.Join(" && ", commands) is { Length: > 0 } line ? line : null;
 
     public static string Osds(IEnumerable<int> ids) => List(ids.Order().Select(static id => $"osd.{id}"));
 

@@ -201,9 +201,12 @@ class IncidentTests(unittest.TestCase):
             return causes(report)[:len(expected)] == list(expected) and not report["unexplained"]
 
         report = eventually(lambda: self.cluster.diagnose(*words), is_expected)
+        self.show(*words)
+        return report["findings"][0]
+
+    def show(self, *words):
         if os.environ.get("DIAGNOSE_PRINT"):
             print(f"\n{self.cluster.diagnose_text(*words)}", flush=True)
-        return report["findings"][0]
 
     def fix(self, finding):
         """Runs the finding's command with Ceph's own CLI."""

@@ -1,0 +1,185 @@
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Diagnose.Pgs;
+
+/// <summary>Words the finding for a group of OSDs that are down: how they went down, and why Ceph does not rebuild their data.</summary>
+internal sealed class DownFindings
+{
+    private const double DefaultOutInterval = 600;
+    private const double DefaultMinInRatio = 0.75;
+
+    private readonly PgSurvey _survey;
+    private readonly ILookup<int, OsdEvent> _events;
+    private readonly HashSet<PlacementPool> _withoutSpare;
+    private readonly int _inCount;
+
+    public DownFindings(PgSurvey survey, ILookup<int, OsdEvent> events)
+    {
+        _survey = survey;
+        _withoutSpare = [.. survey.Model.Pools.Values.Where(static pool => !HasSpare(pool))];
+        _inCount = survey.Model.Osds.Values.Count(static osd => osd.IsIn);
+        _events = events;
+    }
+
+    public Finding Describe(DownGroup group)
+    {
+        var since = group.Osds.Max(DownSince);
+        var finding = group.Impact.ToFinding("OSD_DOWN", group.Subject, $"{group.Statement}.", "OSD_DOWN") with
+        {
+            Evidence = [.. DescribeFailure(group)],
+        };
+        if (_survey.Map.FlagsOn(group.Osds, "noup") is { Count: > 0 } noup && finding.Harm != Harm.None)
+        {
+            return finding with
+            {
+                Id = "FLAG_NOUP",
+                Cause = $"{group.Statement}, and cannot be marked up because of {Wording.List(noup)}.",
+                Advice = "If the maintenance is over, let the OSDs join.",
+                Fix = Wording.Chain(noup.Select(static flag => flag.Unset)),
+            };
+        }
+
+        if (finding.Harm == Harm.None)
+        {
+            return finding with { Affects = "No PG is affected." };
+        }
+
+        if (finding.Harm != Harm.BlockedIo && group.Osds.TrueForAll(osd => _survey.IsRecent(DownSince(osd))))
+        {
+            var advice = "This may be a restart, and no I/O is blocked. If it lasts, run diagnose again.";
+            return finding with { Id = "OSD_RECENTLY_DOWN", Harm = Harm.None, Advice = advice };
+        }
+
+        return group.Impact.With(Harm.BlockedIo).Where(HasNoOtherCopy).ToList() is { Count: > 0 } stranded
+            ? WithOnlyCopies(finding, group, stranded)
+            : WithRebuild(finding, group, _survey.Now - since);
+    }
+
+    private static bool HasNoOtherCopy(TroubledPg pg) =>
+        pg.Is(PgStates.Down | PgStates.Unfound) || pg.UnfoundObjects > 0 || pg.Available < pg.Pool.DataShards
+        || pg is { States: PgStates.Unknown, Harm: Harm.None };
+
+    private static string Start(DownGroup group) => group switch
+    {
+        { Bucket: { } bucket } => $"Check the power and the network of {bucket.Type} {bucket.Name}, and start its OSDs.",
+        _ => $"Start {Wording.Osds(group.Osds.Select(static osd => osd.Id))}.",
+    };
+
+    private static Finding WithOnlyCopies(Finding finding, DownGroup group, List<TroubledPg> stranded)
+    {
+        var unfound = stranded.Sum(static pg => pg.UnfoundObjects);
+        var evidence = unfound > 0
+            ? $"No OSD that is up has the latest version of {Wording.Count(unfound, "unfound object")}."
+            : $"The OSDs that are up lack the latest data of {Wording.Count(stranded.Count, "PG")}, so Ceph cannot rebuild it.";
+        return finding with
+        {
+            Evidence = [.. finding.Evidence, evidence],
+            Advice = $"{Start(group)} Do not erase or replace a disk, because it may have the only copy.",
+            Link = unfound > 0 ? Procedures.Unfound : Procedures.DownPgs,
+            Explains = unfound > 0 ? [.. finding.Explains, "OBJECT_UNFOUND", "PG_DAMAGED"] : finding.Explains,
+        };
+    }
+
+    private OsdEvent? FindFailure(PlacementOsd osd) =>
+        _events[osd.Id].LastOrDefault() is { Kind: not OsdEventKind.Booted } last ? last : null;
+
+    private DateTimeOffset? DownSince(PlacementOsd osd) => _survey.Map.DownSince(osd.Id) ?? FindFailure(osd)?.Time;
+
+    private IEnumerable<string> DescribeFailure(DownGroup group)
+    {
+        var times = group.Osds.Select(DownSince).OfType<DateTimeOffset>().Order().ToList();
+        if (times.Count < group.Osds.Count)
+        {
+            times.Clear();
+        }
+
+        if (times is [var first, .., var last])
+        {
+            yield return _survey.Grace > last - first
+                ? $"They went down together, {Ago(last)}."
+                : $"The first went down {Ago(first)}, and the last {Ago(last)}.";
+        }
+        else if (times is [var only])
+        {
+            yield return $"It went down {Ago(only)}.";
+        }
+
+        if (group.Osds.Select(FindFailure).OfType<OsdEvent>().FirstOrDefault() is { } failure)
+        {
+            yield return failure.Kind switch
+            {
+                OsdEventKind.Stopped => $"osd.{failure.Osd} was shut down in an orderly way.",
+                OsdEventKind.Crashed => $"The process of osd.{failure.Osd} exited or crashed, while its host still responded.",
+                OsdEventKind.NoHeartbeat => $"osd.{failure.Osd} missed its heartbeats, as when its host, its network or its disk hangs.",
+                OsdEventKind.NoBeacon => $"osd.{failure.Osd} stopped sending beacons to the monitors.",
+                _ => $"osd.{failure.Osd} was still running when it was marked down.",
+            };
+        }
+
+        string Ago(DateTimeOffset time) => $"{Wording.Duration(_survey.Now > time ? _survey.Now - time : TimeSpan.Zero)} ago";
+    }
+
+    private Finding WithRebuild(Finding finding, DownGroup group, TimeSpan? age)
+    {
+        var stillIn = group.Osds.FindAll(static osd => osd.IsIn);
+        if (stillIn.Count == 0 || group.Impact.Pgs.Any(pg => _withoutSpare.Contains(pg.Pool)))
+        {
+            return finding with
+            {
+                Evidence = [.. finding.Evidence, "The CRUSH rules leave no other place for some shards, so Ceph cannot rebuild them."],
+                Advice = $"{Start(group)} Replace any disk that has failed.",
+            };
+        }
+
+        var obstacle = FindObstacle(group, stillIn);
+        var wait = TimeSpan.FromSeconds(OutInterval) - age;
+        var isSmall = group.Bucket is null or { Type: "host" };
+        return finding with
+        {
+            Cause = obstacle is null ? finding.Cause : $"{group.Statement}, and Ceph does not rebuild the data because of {obstacle}.",
+            Evidence = obstacle is null && wait > TimeSpan.Zero
+                ? [.. finding.Evidence, $"Ceph will start to rebuild the data in {Wording.Duration(wait.Value)}."]
+                : finding.Evidence,
+            Advice = $"{Start(group)} If that is not possible, have Ceph rebuild the data elsewhere by marking the OSDs out.",
+            Fix = isSmall ? Wording.Ceph("osd out", stillIn.Select(static osd => (object)osd.Id)) : null,
+        };
+    }
+
+    private double OutInterval => _survey.Options.Find("mon", "mon_osd_down_out_interval")?.Number ?? DefaultOutInterval;
+
+    /// <summary>Whether the OSDs that are up and in are enough for all shards.</summary>
+    private static bool HasSpare(PlacementPool pool)
+    {
+        return pool.Allowed.CountBy(static osds => osds).All(static take => take.Key.Count >= take.Value) && pool.Limits.All(HasBuckets);
+
+        bool HasBuckets(PlacementLimit limit)
+        {
+            var allowed = pool.Allowed.Skip(limit.First).Take(limit.Count).Distinct().SelectMany(static osds => osds);
+            return allowed.DistinctBy(osd => limit.BucketOf[osd]).Count() >= limit.MaxBuckets;
+        }
+    }
+
+    /// <summary>What keeps the monitors from marking the OSDs out.</summary>
+    private string? FindObstacle(DownGroup group, List<PlacementOsd> osds)
+    {
+        if (_survey.Map.FlagsOn(osds, "noout") is { Count: > 0 } flags)
+        {
+            return Wording.List(flags);
+        }
+
+        if (OutInterval == 0)
+        {
+            return "the value 0 of mon_osd_down_out_interval";
+        }
+
+        var limit = _survey.Options.Find("mon", "mon_osd_down_out_subtree_limit")?.Value ?? "rack";
+        if (group.Bucket is not null && osds[0].Location.GetValueOrDefault(limit) is { } name
+            && _survey.Model.Buckets[name].Osds.Count <= group.Bucket.Osds.Count)
+        {
+            return $"mon_osd_down_out_subtree_limit, which is {limit}";
+        }
+
+        var minInRatio = _survey.Options.Find("mon", "mon_osd_min_in_ratio")?.Number ?? DefaultMinInRatio;
+        return _inCount < minInRatio * _survey.Model.Osds.Count ? $"mon_osd_min_in_ratio, which is {minInRatio}" : null;
+    }
+}

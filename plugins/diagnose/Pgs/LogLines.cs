@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Plugins.Diagnose.Pgs;
+
+/// <summary>An error that a scrub has found in one shard.</summary>
+internal sealed record ShardError(string Pg, int Osd, string Text);
+
+internal enum OsdEventKind
+{
+    Booted,
+    Stopped,
+    Crashed,
+    NoHeartbeat,
+    NoBeacon,
+
+    /// <summary>The OSD has noticed that it was marked down, and asks to be marked up again.</summary>
+    StillRunning,
+}
+
+internal sealed record OsdEvent(int Osd, OsdEventKind Kind, DateTimeOffset Time);
+
+internal sealed record LogLine(string Message, DateTimeOffset Time);
+
+/// <summary>What the cluster log reveals about OSDs and PGs.</summary>
+internal static partial class LogLines
+{
+    private const int MaxLines = 1000;
+
+    /// <summary>The oldest comes first. The log only adds evidence, so there are no lines if it is not available.</summary>
+    public static Task<List<LogLine>> ReadAsync(ClusterData cluster) => cluster.OnceAsync<List<LogLine>>("log messages", async () =>
+    {
+        var command = new JsonObject { ["prefix"] = "log last", ["num"] = MaxLines, ["level"] = "info", ["format"] = "json" };
+        var reply = await cluster.SendAsync(CephTarget.Mon, command);
+        var entries = reply.IsSuccess ? JsonElement.Parse(reply.Output).Items() : [];
+        return [.. entries.Select(static entry => new LogLine(entry.Text("message"), CephTime.Parse(entry.Text("stamp")) ?? default))];
+    });
+
+    public static async Task<ILookup<int, OsdEvent>> ReadOsdEventsAsync(ClusterData cluster) =>
+        (await ReadAsync(cluster)).Select(ParseOsdEvent).OfType<OsdEvent>().ToLookup(static entry => entry.Osd);
+
+    public static ShardError? ParseShardError(LogLine line) => ShardErrorPattern().Match(line.Message) is { Success: true } match
+        ? new ShardError(match.Groups["pg"].Value, OsdOf(match), match.Groups["text"].Value)
+        : null;
+
+    public static OsdEvent? ParseOsdEvent(LogLine line)
+    {
+        if (OsdEventPattern().Match(line.Message) is not { Success: true } match)
+        {
+            return null;
+        }
+
+        var kind = match.Groups["event"].Value switch
+        {
+            "marked itself down" => OsdEventKind.Stopped,
+            "connection refused" => OsdEventKind.Crashed,
+            "reporters" => OsdEventKind.NoHeartbeat,
+            "no beacon" => OsdEventKind.NoBeacon,
+            "still running" => OsdEventKind.StillRunning,
+            _ => OsdEventKind.Booted,
+        };
+        return new OsdEvent(OsdOf(match), kind, line.Time);
+    }
+
+    private static int OsdOf(Match match) => int.Parse(match.Groups["osd"].ValueSpan, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(@"^(?<pg>[0-9]+\.[0-9a-f]+)(s[0-9]+)? shard (?<osd>[0-9]{1,9})(\([0-9]+\))? .*? : (?<text>[^,]{1,200})")]
+    private static partial Regex ShardErrorPattern();
+
+    [GeneratedRegex(@"^(Monitor daemon marked )?osd\.(?<osd>[0-9]{1,9}) .*?"
+        + "(?<event>marked itself down|connection refused|reporters|no beacon|still running|boot$)")]
+    private static partial Regex OsdEventPattern();
+}

@@ -1,0 +1,83 @@
+namespace MgrPlatform.Plugins.Diagnose.Pgs;
+
+/// <summary>Flags and options that stop recovery or backfill.</summary>
+internal static class RecoveryBlocks
+{
+    private const string MaxBackfills = "osd_max_backfills";
+    private const PgStates Backfill = PgStates.Backfilling | PgStates.BackfillWait;
+
+    public static void Find(PgSurvey survey)
+    {
+        var pending = survey.Pgs.FindAll(static pg => pg.Is(PgStates.Copying | PgStates.Waiting));
+        FindFlags(survey, pending);
+        FindZeroSlots(survey, pending);
+    }
+
+    private static bool Stops(string flag, TroubledPg pg) => flag switch
+    {
+        "nobackfill" => pg.Is(Backfill),
+        "norebalance" => pg.Is(Backfill) && !pg.Is(PgStates.Degraded),
+        _ => true,
+    };
+
+    private static void FindFlags(PgSurvey survey, List<TroubledPg> pending)
+    {
+        var impact = new Impact();
+        List<string> flags = [];
+        foreach (var flag in ((string[])["norecover", "nobackfill", "norebalance"]).Where(survey.Map.HasFlag))
+        {
+            var stopped = pending.FindAll(pg => Stops(flag, pg));
+            stopped.ForEach(impact.AddStopped);
+            if (stopped.Count > 0)
+            {
+                flags.Add(flag);
+            }
+        }
+
+        if (flags.Count > 0)
+        {
+            var what = flags.Contains("norecover") ? "Recovery and backfill are" : "Backfill is";
+            var cause = $"{what} stopped by the {Wording.Named("flag", flags)}.";
+            survey.Add(impact.ToFinding("FLAG_RECOVERY", string.Join(',', flags), cause, "OBJECT_MISPLACED") with
+            {
+                Advice = "If the maintenance is over, let the data move.",
+                Fix = Wording.Chain(flags.Select(static flag => Wording.Ceph("osd unset", flag))),
+            });
+        }
+    }
+
+    /// <summary>Log-based recovery needs the same reservations as backfill.</summary>
+    private static void FindZeroSlots(PgSurvey survey, List<TroubledPg> pending)
+    {
+        if (pending.Count == 0)
+        {
+            return;
+        }
+
+        var zero = survey.Model.Osds.Values.Select(osd => (osd.Id, Setting: survey.Options.Find(osd, MaxBackfills)))
+            .Where(static osd => osd.Setting?.Number == 0)
+            .ToDictionary(static osd => osd.Id, static osd => osd.Setting!.Who);
+        var impact = new Impact();
+        var sections = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var pg in pending.Where(static pg => pg.Is(PgStates.Waiting)))
+        {
+            var acting = pg.Placement.Acting;
+            var reserving = pg.Is(PgStates.RecoveryWait) ? acting : acting.Where(survey.IsUp).Take(1);
+            foreach (var osd in reserving.Concat(pg.Targets).Where(zero.ContainsKey))
+            {
+                sections.Add(zero[osd]);
+                impact.AddStopped(pg);
+            }
+        }
+
+        if (sections.Count > 0)
+        {
+            var cause = $"The option {MaxBackfills} is 0 for {Wording.List(sections)}, so recovery and backfill cannot start.";
+            survey.Add(impact.ToFinding("RECOVERY_OPTION", MaxBackfills, cause, "OBJECT_MISPLACED") with
+            {
+                Advice = "Allow at least one PG at a time.",
+                Fix = Wording.Chain(sections.Select(static who => Wording.Ceph("config set", who, MaxBackfills, 1))),
+            });
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Diagnose.Pgs;
+
+/// <summary>The PGs that no other cause explains. They are still settling, wait for an OSD that is up, or are unexplained.</summary>
+internal static class RemainingPgs
+{
+    public static async Task ReportAsync(PgSurvey survey)
+    {
+        // PGs that wait for a reservation queue behind those that a cause has stopped.
+        var hasStopped = survey.Pgs.Exists(static pg => pg.IsStopped && pg.Is(PgStates.Copying));
+        var remaining = survey.Pgs.FindAll(pg => !pg.IsExplained && !(hasStopped && pg.Is(PgStates.Waiting)));
+        await survey.LoadDetailsAsync(remaining);
+        var settling = remaining.FindAll(pg => IsSettling(survey, pg));
+        var stuck = remaining.Except(settling).ToList();
+        FindPeeringBlocks(survey, stuck);
+        foreach (var group in stuck.Where(static pg => !pg.IsExplained).GroupBy(CodeOf))
+        {
+            survey.Diagnosis.Unexplained.Add(new Symptom(group.Key, Describe(survey, [.. group])));
+        }
+
+        if (settling.Count > 0)
+        {
+            var status = $"The state of {Impact.Name(settling)}, has changed in the last {Wording.Duration(survey.Grace)}.";
+            survey.Add(new Finding("PGS_SETTLING", Harm.None, "cluster", status)
+            {
+                Evidence = [$"The states are: {States(settling)}."],
+                Advice = "That is normal after a restart or a change of the map. If it lasts, run diagnose again.",
+            });
+        }
+    }
+
+    /// <summary>Ceph's own "stuck" counts from the last time that a PG peered, and so includes PGs whose OSD has just restarted.</summary>
+    private static bool IsSettling(PgSurvey survey, TroubledPg pg) =>
+        !pg.Is(PgStates.Down | PgStates.Incomplete | PgStates.Inconsistent | PgStates.Unfound) && survey.IsRecent(Since(survey, pg));
+
+    private static DateTimeOffset? Since(PgSurvey survey, TroubledPg pg)
+    {
+        // A PG becomes stale without a report, so its last change is an earlier one.
+        var isStale = pg.Details.Text("state").Contains("stale", StringComparison.Ordinal);
+        return CephTime.Parse(pg.Details.Text(isStale ? "last_unstale" : "last_change")) ?? survey.Map.Modified;
+    }
+
+    private static void FindPeeringBlocks(PgSurvey survey, List<TroubledPg> stuck)
+    {
+        var waiting = stuck.Where(static pg => pg.Is(PgStates.Peering | PgStates.Activating))
+            .SelectMany(pg => pg.BlockedBy.Where(survey.IsUp).Select(osd => (Osd: osd, Pg: pg)))
+            .ToLookup(static entry => entry.Osd, static entry => entry.Pg);
+        var byPrimary = stuck.Where(static pg => pg.Is(PgStates.Unknown)).ToLookup(PrimaryOf);
+        foreach (var pgs in waiting.OrderByDescending(static pgs => pgs.Count()).Where(static pgs => pgs.Any(static pg => !pg.IsExplained)))
+        {
+            var impact = new Impact();
+            foreach (var pg in pgs.Concat(byPrimary[pgs.Key]))
+            {
+                impact.Add(pg, Harm.BlockedIo);
+            }
+
+            var osd = $"osd.{pgs.Key}";
+            var age = Wording.Duration(survey.Now - pgs.Min(pg => Since(survey, pg)) ?? TimeSpan.Zero);
+            survey.Add(impact.ToFinding("PEERING_BLOCKED", osd, $"{osd} is up, but does not respond to the PGs that peer with it.") with
+            {
+                Evidence = [$"It is in blocked_by of {Wording.Count(pgs.Count(), "PG")}, for up to {age}."],
+                Advice = $"Check the process, the disk and the network of {osd}. Marking it down makes its PGs peer again.",
+                Fix = Wording.Ceph("osd down", pgs.Key),
+            });
+        }
+    }
+
+    private static int PrimaryOf(TroubledPg pg) => pg.Placement.Up.FirstOrDefault(static osd => osd >= 0, PlacementModel.NoOsd);
+
+    private static string CodeOf(TroubledPg pg) => pg switch
+    {
+        _ when pg.Is(PgStates.Unfound) => "OBJECT_UNFOUND",
+        { Harm: Harm.BlockedIo } or { States: PgStates.Unknown } => "PG_AVAILABILITY",
+        _ when pg.Is(PgStates.Inconsistent) => "PG_DAMAGED",
+        _ when pg.Is(PgStates.BackfillToofull) => "PG_BACKFILL_FULL",
+        _ when pg.Is(PgStates.RecoveryToofull) => "PG_RECOVERY_FULL",
+        { Harm: Harm.LostRedundancy } => "PG_DEGRADED",
+        _ => "OBJECT_MISPLACED",
+    };
+
+    private static string Describe(PgSurvey survey, List<TroubledPg> pgs)
+    {
+        var silent = pgs.Where(static pg => pg.Is(PgStates.Unknown))
+            .Select(PrimaryOf)
+            .Where(osd => survey.Model.Osds.GetValueOrDefault(osd) is { Size: null })
+            .ToHashSet();
+        var hint = CodeOf(pgs[0]) switch
+        {
+            _ when silent.Count > 0 => $"The manager has no report from {Wording.Osds(silent)}.",
+            "PG_DAMAGED" => $"'rados list-inconsistent-obj {pgs[0].Id}' shows the damaged copies.",
+            "PG_BACKFILL_FULL" or "PG_RECOVERY_FULL" => "The OSDs seem to have room now, and Ceph retries every 30 seconds.",
+            _ => $"'ceph pg {pgs[0].Id} query' shows what a PG waits for.",
+        };
+        return $"{Impact.Name(pgs)}: {States(pgs)}. {hint}";
+    }
+
+    private static string States(List<TroubledPg> pgs) => Wording.List(pgs
+        .CountBy(static pg => pg.Details.Text("state", pg.Placement.State))
+        .OrderByDescending(static state => state.Value)
+        .Select(static state => $"{state.Value:N0} {state.Key}"));
+}
