@@ -9,6 +9,7 @@ public sealed class LostMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task One_monitor_becomes_three_and_goes_on_alone_when_the_others_are_lost()
     {
         await using var monitors = await MonitorProcesses.StartAsync(1);

@@ -49,9 +49,10 @@ public sealed class MapTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Trait("matrix", "full")]
     [InlineData(CephRelease.Pacific, Release.Pacific)]
-    [InlineData(CephRelease.Reef, Release.Reef, Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Tentacle, Release.Tentacle, Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Reef, Release.Reef)]
+    [InlineData(CephRelease.Tentacle, Release.Tentacle)]
     public async Task Every_epoch_of_every_map_reads_as_the_official_tool_prints_it(CephRelease release, Release number)
     {
         ClusterFixture.Need(release);

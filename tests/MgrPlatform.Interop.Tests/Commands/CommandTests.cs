@@ -82,7 +82,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
     [Theory]
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Tentacle)]
+    [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
     public Task The_tool_that_watches_is_shown_what_is_logged(CephRelease release) => WithAsync(release, async tool =>
     {
         var conf = ClusterPair.Conf(clusters.Ours.Folder);

@@ -32,7 +32,7 @@ public sealed class MainLinesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(CephRelease.Pacific, 3, "crc")]
+    [InlineData(CephRelease.Pacific, 3, "crc", Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Reef, 1, "secure", Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle, 1, "secure")]
     public async Task An_operator_sees_and_does_with_our_manager_what_he_sees_and_does_with_ceph_mgr(

@@ -38,6 +38,7 @@ public sealed class ErasureCodesOnOurMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Objects_of_each_plugin_are_whole_also_when_an_osd_has_died()
     {
         ClusterFixture.Need(CephRelease.Pacific);

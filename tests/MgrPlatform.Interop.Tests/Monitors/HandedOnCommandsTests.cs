@@ -33,7 +33,7 @@ public sealed class HandedOnCommandsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(false, "pg stat", "osd df", "pg dump", "balancer status")]
+    [InlineData(false, "pg stat", "osd df", "pg dump", "balancer status", Traits = ["matrix", "full"])]
     [InlineData(true, "pg stat", "osd df", "pg dump", "fs status")]
     public async Task The_active_manager_answers_them_through_any_monitor(bool isOurs, params string[] commands)
     {

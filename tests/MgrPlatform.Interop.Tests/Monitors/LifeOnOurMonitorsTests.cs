@@ -26,6 +26,7 @@ public sealed class LifeOnOurMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Two_real_managers_take_turns_and_nothing_of_it_breaks_when_the_leader_dies()
     {
         ClusterFixture.Need(CephRelease.Pacific);

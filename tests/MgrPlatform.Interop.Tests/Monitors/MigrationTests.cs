@@ -7,9 +7,10 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 public sealed class MigrationTests
 {
     [Theory]
+    [Trait("matrix", "full")]
     [InlineData(CephRelease.Pacific)]
-    [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Tentacle)]
     public Task One_monitor_with_pruned_maps_is_imported_restored_and_exported(CephRelease release) => RunAsync("migrate-one", release);
 
     [Theory]

@@ -45,6 +45,7 @@ public sealed class TroubleTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_manager_that_is_cut_off_for_too_long_is_replaced_says_nothing_more_and_is_right_again_when_its_turn_comes()
     {
         await using var cluster = await StartAsync(new ClusterPlan(CephRelease.Pacific) { Osds = 3, Options = Impatient });
@@ -74,6 +75,7 @@ public sealed class TroubleTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Connections_of_osds_that_flap_cost_no_report_and_no_line()
     {
         const int Rounds = 10;
