@@ -12,6 +12,7 @@ public sealed partial class DiagnoseModule : MgrModule
     private IReadOnlyList<IAnalysis> Analyses => field ??=
     [
         new Pgs.PgAnalysis(),
+        new Slow.SlowAnalysis(History),
         new Scrubs.ScrubAnalysis(),
     ];
 

@@ -1,0 +1,167 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Documents;
+
+namespace MgrPlatform.Plugins.Diagnose.Slow;
+
+/// <summary>Finds the disk, OSD, host or network that makes other OSDs wait. Each source of clues works without the others.</summary>
+internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
+{
+    private const string SlowOps = "SLOW_OPS";
+    private const int LogLines = 1000;
+    private const int MaxHostsInLog = 2;
+
+    // The document has an entry for each pair of OSDs that share a PG.
+    private const int MaxOsdsForPings = 100;
+    private const int MaxOsdsForPingsInIncident = 500;
+
+    private static readonly string[] Alerts =
+    [
+        "BLUESTORE_SLOW_OP_ALERT", "BLOCK_DEVICE_STALLED_READ_ALERT", "DB_DEVICE_STALLED_READ_ALERT", "WAL_DEVICE_STALLED_READ_ALERT",
+    ];
+
+    public string Id => "slow";
+
+    public IReadOnlyCollection<string> Symptoms { get; } = [SlowOps, .. PingTimes.Checks];
+
+    public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
+    {
+        var health = await cluster.GetHealthAsync();
+        var slowOps = health.Checks.GetValueOrDefault(SlowOps)?.Summary.Message ?? "";
+        var hasSlowOps = slowOps.Contains("osd.", StringComparison.Ordinal); // Monitors have slow operations too.
+        var hardware = await TryAsync("drives", async () => OsdHardware.ReadAll(await cluster.GetAsync("osd_metadata")));
+        var topology = Topology.Read(await cluster.GetAsync("osd_map_tree"), hardware ?? []);
+        var sample = await TryAsync("latency", async () => LatencySample.Read(await cluster.GetAsync("osd_usage")));
+        var clues = history.Outliers.Select(Clue.Of).ToList();
+        if (sample is not null)
+        {
+            clues.AddRange(await TryAsync("latency", () => ShortSample.TakeAsync(cluster, topology, sample, hasSlowOps)) ?? []);
+            clues.AddRange(await TryAsync("pings", () => FindPingCluesAsync(cluster, topology, diagnosis, hasSlowOps)) ?? []);
+        }
+
+        // Requests for a blocked PG are queued too. Without a manager, SLOW_OPS is not updated, but the log is.
+        var isExplained = diagnosis.Findings.Any(static finding => finding.Explains.Contains(SlowOps));
+        if (!isExplained && (hasSlowOps || sample is null))
+        {
+            clues.AddRange(SelectCredible(await TryAsync("log", () => FindLogCluesAsync(cluster, topology)) ?? [], clues, topology));
+        }
+
+        clues.AddRange(FindAlerts(health, clues));
+        var culprits = Culprit.Group(clues, topology);
+        var explainsPings = ExplainsPings(health, clues, topology);
+        diagnosis.Findings.AddRange(culprits.Select(culprit =>
+            SlowFindings.Describe(culprit, sample?.PgCounts ?? []) with { Explains = [.. ListExplained(culprit)] }));
+        if (history.Problem is { } problem)
+        {
+            diagnosis.Skipped.Add(new SkippedAnalysis($"{Id} history", problem));
+        }
+
+        IEnumerable<string> ListExplained(Culprit culprit) =>
+        [
+            .. hasSlowOps && culprit.Clues.Any(static clue => clue.ExplainsSlowOps) ? [SlowOps] : Array.Empty<string>(),
+            .. PingTimes.Checks.Where(code => explainsPings && health.Checks.ContainsKey(code) && Has(culprit, ClueSource.Pings)),
+            .. culprit.Clues.Select(static clue => clue.Check).OfType<string>().Distinct(),
+        ];
+
+        async Task<T?> TryAsync<T>(string part, Func<Task<T>> read)
+            where T : class
+        {
+            try
+            {
+                return await read();
+            }
+            catch (Exception error) when (error is MissingDataException or ModuleCallException)
+            {
+                diagnosis.Skipped.Add(new SkippedAnalysis($"{Id} {part}", error.Message));
+                return null;
+            }
+        }
+    }
+
+    private static bool Has(Culprit culprit, ClueSource source) => culprit.Clues.Any(clue => clue.Source == source);
+
+    /// <summary>An alert stays raised for a day after a single event, so it only supports other clues.</summary>
+    private static List<Clue> FindAlerts(HealthReport health, List<Clue> clues)
+    {
+        var suspects = clues.DistinctBy(static clue => clue.Osd).ToDictionary(static clue => $"osd.{clue.Osd}", static clue => clue.Osd);
+        List<Clue> alerts = [];
+        foreach (var code in Alerts)
+        {
+            var named = (health.Checks.GetValueOrDefault(code)?.Detail ?? []).Select(static line => line.Message.Trim().Split(' ')[0]);
+            alerts.AddRange(named.Where(suspects.ContainsKey).Select(name =>
+                new Clue(suspects[name], ClueSource.Alert, $"Ceph reports {code} for {name}.") { Check = code, IsMild = true }));
+        }
+
+        return alerts;
+    }
+
+    private static bool ExplainsPings(HealthReport health, List<Clue> clues, Topology topology)
+    {
+        var suspects = clues.Where(static clue => clue.Source == ClueSource.Pings).Select(static clue => clue.Osd).ToHashSet();
+        return suspects.Count > 0
+            && PingTimes.Read(health, topology).All(ping => suspects.Contains(ping.From.Id) || suspects.Contains(ping.To.Id));
+    }
+
+    /// <summary>
+    /// Queues also fill up behind another OSD, and in a cluster that is overloaded as a whole. So the log alone names a culprit only if
+    /// nothing else does, and if it points to one place.
+    /// </summary>
+    private static List<Clue> SelectCredible(List<Clue> logged, List<Clue> measured, Topology topology)
+    {
+        var hostCount = logged.DistinctBy(clue => topology.Osds[clue.Osd].Host).Count();
+        var standsOut = hostCount <= MaxHostsInLog && logged.Count * 2 <= topology.UpOsds.Count();
+        if (standsOut && !measured.Any(static clue => clue.ExplainsSlowOps))
+        {
+            return logged;
+        }
+
+        var suspects = measured.Where(static clue => !clue.IsMild).Select(static clue => clue.Osd).ToHashSet();
+        return [.. logged.Where(clue => suspects.Contains(clue.Osd))];
+    }
+
+    private static async Task<List<Clue>> FindLogCluesAsync(ClusterData cluster, Topology topology)
+    {
+        if (!await cluster.IsLiveAsync())
+        {
+            throw new MissingDataException("the file has no cluster log");
+        }
+
+        var reply = await cluster.SendAsync(CephTarget.Mon, new JsonObject
+        {
+            ["prefix"] = "log last",
+            ["num"] = LogLines,
+            ["level"] = "warn",
+            ["channel"] = "cluster",
+            ["format"] = "json",
+        });
+        if (!reply.IsSuccess)
+        {
+            throw new MissingDataException($"'log last' failed: {reply.Status}");
+        }
+
+        var pools = (await cluster.GetAsync<OsdMapDocument>()).Pools;
+        return SlowRequestLog.FindClues(JsonElement.Parse(reply.Output), pools, topology, cluster.Host.Time.GetUtcNow());
+    }
+
+    private static async Task<List<Clue>> FindPingCluesAsync(ClusterData cluster, Topology topology, Diagnosis diagnosis, bool hasSlowOps)
+    {
+        var health = await cluster.GetHealthAsync();
+        var hasSymptom = hasSlowOps || PingTimes.Checks.Any(health.Checks.ContainsKey);
+        if (topology.Osds.Count > (hasSymptom ? MaxOsdsForPingsInIncident : MaxOsdsForPings))
+        {
+            return PingTimes.FindCluesInSlowest(PingTimes.Read(health, topology));
+        }
+
+        DateTimeOffset? now = await cluster.IsLiveAsync() ? cluster.Host.Time.GetUtcNow() : null;
+        var pings = PingTimes.Read(await cluster.GetAsync("osd_ping_times"), topology, now);
+
+        // Ceph's checks stay raised for 15 minutes after the heartbeats have recovered.
+        if (pings.Count > 0 && pings.All(static ping => ping.Milliseconds < PingTimes.MinSlow))
+        {
+            diagnosis.Dismissed.UnionWith(PingTimes.Checks);
+        }
+
+        return PingTimes.FindClues(pings);
+    }
+}

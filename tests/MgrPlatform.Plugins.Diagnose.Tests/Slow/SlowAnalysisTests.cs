@@ -1,0 +1,232 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Diagnose.Slow;
+
+namespace MgrPlatform.Plugins.Diagnose.Tests.Slow;
+
+public sealed class SlowAnalysisTests
+{
+    private const string Waiting = "9 slow requests (by type [ 'waiting for sub ops' : 9 ] most affected pool [ 'p' : 9 ])";
+    private const string Queued = "7 slow requests (by type [ 'delayed' : 1 'queued for pg' : 6 ] most affected pool [ 'p' : 7 ])";
+
+    private readonly SlowCluster _cluster = new();
+
+    [Fact]
+    public async Task A_healthy_cluster_has_no_finding_and_needs_no_second_sample()
+    {
+        await AssertResultAsync();
+
+        Assert.Equal(0, _cluster.Samples);
+    }
+
+    [Fact]
+    public async Task A_slow_disk_is_named_with_its_serial_number()
+    {
+        _cluster.Latency = static (osd, _) => osd == 5 ? 146 : 10;
+        _cluster.Metadata = static osd => new JsonObject { ["bluestore_bdev_devices"] = "sdb", ["device_ids"] = $"sdb=ACME_X1_S{osd}" };
+
+        var report = (await AssertResultAsync("SLOW_DISK osd.5")).ToString();
+
+        Assert.Contains("The disk of osd.5 in h1 (sdb, ACME_X1_S5) is slow.", report, StringComparison.Ordinal);
+        Assert.Contains("In each of 3 samples, osd.5 is an outlier with a commit latency of 146 ms", report, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_alert_of_bluestore_is_evidence_and_no_cause()
+    {
+        _cluster.Latency = static (osd, _) => osd == 5 ? 146 : 10;
+        _cluster.Raise("BLUESTORE_SLOW_OP_ALERT", "2 OSD(s)", " osd.5 observed slow operation indications", " osd.9 observed slow");
+
+        var finding = (await AssertResultAsync("SLOW_DISK osd.5")).At("findings")[0];
+
+        Assert.Equal("BLUESTORE_SLOW_OP_ALERT", Assert.Single(finding.Items("explains")).GetString());
+    }
+
+    [Fact]
+    public async Task A_spike_is_dismissed_by_the_next_sample()
+    {
+        _cluster.Latency = static (osd, sample) => osd == 5 && sample == 0 ? 900 : 10;
+
+        await AssertResultAsync();
+
+        Assert.Equal(1, _cluster.Samples);
+    }
+
+    [Fact]
+    public async Task A_backfill_target_is_not_blamed()
+    {
+        _cluster.Latency = static (osd, _) => osd == 5 ? 146 : 10;
+        _cluster.BusyPgs.Add(JsonNode.Parse("""{"state": "active+remapped+backfilling", "up": [0, 5], "acting": [0, 9]}"""));
+
+        await AssertResultAsync();
+    }
+
+    [Theory]
+    [InlineData("0", new[] { 5 }, "SLOW_DISK osd.5")]
+    [InlineData("0", new[] { 4, 5, 6, 7 }, "SLOW_HOST h1")]
+    [InlineData("0", new[] { 1, 5, 9 })]
+    [InlineData("1", new[] { 5 })]
+    public async Task A_latency_of_zero_is_a_measurement_only_on_flash(string rotational, int[] active, params string[] found)
+    {
+        _cluster.Latency = (osd, _) => active.Contains(osd) ? 15 : 0;
+        _cluster.Metadata = _ => new JsonObject { ["rotational"] = rotational };
+
+        await AssertResultAsync(found);
+    }
+
+    [Fact]
+    public async Task Osds_without_a_db_device_are_not_compared_with_those_that_have_one()
+    {
+        _cluster.Latency = static (osd, _) => osd < 4 ? 30 : 1;
+        _cluster.Metadata = static osd => new JsonObject { ["bluefs_dedicated_db"] = osd < 4 ? "0" : "1" };
+
+        await AssertResultAsync();
+    }
+
+    [Theory]
+    [InlineData(new[] { 4, 5 }, "SLOW_DB_DEVICE h1:nvme2n1")]
+    [InlineData(new[] { 4, 6 }, "SLOW_DISK osd.4", "SLOW_DISK osd.6")]
+    [InlineData(new[] { 4, 5, 6, 7 }, "SLOW_HOST h1")]
+    [InlineData(new[] { 0, 4, 5, 6 }, "SLOW_HOST h1", "SLOW_DISK osd.0")]
+    public async Task Slow_osds_are_grouped_by_db_device_and_host(int[] slow, params string[] found)
+    {
+        _cluster.Latency = (osd, _) => slow.Contains(osd) ? 200 : 10;
+        _cluster.Metadata = static osd => new JsonObject { ["bluefs_dedicated_db"] = "1", ["bluefs_db_devices"] = $"nvme{osd / 2}n1" };
+
+        await AssertResultAsync(found);
+    }
+
+    [Theory]
+    [InlineData(Queued)]
+    [InlineData("64 slow requests (by type [ 'started' : 37 'waiting for sub ops' : 27 ] most affected pool [ 'p' : 64 ])")]
+    [InlineData("slow request osd_repop(client.41.0:5 1.1f e20/18) initiated 2026-12-30T09:30:50.1+0000 currently started")]
+    public async Task The_log_tells_the_culprit_from_its_victims(string line)
+    {
+        _cluster.RaiseSlowOps();
+        _cluster.AddLog(0, Queued, secondsAgo: 40);
+        _cluster.AddLog(0, Waiting);
+        _cluster.AddLog(5, line);
+
+        await AssertResultAsync("SLOW_OSD osd.5");
+    }
+
+    [Theory]
+    [InlineData(Waiting, 1)]
+    [InlineData(Queued, 600)]
+    [InlineData("9 slow requests (by type [ 'delayed' : 9 ] most affected pool [ 'p' : 9 ])", 1)]
+    [InlineData("9 slow requests (by type [ 'started' : 9 ] most affected pool [ 'ec' : 9 ])", 1)]
+    [InlineData("slow request osd_op(client.4.0:5 1.1f 1:::x currently queued for pg:head) initiated 0 currently waiting for sub ops", 1)]
+    public async Task Slow_ops_stay_unexplained_if_the_log_names_no_culprit(string line, int secondsAgo)
+    {
+        _cluster.RaiseSlowOps();
+        _cluster.AddLog(5, line, secondsAgo);
+
+        await AssertResultAsync("unexplained SLOW_OPS");
+    }
+
+    [Fact]
+    public async Task Queues_in_many_hosts_blame_none_of_them()
+    {
+        _cluster.RaiseSlowOps();
+        Array.ForEach([0, 5, 9], osd => _cluster.AddLog(osd, Queued));
+
+        await AssertResultAsync("unexplained SLOW_OPS");
+    }
+
+    [Fact]
+    public async Task A_queue_behind_a_slow_disk_is_not_a_second_cause()
+    {
+        _cluster.RaiseSlowOps();
+        _cluster.AddLog(0, Queued);
+        _cluster.Latency = static (osd, sample) => osd != 5 ? 10 : sample == 0 ? 5985 : 0;
+
+        await AssertResultAsync("SLOW_DISK osd.5");
+    }
+
+    [Fact]
+    public async Task A_small_delay_does_not_explain_slow_ops()
+    {
+        _cluster.RaiseSlowOps();
+        _cluster.Latency = static (osd, _) => osd == 5 ? 60 : 10;
+
+        await AssertResultAsync("SLOW_DISK osd.5", "unexplained SLOW_OPS");
+    }
+
+    [Fact]
+    public async Task Without_a_manager_the_log_still_names_the_culprit()
+    {
+        _cluster.HasManager = false;
+        _cluster.AddLog(5, Queued);
+
+        await AssertResultAsync("SLOW_OSD osd.5", "skipped slow latency");
+    }
+
+    [Theory]
+    [InlineData(146, "SLOW_DISK osd.5")]
+    [InlineData(60)]
+    public async Task The_single_sample_of_a_snapshot_must_show_a_high_latency(double latency, params string[] found)
+    {
+        _cluster.Kind = "snapshot";
+        _cluster.Latency = (osd, _) => osd == 5 ? latency : 10;
+
+        await AssertResultAsync(found);
+    }
+
+    [Theory]
+    [InlineData(5, 5, "SLOW_OSD osd.5")]
+    [InlineData(4, 7, "SLOW_NETWORK h1")]
+    [InlineData(16, 23, "SLOW_NETWORK r2")]
+    [InlineData(0, 11, "unexplained OSD_SLOW_PING_TIME_BACK")]
+    [InlineData(-1, -1)]
+    public async Task Slow_heartbeats_name_the_side_that_they_have_in_common(int first, int last, params string[] found)
+    {
+        bool IsInside(int osd) => osd >= first && osd <= last;
+        _cluster.Ping = (from, to) => IsInside(from) != IsInside(to) ? 1800 : 0.5;
+        _cluster.Raise("OSD_SLOW_PING_TIME_BACK", "Slow", $"Slow OSD heartbeats on back from osd.12 [] to osd.{last} [] 1800.000 msec");
+
+        await AssertResultAsync(found);
+    }
+
+    [Theory]
+    [InlineData(new[] { 21, 21, 21 }, "SLOW_OSD osd.21")]
+    [InlineData(new[] { 21, 22, 21 }, "SLOW_NETWORK h2")]
+    [InlineData(new[] { 21, 22, 35 }, "unexplained OSD_SLOW_PING_TIME_BACK")]
+    public async Task A_large_cluster_uses_the_slowest_heartbeats_of_the_health_check(int[] targets, string found)
+    {
+        var cluster = new SlowCluster(hosts: 60, osdsPerHost: 10);
+        cluster.Raise("OSD_SLOW_PING_TIME_BACK", "Slow", targets.Select(static (osd, index) =>
+            $"Slow OSD heartbeats on back from osd.{index + 1}00 [dc1,r5] to osd.{osd} [dc1,r1] 1118.001 msec possibly improving"));
+
+        Assert.Equal([found], Summarize(await cluster.DiagnoseAsync()));
+    }
+
+    [Fact]
+    public void Counters_give_the_latency_of_a_period_unless_the_osd_restarted()
+    {
+        var groups = JsonElement.Parse("""
+            [{"type": "mon", "ids": ["a"], "starts": [0], "counters": []},
+             {"type": "osd", "ids": ["3", "4"], "starts": [0, 5], "counters": [
+                {"path": "osd.op_latency", "type": 5}, {"path": "osd.op_w", "type": 10}, {"path": "osd.subop_w_latency", "type": 5}]}]
+            """);
+        var earlier = WriteCounters.ReadAll(groups, [9, 9, 10, 1_000_000, 20, 9, 9, 10, 1_000_000, 20]);
+        var later = WriteCounters.ReadAll(groups, [9, 9, 12, 121_000_000, 24, 9, 9, 1, 9_000_000, 2]);
+
+        var (osd, period) = Assert.Single(WriteCounters.Between(earlier, later));
+
+        Assert.Equal((3, 30.0, 6.0), (osd, period.ReplicaLatency, period.Writes));
+    }
+
+    internal static IEnumerable<string> Summarize(JsonElement report) =>
+    [
+        .. report.Items("findings").Select(static finding => $"{finding.Text("id")} {finding.Text("subject")}"),
+        .. report.Items("unexplained").Select(static symptom => $"unexplained {symptom.Text("id")}"),
+        .. report.Items("skipped").Select(static part => $"skipped {part.Text("id")}"),
+    ];
+
+    private async Task<JsonElement> AssertResultAsync(params string[] expected)
+    {
+        var report = await _cluster.DiagnoseAsync();
+        Assert.True(expected.SequenceEqual(Summarize(report)), report.ToString());
+        return report;
+    }
+}
