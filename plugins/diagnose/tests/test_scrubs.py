@@ -114,8 +114,13 @@ class ScrubTests(ScrubIncidents):
         self.expect_and_fix("SCRUB_INTERVAL_MISMATCH", "osd_deep_scrub_interval")
 
     def test_one_osd_that_delays_its_pgs(self):
-        self.cluster.ceph("config set osd osd_max_scrubs 20", "config set osd.4 osd_max_scrubs 1", "config set osd.4 osd_scrub_sleep 20")
-        self.make_late(pgs=128)
+        # Only a primary sleeps. The many slots keep its PGs from delaying the others.
+        for osd in range(4):
+            self.cluster.ceph(f"osd primary-affinity {osd} 0")
+            self.addCleanup(self.cluster.ceph, f"osd primary-affinity {osd} 1")
+        self.cluster.ceph("config set osd osd_max_scrubs 64", "config set osd osd_scrub_chunk_min 1",
+                          "config set osd osd_scrub_chunk_max 2", "config set osd.4 osd_scrub_sleep 20")
+        self.make_late(pgs=64, objects=3000)
         self.expect_and_fix("SCRUB_COMMON_OSD", "osd.4")
 
 
