@@ -88,7 +88,7 @@ public sealed class SidecarHost : IAsyncDisposable
         var host = options.Host with
         {
             Rados = options.Acts ? RadosLogins.Of(configuration) : null, // The host cannot observe what librados does.
-            AdviseOnDenial = plugin => CapsAdvice.For(configuration.Name.ToString(), plugin),
+            AdviseOnDenial = (plugin, daemonType) => CapsAdvice.For(configuration.Name.ToString(), plugin, daemonType),
         };
         return await StartAsync(source, options with { Host = host }, loggers, cancellationToken);
     }

@@ -6,21 +6,35 @@ namespace MgrPlatform.Manager.Sidecar;
 /// <summary>Builds the <c>ceph auth</c> line that grants read access and the commands of a manifest.</summary>
 internal static class CapsAdvice
 {
-    public static string For(string entity, Plugin plugin)
+    /// <param name="daemonType">The type of the daemon that refused a command for itself; otherwise null.</param>
+    public static string For(string entity, Plugin plugin, string? daemonType)
     {
         var manifest = plugin.Capabilities;
         var caps = manifest.Commands.Contains(PluginCapabilities.Everything)
             ? "mon 'allow *' mgr 'allow *'"
-            : $"mon '{Grants(CommandCatalog.Monitor, manifest)}' mgr '{Grants(CommandCatalog.Manager, manifest)}'";
-        return $"To grant the commands that module '{plugin.Name}' declares, replace the key's capabilities:\n"
+            : $"mon '{MonitorGrants(manifest, daemonType)}' mgr '{Grants(CommandCatalog.Manager, manifest, [])}'";
+        var advice = $"To grant the commands that module '{plugin.Name}' declares, replace the key's capabilities:\n"
             + $"  ceph auth caps {entity} {caps}";
+        return daemonType switch
+        {
+            "osd" => $"{advice} osd 'allow *'\nOSDs take commands only with 'allow *', which also lets the key read and write all data.",
+            "mds" => $"{advice} mds 'allow *'\nAn MDS takes commands only with 'allow *', which also lets the key change all files.",
+            _ => advice,
+        };
+    }
+
+    /// <summary>A command for one monitor needs a grant even if it only reads.</summary>
+    private static string MonitorGrants(PluginCapabilities manifest, string? daemonType)
+    {
+        var tell = CommandCatalog.MonitorTell.Declarations.Select(static command => command.Prefix).Where(manifest.AllowsCommand);
+        return Grants(CommandCatalog.Monitor, manifest, daemonType == "mon" ? tell : []);
     }
 
     // Ceph matches whole commands, while a manifest's entry also covers those that begin with it.
-    private static string Grants(CommandCatalog catalog, PluginCapabilities manifest)
+    private static string Grants(CommandCatalog catalog, PluginCapabilities manifest, IEnumerable<string> others)
     {
         var builtIn = catalog.Declarations.Where(NeedsGrant).Select(static command => command.Prefix).Where(manifest.AllowsCommand);
-        var prefixes = builtIn.Concat(manifest.Commands.Where(IsOfCephModule)).Order(StringComparer.Ordinal);
+        var prefixes = builtIn.Union(manifest.Commands.Where(IsOfCephModule)).Union(others).Order(StringComparer.Ordinal);
         return string.Join(", ", prefixes.Select(static prefix => $"allow command \"{prefix}\"").Prepend("allow r"));
     }
 

@@ -15,8 +15,20 @@ internal static class ChangeRules
         "perf dump", "perf schema", "perf histogram dump", "perf histogram schema", "counter dump", "counter schema",
         "config get", "config show", "config diff", "config diff get", "config help",
         "dump_ops_in_flight", "dump_blocked_ops", "dump_historic_ops", "dump_historic_slow_ops", "dump_mempools", "dump_osd_network",
-        "dump_pgstate_history", "dump_scrubs", "dump_watchers", "session ls", "client ls", "damage ls", "cache status", "scrub status",
+        "dump_historic_ops_by_duration", "dump_blocked_ops_count", "git_version", "objecter_requests", "messenger dump",
+        "perfcounters_dump", "perfcounters_schema", "get_heap_property",
+
+        // OSDs
+        "dump_pgstate_history", "dump_scrubs", "dump_scrub_reservations", "dump_recovery_reservations", "dump_pg_recovery_stats",
+        "dump_watchers", "dump_blocklist", "dump_op_pq_state", "dump_objectstore_kv_stats", "dump_osd_pg_stats", "dump_pool_statfs",
+        "get_mapped_pools", "bluefs stats", "bluestore bluefs device info",
+
+        // Metadata servers
+        "session ls", "client ls", "damage ls", "cache status", "scrub status", "get subtrees", "dump loads",
     ];
+
+    /// <summary>Commands for one PG. An OSD takes each as a prefix, and also as the argument <c>cmd</c> of the prefix <c>pg</c>.</summary>
+    private static readonly FrozenSet<string> PgReads = ["query", "list_unfound", "log"];
 
     /// <summary>Ceph's modules declare some changing commands as <c>r</c>, such as <c>balancer execute</c>, so they need a list.</summary>
     private static readonly FrozenSet<string> CephModuleReads =
@@ -69,7 +81,7 @@ internal static class ChangeRules
         if (IsForDaemon(target))
         {
             // Since 20.2 any such command can write its output to a file on the daemon's host.
-            return !DaemonReads.Contains(request.Prefix) || request.Command.ContainsKey("output-file");
+            return !IsDaemonRead(target, request) || request.Command.ContainsKey("output-file");
         }
 
         return FindBuiltIn(request.Prefix) is { } builtIn ? !OnlyReads(builtIn.Declaration) : null;
@@ -86,6 +98,10 @@ internal static class ChangeRules
     public static CommandEntry? FindBuiltIn(string prefix) =>
         CommandCatalog.Manager.Table.Find(prefix) ?? CommandCatalog.ModuleHost.Table.Find(prefix)
             ?? CommandCatalog.Monitor.Table.Find(prefix);
+
+    private static bool IsDaemonRead(CommandTarget target, CommandRequest request) =>
+        DaemonReads.Contains(request.Prefix)
+        || (target.Type == "osd" && PgReads.Contains(request.Prefix == "pg" ? $"{request.Command["cmd"]}" : request.Prefix));
 
     private static bool OnlyReads(CommandDeclaration declaration) => !declaration.Traits.HasFlag(CommandTraits.Write);
 }

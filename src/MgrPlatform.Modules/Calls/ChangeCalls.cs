@@ -74,10 +74,11 @@ internal sealed class ChangeCalls(
             ? gate.ForwardAsync(caller, module, trigger, SendAsync)
             : SendAsync();
         var result = isChange ? await gate.PassAsync(caller, Describe(), parameters, ForwardAsync) : await ForwardAsync();
-        if (result.Code == -Errno.AccessDenied && entry is null && !ChangeRules.IsForDaemon(target)
-            && env.Options.AdviseOnDenial is { } advise)
+        if (result.Code == -Errno.AccessDenied && entry is null && env.Options.AdviseOnDenial is { } advise)
         {
-            result = result with { Status = $"{result.Status.TrimEnd()}\n{advise(plugin)}" };
+            // An OSD refuses without a message.
+            var reason = result.Status.TrimEnd() is { Length: > 0 } text ? text : $"access to '{request.Prefix}' was denied";
+            result = result with { Status = $"{reason}\n{advise(plugin, ChangeRules.IsForDaemon(target) ? target.Type : null)}" };
             agent.Log.Write(LogLevel.Warning, "host", result.Status); // The module may not pass the error on.
         }
 

@@ -85,7 +85,8 @@ public sealed record ModuleHostOptions
     public bool ObservesByDefault { get; init; }
 
     /// <summary>Returns the advice for a module whose command the cluster denied.</summary>
-    public Func<Plugin, string>? AdviseOnDenial { get; init; }
+    /// <remarks>The second argument is the daemon's type if the command went to one daemon, as with <c>ceph tell</c>.</remarks>
+    public Func<Plugin, string?, string>? AdviseOnDenial { get; init; }
 
     /// <summary>Look for changed plugin folders this often; zero: only on <c>module reload</c>.</summary>
     public TimeSpan ScanInterval { get; init; } = TimeSpan.FromMilliseconds(500);

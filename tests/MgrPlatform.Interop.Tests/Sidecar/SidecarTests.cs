@@ -89,6 +89,7 @@ public sealed class SidecarTests : IDisposable
         await AskSidecarAsync("mgr module enable rebalance");
         Assert.Matches("^CLASS +OSDS", await AskSidecarAsync("rebalance plan"));
         await CheckAdviceAsync(cluster);
+        await CheckOsdAdviceAsync(cluster);
         await CompareDocumentsAsync(cluster);
     }
 
@@ -166,6 +167,15 @@ public sealed class SidecarTests : IDisposable
         await cluster.CephAsync(["auth", "caps", "client.reader", "mon", caps[1], "mgr", caps[3]], default, Token);
         await RunAsync($"run {Reader} --act --module {Probe} side noout");
         Assert.Matches("noout", await cluster.AskAsync("osd dump", Token));
+    }
+
+    private async Task CheckOsdAdviceAsync(RealCluster cluster)
+    {
+        var primary = JsonNode.Parse(await cluster.AskAsync("pg map 1.0 -f json", Token))!["acting"]![0];
+        var query = $"run {Reader} --module {Probe} side query {primary} 1.0";
+        var caps = (await RunAsync(query, Errno.AccessDenied)).Error.Split("ceph auth caps client.reader mon ")[1].Split('\'');
+        await cluster.CephAsync(["auth", "caps", "client.reader", "mon", caps[1], "mgr", caps[3], caps[4].Trim(), caps[5]], default, Token);
+        Assert.Matches("recovery_state", (await RunAsync(query)).Output);
     }
 
     /// <summary>The sidecar reads from ceph-mgr. The same module then runs in an mgrp manager that replaces it.</summary>

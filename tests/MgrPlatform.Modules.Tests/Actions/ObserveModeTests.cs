@@ -26,6 +26,11 @@ public sealed class ObserveModeTests : IAsyncDisposable
     [InlineData("mon", "", "pg dump", false)]
     [InlineData("mgr", "", "module ls", false)]
     [InlineData("osd", "1", "perf dump", false)]
+    [InlineData("osd", "1", "query", false)]
+    [InlineData("osd", "1", "list_unfound", false)]
+    [InlineData("osd", "1", "dump_scrub_reservations", false)]
+    [InlineData("osd", "1", "mark_unfound_lost", true)]
+    [InlineData("mon", "a", "log", true)]
     [InlineData("mon", "", "other look", false)]
     [InlineData("mgr", "", "other look", false)]
     [InlineData("mon", "", "osd set", true)]
@@ -53,6 +58,20 @@ public sealed class ObserveModeTests : IAsyncDisposable
         Assert.Equal(isChange || target == "mgr" ? 0 : 1, _host.Backend.Sent.Count);
         Assert.Equal(isChange ? [ModuleAction.Observed] : [], Actions().Select(static action => action.Result));
         Assert.Empty(_host.Backend.ClusterLog);
+    }
+
+    [Theory]
+    [InlineData("\"query\"", true)]
+    [InlineData("\"list_unfound\"", true)]
+    [InlineData("\"mark_unfound_lost\"", false)]
+    [InlineData("[\"query\"]", false)]
+    public async Task The_prefix_pg_is_sent_only_with_a_subcommand_that_reads(string subcommand, bool isSent)
+    {
+        var agent = await ObserveAsync(Declare(("watched look", "r")));
+
+        await SendAsync(agent, $$"""{"prefix": "pg", "pgid": "1.0", "cmd": {{subcommand}}}""", "osd", "1");
+
+        Assert.Equal(isSent ? 1 : 0, _host.Backend.Sent.Count);
     }
 
     [Theory]

@@ -1,7 +1,7 @@
 """Uses the parts of the host that a sidecar implements differently from a manager."""
 import json
 
-from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule
+from mgr_module import CLIReadCommand, CLIWriteCommand, CommandResult, HandleCommandResult, MgrModule
 
 
 class Module(MgrModule):
@@ -19,6 +19,13 @@ class Module(MgrModule):
     def balancer(self) -> HandleCommandResult:
         """Ask one of ceph-mgr's modules"""
         return HandleCommandResult(*self.mon_command({"prefix": "balancer status"}))
+
+    @CLIReadCommand("side query")
+    def query(self, osd: int, pgid: str) -> HandleCommandResult:
+        """Ask an OSD about a PG"""
+        result = CommandResult()
+        self.send_command(result, "osd", str(osd), json.dumps({"prefix": "query", "pgid": pgid}), "")
+        return HandleCommandResult(*result.wait())
 
     @CLIWriteCommand("side count")
     def count(self) -> HandleCommandResult:
