@@ -18,6 +18,29 @@ export function sentence(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** A command that failed, and printed something all the same. */
+class CommandError extends Error {
+  readonly stdout: string;
+
+  constructor(message: string, stdout: string) {
+    super(message);
+    this.stdout = stdout;
+  }
+}
+
+/** The output of the command that failed with this error, if it has any. */
+export function outputOf(error: unknown): Answer | undefined {
+  if (!(error instanceof CommandError)) {
+    return undefined;
+  }
+  const answer = { output: null, stdout: error.stdout, stderr: '' };
+  try {
+    return /^\s*[{[]/.test(error.stdout) ? { ...answer, output: JSON.parse(error.stdout) } : answer;
+  } catch {
+    return answer;
+  }
+}
+
 async function request(path: string, settings: RequestInit): Promise<Response> {
   const key = sessionStorage.getItem('key');
   const response = await fetch(ROOT + path, { ...settings, headers: key ? { Authorization: `Bearer ${key}` } : {} }).catch(() => {
@@ -29,7 +52,8 @@ async function request(path: string, settings: RequestInit): Promise<Response> {
     throw new Error('This key is not valid.');
   }
   if (!response.ok) {
-    throw new Error((await response.json().catch(() => ({}))).detail ?? `The request failed with HTTP status ${response.status}.`);
+    const { detail = `The request failed with HTTP status ${response.status}.`, stdout } = await response.json().catch(() => ({}));
+    throw stdout ? new CommandError(detail, stdout) : new Error(detail);
   }
   return response;
 }

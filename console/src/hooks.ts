@@ -1,8 +1,12 @@
 import { createContext, type RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, get, sentence, type Session } from './api';
+import type { PagesByModule } from './pageModel';
 
 export const SessionContext = createContext<Session>({ name: '', read_only: true });
+
+/** The pages of the modules that are running. */
+export const PagesContext = createContext<PagesByModule>({});
 
 /** Runs a step now, every so often and at some events; one at a time, and not while nobody looks. Returns its last failure. */
 export function useRepeat(key: string, step: () => Promise<void>, seconds: number, types: string[] = []): string {

@@ -1,7 +1,7 @@
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { events, get, listen, setKey, type Session } from './api';
-import { SessionContext, useLive } from './hooks';
+import { PagesContext, SessionContext, useLive } from './hooks';
 import { HostContext, MANAGER, type ModuleHost } from './moduleHost';
 import { linkToPage, type PagesByModule } from './pageModel';
 import { Cluster } from './pages/Cluster';
@@ -62,7 +62,7 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
           <ObserveNote module="rest" effect="the console cannot change anything" />
           {module && module !== 'rest' && <ObserveNote module={module} effect="its changes are recorded and not sent" />}
           <RangeContext.Provider value={range}>
-            {page === 'cluster' && <Cluster />}
+            {page === 'cluster' && <PagesContext.Provider value={modulePages ?? {}}><Cluster /></PagesContext.Provider>}
             {page === 'osds' && <Osds />}
             {page === 'pools' && <Pools />}
             {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}

@@ -191,7 +191,7 @@ export async function rowsOf(page, name) {
   return rows.evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)));
 }
 
-/** Fills in a command's form, runs and confirms it, and returns its output. */
+/** Fills in a command's form, runs and confirms it, and returns its error and output. */
 export async function submit(page, prefix, values = {}) {
   const form = page.getByRole('form', { name: prefix, exact: true });
   for (const [name, value] of Object.entries(values)) {
@@ -201,7 +201,9 @@ export async function submit(page, prefix, values = {}) {
   }
   await press(form, 'Run');
   if (await form.locator('.badge').innerText() === 'write') await press(page, `Run ${prefix}`);
-  return form.locator('xpath=following-sibling::*[not(self::dialog)]').innerText();
+  const results = form.locator('xpath=following-sibling::*[not(self::dialog)]');
+  await results.first().waitFor();
+  return (await results.allInnerTexts()).join('\n');
 }
 
 /** Tests a module's page in a cluster of its own. SCREENSHOT names a file for a picture of the page at the end. */

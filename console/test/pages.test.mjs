@@ -92,6 +92,13 @@ testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, conte
     await page.getByRole('alert').first().waitFor({ state: 'detached' });
   });
 
+  await context.test('a command that fails shows its output with its error', async () => {
+    await go(page, 'pages/planner?osds=2');
+    await see(usage.getByRole('alert'), /^osd.1 did not respond$/);
+    await see(usage, 'osd.0 is 40% full');
+    assert.equal(await usage.locator('.stale').count(), 0);
+  });
+
   await context.test('an open page continues after a reload of the module and a failover', async () => {
     await go(page, 'pages/planner');
     await see(usage, '1,000 bars');

@@ -10,6 +10,9 @@ internal sealed class ProblemException(int status, string detail, int errno = 0)
     /// <summary>The errno value of the command that failed, or 0.</summary>
     public int Errno { get; } = errno;
 
+    /// <summary>What the command that failed has printed, or empty.</summary>
+    public string Stdout { get; init; } = "";
+
     public static ProblemException BadRequest(string detail) => new(StatusCodes.Status400BadRequest, detail);
 
     public static ProblemException NotFound(string detail) => new(StatusCodes.Status404NotFound, detail);

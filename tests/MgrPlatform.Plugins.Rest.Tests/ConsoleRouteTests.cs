@@ -68,6 +68,23 @@ public sealed class ConsoleRouteTests
     }
 
     [Theory]
+    [InlineData("3 OSDs are down")]
+    [InlineData(null)]
+    public async Task The_error_of_a_command_has_its_output_if_there_is_any(string? output)
+    {
+        await using var rest = await RestFixture.StartAsync(setup => setup.AnswerCommand = (_, command) =>
+            $"{command["prefix"]}" == "get_command_descriptions"
+                ? CommandReply.Success(MonitorCommands)
+                : new CommandReply(-ErrorCode.Busy, output ?? "", "not safe"));
+
+        var (status, problem) = await rest.SendAsync("GET", "cluster/command?prefix=osd+stat");
+
+        Assert.Equal(HttpStatusCode.Conflict, status);
+        Assert.Equal("not safe", (string?)problem!["detail"]);
+        Assert.Equal(output, (string?)problem["stdout"]);
+    }
+
+    [Theory]
     [InlineData(0, 10)]
     [InlineData(700, 4)]
     public async Task A_pool_is_full_when_its_growth_meets_its_room_or_its_quota(int quota, int days)

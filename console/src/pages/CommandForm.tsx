@@ -1,5 +1,5 @@
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { events, run, sentence, type Answer, type Values } from '../api';
+import { events, outputOf, run, sentence, type Answer, type Values } from '../api';
 import { shellLine } from '../format';
 import { SessionContext } from '../hooks';
 import { AnswerView, VIEWS, type View } from '../parts/AnswerView';
@@ -98,7 +98,7 @@ export function CommandForm({ command, embedding }: { command: Command; embeddin
     setOutcome({ isRunning: true });
     const fitsInUrl = onlyReads && !command.arguments.some(isSecret);
     setOutcome(await run(command.prefix, { ...values, format: wanted === 'Text' ? 'plain' : 'json' }, fitsInUrl)
-      .then((answer) => ({ answer }), (error) => ({ failure: sentence(error) })));
+      .then((answer) => ({ answer }), (error) => ({ failure: sentence(error), answer: outputOf(error) })));
     if (!onlyReads) {
       events.dispatchEvent(new Event('changed'));
     }

@@ -1,4 +1,5 @@
 import { ShellLine } from '../parts/Notes';
+import { useHealthLinks, type HealthLink } from './healthLinks';
 
 export type Severity = 'HEALTH_OK' | 'HEALTH_WARN' | 'HEALTH_ERR';
 
@@ -16,7 +17,7 @@ const OPEN_CHECKS = 3;
 
 const rankOf = (check: Check) => (check.muted ? 2 : check.severity === 'HEALTH_ERR' ? 0 : 1);
 
-function HealthCheck({ code, check, isOpen }: { code: string; check: Check; isOpen: boolean }) {
+function HealthCheck({ code, check, isOpen, links }: { code: string; check: Check; isOpen: boolean; links: HealthLink[] }) {
   const [first, ...more] = (check.detail ?? []).map((line) => line.message).filter((line) => line !== check.summary.message);
   return (
     <details class={`card check ${MOODS[check.severity]}`} open={isOpen}>
@@ -27,6 +28,7 @@ function HealthCheck({ code, check, isOpen }: { code: string; check: Check; isOp
         )}
         {check.explanation && <p class="faint">{check.explanation}</p>}
         {check.remedy ? <p><b>Remedy:</b> {check.remedy}</p> : <ShellLine line={check.command} />}
+        {links.map(({ title, href }) => <p key={href}><a href={href}>Open in {title}</a></p>)}
         {check.module && <small class="faint">Advice from the module <a href={`#modules/${check.module}`}>{check.module}</a></small>}
       </div>
     </details>
@@ -36,9 +38,12 @@ function HealthCheck({ code, check, isOpen }: { code: string; check: Check; isOp
 /** Errors come first and muted checks last. Only the first few are expanded. */
 export function HealthChecks({ checks }: { checks: Record<string, Check> }) {
   const sorted = Object.entries(checks).sort(([, one], [, other]) => rankOf(one) - rankOf(other));
+  const linksFor = useHealthLinks();
   return sorted.length === 0 ? null : (
     <section class="checks" aria-label="Health checks">
-      {sorted.map(([code, check], index) => <HealthCheck key={code} code={code} check={check} isOpen={index < OPEN_CHECKS} />)}
+      {sorted.map(([code, check], index) => (
+        <HealthCheck key={code} code={code} check={check} isOpen={index < OPEN_CHECKS} links={linksFor(code)} />
+      ))}
     </section>
   );
 }

@@ -2,7 +2,7 @@
 import math
 import random
 import shlex
-from typing import Tuple
+from typing import Tuple, Union
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
 from mgrp import Column, Counter, Job, JobStep, Table, job, start_job
@@ -21,10 +21,12 @@ class Module(MgrModule):
         return Table(columns, [[412 * TIB, 688 * TIB, None, self.get_store("last", "none")]])
 
     @CLIReadCommand("planner usage")
-    def usage(self, osds: int = 1000) -> Table:
+    def usage(self, osds: int = 1000) -> Union[Table, Tuple[int, str, str]]:
         """Show each OSD's usage; that of osd.1 is unknown"""
         if osds < 2:
             raise ValueError("too few OSDs")
+        if osds == 2:
+            return -5, "osd.0 is 40% full", "osd.1 did not respond"
         seeded = random.Random(1)
         rows = [[f"osd.{osd}", seeded.triangular(0.4, 0.8), seeded.uniform(0.59, 0.61)] for osd in range(osds)]
         rows[0][1:], rows[1][1:], rows[-1][1:] = [0.4, 0.6], [None, None], [0.9, 0.6]

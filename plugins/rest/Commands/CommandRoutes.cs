@@ -146,8 +146,8 @@ internal static class CommandRoutes
     {
         if (!reply.IsSuccess)
         {
-            throw new ProblemException(
-                HttpStatus.OfErrno(reply.Code), reply.Status.Length > 0 ? reply.Status : $"'{prefix}' failed", reply.Code);
+            var detail = reply.Status.Length > 0 ? reply.Status : $"'{prefix}' failed";
+            throw new ProblemException(HttpStatus.OfErrno(reply.Code), detail, reply.Code) { Stdout = reply.Output };
         }
 
         await Responses.WriteAsync(context, new JsonObject

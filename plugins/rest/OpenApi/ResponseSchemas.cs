@@ -14,7 +14,7 @@ internal static class ResponseSchemas
     /// <summary>The members of each object, as <c>name:type</c>.</summary>
     private static readonly Dictionary<string, string> Objects = new(StringComparer.Ordinal)
     {
-        ["Problem"] = "type:string title:string status:integer detail:string errno:integer",
+        ["Problem"] = "type:string title:string status:integer detail:string errno:integer stdout:string",
         ["CommandResult"] = "retval:integer output:any stdout:string stderr:string",
         ["Command"] = "prefix:string path:string help:string perm:string arguments:Argument[] needs_full_key:boolean shell_only:boolean",
         ["Argument"] = "name:string type:string required:boolean schema:object",

@@ -32,7 +32,7 @@ internal static class Responses
     public static Task WriteAsync(HttpContext context, Action<Utf8JsonWriter> write) =>
         WriteAsync(context, write, StatusCodes.Status200OK, "application/json");
 
-    public static Task WriteProblemAsync(HttpContext context, int status, string detail, int errno)
+    public static Task WriteProblemAsync(HttpContext context, int status, string detail, int errno, string stdout = "")
     {
         var problem = new JsonObject
         {
@@ -41,6 +41,11 @@ internal static class Responses
         if (errno != 0)
         {
             problem["errno"] = errno;
+        }
+
+        if (stdout.Length > 0)
+        {
+            problem["stdout"] = stdout;
         }
 
         return WriteAsync(context, writer => problem.WriteTo(writer), status, "application/problem+json");

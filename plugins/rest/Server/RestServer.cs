@@ -128,7 +128,7 @@ internal sealed class RestServer : IAsyncDisposable
         }
         catch (ProblemException problem) when (!context.Response.HasStarted)
         {
-            await Responses.WriteProblemAsync(context, problem.Status, problem.Message, problem.Errno);
+            await Responses.WriteProblemAsync(context, problem.Status, problem.Message, problem.Errno, problem.Stdout);
         }
         catch (ModuleCallException refused) when (!context.Response.HasStarted)
         {
