@@ -39,6 +39,9 @@ internal sealed record ScrubPg(string State, int[] Acting, double ShallowAge, do
 
     public bool IsRecovering => Is("recovering") || Is("backfilling");
 
+    /// <summary>The OSDs on which its recovery holds a reservation. A backfill needs none on the other replicas.</summary>
+    public IEnumerable<int> RecoveringOsds => Is("backfilling") ? Targets.Append(Primary) : Acting;
+
     public double Age(ScrubKind kind) => kind == ScrubKind.Deep ? DeepAge : ShallowAge;
 
     private bool Is(string state)

@@ -53,7 +53,7 @@ internal sealed class StoppedScrubs(ScrubState state, LatePgs pgs)
     {
         ScrubOption DuringRecovery(int osd) => state.Options.Of(osd, "osd_scrub_during_recovery");
         var recovering = state.Pgs.Where(static pg => pg.IsRecovering).ToList();
-        var busy = recovering.SelectMany(static pg => pg.Acting.Concat(pg.Targets))
+        var busy = recovering.SelectMany(static pg => pg.RecoveringOsds)
             .Where(osd => DuringRecovery(osd).Value != "true").ToHashSet();
         pgs.Explain(late => !late.Pg.IsScrubbing && late.Pg.Acting.Any(busy.Contains), taken =>
         {

@@ -50,14 +50,14 @@ class ScrubIncidents(IncidentTests):
     def rates(self, source=("-c", "ceph.conf", *READER)):
         return json.loads(self.cluster.mgrp("run", *self.cluster.modules, *source, "diagnose", "scrub-rates", "-f", "json"))
 
-    def expect_and_fix(self, *cause):
+    def expect_and_fix(self, *cause, words=()):
         """Shows first that the PGs stay late, because without a blocker they are scrubbed within seconds."""
-        self.expect(cause)
+        self.expect(cause, words=words)
         end = time.monotonic() + 20
         eventually(lambda: self.assertTrue(self.late_in_ceph()[DEEP], "nothing blocks the scrubs") or time.monotonic() > end)
-        self.fix(self.expect(cause))
+        self.fix(self.expect(cause, words=words))
         eventually(lambda: not any(self.late_in_ceph().values()), timeout=240)
-        self.expect_no_fault()
+        self.expect_no_fault(words)
 
 
 @full_tier
@@ -112,6 +112,21 @@ class ScrubTests(ScrubIncidents):
         self.cluster.ceph("config set osd osd_deep_scrub_interval 86400", "config set osd osd_deep_scrub_randomize_ratio 0")
         self.make_late()
         self.expect_and_fix("SCRUB_INTERVAL_MISMATCH", "osd_deep_scrub_interval")
+
+    def test_the_recovery_of_another_pool(self):
+        sleep = "osd_recovery_sleep" if self.RELEASE == "16.2" else "osd_recovery_sleep_degraded"
+        self.cluster.ceph("osd set noscrub", "osd set nodeep-scrub", f"config set osd {sleep} 10")
+        self.cluster.create_pool("q", pgs=1, size=5)
+        self.cluster.create_pool("p", size=2)
+        self.cluster.stop_daemon("osd.4")
+        self.cluster.write("q", 300)
+        self.cluster.start_daemon("osd.4")
+        eventually(lambda: [pg["state"] for pg in self.cluster.pgs()],
+                   lambda states: states.count("active+clean") == 8 and any("recovering" in state for state in states))
+        self.backdate("p")
+        self.cluster.ceph("osd unset nodeep-scrub", "osd unset noscrub")
+        self.expect_and_fix("SCRUB_RECOVERY", "recovery", words=["scrubs"])
+        self.assertTrue(any("recovering" in pg["state"] for pg in self.cluster.pgs()))
 
     def test_one_osd_that_delays_its_pgs(self):
         # Only a primary sleeps. The many slots keep its PGs from delaying the others.
