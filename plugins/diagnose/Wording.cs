@@ -24,7 +24,7 @@ internal static class Wording
     public static string Named(string noun, IEnumerable<string> names) =>
         names.ToList() is var all && all.Count == 1 ? $"{noun} {all[0]}" : $"{noun}s {List(all)}";
 
-    public static string Is(int count) => count == 1 ? "is" : "are";
+    public static string Is(long count) => count == 1 ? "is" : "are";
 
     public static string Has(int count) => count == 1 ? "has" : "have";
 

@@ -57,7 +57,7 @@ internal sealed class DownFindings
 
     private static bool HasNoOtherCopy(TroubledPg pg) =>
         pg.Is(PgStates.Down | PgStates.Unfound) || pg.UnfoundObjects > 0 || pg.Available < pg.Pool.DataShards
-        || pg is { States: PgStates.Unknown, Harm: Harm.None };
+        || pg.BlockedBy.Any() || pg is { States: PgStates.Unknown, Harm: Harm.None };
 
     private static string Start(DownGroup group) => group switch
     {

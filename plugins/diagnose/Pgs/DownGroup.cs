@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Plugins.Diagnose.Slow;
 using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Diagnose.Pgs;
@@ -51,14 +52,15 @@ internal sealed record DownGroup(string Subject, string Statement, List<Placemen
     private static string Names(IEnumerable<PlacementOsd> osds) => Wording.Osds(osds.Select(static osd => osd.Id));
 
     /// <summary>By OSD, a name such as <c>node-1:nvme0n1</c>, if all of that device's OSDs are down.</summary>
-    private static Dictionary<int, string> FindDeadDbDevices(PlacementModel model, JsonElement metadata) => metadata.Members()
-        .Where(static osd => osd.Value.Text("bluefs_dedicated_db") == "1" && osd.Value.Text("bluefs_db_devices").Length > 0)
-        .Select(osd => (
-            Osd: int.TryParse(osd.Name, out var id) ? model.Osds.GetValueOrDefault(id) : null,
-            Device: $"{osd.Value.Text("hostname")}:{osd.Value.Text("bluefs_db_devices")}"))
-        .Where(static entry => entry.Osd is not null)
-        .GroupBy(static entry => entry.Device, static entry => entry.Osd!)
-        .Where(static osds => osds.Count() > 1 && osds.All(static osd => !osd.IsUp))
-        .SelectMany(static osds => osds.Select(osd => (osd.Id, Device: osds.Key)))
-        .ToDictionary();
+    private static Dictionary<int, string> FindDeadDbDevices(PlacementModel model, JsonElement metadata)
+    {
+        var hardware = OsdHardware.ReadAll(metadata);
+        return model.Osds.Values
+            .Where(osd => hardware.GetValueOrDefault(osd.Id) is { HasDbDevice: true, DbDevice.Length: > 0 })
+            .Where(static osd => osd.Location.ContainsKey("host"))
+            .GroupBy(osd => $"{osd.Location["host"]}:{hardware[osd.Id].DbDevice}")
+            .Where(static osds => osds.Count() > 1 && osds.All(static osd => !osd.IsUp))
+            .SelectMany(static osds => osds.Select(osd => (osd.Id, Device: osds.Key)))
+            .ToDictionary();
+    }
 }

@@ -39,8 +39,12 @@ internal static partial class LogLines
         return [.. entries.Select(static entry => new LogLine(entry.Text("message"), CephTime.Parse(entry.Text("stamp")) ?? default))];
     });
 
-    public static async Task<ILookup<int, OsdEvent>> ReadOsdEventsAsync(ClusterData cluster) =>
-        (await ReadAsync(cluster)).Select(ParseOsdEvent).OfType<OsdEvent>().ToLookup(static entry => entry.Osd);
+    /// <summary>In the order of their times. An OSD's own lines can reach the log after later ones of the monitors.</summary>
+    public static async Task<ILookup<int, OsdEvent>> ReadOsdEventsAsync(ClusterData cluster) => (await ReadAsync(cluster))
+        .Select(ParseOsdEvent)
+        .OfType<OsdEvent>()
+        .OrderBy(static entry => entry.Time)
+        .ToLookup(static entry => entry.Osd);
 
     public static ShardError? ParseShardError(LogLine line) => ShardErrorPattern().Match(line.Message) is { Success: true } match
         ? new ShardError(match.Groups["pg"].Value, OsdOf(match), match.Groups["text"].Value)

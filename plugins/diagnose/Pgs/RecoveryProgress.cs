@@ -36,7 +36,7 @@ internal static class RecoveryProgress
         var objects = moving.Sum(ObjectsLeft);
         var degraded = moving.Count(static pg => pg.Harm < Harm.Slowness);
         var status = $"{(degraded > 0 ? "Recovery" : "Backfill")} is in progress, {DescribeTime(survey, objects, rate)}.";
-        List<string> evidence = [$"{Wording.Count(objects, "object")} in {Impact.Name(moving)}, {(objects == 1 ? "is" : "are")} left."];
+        List<string> evidence = [$"{Wording.Count(objects, "object")} {Wording.Is(objects)} left in {Impact.Name(moving)}."];
         if (rate is { Objects: > 0 })
         {
             evidence.Add($"The rate is {Wording.Count(rate.Objects, "object")} or {ByteSize.Format(rate.Bytes)} per second.");

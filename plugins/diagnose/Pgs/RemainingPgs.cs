@@ -21,7 +21,7 @@ internal static class RemainingPgs
 
         if (settling.Count > 0)
         {
-            var status = $"The state of {Impact.Name(settling)}, has changed in the last {Wording.Duration(survey.Grace)}.";
+            var status = $"In the last {Wording.Duration(survey.Grace)}, the state has changed for {Impact.Name(settling)}.";
             survey.Add(new Finding("PGS_SETTLING", Harm.None, "cluster", status)
             {
                 Evidence = [$"The states are: {States(settling)}."],
@@ -43,11 +43,14 @@ internal static class RemainingPgs
 
     private static void FindPeeringBlocks(PgSurvey survey, List<TroubledPg> stuck)
     {
-        var waiting = stuck.Where(static pg => pg.Is(PgStates.Peering | PgStates.Activating))
-            .SelectMany(pg => pg.BlockedBy.Where(survey.IsUp).Select(osd => (Osd: osd, Pg: pg)))
-            .ToLookup(static entry => entry.Osd, static entry => entry.Pg);
+        // A primary that is cut off waits for many peers, so the OSD that has a part in the most PGs comes first.
+        var suspects = stuck.Where(pg => pg.Is(PgStates.Peering | PgStates.Activating) && pg.BlockedBy.Any(survey.IsUp))
+            .SelectMany(pg => pg.BlockedBy.Append(PrimaryOf(pg)).Distinct().Where(survey.IsUp).Select(osd => (Osd: osd, Pg: pg)))
+            .GroupBy(static entry => entry.Osd, static entry => entry.Pg)
+            .OrderByDescending(static pgs => pgs.Count())
+            .ThenByDescending(static pgs => pgs.Count(pg => pg.BlockedBy.Contains(pgs.Key)));
         var byPrimary = stuck.Where(static pg => pg.Is(PgStates.Unknown)).ToLookup(PrimaryOf);
-        foreach (var pgs in waiting.OrderByDescending(static pgs => pgs.Count()).Where(static pgs => pgs.Any(static pg => !pg.IsExplained)))
+        foreach (var pgs in suspects.Where(static pgs => pgs.Any(static pg => !pg.IsExplained)))
         {
             var impact = new Impact();
             foreach (var pg in pgs.Concat(byPrimary[pgs.Key]))
@@ -57,9 +60,9 @@ internal static class RemainingPgs
 
             var osd = $"osd.{pgs.Key}";
             var age = Wording.Duration(survey.Now - pgs.Min(pg => Since(survey, pg)) ?? TimeSpan.Zero);
-            survey.Add(impact.ToFinding("PEERING_BLOCKED", osd, $"{osd} is up, but does not respond to the PGs that peer with it.") with
+            survey.Add(impact.ToFinding("PEERING_BLOCKED", osd, $"{osd} is up, but peering with it does not complete.") with
             {
-                Evidence = [$"It is in blocked_by of {Wording.Count(pgs.Count(), "PG")}, for up to {age}."],
+                Evidence = [$"It is in blocked_by, or is the primary, of {Wording.Count(pgs.Count(), "PG")} stuck for up to {age}."],
                 Advice = $"Check the process, the disk and the network of {osd}. Marking it down makes its PGs peer again.",
                 Fix = Wording.Ceph("osd down", pgs.Key),
             });

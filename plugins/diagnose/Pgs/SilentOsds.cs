@@ -14,7 +14,7 @@ internal static class SilentOsds
 
     public static async Task FindAsync(PgSurvey survey)
     {
-        var held = survey.Model.Osds.Values.Where(osd => osd.IsUp && survey.Map.FlagsOn(osd, "nodown").Any()).ToList();
+        var held = survey.Model.Osds.Values.Where(osd => osd.IsUp && osd.IsIn && survey.Map.FlagsOn(osd, "nodown").Any()).ToList();
         if (held.Count == 0)
         {
             return;

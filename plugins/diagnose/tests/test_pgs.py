@@ -1,6 +1,8 @@
 """Blocked I/O and stuck PGs on real Ceph: the first finding names the cause, and its step clears it."""
 
+import json
 import os
+import shlex
 import signal
 import subprocess
 
@@ -8,6 +10,17 @@ from staging import READER, IncidentTests, causes, eventually, full_tier
 
 MIB = 1 << 20
 SHORT_GRACE = "config set global mon_pg_stuck_threshold 3"
+
+
+def writer(names):
+    """A script that writes to the pool p. `names` is a Python expression."""
+    program = f"""
+import itertools, rados
+with rados.Rados(conffile="ceph.conf") as cluster, cluster.open_ioctx("p") as pool:
+    for name in {names}:
+        pool.write_full(name, b"data")
+"""
+    return f"exec /usr/bin/python3 -c {shlex.quote(program)}"
 
 
 class CommonIncidentTests(IncidentTests):
@@ -125,6 +138,19 @@ class DownOsdTests(IncidentTests):
         self.cluster.start_daemon("osd.4", "osd.5")
         self.fix(self.expect(("OSD_OUT", "osd.4,osd.5")))
         self.expect_no_fault()
+
+    def test_dead_db_device(self):
+        """OSDs in memory have no devices, so the test adds them to a report."""
+        self.cluster.ceph("osd crush set osd.2 0.001 root=default host=h0")
+        self.cluster.create_pool("p", objects=8)
+        self.cluster.ceph("osd pool set p min_size 3")
+        self.cluster.stop_daemon("osd.0", "osd.1")
+        self.expect(("POOL_MIN_SIZE", "p"), ("OSD_DOWN", "osd.0,osd.1"))
+        report = self.cluster.json("report")
+        for osd in report["osd_metadata"]:
+            osd.update(bluefs_dedicated_db="1", bluefs_db_devices=f"nvme{osd['id'] // 2}n1")
+        (self.cluster.folder / "report.json").write_text(json.dumps(report))
+        self.assertIn(("OSD_DOWN", "h0:nvme0n1"), causes(self.cluster.diagnose("pgs", source=("--from", "report.json"))))
 
     def test_dead_rack(self):
         self.cluster.ceph("osd crush add-bucket r0 rack root=default", "osd crush move h1 rack=r0", "osd crush move h2 rack=r0")
@@ -308,17 +334,17 @@ osd_heartbeat_interval = 1
     def test_full_osd_at_the_default_ratio(self):
         self.cluster.create_pool("p", pgs=1, size=2, objects=40, object_size=MIB)
         osd = self.cluster.pgs()[0]["acting"][0]
-        self.resize(osd, 40 * MIB / 0.953)
+        self.resize(osd, 40 * MIB / 0.951)
         finding = self.expect(("OSD_FULL", f"osd.{osd}"))
         self.assertIn("Other OSDs have room", finding["advice"])
         self.fix(finding)
         self.expect_no_fault()
 
     def test_backfill_target_that_is_too_small(self):
-        self.cluster.ceph("osd out 2 3")
+        self.cluster.ceph("osd crush reweight osd.2 0", "osd out 3")
         self.cluster.create_pool("p", pgs=1, size=2, objects=40, object_size=MIB)
         self.resize(2, 40 * MIB / 0.92)
-        self.cluster.ceph("osd in 2", "osd out 1")
+        self.cluster.ceph("osd crush reweight osd.2 0.001", "osd out 1")
         self.fix(self.expect(("BACKFILL_TARGET_FULL", "osd.2")))
         self.expect_no_fault()
 
@@ -340,9 +366,7 @@ osd_heartbeat_interval = 1
     def test_damaged_copies_on_one_osd(self):
         self.cluster.create_pool("p", pgs=32, size=2)
         names = [f"object{number}" for number in range(64)]
-        self.cluster.shell(f"""/usr/bin/python3 -c 'import rados, sys
-with rados.Rados(conffile="ceph.conf") as cluster, cluster.open_ioctx("p") as pool:
-    [pool.write_full(name, b"data") for name in sys.argv[1:]]' {" ".join(names)}""")
+        self.cluster.shell(writer(names))
         places = [self.cluster.json(f"osd map p {name}") for name in names]
         first, *others = {place["pgid"]: place["objname"] for place in places if 1 in place["acting"]}.items()
 
@@ -365,16 +389,16 @@ with rados.Rados(conffile="ceph.conf") as cluster, cluster.open_ioctx("p") as po
         return self.cluster.diagnose("pgs", source=("--from", f"saved{len(objects)}"))
 
     def test_load_a_restart_and_a_backfill_blame_nothing(self):
-        self.cluster.create_pool("p", objects=400)
-        load = subprocess.Popen(self.cluster.shell_command("exec rados -p p bench 600 write -b 4096 -t 1 --no-cleanup"),
-                                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.cluster.create_pool("p", objects=300)
+        load = subprocess.Popen(self.cluster.shell_command(writer("itertools.cycle(map(str, range(50)))")))
         self.addCleanup(load.wait)
         self.addCleanup(load.kill)
         self.assertEqual([], self.blameless()["findings"])
         self.cluster.stop_daemon("osd.1")
         self.assertEqual("OSD_RECENTLY_DOWN", self.blameless()["findings"][0]["id"])
-        load.kill()
         self.cluster.start_daemon("osd.1")
+        self.blameless()
+        load.kill()
         eventually(self.blameless, lambda report: not report["findings"])
         self.cluster.ceph("config set osd osd_recovery_sleep 0.1", "osd out 3")
         eventually(self.blameless, lambda report: any("will take about" in finding["reason"] for finding in report["findings"]))
@@ -421,16 +445,15 @@ class RemovedOsdTests(IncidentTests):
     """No other test can use this cluster afterwards."""
 
     HOSTS = [0, 1]
+    CONFIGURATION = "osd_pool_default_size = 1"
 
-    def test_purged_osd_with_the_newest_data(self):
-        self.cluster.create_pool("p", pgs=1, size=2)
-        self.cluster.stop_daemon("osd.0")
-        self.cluster.write("p", 4)
-        self.cluster.stop_daemon("osd.1")
-        self.cluster.start_daemon("osd.0")
-        self.expect(("OSD_DOWN", "osd.1"))
-        self.cluster.ceph("osd purge 1 --force")
-        self.assertIsNone(self.expect(("OSD_REMOVED", "osd.1"))["fix"])
+    def test_purged_osd_with_the_only_copy(self):
+        self.cluster.create_pool("p", pgs=1, size=1, objects=4)
+        osd = self.cluster.pgs()[0]["acting"][0]
+        self.cluster.stop_daemon(f"osd.{osd}")
+        self.assertIn("Do not erase", self.expect(("OSD_DOWN", f"osd.{osd}"))["advice"])
+        self.cluster.ceph(f"osd purge {osd} --force")
+        self.assertIsNone(self.expect(("OSD_REMOVED", f"osd.{osd}"))["fix"])
 
 
 @full_tier
