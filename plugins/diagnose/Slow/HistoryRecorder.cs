@@ -103,7 +103,7 @@ internal sealed class HistoryRecorder
         foreach (var signal in Signal.All)
         {
             // A large cluster's sidecar fetches statistics less often than this runs, and one spike must count only once.
-            var isRepeated = signal == Signal.Commit && usage.Version == _usageVersion;
+            var isRepeated = signal == Signal.Commit && !sample.CountsCommits && usage.Version == _usageVersion;
             _histories[signal] = _histories[signal].Add(
                 isRepeated ? [] : sample.Compare(signal, topology, busy), now, osd => topology.Osds.GetValueOrDefault(osd)?.IsIn == true);
         }

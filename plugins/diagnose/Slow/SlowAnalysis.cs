@@ -32,7 +32,7 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
         var hasSlowOps = slowOps.Contains("osd.", StringComparison.Ordinal); // Monitors have slow operations too.
         var hardware = await TryAsync("drives", async () => OsdHardware.ReadAll(await cluster.GetAsync("osd_metadata")));
         var topology = Topology.Read(await cluster.GetAsync("osd_map_tree"), hardware ?? []);
-        var sample = await TryAsync("latency", async () => LatencySample.Read(await cluster.GetAsync("osd_usage")));
+        var sample = await TryAsync("latency", () => ReadSampleAsync(cluster));
         var clues = history.Outliers.Select(Clue.Of).ToList();
         if (sample is not null)
         {
@@ -42,7 +42,7 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
 
         // Requests for a blocked PG are queued too. Without a manager, SLOW_OPS is not updated, but the log is.
         var isExplained = diagnosis.Findings.Any(static finding => finding.Explains.Contains(SlowOps));
-        if (!isExplained && (hasSlowOps || sample is null))
+        if (!isExplained && (hasSlowOps || (sample is null && await cluster.IsLiveAsync())))
         {
             clues.AddRange(SelectCredible(await TryAsync("log", () => FindLogCluesAsync(cluster, topology)) ?? [], clues, topology));
         }
@@ -78,6 +78,11 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
             }
         }
     }
+
+    private static async Task<LatencySample> ReadSampleAsync(ClusterData cluster) =>
+        (await cluster.GetAsync("data_source")).Text("kind") == "report"
+            ? throw new MissingDataException("the report has no latency of single OSDs")
+            : LatencySample.Read(await cluster.GetAsync("osd_usage"));
 
     private static bool Has(Culprit culprit, ClueSource source) => culprit.Clues.Any(clue => clue.Source == source);
 

@@ -2,16 +2,21 @@ using System.Text.Json;
 
 namespace MgrPlatform.Plugins.Diagnose.Slow;
 
-/// <summary>An OSD's counters of writes, since its start or within a period.</summary>
-/// <param name="ReplicaTime">In nanoseconds.</param>
-internal readonly record struct WriteCounters(ulong PrimaryWrites, ulong ReplicaWrites, ulong ReplicaTime)
+/// <summary>A counter of operations and their total duration.</summary>
+internal readonly record struct TimeCounter(ulong Nanoseconds, ulong Count)
+{
+    /// <summary>In milliseconds, or 0 without an operation.</summary>
+    public double Average => Count > 0 ? Nanoseconds / 1e6 / Count : 0;
+
+    /// <summary>It is empty if the OSD has restarted in between.</summary>
+    public TimeCounter Since(TimeCounter start) =>
+        Nanoseconds < start.Nanoseconds || Count < start.Count ? default : new(Nanoseconds - start.Nanoseconds, Count - start.Count);
+}
+
+/// <summary>An OSD's counters of writes, since its start or within a period. One that it does not report is empty.</summary>
+internal readonly record struct WriteCounters(TimeCounter Commits, TimeCounter ReplicaWrites)
 {
     private const int AverageType = 4;
-
-    public double Writes => (double)PrimaryWrites + ReplicaWrites;
-
-    /// <summary>In milliseconds, or 0 without a replica write.</summary>
-    public double ReplicaLatency => ReplicaWrites > 0 ? ReplicaTime / 1e6 / ReplicaWrites : 0;
 
     /// <summary>Reads the parts of a counter table.</summary>
     public static Dictionary<int, WriteCounters> ReadAll(JsonElement groups, ReadOnlySpan<ulong> values)
@@ -19,17 +24,14 @@ internal readonly record struct WriteCounters(ulong PrimaryWrites, ulong Replica
         Dictionary<int, WriteCounters> all = [];
         foreach (var group in groups.Items().Where(static group => group.Text("type") == "osd"))
         {
-            if (FindOffset(group, "osd.op_w") is not { } primary || FindOffset(group, "osd.subop_w_latency") is not { } replica)
-            {
-                continue;
-            }
-
+            var commits = FindOffset(group, "bluestore.txc_commit_lat") ?? FindOffset(group, "bluestore.commit_lat");
+            var replicaWrites = FindOffset(group, "osd.subop_w_latency");
             foreach (var (id, start) in group.Items("ids").Zip(group.Items("starts")))
             {
-                if (int.TryParse(id.GetString(), out var osd))
+                if ((commits ?? replicaWrites) is not null && int.TryParse(id.GetString(), out var osd))
                 {
                     var own = values[start.GetInt32()..];
-                    all[osd] = new WriteCounters(own[primary], ReplicaWrites: own[replica + 1], ReplicaTime: own[replica]);
+                    all[osd] = new WriteCounters(Read(own, commits), Read(own, replicaWrites));
                 }
             }
         }
@@ -37,38 +39,28 @@ internal readonly record struct WriteCounters(ulong PrimaryWrites, ulong Replica
         return all;
     }
 
-    /// <summary>It leaves out an OSD that has restarted in between.</summary>
-    public static Dictionary<int, WriteCounters> Between(Dictionary<int, WriteCounters> earlier, Dictionary<int, WriteCounters> later)
-    {
-        Dictionary<int, WriteCounters> period = [];
-        foreach (var (osd, end) in later)
-        {
-            if (earlier.TryGetValue(osd, out var start) && !end.IsBelow(start))
-            {
-                period[osd] = new WriteCounters(
-                    end.PrimaryWrites - start.PrimaryWrites, end.ReplicaWrites - start.ReplicaWrites, end.ReplicaTime - start.ReplicaTime);
-            }
-        }
+    public static Dictionary<int, WriteCounters> Between(Dictionary<int, WriteCounters> earlier, Dictionary<int, WriteCounters> later) =>
+        later.Keys.Where(earlier.ContainsKey).ToDictionary(static osd => osd, osd => later[osd].Since(earlier[osd]));
 
-        return period;
-    }
+    private static TimeCounter Read(ReadOnlySpan<ulong> values, int? offset) =>
+        offset is { } at ? new(values[at], values[at + 1]) : default;
 
     private static int? FindOffset(JsonElement group, string path)
     {
         var offset = 0;
         foreach (var counter in group.Items("counters"))
         {
-            if (counter.Text("path") == path)
+            var isAverage = ((int)counter.Number("type") & AverageType) != 0;
+            if (isAverage && counter.Text("path") == path)
             {
                 return offset;
             }
 
-            offset += ((int)counter.Number("type") & AverageType) != 0 ? 2 : 1;
+            offset += isAverage ? 2 : 1;
         }
 
         return null;
     }
 
-    private bool IsBelow(WriteCounters other) =>
-        PrimaryWrites < other.PrimaryWrites || ReplicaWrites < other.ReplicaWrites || ReplicaTime < other.ReplicaTime;
+    private WriteCounters Since(WriteCounters start) => new(Commits.Since(start.Commits), ReplicaWrites.Since(start.ReplicaWrites));
 }

@@ -200,20 +200,54 @@ public sealed class SlowAnalysisTests
         Assert.Equal([found], Summarize(await cluster.DiagnoseAsync()));
     }
 
-    [Fact]
-    public void Counters_give_the_latency_of_a_period_unless_the_osd_restarted()
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData(100)]
+    [InlineData(1000)]
+    public async Task Every_slow_host_of_a_large_cluster_is_one_finding_in_the_sample_and_the_history(int hosts)
     {
-        var groups = JsonElement.Parse("""
+        var cluster = new SlowCluster(hosts, osdsPerHost: 10) { Latency = static (osd, _) => osd % 100 < 10 ? 200 : 10 };
+        await using var host = await cluster.StartAsync();
+        await cluster.SampleAsync(host, 12);
+
+        var found = Summarize(await SlowCluster.DiagnoseAsync(host));
+
+        Assert.Equal(Enumerable.Range(0, hosts / 10).Select(static index => $"SLOW_HOST h{index * 10}"), found);
+        Assert.Equal(hosts, host.Health[HistoryRecorder.CheckCode].Count);
+    }
+
+    [Theory]
+    [InlineData("bluestore.commit_lat")]
+    [InlineData("bluestore.txc_commit_lat")]
+    public void Counters_give_the_latency_of_a_period_unless_the_osd_restarted(string path)
+    {
+        var groups = JsonElement.Parse($$"""
             [{"type": "mon", "ids": ["a"], "starts": [0], "counters": []},
              {"type": "osd", "ids": ["3", "4"], "starts": [0, 5], "counters": [
-                {"path": "osd.op_latency", "type": 5}, {"path": "osd.op_w", "type": 10}, {"path": "osd.subop_w_latency", "type": 5}]}]
+                {"path": "osd.op_latency", "type": 5}, {"path": "osd.op_w", "type": 10}, {"path": "{{path}}", "type": 5}]}]
             """);
         var earlier = WriteCounters.ReadAll(groups, [9, 9, 10, 1_000_000, 20, 9, 9, 10, 1_000_000, 20]);
         var later = WriteCounters.ReadAll(groups, [9, 9, 12, 121_000_000, 24, 9, 9, 1, 9_000_000, 2]);
 
-        var (osd, period) = Assert.Single(WriteCounters.Between(earlier, later));
+        var period = WriteCounters.Between(earlier, later);
 
-        Assert.Equal((3, 30.0, 6.0), (osd, period.ReplicaLatency, period.Writes));
+        Assert.Equal(new WriteCounters(new TimeCounter(120_000_000, 4), default), period[3]);
+        Assert.Equal(default, period[4]);
+    }
+
+    [Fact]
+    public void Counters_show_slow_flash_and_excuse_a_hot_spot()
+    {
+        var osds = Enumerable.Range(0, 6).ToList();
+        var topology = new Topology(osds.Select(static osd => new OsdPlace(osd, $"h{osd}", null, "default", "ssd", OsdHardware.Unknown)));
+        var writes = osds.ToDictionary(static osd => osd, static _ => new WriteCounters(new TimeCounter(30_000_000, 100), default));
+        writes[1] = new WriteCounters(new TimeCounter(200_000_000, 100), default);
+        writes[2] = new WriteCounters(new TimeCounter(2_000_000_000, 1000), default);
+        var sample = new LatencySample([], osds.ToDictionary(static osd => osd, static _ => 100)) { Writes = writes };
+
+        var outlier = sample.Compare(Signal.Commit, topology, new HashSet<int>()).Single(static one => one.Standing == Standing.Outlier);
+
+        Assert.Equal((1, 2.0, 0.3), (outlier.Reading.Osd, outlier.Reading.Latency, outlier.Typical));
     }
 
     internal static IEnumerable<string> Summarize(JsonElement report) =>
