@@ -80,10 +80,11 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups)
         {
             var pools = string.Join(',', _unfound.Pgs.Select(static pg => pg.Pool.Name).Distinct());
             var objects = Wording.Count(_unfound.Pgs.Sum(static pg => pg.UnfoundObjects), "object");
-            var cause = $"No OSD has an intact copy of the latest version of {objects}, and no OSD that is down is known to have one.";
+            var cause = $"No OSD that is up has the latest version of {objects}, and no other is known to have it.";
+            var start = _groupOf.Count > 0 ? $"First try to start {Wording.Osds(_groupOf.Keys)}, which may have held these PGs. " : "";
             survey.Add(_unfound.ToFinding("OBJECTS_UNFOUND", pools, cause, "OBJECT_UNFOUND", "PG_DAMAGED") with
             {
-                Advice = $"'ceph pg {_unfound.Pgs.First().Id} list_unfound' names the objects. Keep all disks that have held these PGs.",
+                Advice = $"{start}'ceph pg {_unfound.Pgs.First().Id} list_unfound' names the objects. Do not erase any disk.",
                 Link = Procedures.Unfound,
             });
         }

@@ -34,6 +34,9 @@ internal sealed class OsdMapFacts(JsonElement map)
     /// <param name="state">Such as <c>full</c> or <c>destroyed</c>.</param>
     public bool HasState(int osd, string state) => Contains(_osds.GetValueOrDefault(osd).At("state"), state);
 
+    /// <summary>The OSD's entry in <c>osd_xinfo</c>.</summary>
+    public JsonElement HistoryOf(int osd) => _histories.GetValueOrDefault(osd);
+
     /// <summary>Null if the map does not show it.</summary>
     public DateTimeOffset? DownSince(int osd)
     {
@@ -45,7 +48,7 @@ internal sealed class OsdMapFacts(JsonElement map)
         }
 
         // When an OSD is marked down and dead in one epoch, as in an orderly shutdown, Ceph keeps the stamp of an earlier failure.
-        var history = _histories.GetValueOrDefault(osd);
+        var history = HistoryOf(osd);
         return history.Number("dead_epoch") >= epoch - 1 ? null : CephTime.Parse(history.Text("down_stamp"));
     }
 

@@ -57,13 +57,19 @@ internal static class RecoveryBlocks
         var zero = survey.Model.Osds.Values.Select(osd => (osd.Id, Setting: survey.Options.Find(osd, MaxBackfills)))
             .Where(static osd => osd.Setting?.Number == 0)
             .ToDictionary(static osd => osd.Id, static osd => osd.Setting!.Who);
+
+        // The mClock scheduler can ignore the option, so a setting under which a PG is copied is not the cause.
+        var ignored = pending.Where(static pg => pg.Is(PgStates.Copying))
+            .SelectMany(static pg => pg.Placement.Acting.Take(1).Concat(pg.Targets))
+            .Select(zero.GetValueOrDefault)
+            .ToHashSet();
         var impact = new Impact();
         var sections = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var pg in pending.Where(static pg => pg.Is(PgStates.Waiting)))
         {
             var acting = pg.Placement.Acting;
             var reserving = pg.Is(PgStates.RecoveryWait) ? acting : acting.Where(survey.IsUp).Take(1);
-            foreach (var osd in reserving.Concat(pg.Targets).Where(zero.ContainsKey))
+            foreach (var osd in reserving.Concat(pg.Targets).Where(osd => zero.TryGetValue(osd, out var who) && !ignored.Contains(who)))
             {
                 sections.Add(zero[osd]);
                 impact.AddStopped(pg);

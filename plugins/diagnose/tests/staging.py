@@ -167,6 +167,11 @@ class Cluster:
         """Runs the module with a read-only key, and returns its JSON."""
         return json.loads(self.mgrp("run", *self.modules, *source, "diagnose", *words, "-f", "json"))
 
+    def diagnose_snapshot(self, *words):
+        (self.folder / "snapshot").unlink(missing_ok=True)
+        self.mgrp("snapshot", "-c", "ceph.conf", *READER, "-o", "snapshot")
+        return self.diagnose(*words, source=("--from", "snapshot"))
+
     def diagnose_text(self, *words):
         return self.mgrp("run", *self.modules, "-c", "ceph.conf", *READER, "diagnose", *words)
 

@@ -6,9 +6,10 @@ import shlex
 import signal
 import subprocess
 
-from staging import READER, IncidentTests, causes, eventually, full_tier
+from staging import IncidentTests, causes, eventually, full_tier
 
 MIB = 1 << 20
+PGS = ["pgs"]
 SHORT_GRACE = "config set global mon_pg_stuck_threshold 3"
 
 
@@ -33,27 +34,27 @@ class CommonIncidentTests(IncidentTests):
                           "osd crush rule create-replicated fast default host ssd",
                           "osd crush rm-device-class 0", "osd crush set-device-class hdd 0",
                           "osd pool create p 4 4 replicated fast --size 3")
-        finding = self.expect(("RULE_UNSATISFIED", "fast"))
+        finding = self.expect(("RULE_UNSATISFIED", "fast"), words=PGS)
         self.assertEqual("Rule fast needs 3 hosts with the device class ssd in root default, and finds none.", finding["reason"])
         self.assertEqual("blocked_io", finding["harm"])
         self.fix(finding)
-        self.expect_no_fault()
+        self.expect_no_fault(PGS)
 
     def test_quota_and_pause(self):
         self.cluster.create_pool("p", pgs=4, objects=8)
         self.cluster.ceph("osd pool set-quota p max_objects 5", "osd pause")
-        self.fix(self.expect(("FLAG_PAUSE", "pause"), ("POOL_QUOTA", "p")))
-        self.fix(self.expect(("POOL_QUOTA", "p")))
-        self.expect_no_fault()
+        self.fix(self.expect(("FLAG_PAUSE", "pause"), ("POOL_QUOTA", "p"), words=PGS))
+        self.fix(self.expect(("POOL_QUOTA", "p"), words=PGS))
+        self.expect_no_fault(PGS)
 
     def test_two_dead_osds(self):
         self.cluster.create_pool("p", pgs=4)
         self.cluster.stop_daemon("osd.1", "osd.2")
-        finding = self.expect(("OSD_DOWN", "osd.1"), ("OSD_DOWN", "osd.2"))
+        finding = self.expect(("OSD_DOWN", "osd.1"), ("OSD_DOWN", "osd.2"), words=PGS)
         self.assertEqual("blocked_io", finding["harm"])
         self.assertIn("Start osd.1.", finding["advice"])
         self.cluster.start_daemon("osd.1", "osd.2")
-        self.expect_no_fault()
+        self.expect_no_fault(PGS)
 
 
 @full_tier
@@ -236,7 +237,11 @@ class DownOsdTests(IncidentTests):
         finding = self.expect(("OSD_DOWN", second))
         self.assertIn("unfound object", finding["evidence"][-1])
         self.assertIsNone(finding["fix"])
-        as_admin = self.cluster.diagnose(source=("-c", "ceph.conf", "-k", "keyring"))
+
+        # Once the map has lost track of the OSD, only the primary can name it.
+        self.cluster.ceph(f"osd crush reweight {second} 0")
+        self.assertIn(second, self.expect(("OBJECTS_UNFOUND", "p"))["advice"])
+        as_admin = self.cluster.diagnose("pgs", source=("--act", "-c", "ceph.conf", "-k", "keyring"))
         self.assertEqual([("OSD_DOWN", second)], causes(as_admin))
         self.cluster.start_daemon(second)
         self.expect_no_fault()
@@ -246,7 +251,7 @@ class DownOsdTests(IncidentTests):
         self.cluster.ceph(SHORT_GRACE, "osd set nodown")
         self.assertEqual([], causes(self.cluster.diagnose("pgs")))
         self.cluster.stop_daemon("osd.1")
-        self.fix(self.expect(("FLAG_NODOWN", "osd.1"), words=["pgs"]))
+        self.fix(self.expect(("FLAG_NODOWN", "osd.1"), words=PGS))
         self.fix(self.expect(("OSD_DOWN", "osd.1")))
         self.expect_no_fault()
 
@@ -257,7 +262,7 @@ class DownOsdTests(IncidentTests):
         os.kill(pid, signal.SIGSTOP)
         self.addCleanup(os.kill, pid, signal.SIGCONT)
         self.cluster.ceph("osd pool set p min_size 1")  # A new interval makes all PGs peer.
-        self.fix(self.expect(("PEERING_BLOCKED", "osd.3"), words=["pgs"]))
+        self.fix(self.expect(("PEERING_BLOCKED", "osd.3"), words=PGS))
         eventually(lambda: all(pg["state"].startswith("active") for pg in self.cluster.pgs()))
 
     def test_dead_host_without_a_manager(self):
@@ -370,23 +375,24 @@ osd_heartbeat_interval = 1
         places = [self.cluster.json(f"osd map p {name}") for name in names]
         first, *others = {place["pgid"]: place["objname"] for place in places if 1 in place["acting"]}.items()
 
-        # A snapshot has no cluster log, and one PG does not single out an OSD.
-        saved = self.damage([first])
-        self.assertEqual(([], ["PG_DAMAGED"]), (causes(saved), [symptom["id"] for symptom in saved["unexplained"]]))
+        self.damage([first])
         finding = self.expect(("OSD_DAMAGED_COPIES", "osd.1"))
         self.assertIsNone(finding["fix"])
         self.assertIn("list-inconsistent-obj", finding["advice"])
-        self.assertEqual([("OSD_DAMAGED_COPIES", "osd.1")], causes(self.damage(others)))
+
+        # A snapshot has no cluster log, and one PG does not single out an OSD.
+        saved = self.cluster.diagnose_snapshot("pgs")
+        self.assertEqual(([], ["PG_DAMAGED"]), (causes(saved), [symptom["id"] for symptom in saved["unexplained"]]))
+        self.damage(others)
+        self.assertEqual([("OSD_DAMAGED_COPIES", "osd.1")], causes(self.cluster.diagnose_snapshot("pgs")))
         self.cluster.ceph(*(f"pg repair {pg}" for pg, _ in (first, *others)))
         self.expect_no_fault()
 
     def damage(self, objects):
-        """Truncates the copies on osd.1, and returns the diagnosis of a snapshot."""
+        """Truncates the copies on osd.1, and waits until scrubs have found that."""
         for pg, name in objects:
             self.cluster.ceph(f"tell osd.1 truncobj p {name} 1", f"pg deep-scrub {pg}")
         eventually(lambda: {pg["pgid"] for pg in self.cluster.pgs() if "inconsistent" in pg["state"]} >= set(dict(objects)))
-        self.cluster.mgrp("snapshot", "-c", "ceph.conf", *READER, "-o", f"saved{len(objects)}")
-        return self.cluster.diagnose("pgs", source=("--from", f"saved{len(objects)}"))
 
     def test_load_a_restart_and_a_backfill_blame_nothing(self):
         self.cluster.create_pool("p", objects=300)
@@ -419,7 +425,7 @@ class RecoveryTests20(RecoveryTests):
 
 @full_tier
 class FlappingTests(IncidentTests):
-    """The log keeps the failures, so no other test can use this cluster."""
+    """The map keeps the failures, so no other test can use this cluster."""
 
     HOSTS = [0, 1]
 
@@ -431,6 +437,7 @@ class FlappingTests(IncidentTests):
             self.cluster.ceph("osd down 1")
             eventually(lambda: self.cluster.json("osd info 1")["up_from"] > before)
         self.assertIn("networks of h1", self.expect(("OSD_FLAPPING", "osd.1"))["advice"])
+        self.assertEqual([("OSD_FLAPPING", "osd.1")], causes(self.cluster.diagnose_snapshot("pgs")))
         self.cluster.ceph("config set global mon_pg_stuck_threshold 1")
         self.expect_no_fault()
 
