@@ -45,6 +45,7 @@ stage_common() {
   cp -a "$tree" "$root/usr/lib/mgrp"
   mv "$root/usr/lib/mgrp/doc" "$share/doc/mgrp"
   ln -s ../lib/mgrp/mgrp "$root/usr/bin/mgrp"
+  install -m 755 packaging/systemd/start-sidecar.sh "$root/usr/lib/mgrp/bin/mgrp-sidecar"
   put "$root/usr/lib/tmpfiles.d/mgrp.conf" < packaging/systemd/tmpfiles.conf
   put "$root/etc/logrotate.d/mgrp" < packaging/systemd/logrotate
   "${mgrp[@]}" completion bash | put "$share/bash-completion/completions/mgrp"
@@ -79,6 +80,7 @@ debs() {
   local root=$work/deb diversion=$work/diversion
   cp -al "$work/common" "$root"
   install -D -m 644 -t "$root/lib/systemd/system" packaging/systemd/*.service
+  put "$root/lib/systemd/system/mgrp-sidecar@.service.d/credentials.conf" < packaging/systemd/sidecar-credentials.conf
   put "$root/usr/lib/sysusers.d/mgrp.conf" < packaging/debian/sysusers.conf
   put "$root/usr/share/lintian/overrides/mgrp" < packaging/debian/lintian-overrides
   "${mgrp[@]}" completion zsh | put "$root/usr/share/zsh/vendor-completions/_mgrp"
