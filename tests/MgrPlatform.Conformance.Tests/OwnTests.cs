@@ -7,7 +7,8 @@ namespace MgrPlatform.Conformance.Tests;
 [Trait("tier", "slow")]
 public sealed class OwnTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    /// <summary>In the full tier, <c>diagnose</c> stages about a hundred incidents on real clusters.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(Environment.GetEnvironmentVariable("MGRP_TESTS") == "full" ? 120 : 10);
 
     public static TheoryData<string, string> Folders
     {

@@ -20,6 +20,7 @@ MGRP = os.environ.get("MGRP")
 RELEASES = {"16.2": Path("/"), "20.2": Path(os.environ.get("MGRP_CEPH_ROOTS", "/tmp"), "ceph20")}
 READER = ["--id", "reader", "-k", "reader.keyring"]
 FLAGS = ["pause", "noup", "nodown", "noout", "noin", "nobackfill", "norebalance", "norecover", "noscrub", "nodeep-scrub"]
+RATIOS = {"full": 0.95, "backfillfull": 0.9, "nearfull": 0.85}
 
 # An OSD in memory saves its data only in a slow shutdown. The other options shorten the waits.
 CONFIGURATION = """
@@ -100,8 +101,8 @@ class Cluster:
             self.ceph(f"osd unset-group noup,nodown,noin,noout {' '.join(flagged)}")
         for row in self.json("config dump"):
             self.ceph(f"config rm {'/'.join(filter(None, (row['section'], row['mask'])))} {row['name']}")
-        self.ceph("osd set-full-ratio 0.95", "osd set-backfillfull-ratio 0.9", "osd set-nearfull-ratio 0.85",
-                  "osd setcrushmap -i crush.initial", *(f"osd reweight {osd['osd']} 1" for osd in osd_map["osds"] if osd["weight"] != 1))
+        self.ceph(*(f"osd set-{level}-ratio {ratio}" for level, ratio in RATIOS.items() if round(osd_map[f"{level}_ratio"], 4) != ratio))
+        self.ceph("osd setcrushmap -i crush.initial", *(f"osd reweight {osd['osd']} 1" for osd in osd_map["osds"] if osd["weight"] != 1))
         eventually(lambda: self.json("osd stat")["num_up_osds"] == len(self.osds))
 
     def ceph(self, *commands):
