@@ -36,7 +36,7 @@ IBenchmark[] all =
     new ScaffoldedTest(), new MessengerThroughput(), new ConnectionSetUp(), new PlacementLoad(), new RebalancePlan(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(), new StoreWrite(),
     ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ScaleMemory(), new ReplicaStart(),
-    new SingleCommand(), new SidecarLoad(), new AdvisorCost(),
+    new SingleCommand(), new SidecarLoad(), new AdvisorCost(), new DiagnoseCost(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
 ];
 if (arguments.IsHelp)

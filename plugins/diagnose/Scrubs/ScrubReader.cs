@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.PluginSdk.Placement;
 
@@ -20,10 +19,8 @@ internal static class ScrubReader
             throw new MissingDataException(error);
         }
 
-        // Only the larger document has the time at which a snapshot was taken.
-        var isLive = await cluster.IsLiveAsync();
-        var statistics = await cluster.GetAsync(isLive ? "pg_stats" : "pg_dump");
-        var now = isLive ? cluster.Host.Time.GetUtcNow() : Time(statistics, "stamp");
+        var statistics = await cluster.GetAsync("pg_stats");
+        var now = await cluster.GetNowAsync();
         var pgs = statistics.Items("pg_stats").ToLookup(static pg => pg.Text("pgid").Split('.')[0], pg => ReadPg(pg, now));
 
         var map = await cluster.GetAsync("osd_map");
@@ -57,12 +54,6 @@ internal static class ScrubReader
 
     private static HashSet<string> Flags(string list) => [.. list.Split(',')];
 
-    private static double Age(JsonElement parent, string name, DateTimeOffset now) => (now - Time(parent, name)).TotalSeconds;
-
-    /// <summary>Ceph prints a time that was never set as <c>0.000000</c>.</summary>
-    private static DateTimeOffset Time(JsonElement parent, string name) =>
-        parent.Text(name) is var text && text.Contains('T', StringComparison.Ordinal)
-        && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? time
-            : DateTimeOffset.UnixEpoch;
+    private static double Age(JsonElement parent, string name, DateTimeOffset now) =>
+        (now - (CephTime.Parse(parent.Text(name)) ?? DateTimeOffset.UnixEpoch)).TotalSeconds;
 }

@@ -58,7 +58,7 @@ internal sealed class AdvisorCost : IBenchmark
     }
 
     /// <summary>The median of several runs, with the processes that the program starts.</summary>
-    private static async Task<double> CpuSecondsAsync(string program, string[] arguments)
+    public static async Task<double> CpuSecondsAsync(string program, string[] arguments)
     {
         List<double> seconds = [];
         while (seconds.Count < Runs)
