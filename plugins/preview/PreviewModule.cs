@@ -77,7 +77,7 @@ public sealed class PreviewModule : MgrModule
             return CommandReply.Success(output, note);
         }
 
-        // The console shows only the status of a failed command.
+        // A script that discards the output still logs why it failed.
         var reason = assessment.GetProperty("reasons")[0].GetProperty("text");
         return new CommandReply(-ErrorCode.Canceled, output, $"the change is unsafe. {reason} {note}".TrimEnd());
     }
