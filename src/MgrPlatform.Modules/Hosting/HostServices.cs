@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Calls;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Documents;
@@ -152,7 +153,9 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<DocumentLinks>()))
         .AddFeature(static s => new CrashReports(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(), s.Get<HostSignals>()))
-        .AddFeature(static s => new ModuleWatchdog(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
+        .AddSingleton(ContainerMemory.Own)
+        .AddScoped(static s => new TotalMemoryWatch(s.Get<HostEnvironment>(), s.Get<ContainerMemory>(), s.Get<SharedGroup>()))
+        .AddFeature(static s => new ModuleWatchdog(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<TotalMemoryWatch>()))
         .AddFeature(static s => new ModuleChecks(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRuntimes>(), s.Get<SharedGroup>()));
 

@@ -7,7 +7,7 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Supervision;
 
 /// <summary>Enforces the resource limits of modules. Called by the host's loop.</summary>
-internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory modules) : IHostFeature
+internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory modules, TotalMemoryWatch total) : IHostFeature
 {
     private const long Mebibyte = 1 << 20;
     private const int OverloadedWorkItems = 500;
@@ -16,7 +16,11 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
     private readonly Dictionary<string, DataWatch> _data = new(StringComparer.Ordinal);
     private TimeSpan? _lastWatch;
 
-    public void Register(FeatureRegistry registry) => registry.AddStep("limits", Watch);
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddStep("limits", Watch);
+        registry.AddCheck(new("MGR_MEMORY_LOW", "are short of memory"), () => total.Problems);
+    }
 
     /// <summary>Measures every module, and kills those that are over a limit or do not respond.</summary>
     private void Watch()
@@ -60,7 +64,13 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             {
                 agent.Fault(run.Number, fault);
             }
+            else if (run is { IsAttached: false })
+            {
+                total.Add(run.Runner, usage, isLoading: false, reason => agent.Fault(run.Number, reason));
+            }
         }
+
+        total.Check(now);
     }
 
     /// <summary>A long garbage collection, a paused machine or a backlog of OSD reports is not the fault of any module.</summary>
@@ -90,7 +100,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         $"(limits.{limit}; 'ceph config set mgr mgr/{module}/{limit} N' raises it)";
 
     /// <summary>A run that is still loading has no place in the machine yet, so its end is the failure of its start.</summary>
-    private static void KillGreedyCandidates(ModuleAgent agent, List<IRunner> candidates, string? dataExcess)
+    private void KillGreedyCandidates(ModuleAgent agent, List<IRunner> candidates, string? dataExcess)
     {
         if (candidates.Count == 0 || agent.Plugin is not { } plugin)
         {
@@ -100,9 +110,14 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         var limits = agent.LimitsOf(plugin, agent.Declarations);
         foreach (var runner in candidates)
         {
-            if ((FindExcess(agent.Name, runner, runner.Usage, limits, " while it was loading") ?? dataExcess) is { } reason)
+            var usage = runner.Usage;
+            if ((FindExcess(agent.Name, runner, usage, limits, " while it was loading") ?? dataExcess) is { } reason)
             {
                 runner.Kill(reason);
+            }
+            else if (!agent.IsAttaching)
+            {
+                total.Add(runner, usage, isLoading: true, runner.Kill);
             }
         }
     }

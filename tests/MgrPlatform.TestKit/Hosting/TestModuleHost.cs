@@ -53,9 +53,10 @@ public sealed class TestModuleHost : IAsyncDisposable
     }
 
     /// <summary>The same on a manager that stands by.</summary>
-    public static async Task<TestModuleHost> StandByAsync(Action<string, MemoryBackend> prepare)
+    public static async Task<TestModuleHost> StandByAsync(
+        Action<string, MemoryBackend> prepare, Action<IServiceCollection>? configure = null)
     {
-        var test = Create(prepare, null, null, TimeProvider.System);
+        var test = Create(prepare, null, null, TimeProvider.System, configure);
         await test.Host.StandByAsync(CancellationToken.None);
         return test;
     }

@@ -26,6 +26,8 @@ internal sealed partial class SharedGroup(HostEnvironment env, string runDirecto
     public IEnumerable<string> Culprits =>
         _breaks.Where(known => env.Clock() - known.Value.At < Recent).Select(static known => known.Value.Text).Order();
 
+    public SharedProcess? Running => Volatile.Read(ref _process) is { Launcher.HasExited: false } process ? process : null;
+
     /// <returns>Null when it needs a process of its own; its log gives the reason.</returns>
     public async Task<IRunProcess?> TryJoinAsync(RunLaunch launch, CancellationToken cancellationToken)
     {

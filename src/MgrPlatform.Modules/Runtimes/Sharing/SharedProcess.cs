@@ -32,6 +32,21 @@ internal sealed class SharedProcess
 
     public Launcher Launcher { get; }
 
+    /// <summary>Reads the process itself, so that the size matches a reading of the cgroup at the same time.</summary>
+    public long ResidentBytes => ProcessTable.Stat(Launcher.Id)?.ResidentBytes ?? 0;
+
+    /// <summary>Kills the process, and blames the module that has allocated the most memory recently.</summary>
+    public void EndForGrowth(string reason)
+    {
+        lock (_lock)
+        {
+            if (_tenants.MaxBy(tenant => _accounts.Tenants[tenant.Number].NewPages) is { } culprit)
+            {
+                End([culprit], reason);
+            }
+        }
+    }
+
     /// <returns>Null when it is ending.</returns>
     public SharedTenant? TryAdd(RunLaunch launch)
     {
@@ -115,9 +130,7 @@ internal sealed class SharedProcess
             OperatorLimits.Apply(tenant.Plugin.Limits, tenant.Plugin.Name, [], _env.Backend.Options).MemoryMib);
         if (_accounts.ResidentBytes >> 20 > limit)
         {
-            End(
-                [_tenants.MaxBy(tenant => _accounts.Tenants[tenant.Number].NewPages)!],
-                $"the process used {_accounts.ResidentBytes >> 20} MiB of memory, and its limit is {limit} MiB");
+            EndForGrowth($"the process used {_accounts.ResidentBytes >> 20} MiB of memory, and its limit is {limit} MiB");
         }
     }
 
