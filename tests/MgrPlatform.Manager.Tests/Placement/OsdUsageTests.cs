@@ -5,6 +5,7 @@ using MgrPlatform.Monitor.Services.Config;
 using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Primitives;
 using static MgrPlatform.Manager.Tests.Placement.RackReports;
 
 namespace MgrPlatform.Manager.Tests.Placement;
@@ -74,6 +75,19 @@ public sealed class OsdUsageTests
 
         Assert.Equal([300, 150, 60], Enumerable.Range(0, 3).Select(osd => settings.MaxPgs(_map, osd)));
         Assert.Equal(750, OsdSettings.Defaults.MaxPgs(_map, 0));
+    }
+
+    [Fact]
+    public void Ceph_21_has_twice_the_pg_limit_unless_the_option_is_set()
+    {
+        var map = _map with { Daemons = _map.Daemons with { RequireOsdRelease = Release.Umbrella } };
+        var pinned = new OsdSettings([new("global", "", "mon_max_pg_per_osd", "250")], new ConfigSnapshot(ManagerKeys.All));
+
+        Assert.Equal(1500, OsdSettings.Defaults.MaxPgs(map, 0));
+        Assert.Equal(750, pinned.MaxPgs(map, 0));
+        Assert.Equal([KeyValuePair.Create("mon_max_pg_per_osd", "500")], OsdSettings.Defaults.OfMonitors(map));
+        Assert.Equal([KeyValuePair.Create("mon_max_pg_per_osd", "250")], pinned.OfMonitors(map));
+        Assert.Empty(OsdSettings.Defaults.OfMonitors(_map));
     }
 
     [Fact]

@@ -24,7 +24,7 @@ internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposab
         "allow_ec_overwrites", "allow_ec_optimizations",
     ];
 
-    private readonly ScratchMonitor _monitor = new(map, baseline.Settings.OfMonitors());
+    private readonly ScratchMonitor _monitor = new(map, baseline.Settings.OfMonitors(map));
 
     public OsdMap Map => _monitor.Map;
 

@@ -45,7 +45,7 @@ public static class OsdFlagNames
     [
         "hashpspool", "full", "ec_overwrites", "incomplete_clones", "nodelete", "nopgchange", "nosizechange", "write_fadvise_dontneed",
         "noscrub", "nodeep-scrub", "full_quota", "nearfull", "backfillfull", "selfmanaged_snaps", "pool_snaps", "creating", "eio", "bulk",
-        "crimson", "ec_optimizations",
+        "crimson", "ec_optimizations", "split_reads", "supports_omap", "crimson_allow_pg_merge",
     ];
 
     // Thousands of OSDs share a few states. The key has only known bits, which bounds the size.
