@@ -17,18 +17,24 @@ internal static partial class MonitorRecords
     /// <summary>Each as <c>host:port</c>; none when nobody answers. Blocks for as long as resolv.conf allows.</summary>
     public static IReadOnlyList<string> Find(string option)
     {
+        var answer = new byte[ushort.MaxValue];
+        int length;
         try
         {
-            var answer = new byte[ushort.MaxValue];
-            var length = Search(NameFor(option), Internet, ServiceRecords.Type, answer, answer.Length);
-            return ServiceRecords.Read(answer.AsSpan(0, Math.Clamp(length, 0, answer.Length)));
+            length = Search(NameFor(option), Internet, ServiceRecords.Type, answer, answer.Length);
         }
         catch (EntryPointNotFoundException)
         {
-            return []; // glibc before 2.34.
+            length = SearchWithLibresolv(NameFor(option), Internet, ServiceRecords.Type, answer, answer.Length);
         }
+
+        return ServiceRecords.Read(answer.AsSpan(0, Math.Clamp(length, 0, answer.Length)));
     }
 
     [LibraryImport("libc", EntryPoint = "res_search", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Search(string name, int @class, int type, Span<byte> answer, int length);
+
+    /// <summary>The same function before glibc 2.34.</summary>
+    [LibraryImport("libresolv.so.2", EntryPoint = "__res_search", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int SearchWithLibresolv(string name, int @class, int type, Span<byte> answer, int length);
 }

@@ -12,7 +12,8 @@ public static class InterpreterLookup
     public static Task AskAheadAsync(Plugin plugin, string python, string node) => Task.Run(() => plugin switch
     {
         { Manifest: { Sandbox: not null, Interpreter: not null } } => null, // It must run only inside the sandbox.
-        { Language: PluginLanguage.Python } => Interpreter.Find(plugin.Manifest?.Interpreter ?? python, PythonPlanner.Question),
+        { Language: PluginLanguage.Python } =>
+            Interpreter.Find(plugin.Manifest?.Interpreter ?? PythonSearch.Choose(python), PythonPlanner.Question),
         { Language: PluginLanguage.JavaScript, Manifest: { Engine: not ScriptEngine.Jint } manifest } =>
             Interpreter.Find(manifest.Interpreter ?? node, NodePlanner.Question),
         _ => null,

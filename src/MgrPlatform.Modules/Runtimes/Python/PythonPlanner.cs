@@ -11,15 +11,22 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
 {
     public const string CephModulesVariable = "MGRP_CEPH_MODULES";
 
-    private static readonly Version Oldest = new(3, 9);
     public static readonly ImmutableArray<string> Question =
         ["-c", "import sys; print(sys.executable); print('.'.join(str(n) for n in sys.version_info[:3]))"];
 
     private string Runner => Path.Combine(options.SdkDirectory, "python", "mgrp_runner.py");
 
-    public string? FindObstacle(RunnerStart start) =>
-        Interpreter.FindObstacle(start, Program(start.Plugin), Question, Oldest, "Python")
-        ?? (File.Exists(Runner) ? null : $"the Python SDK is not at {Runner}");
+    public string? FindObstacle(RunnerStart start)
+    {
+        var program = Program(start.Plugin);
+        if (Interpreter.FindObstacle(start, program, Question, PythonSearch.Oldest, "Python") is { } obstacle)
+        {
+            var isDefault = start.Plugin.Manifest?.Interpreter is null && PythonSearch.IsDefault(program);
+            return isDefault ? $"{obstacle}. {PythonSearch.InstallHint}" : obstacle;
+        }
+
+        return File.Exists(Runner) ? null : $"the Python SDK is not at {Runner}";
+    }
 
     public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken) =>
         Task.FromResult(new LaunchPlan(
@@ -47,5 +54,5 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
             : variables;
     }
 
-    private string Program(Plugin plugin) => plugin.Manifest?.Interpreter ?? options.Python;
+    private string Program(Plugin plugin) => plugin.Manifest?.Interpreter ?? PythonSearch.Choose(options.Python);
 }

@@ -11,6 +11,9 @@ internal static unsafe partial class Libc
     public const int Interrupted = 4;
     public const short Readable = 1, HungUp = 0x10;
 
+    // Before glibc 2.34, libc does not have the thread functions. Later versions keep this library and forward to libc.
+    private const string Threads = "libpthread.so.0";
+
     /// <summary>Returns a call's result, or throws for a negative one.</summary>
     public static int Check(long result, string what) => result >= 0 ? (int)result : throw Failure(Marshal.GetLastPInvokeError(), what);
 
@@ -47,10 +50,10 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "waitpid", SetLastError = true)]
     public static partial int WaitPid(int processId, out int status, int options);
 
-    [LibraryImport("libc", EntryPoint = "pthread_create")]
+    [LibraryImport(Threads, EntryPoint = "pthread_create")]
     public static partial int CreateThread(out nint thread, nint attributes, void* start, void* argument);
 
-    [LibraryImport("libc", EntryPoint = "pthread_join")]
+    [LibraryImport(Threads, EntryPoint = "pthread_join")]
     public static partial int JoinThread(nint thread, nint result);
 
     [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_init")]
