@@ -5,8 +5,9 @@
 #
 # It needs the .NET SDK, dpkg-deb, rpmbuild, binutils, a C compiler with zlib's headers, npm, and a python3 with setuptools 61 and wheel.
 # For another architecture it needs a cross compiler (gcc-aarch64-linux-gnu).
+# With micromamba, the executables are linked against glibc 2.28 (see sysroot.sh). Without it, they need glibc 2.34.
 set -euo pipefail
-[ $# -gt 0 ] || { sed -n '2,7s/^# \?//p' "$0"; exit 2; }
+[ $# -gt 0 ] || { sed -n '2,8s/^# \?//p' "$0"; exit 2; }
 umask 022
 mkdir -p "$1"
 out=$(realpath "$1")
@@ -55,6 +56,22 @@ index() {
   cp -rT "$work/index" "$out/index"
 }
 
+sysroot() { echo "$PWD/artifacts/packaging/sysroot/$1"; }
+
+# linker ARCH FILE: writes a wrapper for gcc. For another architecture, .NET passes clang's --target, which gcc refuses.
+linker() {
+  local root flags=
+  root=$(sysroot "$1")/glibc
+  # Debian's gcc looks in its own directories before those of --sysroot, unless -B and -L name them.
+  [ ! -d "$root" ] || flags="--sysroot='$root' -B'$root/usr/lib64' -L'$root/usr/lib64' -L'$root/lib64'"
+  cat > "$2" <<END
+#!/bin/sh
+for word; do shift; case \$word in --target=*) ;; *) set -- "\$@" "\$word" ;; esac; done
+exec ${triplet[$1]}-gcc $flags "\$@"
+END
+  chmod +x "$2"
+}
+
 # tree ARCH FOLDER: all of mgrp with a .NET of its own, which mgrp-host and the runners of .NET modules share.
 tree() {
   local own=(-r "${rid[$1]}" --no-self-contained -p:AppHostDotNetSearch=AppRelative) tools=${triplet[$1]}
@@ -64,13 +81,7 @@ tree() {
   net publish plugin-sdk/dotnet/MgrPlatform.PluginSdk.Runner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/dotnet"
   rm -r "$2"/sdk/{jint,shared}/*
   net publish src/MgrPlatform.SharedRunner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/shared"
-  # For another processor .NET passes clang's --target, which gcc refuses.
-  cat > "$work/$tools-gcc" <<END
-#!/bin/sh
-for word; do shift; case \$word in --target=*) ;; *) set -- "\$@" "\$word" ;; esac; done
-exec $tools-gcc "\$@"
-END
-  chmod +x "$work/$tools-gcc"
+  linker "$1" "$work/$tools-gcc"
   for program in Cli Host Script; do
     net publish "src/MgrPlatform.$program.Native" -r "${rid[$1]}" -p:CppCompilerAndLinker="$work/$tools-gcc" \
       -p:ObjCopyName="$tools-objcopy" -o "$work/$program-$1"
@@ -89,6 +100,10 @@ END
   find "$2" -type f -exec chmod 644 {} +
   chmod 755 "$2"/{mgrp,mgrp-native,mgrp-host}
   chmod 755 "$2"/sdk/{dotnet/*.Runner,jint/mgrp-js,shared/mgrp-shared} "$2"/runtime/shared/*/*/createdump
+  if [ -d "$(sysroot "$1")" ]; then
+    install -m 644 "$(sysroot "$1")/libsqlite3.so" "$2/libe_sqlite3.so"
+    quietly packaging/check_symbols.py "$2" 2.28
+  fi
   "$tools-strip" --strip-unneeded "$2/libe_sqlite3.so"
   mkdir "$2/bin"
   for name in ceph ceph-mgr ceph-mon; do ln -s ../mgrp "$2/bin/$name"; done
@@ -96,6 +111,13 @@ END
 
 machine() {
   packaging/copy_docs.py "$work/doc" # First, so that a dead link stops the build before it compiles.
+  if [ ! -d "$(sysroot "$1")" ]; then
+    if command -v micromamba > /dev/null; then
+      quietly packaging/sysroot.sh "$1" "$(sysroot "$1")"
+    else
+      say "micromamba is not installed, so mgrp is linked against this machine's glibc and will need glibc 2.34"
+    fi
+  fi
   index
   say "mgrp for $1"
   tree "$1" "$work/tree-$1"

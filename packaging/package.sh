@@ -69,6 +69,7 @@ deb() {
     "$1" "$number" "$(git rev-parse HEAD)" "$maintainer" "$(date -uR -d "@$SOURCE_DATE_EPOCH")" | gzip -9n > "$docs/changelog.gz"
   cp -r "packaging/debian/$1" "$3/DEBIAN"
   for script in "packaging/debian/$1"/{pre,post}*; do with_services "$script" > "$3/DEBIAN/${script##*/}"; done
+  sed -i "s/@GLIBC@/$glibc/" "$3/DEBIAN/control"
   chmod -R u=rwX,go=rX "$3"
   printf 'Version: %s\nArchitecture: %s\nMaintainer: %s\nInstalled-Size: %s\n' \
     "$number" "$2" "$maintainer" "$(du -sk "$3" | cut -f 1)" >> "$3/DEBIAN/control"
@@ -105,12 +106,14 @@ rpms() {
   cat packaging/systemd/ceph-mgr.conf packaging/rpm/exec-start.conf | put "$root/usr/lib/systemd/system/ceph-mgr@.service.d/mgrp.conf"
   with_services packaging/rpm/mgrp.spec | put "$top/mgrp.spec"
   quietly rpmbuild -bb --target "${rpm_arch[$arch]}-linux" --define "_topdir $top" --define "_dbpath $top/db" --define "staged $root" \
-    --define "mgrp_version $number" --define "packager $maintainer" "$top/mgrp.spec"
+    --define "mgrp_version $number" --define "glibc $glibc" --define "packager $maintainer" "$top/mgrp.spec"
   cp "$top"/RPMS/*/*.rpm "$out"
 }
 
 [ -n "${rid[$arch]:-}" ] || stop "there is no architecture '$arch'; use amd64 or arm64"
-packaging/check_symbols.py "$tree"
+symbols=$(packaging/check_symbols.py "$tree")
+echo "$symbols"
+glibc=${symbols##* }
 say "the archive for $arch"
 archive
 stage_common

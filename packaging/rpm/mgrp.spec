@@ -1,4 +1,4 @@
-# package.sh builds this from files that are already compiled. It defines the macros "staged" and "mgrp_version".
+# package.sh builds this from files that are already compiled. It defines the macros "staged", "mgrp_version" and "glibc".
 
 # Stripping would destroy the single-file executables, whose assemblies follow the ELF data.
 %global __os_install_post %{nil}
@@ -18,7 +18,7 @@ Summary:        Manager and monitor for Ceph clusters
 License:        Apache-2.0
 # The bundled .NET runtime must not provide libraries to other packages, and its optional tracing library would require LTTng.
 AutoReqProv:    no
-Requires:       bash, coreutils, glibc >= 2.34, libgcc, libstdc++, openssl-libs
+Requires:       bash, coreutils, glibc >= %{glibc}, libgcc, libstdc++, openssl-libs
 Requires(posttrans): coreutils, grep
 Requires(preun): coreutils, grep
 Recommends:     ca-certificates, logrotate, python3, tzdata
