@@ -140,21 +140,12 @@ sdks() {
   cp LICENSE "$work/npm"
   (cd "$work/npm" && quietly npm pkg set version="$version" && quietly npm pack --pack-destination "$out")
 
-  # Type checkers read an installed module's annotations only in a package with py.typed (PEP 561), so each becomes one.
-  local wheel=$work/wheel python
-  mkdir -p "$wheel/src"
-  cp -r plugin-sdk/python/mgrp_runtime "$wheel/src"
-  for module in plugin-sdk/python/{ceph_*,mgr_*,mgrp,mgrp_cluster,object_format}.py; do
-    install -D -m 644 "$module" "$wheel/src/$(basename "$module" .py)/__init__.py"
-  done
-  cp -r plugin-sdk/python/standins "$wheel/src/mgr_testing"
-  for package in "$wheel"/src/*; do touch "$package/py.typed"; done
-  cp LICENSE plugin-sdk/python/README.md "$wheel"
-  sed "s/@VERSION@/$version/" packaging/pyproject.toml > "$wheel/pyproject.toml"
+  local python
   for python in python3 /usr/bin/python3; do
     if "$python" -c 'import setuptools, wheel' 2> /dev/null; then break; fi
   done
-  (cd "$wheel" && quietly "$python" -c 'import sys, setuptools.build_meta as backend; backend.build_wheel(sys.argv[1])' "$out")
+  MGRP_VERSION=$version PYTHONPATH=plugin-sdk/python/build_backend \
+    quietly "$python" -B -c 'import sys, mgrp_build; mgrp_build.build_wheel(sys.argv[1])' "$out"
 }
 
 if [ $# -eq 0 ]; then

@@ -1,0 +1,48 @@
+"""The build backend (PEP 517) of the SDK's wheel, for pip and for packaging/build.sh.
+
+Type checkers read an installed module's annotations only in a package with py.typed (PEP 561). So the backend turns each module into
+a package in a temporary directory, and runs setuptools there. MGRP_VERSION overrides the version.
+"""
+from __future__ import annotations
+
+import importlib
+import os
+import runpy
+import shutil
+import tempfile
+from pathlib import Path
+from typing import Any
+
+SDK = Path(__file__).resolve().parent.parent
+PUBLIC_MODULES = ('ceph_*.py', 'mgr_*.py', 'mgrp.py', 'mgrp_cluster.py', 'object_format.py')
+
+
+def lay_out(project: Path) -> None:
+    source = project / 'src'
+    without_bytecode = shutil.ignore_patterns('__pycache__')
+    shutil.copytree(SDK / 'mgrp_runtime', source / 'mgrp_runtime', ignore=without_bytecode)
+    for pattern in PUBLIC_MODULES:
+        for module in SDK.glob(pattern):
+            (source / module.stem).mkdir()
+            shutil.copyfile(module, source / module.stem / '__init__.py')
+    shutil.copytree(SDK / 'standins', source / 'mgr_testing' / 'standins', ignore=without_bytecode)
+    for package in source.iterdir():
+        (package / 'py.typed').touch()
+
+    for file in (SDK / 'pyproject.toml', SDK / 'README.md', SDK.parent.parent / 'LICENSE'):
+        shutil.copyfile(file, project / file.name)
+    version = os.environ.get('MGRP_VERSION') or runpy.run_path(str(SDK / 'mgrp_runtime' / '__init__.py'))['VERSION']
+    (project / 'VERSION').write_text(version)
+
+
+def build_wheel(wheel_directory: str, config_settings: dict[str, Any] | None = None, metadata_directory: str | None = None) -> str:
+    setuptools_backend = importlib.import_module('setuptools.build_meta')
+    destination = os.path.abspath(wheel_directory)
+    previous = os.getcwd()
+    with tempfile.TemporaryDirectory() as project:
+        lay_out(Path(project))
+        os.chdir(project)
+        try:
+            return str(setuptools_backend.build_wheel(destination, config_settings))
+        finally:
+            os.chdir(previous)
