@@ -4,7 +4,7 @@
 # shellcheck source=steps.sh
 . "$(dirname "$0")/steps.sh"
 repository=$(realpath "$(dirname "$0")/../../..")
-export PIP_NO_INDEX=1 PIP_FIND_LINKS=/usr/share/python-wheels
+export PIP_NO_INDEX=1 PIP_NO_CACHE_DIR=1 PIP_FIND_LINKS=/usr/share/python-wheels
 for name in pip setuptools wheel; do
   compgen -G "$PIP_FIND_LINKS/$name-*.whl" > /dev/null || { echo "python3-$name-whl is not installed"; exit 77; }
 done

@@ -3,18 +3,20 @@
 # shellcheck source=steps.sh
 . "$(dirname "$0")/steps.sh"
 main=$(realpath "$1"/mgrp-[0-9]*."$(uname -m)".rpm) drop_in=$(realpath "$1"/mgrp-as-ceph-mgr-*.noarch.rpm)
+check=$(realpath "$(dirname "$0")/../../../packaging/check_symbols.py")
 cd "$(mktemp -d)"
 trap '[ -z "${dev:-}" ] || dev_down; rm -r "$PWD"' EXIT
 query() { rpm --dbpath "$PWD/db" --query --package "$@"; }
 
 step "headers"
-says 'glibc >= 2.34' query --requires "$main"
 fails says 'lttng|\.so' query --requires --provides "$main" 2> /dev/null
 says '^root:root$' sort -u <(query --queryformat '[%{FILEUSERNAME}:%{FILEGROUPNAME}\n]' "$main" "$drop_in")
 says '^/etc/logrotate.d/mgrp$' query --configfiles "$main"
 
 step "payload"
 for package in "$main" "$drop_in"; do rpm2archive - < "$package" | tar -xz; done
+symbols=$("$check" usr/lib/mgrp)
+says "glibc >= ${symbols##* }" query --requires "$main"
 says '^u ceph 167 ' grep ^u usr/lib/sysusers.d/mgrp.conf
 says 'ExecStart=.ExecStart=/usr/lib/mgrp/bin/ceph-mgr ' cat usr/lib/systemd/system/ceph-mgr@.service.d/mgrp.conf
 for daemon in usr/lib/mgrp/bin/ceph-{mgr,mon}; do

@@ -1,5 +1,5 @@
 #!/bin/bash
-# symbols.sh: the build's check accepts a binary that Enterprise Linux 9 can run, and names one that it cannot.
+# symbols.sh: the build's check reports the glibc that binaries need, and names one that needs too new a library.
 # shellcheck source=steps.sh
 . "$(dirname "$0")/steps.sh"
 check=$(realpath "$(dirname "$0")/../../../packaging/check_symbols.py")
@@ -14,13 +14,18 @@ needing() {
   cc -shared -nostdlib -fPIC -o "$1/nested/needs" -x c - -x none "$1/libdefines.so" <<< 'void f(void); void g(void) { f(); }'
 }
 
-for version in GLIBC_2.34 GLIBC_2.4 GLIBCXX_3.4.29; do
+for version in GLIBC_2.28 GLIBC_2.4 GLIBCXX_3.4.25; do
   needing $version
+  says '2 binaries need at most glibc 2.28' "$check" $version
+done
+for version in GLIBC_2.29 GLIBC_2.34 GLIBCXX_3.4.29; do
+  needing $version
+  says "^nested/needs needs $version.Enterprise Linux with glibc 2.28" fails "$check" $version 2.28
   says '2 binaries need at most glibc 2.34' "$check" $version
 done
 for version in GLIBC_2.35 GLIBC_ABI_DT_RELR GLIBCXX_3.4.30 CXXABI_1.3.14; do
   needing $version
-  says "^nested/needs needs $version.Enterprise Linux 9" fails "$check" $version
+  says "^nested/needs needs $version.Enterprise Linux with glibc 2.34" fails "$check" $version
 done
 mkdir empty
 says 'there is no binary' fails "$check" empty
