@@ -39,9 +39,11 @@ internal sealed class DevProcess : IAsyncDisposable
     public static Task<DevProcess> StartAsync(string folder, params string[] arguments) => StartUntilAsync(folder, "READY", arguments);
 
     /// <summary>Starts it and waits until it prints a line with this text.</summary>
-    public static async Task<DevProcess> StartUntilAsync(string folder, string awaited, params string[] arguments)
+    public static Task<DevProcess> StartUntilAsync(string folder, string awaited, params string[] arguments) =>
+        StartUntilAsync(Mgrp.StartInfo(folder, ["dev", .. arguments]), awaited);
+
+    public static async Task<DevProcess> StartUntilAsync(ProcessStartInfo info, string awaited)
     {
-        var info = Mgrp.StartInfo(folder, ["dev", .. arguments]);
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;
         var dev = new DevProcess(ProcessorAccount.Start(info), awaited);
