@@ -4,7 +4,7 @@ using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Interop.Tests.Packaging;
 
-/// <summary>The packages and the image under systemd, cephadm and Rook's command lines; see <c>tests/assets/deployment</c>.</summary>
+/// <summary>Deployment with systemd, cephadm, Rook's command lines and a kubelet; see <c>tests/assets/deployment</c>.</summary>
 public sealed class DeploymentTests
 {
     private const string Host = "tests/assets/deployment/host.sh";
@@ -49,14 +49,34 @@ public sealed class DeploymentTests
     [InlineData("mgrp")]
     public Task The_daemons_start_twice_as_rook_starts_them(string monitor) => RunOnHostAsync("rook.sh", monitor);
 
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_manifest_of_the_sidecar_and_a_manager_run_under_a_kubelet() => RunOnHostAsync("kubernetes.sh");
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_unit_of_the_sidecar_runs_with_the_files_of_proxmox_and_microceph() => RunOnHostAsync("sidecar.sh");
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_selinux_policy_moves_the_sidecar_of_the_debian_package_out_of_init_t() => RunOnHostAsync("selinux.sh", "deb");
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_selinux_policy_moves_the_units_of_the_rpm_out_of_init_t()
+    {
+        Need("rpmbuild");
+        return RunOnHostAsync("selinux.sh", "rpm");
+    }
+
     private static void Need(string program) => Assert.SkipUnless(File.Exists($"/usr/bin/{program}"), $"{program} is not installed");
 
-    private static async Task RunOnHostAsync(string script, string argument)
+    private static async Task RunOnHostAsync(string script, params string[] arguments)
     {
-        var check = await ToolRun.RunAsync(
-            new ProcessStartInfo(RepositoryFolder.File(Host), ["check"]), TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        var start = new ProcessStartInfo(RepositoryFolder.File(Host), ["check", script]);
+        var check = await ToolRun.RunAsync(start, TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         Assert.SkipWhen(check.ExitCode == CannotBoot, check.Output.Trim());
 
-        await ShellScript.RunAsync(Host, await BuiltPackages.Folder, script, argument);
+        await ShellScript.RunAsync(Host, [await BuiltPackages.Folder, script, .. arguments]);
     }
 }

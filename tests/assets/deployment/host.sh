@@ -1,7 +1,8 @@
 #!/bin/bash
 # host.sh PACKAGES SCRIPT [ARGUMENT...]: boots a disposable Debian 12 with systemd, podman and Ceph 16.2, and runs SCRIPT of this directory
 # in it. The host has its own namespaces and no route out. It sees PACKAGES as /packages, and Ceph 20.2's files as /images/ceph.tar.
-# host.sh check: exits with 77 and prints the reason if this machine cannot boot such a host.
+# It also sees packaging/kubernetes as /manifests, and the kubelet on the PATH if there is one.
+# host.sh check [SCRIPT]: exits with 77 and prints the reason if this machine cannot boot such a host, or lacks a tool for SCRIPT.
 # host.sh prepare: creates the two root file systems, which are kept in $MGRP_CEPH_ROOTS (/tmp). This needs the Debian mirror.
 # With MGRP_KEEP_HOST=1 the host keeps running after the script, for nsenter; 'systemctl poweroff' in it cleans up.
 here=$(realpath "$(dirname "$0")")
@@ -9,13 +10,17 @@ here=$(realpath "$(dirname "$0")")
 . "$here/../packaging/steps.sh"
 roots=${MGRP_CEPH_ROOTS:-/tmp}
 cache=$roots/mgrp-host
+# Raise this number when the root file systems change, so that older ones are created again.
+complete=$cache/complete-2
+kubelet=$(command -v kubelet || true)
 groups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET || true)
 
 unable() { echo "$*"; exit 77; }
 
 check() {
+  [ "${1:-}" != kubernetes.sh ] || [ -n "$kubelet" ] || unable "kubelet is not on the PATH; conda-forge has it in kubernetes-node"
   [ "$(id -u)" = 0 ] || unable "booting systemd in a container needs root"
-  [ -e "$cache/complete" ] || command -v debootstrap > /dev/null || unable "debootstrap is not installed"
+  [ -e "$complete" ] || command -v debootstrap > /dev/null || unable "debootstrap is not installed"
   [ -e "$roots/ceph20/usr/bin/ceph-mgr" ] || unable "there is no Ceph 20.2 in $roots/ceph20"
   unshare --mount --pid --net --uts --ipc --cgroup --fork true || unable "this machine does not allow new namespaces"
   grep -qw overlay /proc/filesystems || unable "the kernel has no overlay file system"
@@ -41,7 +46,8 @@ make_host() {
   # shellcheck disable=SC2016 # apt expands it.
   debootstrap --variant=minbase bookworm "$root" "$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sort -u | head -n 1)"
   install_in "$root" systemd systemd-sysv systemd-container dbus iproute2 nftables procps jq rpm logrotate ceph-mon ceph-mgr \
-    ceph-mgr-modules-core podman buildah crun catatonit openssh-server lvm2 chrony
+    ceph-mgr-modules-core podman buildah crun catatonit openssh-server lvm2 chrony containerd runc python3-yaml \
+    containernetworking-plugins selinux-policy-default setools
   chroot "$root" python3 -m compileall -q /usr/share/ceph/mgr
   rm "$root"/usr/sbin/policy-rc.d "$root"/etc/{hostname,resolv.conf}
   # Only what a test starts may run: no timers, and nothing that looks for disks.
@@ -75,12 +81,12 @@ make_image() {
 prepare() {
   exec 9> "$cache.lock"
   flock 9
-  if [ ! -e "$cache/complete" ]; then
+  if [ ! -e "$complete" ]; then
     rm -rf --one-file-system "$cache"
     step "a Debian host and a Ceph image"
     { isolated make_host && isolated make_image; } > "$cache.log" 2>&1 || { tail -n 30 "$cache.log"; exit 1; }
     rm -rf --one-file-system "$cache/scratch"
-    touch "$cache/complete"
+    touch "$complete"
   fi
   exec 9>&-
 }
@@ -98,8 +104,10 @@ boot() {
   "$loader" --library-path "$libraries:$libraries/systemd" "$cache/root/usr/bin/systemd-nspawn" \
     --directory="$1/root" --machine=node1 --boot --register=no --keep-unit --private-network --console=pipe \
     --resolv-conf=off --timezone=off --link-journal=no --system-call-filter='add_key keyctl bpf' \
+    --system-call-filter='landlock_create_ruleset landlock_add_rule landlock_restrict_self' \
     --bind="$1/containers:/var/lib/containers" --bind="$1/results:/results" \
-    --bind-ro="$3:/packages" --bind-ro="$cache/images:/images" --bind-ro="${here%/*}:/assets" < /dev/null
+    --bind-ro="$3:/packages" --bind-ro="$cache/images:/images" --bind-ro="${here%/*}:/assets" \
+    --bind-ro="${here%/tests/*}/packaging/kubernetes:/manifests" ${kubelet:+--bind-ro="$kubelet:/usr/local/bin/kubelet"} < /dev/null
 }
 
 clean_up() {
@@ -135,5 +143,5 @@ END
 
 case ${1:?usage: host.sh PACKAGES SCRIPT [ARGUMENT...]} in
   check | prepare | make_host | make_image | boot) "$@" ;;
-  *) check; prepare; run "$@" ;;
+  *) check "${2:-}"; prepare; run "$@" ;;
 esac
