@@ -15,6 +15,10 @@ public sealed class PlatformTests
 
     [Fact]
     [Trait("matrix", "full")]
+    public async Task The_arm64_archive_runs_under_qemu_against_ceph() => await RunAsync("arm64.sh", await BuiltPackages.Folder);
+
+    [Fact]
+    [Trait("matrix", "full")]
     public Task Pip_installs_the_python_sdk_from_a_git_url() => RunAsync("pip-from-git.sh");
 
     private static async Task RunAsync(string script, params string[] arguments)
