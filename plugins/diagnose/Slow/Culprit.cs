@@ -42,7 +42,7 @@ internal sealed record Culprit(CulpritKind Kind, string Name, IReadOnlyList<OsdP
             .Where(static device => IsMost(device.Osds.Count, device.Members))
             .ToList();
 
-        // A device that all OSDs of the host share cannot be told from the host.
+        // If all OSDs of the host share the device, the data does not show which of the two is slow.
         var isOneDevice = devices is [var only] && only.Osds.Count == slow.Count && only.Members < host.Count;
         var isNetwork = slow.Any(osd => clues[osd.Id].Any(static clue => clue.Source == ClueSource.Pings))
             && !slow.Any(osd => HasStorageClue(osd.Id));
