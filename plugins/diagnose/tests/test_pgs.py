@@ -25,11 +25,16 @@ with rados.Rados(conffile="ceph.conf") as cluster, cluster.open_ioctx("p") as po
 
 
 class CommonIncidentTests(IncidentTests):
-    """These run in CI."""
+    """These run in CI. They follow each other on one pool, because restoring the cluster would cost as much as the incidents."""
 
     HOSTS = [0, 1, 2]
 
-    def test_device_class_without_osds(self):
+    def test_three_incidents(self):
+        self.check_device_class_without_osds()
+        self.check_quota_and_pause()
+        self.check_two_dead_osds()
+
+    def check_device_class_without_osds(self):
         self.cluster.ceph("osd crush rm-device-class 0", "osd crush set-device-class ssd 0",
                           "osd crush rule create-replicated fast default host ssd",
                           "osd crush rm-device-class 0", "osd crush set-device-class hdd 0",
@@ -40,15 +45,15 @@ class CommonIncidentTests(IncidentTests):
         self.fix(finding)
         self.expect_no_fault(PGS)
 
-    def test_quota_and_pause(self):
-        self.cluster.create_pool("p", pgs=4, objects=8)
+    def check_quota_and_pause(self):
+        self.cluster.write("p", objects=8)
         self.cluster.ceph("osd pool set-quota p max_objects 5", "osd pause")
         self.fix(self.expect(("FLAG_PAUSE", "pause"), ("POOL_QUOTA", "p"), words=PGS))
         self.fix(self.expect(("POOL_QUOTA", "p"), words=PGS))
         self.expect_no_fault(PGS)
 
-    def test_two_dead_osds(self):
-        self.cluster.create_pool("p", pgs=4)
+    def check_two_dead_osds(self):
+        self.cluster.wait_until_clean()
         self.cluster.stop_daemon("osd.1", "osd.2")
         finding = self.expect(("OSD_DOWN", "osd.1"), ("OSD_DOWN", "osd.2"), words=PGS)
         self.assertEqual("blocked_io", finding["harm"])
