@@ -25,7 +25,7 @@ internal sealed class Exporter(ModuleHost host, ImageStats images, ILogger log) 
     private long _ticks;
     private string _skipped = "";
 
-    public async Task AnswerAsync(HttpContext context, bool withCounters)
+    public async Task ReplyAsync(HttpContext context, bool withCounters)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         limit.CancelAfter(Limit);

@@ -83,7 +83,7 @@ public sealed class PrometheusModule : MgrModule
         var images = new ImageStats(Host, Log);
         using var exporter = new Exporter(Host, images, Log);
         var tls = new MonitoringTls(Host);
-        await using var listener = new Listener(Host, tls, context => AnswerAsync(context, exporter), Log);
+        await using var listener = new Listener(Host, tls, context => ReplyAsync(context, exporter), Log);
         await await Task.WhenAny(
             RepeatAsync(10 * Beat, () => tls.RefreshAsync(cancellationToken), cancellationToken),
             RepeatAsync(Beat, () => ListenAsync(listener, cancellationToken), cancellationToken),
@@ -96,7 +96,7 @@ public sealed class PrometheusModule : MgrModule
 
     protected override async Task ServeStandbyAsync(CancellationToken cancellationToken)
     {
-        await using var listener = new Listener(Host, tls: null, AnswerAsStandbyAsync, Log);
+        await using var listener = new Listener(Host, tls: null, ReplyAsStandbyAsync, Log);
         await RepeatAsync(Beat, FollowAsync, cancellationToken);
 
         // Two managers of one host may have one port, and then it is the active one's.
@@ -165,12 +165,12 @@ public sealed class PrometheusModule : MgrModule
         }
     }
 
-    private async Task AnswerAsync(HttpContext context, Exporter exporter)
+    private async Task ReplyAsync(HttpContext context, Exporter exporter)
     {
         switch (context.Request.Path.Value?.TrimEnd('/'))
         {
             case "/metrics":
-                await exporter.AnswerAsync(context, WithCounters);
+                await exporter.ReplyAsync(context, WithCounters);
                 break;
             case TargetsPath:
                 context.Response.ContentType = "application/json";
@@ -186,7 +186,7 @@ public sealed class PrometheusModule : MgrModule
         }
     }
 
-    private async Task AnswerAsStandbyAsync(HttpContext context)
+    private async Task ReplyAsStandbyAsync(HttpContext context)
     {
         if (context.Request.Path.StartsWithSegments("/metrics"))
         {

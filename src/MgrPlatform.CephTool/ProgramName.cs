@@ -12,9 +12,9 @@ public static class ProgramName
     public static bool IsCephs => Current is Tool or Manager or Monitor;
 
     /// <summary>The command line as <c>mgrp</c> would have got it: Ceph's name is the verb.</summary>
-    public static string[] AsVerb(string[] args) => IsCephs ? [Current, .. args] : args;
+    public static string[] AsSubcommand(string[] args) => IsCephs ? [Current, .. args] : args;
 
-    public static bool AsksCephsVersion(string[] verb) => Current == Tool && verb is [_, "--version" or "-v"];
+    public static bool AsksCephsVersion(string[] subcommand) => Current == Tool && subcommand is [_, "--version" or "-v"];
 
     // .NET gives the assembly's path in the place of argv[0].
     private static string Read()

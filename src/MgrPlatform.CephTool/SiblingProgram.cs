@@ -11,7 +11,7 @@ public static partial class SiblingProgram
     /// <summary>A link to <see cref="Native"/>, so that <c>ps</c> and <c>pgrep</c> tell a monitor from a manager.</summary>
     private const string Monitor = "mgrp-mon";
 
-    /// <summary>The executable that runs a command line, as <see cref="ProgramName.AsVerb"/> returns it.</summary>
+    /// <summary>The executable that runs a command line, as <see cref="ProgramName.AsSubcommand"/> returns it.</summary>
     public static string For(string[] args) => args switch
     {
         ["module", "new", ..] or [ProgramName.Tool, ..] => Host, // They use Handlebars. The launcher runs other ceph commands itself.

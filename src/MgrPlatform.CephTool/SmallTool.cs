@@ -7,12 +7,12 @@ public static class SmallTool
 {
     /// <summary>Whether a command line is answered here; every other one is for the whole program.</summary>
     /// <remarks>A template is compiled at run time: wherever one might stand among the words, the whole program reads them.</remarks>
-    public static bool Answers(IReadOnlyList<string> args) =>
+    public static bool Replies(IReadOnlyList<string> args) =>
         (args is ["ceph", ..] || (args is [CephCompletion.Hidden, ..] && CephCompletion.Typed([.. args.Skip(1)]) is not null))
         && !args.Any(static word => word.Contains("template=", StringComparison.Ordinal));
 
-    /// <param name="args">Of those that <see cref="Answers"/> takes.</param>
+    /// <param name="args">Of those that <see cref="Replies"/> takes.</param>
     public static Task<int> RunAsync(string[] args) => ToolProcess.RunAsync(token => args[0] == "ceph"
-        ? CephVerb.RunAsync(args[1..], templates: null, token)
+        ? CephCommand.RunAsync(args[1..], templates: null, token)
         : CephCompletion.WriteAsync(CephCompletion.Typed(args[1..])!, Console.Out, token));
 }

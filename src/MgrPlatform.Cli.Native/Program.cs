@@ -1,6 +1,6 @@
 using MgrPlatform.CephTool;
 
-var verb = ProgramName.AsVerb(args);
-return SmallTool.Answers(verb) && !ProgramName.AsksCephsVersion(verb)
-    ? await SmallTool.RunAsync(verb)
-    : SiblingProgram.Exec(SiblingProgram.For(verb), args);
+var subcommand = ProgramName.AsSubcommand(args);
+return SmallTool.Replies(subcommand) && !ProgramName.AsksCephsVersion(subcommand)
+    ? await SmallTool.RunAsync(subcommand)
+    : SiblingProgram.Exec(SiblingProgram.For(subcommand), args);

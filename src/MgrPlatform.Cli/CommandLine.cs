@@ -29,12 +29,12 @@ internal static class CommandLine
         _ when ProgramName.AsksCephsVersion(args) => CephVersion.PrintOfClusterAsync(null, token),
 
         // These parse their own arguments and must start quickly, so the subcommand parser is not loaded.
-        ["ceph", .. var words] => CephVerb.RunAsync(words, TemplateAnswer.Render, token),
-        _ when RunVerb.Handles(args) => RunVerb.RunAsync(args, token),
-        [CephCompletion.Hidden, .. var words] => CompletionVerb.CompleteAsync(words, Console.Out, token),
+        ["ceph", .. var words] => CephCommand.RunAsync(words, TemplateReply.Render, token),
+        _ when RunCommand.Handles(args) => RunCommand.RunAsync(args, token),
+        [CephCompletion.Hidden, .. var words] => CompletionCommand.CompleteAsync(words, Console.Out, token),
         [TemplateProcess.Subcommand] when RuntimeFeature.IsDynamicCodeSupported => Task.FromResult(TemplateProcess.Serve()),
         ["help", "ceph", ..] => RunAsync(["ceph", "--help", .. args[2..]], token),
-        ["help", .. var subcommand] => Verbs.RunAsync([.. subcommand, "--help"], token),
-        _ => Verbs.RunAsync(args, token),
+        ["help", .. var subcommand] => Subcommands.RunAsync([.. subcommand, "--help"], token),
+        _ => Subcommands.RunAsync(args, token),
     };
 }

@@ -1,3 +1,3 @@
 using MgrPlatform.Cli;
 
-return await CommandLine.RunAsync(ProgramName.AsVerb(args));
+return await CommandLine.RunAsync(ProgramName.AsSubcommand(args));

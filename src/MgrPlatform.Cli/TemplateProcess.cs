@@ -11,7 +11,7 @@ internal static class TemplateProcess
     public const string Subcommand = "__template";
 
     /// <exception cref="CommandLineException">The template is invalid, or the child failed.</exception>
-    public static string Render(string program, string template, JsonElement answer)
+    public static string Render(string program, string template, JsonElement reply)
     {
         try
         {
@@ -20,7 +20,7 @@ internal static class TemplateProcess
             using (var input = new BinaryWriter(child.StandardInput.BaseStream))
             {
                 input.Write(template);
-                input.Write(answer.GetRawText());
+                input.Write(reply.GetRawText());
             }
 
             using var output = new BinaryReader(child.StandardOutput.BaseStream);
@@ -42,7 +42,7 @@ internal static class TemplateProcess
         try
         {
             var template = input.ReadString();
-            output.Write(TemplateAnswer.Render(template, JsonElement.Parse(input.ReadString())));
+            output.Write(TemplateReply.Render(template, JsonElement.Parse(input.ReadString())));
             return ExitCode.Success;
         }
         catch (CommandLineException error)

@@ -17,10 +17,10 @@ public static class CommandDescriptions
 
     private const int MaximumCommands = 20_000;
 
-    private static readonly ConditionalWeakTable<CommandTable, CommandResult> Answers = [];
+    private static readonly ConditionalWeakTable<CommandTable, CommandResult> Replies = [];
 
-    public static CommandResult Answer(CommandTable table) =>
-        Answers.GetValue(table, static table => CommandResult.Success(ToJson(table).ToJsonString()));
+    public static CommandResult Reply(CommandTable table) =>
+        Replies.GetValue(table, static table => CommandResult.Success(ToJson(table).ToJsonString()));
 
     /// <summary>
     /// As a monitor tells them: every field as it was declared, understood or not, for a manager may be newer than its monitors.

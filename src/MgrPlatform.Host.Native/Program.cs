@@ -1,4 +1,4 @@
 using MgrPlatform.CephTool;
 using MgrPlatform.Cli;
 
-return await CommandLine.RunAsync(ProgramName.AsVerb(args));
+return await CommandLine.RunAsync(ProgramName.AsSubcommand(args));

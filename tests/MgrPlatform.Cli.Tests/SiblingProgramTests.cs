@@ -6,7 +6,7 @@ namespace MgrPlatform.Cli.Tests;
 public sealed class SiblingProgramTests
 {
     private static readonly string Host = Path.Combine(AppContext.BaseDirectory, "mgrp");
-    private static readonly JsonElement Answer = JsonElement.Parse("""{"name": "é☃", "up": true}""");
+    private static readonly JsonElement Reply = JsonElement.Parse("""{"name": "é☃", "up": true}""");
 
     [Theory]
     [InlineData("mon run --id a", "mgrp-mon")]
@@ -22,14 +22,14 @@ public sealed class SiblingProgramTests
         Assert.Equal(expected, SiblingProgram.For(line.Split(' ')));
 
     [Fact]
-    public void A_child_renders_a_template() => Assert.Equal("é☃\ntrue", TemplateProcess.Render(Host, "{{name}}\n{{up}}", Answer));
+    public void A_child_renders_a_template() => Assert.Equal("é☃\ntrue", TemplateProcess.Render(Host, "{{name}}\n{{up}}", Reply));
 
     [Fact]
     public void A_child_reports_the_same_template_error()
     {
-        var expected = Assert.Throws<CommandLineException>(() => TemplateAnswer.Render("{{#if", Answer));
+        var expected = Assert.Throws<CommandLineException>(() => TemplateReply.Render("{{#if", Reply));
 
-        var error = Assert.Throws<CommandLineException>(() => TemplateProcess.Render(Host, "{{#if", Answer));
+        var error = Assert.Throws<CommandLineException>(() => TemplateProcess.Render(Host, "{{#if", Reply));
 
         Assert.Equal((expected.Message, expected.ExitCode), (error.Message, error.ExitCode));
     }
@@ -39,7 +39,7 @@ public sealed class SiblingProgramTests
     [InlineData("/bin/false")]
     public void A_child_that_cannot_run_is_named(string program)
     {
-        var error = Assert.Throws<CommandLineException>(() => TemplateProcess.Render(program, "", Answer));
+        var error = Assert.Throws<CommandLineException>(() => TemplateProcess.Render(program, "", Reply));
 
         Assert.StartsWith($"{program} could not render", error.Message, StringComparison.Ordinal);
     }

@@ -103,7 +103,7 @@ internal sealed class FakeMonitor(TestKeys keys, ITransport transport, IPEndPoin
                 connection.Send(new MMonMap(Map));
                 break;
             case MMonSubscribe subscribe:
-                Answer(connection, subscribe.Wanted);
+                Reply(connection, subscribe.Wanted);
                 break;
             case MMonCommand command:
                 Commands.Enqueue((tid, command.Command[0]));
@@ -160,7 +160,7 @@ internal sealed class FakeMonitor(TestKeys keys, ITransport transport, IPEndPoin
         ? new CephxMonitorVerifier(keys, Modes, Now, TestKeys.Random)
         : new NoneServerAuthenticator(_ => keys.NewGlobalId());
 
-    private void Answer(PeerConnection connection, IReadOnlyDictionary<string, Subscription> wanted)
+    private void Reply(PeerConnection connection, IReadOnlyDictionary<string, Subscription> wanted)
     {
         foreach (var (name, subscription) in wanted)
         {
@@ -183,24 +183,24 @@ internal sealed class FakeMonitor(TestKeys keys, ITransport transport, IPEndPoin
     {
         var identity = connection.Peer!.Identity!;
         var credentials = keys.Find(identity.Name)!;
-        byte[] answer;
+        byte[] reply;
         if (request.Payload.Length == 2)
         {
             var rotating = Envelope.Seal(credentials.Key, KeyUsage.RotatingKeys, keys.Rotating(identity.Name.Type, Now), TestKeys.Random);
-            answer = WireWriter.Encode(new RotatingKeysReply(0, rotating));
+            reply = WireWriter.Encode(new RotatingKeysReply(0, rotating));
         }
         else
         {
             var reader = new WireReader(request.Payload);
             var wanted = reader.Read<ServiceTicketsRequest>();
             var authKey = keys.FindKey(EntityType.Auth, wanted.Authorizer.Ticket.KeyId);
-            answer = authKey is not null
+            reply = authKey is not null
                 && Envelope.TryOpen<TicketInfo>(authKey, KeyUsage.TicketInfo, wanted.Authorizer.Ticket.Sealed, out var info)
                     ? WireWriter.Encode(new ServiceTicketsReply(0, new TicketIssuer(keys, Now, TestKeys.Random).IssueAll(
                         wanted.Services, identity.Name, identity.GlobalId, credentials, info.SessionKey)))
                     : WireWriter.Encode(new ServiceTicketsReply(-13, null));
         }
 
-        connection.Send(new MAuthReply((uint)AuthMethod.Cephx, 0, identity.GlobalId, answer, ""));
+        connection.Send(new MAuthReply((uint)AuthMethod.Cephx, 0, identity.GlobalId, reply, ""));
     }
 }

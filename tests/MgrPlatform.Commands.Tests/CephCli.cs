@@ -40,9 +40,9 @@ internal static class CephCli
             await process.StandardInput.WriteAsync(
                 new JsonObject { ["descriptions"] = descriptions, ["cases"] = cases }.ToJsonString().AsMemory(), limit.Token);
             process.StandardInput.Close();
-            var answer = await output;
-            Assert.True(answer.Length > 0, await errors);
-            return JsonNode.Parse(answer)!.AsObject();
+            var reply = await output;
+            Assert.True(reply.Length > 0, await errors);
+            return JsonNode.Parse(reply)!.AsObject();
         }
         finally
         {

@@ -102,15 +102,15 @@ public sealed class CephCliBindingTests
 
     private static async Task CompareAsync(CommandTable table, List<string[]> cases)
     {
-        var answer = await CephCli.BindAsync(
+        var reply = await CephCli.BindAsync(
             CommandDescriptions.ToJson(table),
             [.. cases.Select(words => (JsonNode)new JsonArray([.. words.Select(word => (JsonNode)word)]))]);
 
-        Assert.Equal(table.Entries.Length, answer["count"]!.GetValue<int>());
+        Assert.Equal(table.Entries.Length, reply["count"]!.GetValue<int>());
         List<string> differences = [];
         for (var i = 0; i < cases.Count; i++)
         {
-            var theirs = answer["answers"]![i]!;
+            var theirs = reply["answers"]![i]!;
             var ours = ArgumentBinder.Bind(table, cases[i]);
             if (theirs["crash"] is null && !JsonNode.DeepEquals(theirs["map"], ours.Command))
             {

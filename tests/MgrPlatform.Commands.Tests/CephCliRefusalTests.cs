@@ -27,7 +27,7 @@ public sealed class CephCliRefusalTests
             words.All(word => word.Length > 0 && !word.Contains('\'', StringComparison.Ordinal)))
             .Where(words => !ArgumentBinder.Bind(table, words).IsBound).ToArray();
 
-        var answer = await CephCli.BindAsync(
+        var reply = await CephCli.BindAsync(
             JsonNode.Parse(JsonSerializer.Serialize(some))!.AsObject(),
             [.. refused.Select(words => (JsonNode)new JsonArray([.. words.Select(word => (JsonNode)word)]))]);
 
@@ -35,7 +35,7 @@ public sealed class CephCliRefusalTests
         List<string> differences = [];
         foreach (var (index, words) in refused.Index())
         {
-            var theirs = answer["answers"]![index]!;
+            var theirs = reply["answers"]![index]!;
             var said = theirs["said"]!.ToString();
             if (theirs["crash"] is not null
                 || theirs["map"] is not null

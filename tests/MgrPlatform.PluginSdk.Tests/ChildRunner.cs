@@ -68,16 +68,16 @@ internal sealed class ChildRunner : IAsyncDisposable
 
     public async Task<JsonElement> AskAsync(string method, JsonObject parameters)
     {
-        var (_, answer) = await SendAsync(method, parameters);
-        return await answer.WaitAsync(Limit);
+        var (_, reply) = await SendAsync(method, parameters);
+        return await reply.WaitAsync(Limit);
     }
 
-    public async Task<(long Id, Task<JsonElement> Answer)> SendAsync(string method, JsonObject parameters)
+    public async Task<(long Id, Task<JsonElement> Reply)> SendAsync(string method, JsonObject parameters)
     {
         var id = Interlocked.Increment(ref _lastId);
-        var answer = _asked[id] = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var reply = _asked[id] = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
         await WriteAsync(new JsonObject { ["jsonrpc"] = "2.0", ["id"] = id, ["method"] = method, ["params"] = parameters });
-        return (id, answer.Task);
+        return (id, reply.Task);
     }
 
     public Task TellAsync(string method, JsonObject parameters) =>

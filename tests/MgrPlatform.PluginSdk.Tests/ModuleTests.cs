@@ -62,11 +62,11 @@ public sealed class ModuleTests
         await using var host = await TestHost.StartAsync<SlowToTakeOptions>();
 
         var change = host.SetOptionAsync("place", "moon");
-        var answer = host.CommandAsync("place");
-        Assert.False(answer.IsCompleted);
+        var reply = host.CommandAsync("place");
+        Assert.False(reply.IsCompleted);
         host.Module.Go.SetResult();
 
-        Assert.Equal("moon", (await answer).Output);
+        Assert.Equal("moon", (await reply).Output);
         await change;
     }
 

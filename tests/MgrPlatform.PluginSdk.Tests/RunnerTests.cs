@@ -75,7 +75,7 @@ public sealed class RunnerTests
         await child.AskAsync("start", []);
         await child.SeenAsync("set_health_checks");
         var log = await child.SeenAsync("log");
-        var answer = (await child.AskAsync("command", Command("hello"))).GetProperty("result");
+        var reply = (await child.AskAsync("command", Command("hello"))).GetProperty("result");
         var ended = await child.AskAsync("shutdown", new JsonObject { ["deadline_ms"] = 5000 });
 
         Assert.Equal(("secret", "dotnet", "sample", child.Process.Id), (
@@ -83,7 +83,7 @@ public sealed class RunnerTests
             hello.GetProperty("module").GetString(), hello.GetProperty("pid").GetInt32()));
         Assert.True(declared.GetProperty("serve").GetBoolean());
         Assert.Equal("serving world", log.GetProperty("lines")[0].GetProperty("message").GetString());
-        Assert.Equal("""{"retval":0,"stdout":"Hello, world!","stderr":""}""", answer.GetRawText());
+        Assert.Equal("""{"retval":0,"stdout":"Hello, world!","stderr":""}""", reply.GetRawText());
         Assert.Equal("{}", ended.GetProperty("result").GetRawText());
         Assert.Equal(0, await child.ExitAsync());
         Assert.Equal("", await child.Errors);
@@ -119,12 +119,12 @@ public sealed class RunnerTests
     {
         await using var child = await StartedAsync();
 
-        var (id, answer) = await child.SendAsync("command", Command("wait"));
+        var (id, reply) = await child.SendAsync("command", Command("wait"));
         await child.TellAsync("cancel", new JsonObject { ["id"] = id });
 
         Assert.Equal(
             -125,
-            (await answer.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken))
+            (await reply.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken))
                 .GetProperty("result").GetProperty("retval").GetInt32());
     }
 
@@ -155,8 +155,8 @@ public sealed class RunnerTests
         await child.TellAsync("cancel", new JsonObject { ["id"] = first });
 
         await waiting.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
-        var answer = await second.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
-        Assert.Equal("Hello, world!", answer.GetProperty("result").GetProperty("stdout").GetString());
+        var reply = await second.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        Assert.Equal("Hello, world!", reply.GetProperty("result").GetProperty("stdout").GetString());
     }
 
     [Fact]
@@ -164,10 +164,10 @@ public sealed class RunnerTests
     {
         await using var child = await StartedAsync(new JsonObject { ["reply_bytes"] = 20 });
 
-        var answer = await child.AskAsync("command", Command("hello", new JsonObject { ["person"] = "somebody with a long name" }));
+        var reply = await child.AskAsync("command", Command("hello", new JsonObject { ["person"] = "somebody with a long name" }));
 
-        Assert.Equal(-22, answer.GetProperty("result").GetProperty("retval").GetInt32());
-        Assert.Contains("20 bytes", answer.GetProperty("result").GetProperty("stderr").GetString(), StringComparison.Ordinal);
+        Assert.Equal(-22, reply.GetProperty("result").GetProperty("retval").GetInt32());
+        Assert.Contains("20 bytes", reply.GetProperty("result").GetProperty("stderr").GetString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -175,9 +175,9 @@ public sealed class RunnerTests
     {
         await using var child = await ChildRunner.StartAsync(Folder);
 
-        var answer = await child.AskAsync("initialize", Initialize(entry: null));
+        var reply = await child.AskAsync("initialize", Initialize(entry: null));
 
-        var error = answer.GetProperty("error");
+        var error = reply.GetProperty("error");
         Assert.EndsWith(
             "sample.dll does not exist; build the plugin, or name its assembly as \"entry\" in plugin.json",
             error.GetProperty("message").GetString(),

@@ -87,7 +87,7 @@ public sealed class ScheduleTests
         Assert.NotEqual(0, cases.GetArrayLength());
         Assert.All(cases.EnumerateArray(), sample =>
         {
-            var times = new CronTimes(Answers.Text(sample, "cron")!, Answers.Text(sample, "timezone"));
+            var times = new CronTimes(Replies.Text(sample, "cron")!, Replies.Text(sample, "timezone"));
             var time = sample.GetProperty("after").GetDateTimeOffset();
             foreach (var expected in sample.GetProperty("next").EnumerateArray())
             {

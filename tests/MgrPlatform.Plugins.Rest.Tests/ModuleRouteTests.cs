@@ -212,14 +212,14 @@ public sealed class ModuleRouteTests
             ? values.ToString()
             : null;
 
-    private Task<RestFixture> StartAsync(Func<RouteCall, RouteCallResult> answer, bool isOpen = false) => RestFixture.StartAsync(setup =>
+    private Task<RestFixture> StartAsync(Func<RouteCall, RouteCallResult> reply, bool isOpen = false) => RestFixture.StartAsync(setup =>
     {
         setup.Documents["module_features"] = Features;
         setup.Options["enable_auth"] = isOpen ? "false" : "true";
         setup.AnswerRoute = call =>
         {
             _calls.Enqueue(call);
-            return answer(call);
+            return reply(call);
         };
     });
 }

@@ -42,7 +42,7 @@ public sealed class ReadOnlyKeyTests
     {
         var permission = "r";
         List<string> executed = [];
-        await using var rest = await RestFixture.StartAsync(setup => setup.AnswerCommand = (_, command) => Answer(command));
+        await using var rest = await RestFixture.StartAsync(setup => setup.AnswerCommand = (_, command) => Reply(command));
         var guest = await rest.NewKeyAsync("guest", isReadOnly: true);
         Assert.Equal(HttpStatusCode.OK, await RestFixture.StatusAsync(guest, path));
 
@@ -56,7 +56,7 @@ public sealed class ReadOnlyKeyTests
         Assert.Equal(["r", "r", "rw"], executed);
         Assert.Equal(["[info] rest: key 'ada' sends 'scan'"], rest.Host.ClusterLog);
 
-        CommandReply Answer(JsonObject command)
+        CommandReply Reply(JsonObject command)
         {
             if ($"{command["prefix"]}" != "scan")
             {

@@ -38,8 +38,8 @@ internal sealed class Connection : IHostChannel, IDisposable
     public async ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastId);
-        var answer = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _calls[id] = answer;
+        var reply = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _calls[id] = reply;
         try
         {
             var message = Message.Request(id, method, parameters);
@@ -50,7 +50,7 @@ internal sealed class Connection : IHostChannel, IDisposable
             }
 
             _outgoing.Send(message);
-            return await answer.Task.WaitAsync(CallLimit, cancellationToken).ConfigureAwait(false);
+            return await reply.Task.WaitAsync(CallLimit, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -76,7 +76,7 @@ internal sealed class Connection : IHostChannel, IDisposable
         }
     }
 
-    public void Answer(ReadOnlyMemory<byte> message) => _outgoing.Send(message);
+    public void Reply(ReadOnlyMemory<byte> message) => _outgoing.Send(message);
 
     public void WaitUntilSent(TimeSpan limit) => _outgoing.WaitUntilSent(limit);
 
@@ -96,7 +96,7 @@ internal sealed class Connection : IHostChannel, IDisposable
             var id = message.TryGetProperty("id", out var idElement) && idElement.ValueKind == JsonValueKind.Number
                 ? idElement.GetInt64()
                 : (long?)null;
-            if (Answers.Text(message, "method") is { } method)
+            if (Replies.Text(message, "method") is { } method)
             {
                 var parameters = message.TryGetProperty("params", out var given) ? given : default;
                 if (id is { } requestId)
@@ -108,7 +108,7 @@ internal sealed class Connection : IHostChannel, IDisposable
                     onNotification(method, parameters);
                 }
             }
-            else if (id is { } answered && _calls.TryRemove(answered, out var waiting))
+            else if (id is { } replied && _calls.TryRemove(replied, out var waiting))
             {
                 Complete(waiting, message);
             }
@@ -135,7 +135,7 @@ internal sealed class Connection : IHostChannel, IDisposable
     {
         if (DeepMessage.Read(line) is not { } deep)
         {
-            Answer(Message.Error(null, -32700, "the line is not a JSON object", null));
+            Reply(Message.Error(null, -32700, "the line is not a JSON object", null));
         }
         else if (deep is { IsResponse: true, Id: { } id } && _calls.TryRemove(id, out var waiting))
         {
@@ -143,7 +143,7 @@ internal sealed class Connection : IHostChannel, IDisposable
         }
         else
         {
-            Answer(Message.Error(deep.IsResponse ? null : deep.Id, -32602, DeepMessage.Problem, null));
+            Reply(Message.Error(deep.IsResponse ? null : deep.Id, -32602, DeepMessage.Problem, null));
         }
     }
 
@@ -155,11 +155,11 @@ internal sealed class Connection : IHostChannel, IDisposable
             return;
         }
 
-        var data = Answers.Member(error, "data") ?? default;
-        var errno = (int)Answers.Integer(data, "errno");
+        var data = Replies.Member(error, "data") ?? default;
+        var errno = (int)Replies.Integer(data, "errno");
         waiting.TrySetException(new ModuleCallException(
             errno == 0 ? -ErrorCode.Invalid : errno,
-            Answers.Text(error, "message") ?? "the host refused the call",
-            Answers.Text(data, "traceback")));
+            Replies.Text(error, "message") ?? "the host refused the call",
+            Replies.Text(data, "traceback")));
     }
 }

@@ -139,7 +139,7 @@ internal sealed partial class RunnerProcess : IDisposable
     {
         if (method == "cancel")
         {
-            if (_running.TryGetValue(Answers.Integer(parameters, "id"), out var running))
+            if (_running.TryGetValue(Replies.Integer(parameters, "id"), out var running))
             {
                 ThreadPool.QueueUserWorkItem(static source => Cancel(source), running, preferLocal: false);
             }
@@ -181,12 +181,12 @@ internal sealed partial class RunnerProcess : IDisposable
         var cancellation = new CancellationTokenSource();
         _running[id] = cancellation;
         ThreadPool.QueueUserWorkItem(
-            static request => _ = request.Runner.AnswerAsync(request.Id, request.Method, request.Parameters, request.Cancellation),
+            static request => _ = request.Runner.ReplyAsync(request.Id, request.Method, request.Parameters, request.Cancellation),
             (Runner: this, Id: id, Method: method, Parameters: parameters, Cancellation: cancellation),
             preferLocal: false);
     }
 
-    private async Task AnswerAsync(long id, string method, JsonElement parameters, CancellationTokenSource cancellation)
+    private async Task ReplyAsync(long id, string method, JsonElement parameters, CancellationTokenSource cancellation)
     {
         try
         {
@@ -197,18 +197,18 @@ internal sealed partial class RunnerProcess : IDisposable
                 "shutdown" => await ShutdownAsync(parameters, cancellation.Token).ConfigureAwait(false),
                 _ => await Instance().HandleAsync(method, parameters, cancellation.Token).ConfigureAwait(false),
             };
-            _connection.Answer(result is null
+            _connection.Reply(result is null
                 ? Message.Error(id, -32601, $"this runner has no method '{method}'", null)
                 : Message.Result(id, result));
         }
         catch (ModuleCallException error)
         {
-            _connection.Answer(Message.Error(id, -32000, error.Message, ErrorData(error)));
+            _connection.Reply(Message.Error(id, -32000, error.Message, ErrorData(error)));
         }
         catch (Exception error)
         {
             // For example a result that cannot be serialized. Without a response the host would kill the module as hung.
-            _connection.Answer(Message.Error(id, -32000, $"cannot respond to {method}: {error.Message}", null));
+            _connection.Reply(Message.Error(id, -32000, $"cannot respond to {method}: {error.Message}", null));
         }
         finally
         {
@@ -242,18 +242,18 @@ internal sealed partial class RunnerProcess : IDisposable
 
     private async ValueTask<JsonObject?> InitializeAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        var limits = Answers.Member(parameters, "limits") ?? default;
-        if (Answers.Integer(limits, "message_bytes") is > 0 and <= int.MaxValue / 4 and var messageBytes)
+        var limits = Replies.Member(parameters, "limits") ?? default;
+        if (Replies.Integer(limits, "message_bytes") is > 0 and <= int.MaxValue / 4 and var messageBytes)
         {
             _connection.MessageBytes = (int)messageBytes;
         }
 
-        if (Answers.Integer(limits, "concurrency") is > 0 and <= 1024 and var concurrency)
+        if (Replies.Integer(limits, "concurrency") is > 0 and <= 1024 and var concurrency)
         {
             _commandSlots = new SemaphoreSlim((int)concurrency);
         }
 
-        var instance = ModuleInstance.Create(LoadPlugin(Answers.Text(parameters, "entry")), _connection);
+        var instance = ModuleInstance.Create(LoadPlugin(Replies.Text(parameters, "entry")), _connection);
         lock (_beforeInstance)
         {
             _beforeInstance.ForEach(change => instance.HandleNotification(change.Method, change.Parameters));

@@ -15,17 +15,17 @@ internal sealed class ManifestRules
 
     private ManifestRules(JsonElement manifest, string path)
     {
-        Name = Answers.Text(manifest, "name") ?? throw new InvalidDataException($"{path} has no \"name\"");
-        _capabilities = Answers.Member(manifest, "capabilities") ?? default;
-        var limits = Answers.Member(manifest, "limits") ?? default;
-        MetricSeries = Answers.Member(limits, "metric_series") switch
+        Name = Replies.Text(manifest, "name") ?? throw new InvalidDataException($"{path} has no \"name\"");
+        _capabilities = Replies.Member(manifest, "capabilities") ?? default;
+        var limits = Replies.Member(manifest, "limits") ?? default;
+        MetricSeries = Replies.Member(limits, "metric_series") switch
         {
             null => null,
             { ValueKind: JsonValueKind.Number } series when double.IsInteger(series.GetDouble()) => (long)series.GetDouble(),
             _ => throw new InvalidDataException($"{path}: limits.metric_series must be a whole number, without quotes"),
         };
-        PageCommands = Answers.Member(manifest, "pages") is { ValueKind: JsonValueKind.Array } pages
-            ? [.. pages.EnumerateArray().Where(IsSingleTable).Select(static page => Answers.Text(page, "command") ?? "")]
+        PageCommands = Replies.Member(manifest, "pages") is { ValueKind: JsonValueKind.Array } pages
+            ? [.. pages.EnumerateArray().Where(IsSingleTable).Select(static page => Replies.Text(page, "command") ?? "")]
             : [];
     }
 
@@ -129,11 +129,11 @@ internal sealed class ManifestRules
     }
 
     private static bool IsSingleTable(JsonElement page) =>
-        Answers.Member(page, "sections") is null && Answers.Member(page, "inputs") is null;
+        Replies.Member(page, "sections") is null && Replies.Member(page, "inputs") is null;
 
     private void RequireEntry(string capability, string entry, string action, Func<string, bool> covers)
     {
-        if (!Answers.Texts(_capabilities, capability).Any(listed => listed == "*" || listed == entry || covers(listed)))
+        if (!Replies.Texts(_capabilities, capability).Any(listed => listed == "*" || listed == entry || covers(listed)))
         {
             throw Deny(action, $"\"{capability}\": [\"{entry}\"]");
         }
@@ -141,7 +141,7 @@ internal sealed class ManifestRules
 
     private void RequireFlag(string capability, string action)
     {
-        if (Answers.Member(_capabilities, capability) is not { ValueKind: JsonValueKind.True })
+        if (Replies.Member(_capabilities, capability) is not { ValueKind: JsonValueKind.True })
         {
             throw Deny(action, $"\"{capability}\": true");
         }

@@ -71,14 +71,14 @@ internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest,
 
         manifest?.Check(method, parameters);
         CallRules.Check(method, parameters);
-        JsonNode answer;
+        JsonNode reply;
         lock (_gate)
         {
-            answer = Answer(method, parameters);
+            reply = Reply(method, parameters);
         }
 
         Signal();
-        return ValueTask.FromResult(JsonElement.Parse(answer.ToJsonString()));
+        return ValueTask.FromResult(JsonElement.Parse(reply.ToJsonString()));
     }
 
     public void Notify(string method, JsonObject parameters)
@@ -121,7 +121,7 @@ internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest,
         changed.SetResult();
     }
 
-    private JsonNode Answer(string method, JsonObject parameters)
+    private JsonNode Reply(string method, JsonObject parameters)
     {
         switch (method)
         {
@@ -288,11 +288,11 @@ internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest,
 
     private JsonObject Remote(JsonObject parameters)
     {
-        var answer = setup.AnswerRemote
+        var reply = setup.AnswerRemote
             ?? throw new ModuleCallException(-ErrorCode.NotFound, $"there is no module {Text(parameters, "module")}");
         return new JsonObject
         {
-            ["value"] = answer(Text(parameters, "module"), Text(parameters, "method"), (JsonArray)parameters["args"]!.DeepClone())
+            ["value"] = reply(Text(parameters, "module"), Text(parameters, "method"), (JsonArray)parameters["args"]!.DeepClone())
         };
     }
 }

@@ -21,7 +21,7 @@ internal sealed class SnapshotFile
     /// <summary>The content of snapshot.json.</summary>
     public JsonElement Description { get; }
 
-    public string? CephVersion => Answers.Text(Description, "ceph_version");
+    public string? CephVersion => Replies.Text(Description, "ceph_version");
 
     public string Release => CephVersion?.Split('.')[0] switch
     {
@@ -101,12 +101,12 @@ internal sealed class SnapshotFile
             // Reported below.
         }
 
-        if (Answers.Text(description, "kind") != "mgrp-snapshot" || Answers.Integer(description, "format") < 1)
+        if (Replies.Text(description, "kind") != "mgrp-snapshot" || Replies.Integer(description, "format") < 1)
         {
             throw new InvalidDataException($"{path} is not a snapshot; create one with 'mgrp snapshot'");
         }
 
-        return Answers.Integer(description, "format") is > Format and var format
+        return Replies.Integer(description, "format") is > Format and var format
             ? throw new InvalidDataException($"the snapshot {path} has format {format}, but this SDK reads format {Format}; upgrade mgrp")
             : description;
     }
@@ -133,7 +133,7 @@ internal sealed class SnapshotFile
 
     private void ReadEntries(TarReader archive)
     {
-        var missing = Answers.Pairs(Description, "entries").Select(static entry => entry.Key).ToHashSet(StringComparer.Ordinal);
+        var missing = Replies.Pairs(Description, "entries").Select(static entry => entry.Key).ToHashSet(StringComparer.Ordinal);
         var remaining = 2048 * MiB;
         while (archive.GetNextEntry() is { } entry)
         {

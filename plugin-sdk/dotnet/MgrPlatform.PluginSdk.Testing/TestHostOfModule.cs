@@ -184,11 +184,11 @@ public sealed class TestHost<TModule> : IAsyncDisposable
     /// <param name="arguments">Its arguments.</param>
     public async Task<JsonNode?> RemoteAsync(string method, params JsonNode?[] arguments)
     {
-        var answer = await AskAsync(
+        var reply = await AskAsync(
             "remote",
             new JsonObject { ["caller"] = "test", ["method"] = method, ["args"] = new JsonArray(arguments), ["kwargs"] = new JsonObject() },
             CancellationToken.None).ConfigureAwait(false);
-        return answer["value"];
+        return reply["value"];
     }
 
     /// <summary>Replaces a document with a new version. To notify the module, call <see cref="NotifyAsync"/>.</summary>
@@ -329,7 +329,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
         ["module"] = setup.ModuleName,
         ["path"] = AppContext.BaseDirectory,
         ["mgr_id"] = TestHostSetup.ManagerId,
-        ["fsid"] = Answers.Text(snapshot?.Description ?? default, "fsid") ?? "00000000-0000-0000-0000-000000000000",
+        ["fsid"] = Replies.Text(snapshot?.Description ?? default, "fsid") ?? "00000000-0000-0000-0000-000000000000",
         ["ceph_version"] = $"ceph version {snapshot?.CephVersion ?? "16.2.15"} (test) {snapshot?.Release ?? "pacific"} (stable)",
         ["release"] = snapshot?.Release ?? "pacific",
         ["options"] = new JsonObject(setup.Options.Select(static pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value))),

@@ -11,40 +11,40 @@ public sealed class Job
     internal Job(JsonElement json) => _json = json.Clone();
 
     /// <summary>The declared name.</summary>
-    public string Name => Answers.Text(_json, "name") ?? "";
+    public string Name => Replies.Text(_json, "name") ?? "";
 
     /// <summary>Distinguishes jobs with the same name. It can be empty.</summary>
-    public string Key => Answers.Text(_json, "key") ?? "";
+    public string Key => Replies.Text(_json, "key") ?? "";
 
     /// <summary>The text that operators see.</summary>
-    public string Title => Answers.Text(_json, "title") ?? "";
+    public string Title => Replies.Text(_json, "title") ?? "";
 
     /// <summary>One of running, blocked, failing, paused, cancelling, done and cancelled.</summary>
-    public string Status => Answers.Text(_json, "status") ?? "";
+    public string Status => Replies.Text(_json, "status") ?? "";
 
     /// <summary>The message of the last step that returned.</summary>
-    public string Message => Answers.Text(_json, "message") ?? "";
+    public string Message => Replies.Text(_json, "message") ?? "";
 
     /// <summary>Why the last step failed. Empty if it did not.</summary>
-    public string Error => Answers.Text(_json, "error") ?? "";
+    public string Error => Replies.Text(_json, "error") ?? "";
 
     /// <summary>True if it is done or cancelled.</summary>
-    public bool IsFinished => Answers.Member(_json, "finished")?.ValueKind == JsonValueKind.True;
+    public bool IsFinished => Replies.Member(_json, "finished")?.ValueKind == JsonValueKind.True;
 
     /// <summary>From 0 to 1, or null if no step has reported it.</summary>
-    public double? Progress => Answers.Member(_json, "progress")?.GetDouble();
+    public double? Progress => Replies.Member(_json, "progress")?.GetDouble();
 
     /// <summary>The manager's estimate from the progress so far, or null.</summary>
-    public TimeSpan? Remaining => Answers.Member(_json, "remaining_s") is { } seconds ? TimeSpan.FromSeconds(seconds.GetDouble()) : null;
+    public TimeSpan? Remaining => Replies.Member(_json, "remaining_s") is { } seconds ? TimeSpan.FromSeconds(seconds.GetDouble()) : null;
 
     /// <summary>What keeps the next step from starting, such as <c>OSD statistics</c>, or null.</summary>
-    public string? WaitingFor => Answers.Text(_json, "waiting_for");
+    public string? WaitingFor => Replies.Text(_json, "waiting_for");
 
     /// <summary>Reads the state from the start or from the last step that returned one.</summary>
     /// <typeparam name="T">A record, a class with a public constructor, a list, a dictionary or a simple value.</typeparam>
     /// <returns>A new copy of the state.</returns>
     /// <exception cref="JsonException">The job has no state, or it does not fit the type.</exception>
-    public T GetState<T>() => Answers.Member(_json, "state") is { } state
+    public T GetState<T>() => Replies.Member(_json, "state") is { } state
         ? PlainJsonReader.Read<T>(state.GetRawText())!
         : throw new JsonException($"the job '{Name}' has no state");
 }

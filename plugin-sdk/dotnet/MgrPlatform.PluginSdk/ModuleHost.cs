@@ -84,8 +84,8 @@ public sealed class ModuleHost
     /// <returns>The table, to be disposed.</returns>
     public async ValueTask<ModuleCounterTable> GetCounterTableAsync(CancellationToken cancellationToken)
     {
-        var answer = await _channel.CallAsync("get_counter_table", [], cancellationToken).ConfigureAwait(false);
-        using var file = File.OpenRead(Answers.Text(answer, "path") ?? "");
+        var reply = await _channel.CallAsync("get_counter_table", [], cancellationToken).ConfigureAwait(false);
+        using var file = File.OpenRead(Replies.Text(reply, "path") ?? "");
         return new ModuleCounterTable(file);
     }
 
@@ -98,9 +98,9 @@ public sealed class ModuleHost
     public async ValueTask<IReadOnlyList<ModuleCounterSample>> GetCounterAsync(
         string type, string id, string path, CancellationToken cancellationToken)
     {
-        var answer = await _channel.CallAsync(
+        var reply = await _channel.CallAsync(
             "get_counter", new JsonObject { ["type"] = type, ["id"] = id, ["path"] = path }, cancellationToken).ConfigureAwait(false);
-        return Answers.Samples(answer);
+        return Replies.Samples(reply);
     }
 
     /// <summary>Reads the descriptions of daemons' counters.</summary>
@@ -130,7 +130,7 @@ public sealed class ModuleHost
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>An object of strings, or null if the daemon is unknown.</returns>
     public async ValueTask<JsonElement?> GetMetadataAsync(string type, string id, CancellationToken cancellationToken) =>
-        Answers.Member(
+        Replies.Member(
             await _channel.CallAsync("get_metadata", new JsonObject { ["type"] = type, ["id"] = id }, cancellationToken)
                 .ConfigureAwait(false),
             "metadata");
@@ -141,7 +141,7 @@ public sealed class ModuleHost
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>An object of strings, or null if the daemon is unknown.</returns>
     public async ValueTask<JsonElement?> GetDaemonStatusAsync(string type, string id, CancellationToken cancellationToken) =>
-        Answers.Member(
+        Replies.Member(
             await _channel.CallAsync("get_daemon_status", new JsonObject { ["type"] = type, ["id"] = id }, cancellationToken)
                 .ConfigureAwait(false),
             "status");
@@ -152,9 +152,9 @@ public sealed class ModuleHost
     /// <returns>The typed value, or null when there is no such option.</returns>
     public async ValueTask<JsonElement?> GetCephOptionAsync(string name, CancellationToken cancellationToken)
     {
-        var answer = await _channel.CallAsync("get_ceph_option", new JsonObject { ["name"] = name }, cancellationToken)
+        var reply = await _channel.CallAsync("get_ceph_option", new JsonObject { ["name"] = name }, cancellationToken)
             .ConfigureAwait(false);
-        return Answers.Member(answer, "value");
+        return Replies.Member(reply, "value");
     }
 
     /// <summary>Writes a line to the cluster log.</summary>
@@ -167,7 +167,7 @@ public sealed class ModuleHost
         ClusterLogLevel level, string message, CancellationToken cancellationToken, string channel = "cluster") =>
         await _channel.CallAsync(
             "cluster_log",
-            new JsonObject { ["channel"] = channel, ["level"] = Answers.ClusterLevel(level), ["message"] = message },
+            new JsonObject { ["channel"] = channel, ["level"] = Replies.ClusterLevel(level), ["message"] = message },
             cancellationToken).ConfigureAwait(false);
 
     /// <summary>Sends a command and waits for its outcome; a failure of the command is in the reply, not an exception.</summary>
@@ -186,12 +186,12 @@ public sealed class ModuleHost
     private async Task<CommandReply> SendAsync(
         CephTarget target, JsonObject command, string input, string? tag, CancellationToken cancellationToken)
     {
-        var answer = await _channel.CallAsync(
+        var reply = await _channel.CallAsync(
             "send_command",
             CallTrigger.AddTo(
                 new JsonObject { ["target"] = target.Type, ["id"] = target.Id, ["cmd"] = command, ["inbuf"] = input, ["tag"] = tag }),
             cancellationToken).ConfigureAwait(false);
-        return Answers.Reply(answer);
+        return Replies.Reply(reply);
     }
 
     /// <summary>Calls a method of another module; the manifest must allow it.</summary>
@@ -204,12 +204,12 @@ public sealed class ModuleHost
     public async ValueTask<JsonElement> RemoteAsync(
         string module, string method, JsonArray? arguments, JsonObject? named, CancellationToken cancellationToken)
     {
-        var answer = await _channel.CallAsync(
+        var reply = await _channel.CallAsync(
             "remote",
             CallTrigger.AddTo(
                 new JsonObject { ["module"] = module, ["method"] = method, ["args"] = arguments ?? [], ["kwargs"] = named ?? [] }),
             cancellationToken).ConfigureAwait(false);
-        return Answers.Member(answer, "value") ?? default;
+        return Replies.Member(reply, "value") ?? default;
     }
 
     /// <summary>Calls an HTTP route of a module, as <c>rest</c> does. Needs the capability <c>call_routes</c>.</summary>
@@ -247,8 +247,8 @@ public sealed class ModuleHost
     /// <returns>Null while it has published no address.</returns>
     public async ValueTask<Uri?> GetActiveUriAsync(CancellationToken cancellationToken) =>
         await GetAsync("mgr_map", cancellationToken).ConfigureAwait(false) is { } map
-            && Answers.Member(map.Root, "services") is { } services
-            && Uri.TryCreate(Answers.Text(services, Identity.Module), UriKind.Absolute, out var uri) ? uri : null;
+            && Replies.Member(map.Root, "services") is { } services
+            && Uri.TryCreate(Replies.Text(services, Identity.Module), UriKind.Absolute, out var uri) ? uri : null;
 
     /// <summary>
     /// Makes daemons count operations by client, pool or object, until the module stops. Needs the document <c>perf_queries</c>.
@@ -260,7 +260,7 @@ public sealed class ModuleHost
     public async ValueTask<long> AddPerfQueryAsync(string service, JsonObject query, CancellationToken cancellationToken)
     {
         var parameters = new JsonObject { ["service"] = service, ["query"] = query.DeepClone() };
-        return Answers.Integer(await _channel.CallAsync("perf_query_add", parameters, cancellationToken).ConfigureAwait(false), "id");
+        return Replies.Integer(await _channel.CallAsync("perf_query_add", parameters, cancellationToken).ConfigureAwait(false), "id");
     }
 
     /// <summary>Takes what was reported to a query since the last call.</summary>
@@ -333,7 +333,7 @@ public sealed class ModuleHost
     public async ValueTask<string> RenderTemplateAsync(string template, JsonObject values, CancellationToken cancellationToken)
     {
         var parameters = new JsonObject { ["template"] = template, ["values"] = values.DeepClone() };
-        return Answers.Text(await _channel.CallAsync("render", parameters, cancellationToken).ConfigureAwait(false), "text") ?? "";
+        return Replies.Text(await _channel.CallAsync("render", parameters, cancellationToken).ConfigureAwait(false), "text") ?? "";
     }
 
     /// <summary>Registers a librados client, which the monitors then blocklist on failover. Call it once the client is connected.</summary>
@@ -366,8 +366,8 @@ public sealed class ModuleHost
             map[name] = value;
         }
 
-        var answer = await _channel.CallAsync(
+        var reply = await _channel.CallAsync(
             "is_authorized", new JsonObject { ["session"] = session, ["args"] = map }, cancellationToken).ConfigureAwait(false);
-        return Answers.Member(answer, "allowed") is { ValueKind: JsonValueKind.True };
+        return Replies.Member(reply, "allowed") is { ValueKind: JsonValueKind.True };
     }
 }

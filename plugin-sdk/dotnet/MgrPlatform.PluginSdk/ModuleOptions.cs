@@ -55,9 +55,9 @@ public sealed class ModuleOptions
     /// <returns>The text, or null when nothing is stored.</returns>
     public async ValueTask<string?> GetOfModuleAsync(string module, string name, CancellationToken cancellationToken)
     {
-        var answer = await _channel.CallAsync(
+        var reply = await _channel.CallAsync(
             "get_module_option", new JsonObject { ["module"] = module, ["name"] = name }, cancellationToken).ConfigureAwait(false);
-        return Answers.Text(answer, "value");
+        return Replies.Text(reply, "value");
     }
 
     /// <summary>Stores or (null) removes another module's option; the manifest must allow it.</summary>

@@ -9,15 +9,15 @@ public sealed class RouteRequest
 {
     internal RouteRequest(JsonElement message)
     {
-        Method = Answers.Text(message, "method") ?? "";
-        Path = Answers.Text(message, "path") ?? "";
-        Caller = Answers.Text(message, "caller") ?? "";
-        Parameters = Answers.Pairs(message, "params").ToDictionary(StringComparer.Ordinal);
+        Method = Replies.Text(message, "method") ?? "";
+        Path = Replies.Text(message, "path") ?? "";
+        Caller = Replies.Text(message, "caller") ?? "";
+        Parameters = Replies.Pairs(message, "params").ToDictionary(StringComparer.Ordinal);
         Query = RouteJson.Query(message);
         Headers = RouteJson.Headers(message);
-        Body = Answers.Text(message, "body_base64") is { } encoded
+        Body = Replies.Text(message, "body_base64") is { } encoded
             ? Convert.FromBase64String(encoded)
-            : Encoding.UTF8.GetBytes(Answers.Text(message, "body") ?? "");
+            : Encoding.UTF8.GetBytes(Replies.Text(message, "body") ?? "");
     }
 
     /// <summary>The HTTP method.</summary>

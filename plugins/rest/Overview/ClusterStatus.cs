@@ -18,7 +18,7 @@ internal sealed class ClusterStatus
     private static readonly TimeSpan OldestAnswer = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
-    private Task<JsonElement[]>? _answers;
+    private Task<JsonElement[]>? _replies;
     private long _askedAt;
 
     public void Note(ModuleNotification notification)
@@ -27,7 +27,7 @@ internal sealed class ClusterStatus
         {
             lock (_lock)
             {
-                _answers = null;
+                _replies = null;
             }
         }
     }
@@ -35,17 +35,17 @@ internal sealed class ClusterStatus
     public async Task<JsonObject> ReadAsync(ClusterView cluster, TimeProvider time, CancellationToken cancellationToken)
     {
         await RequireMonitorsAsync(cluster, cancellationToken);
-        JsonElement[] answers;
+        JsonElement[] replies;
         try
         {
-            answers = await Ask(cluster, time).WaitAsync(CommandTimeout, time, cancellationToken);
+            replies = await Ask(cluster, time).WaitAsync(CommandTimeout, time, cancellationToken);
         }
         catch (TimeoutException)
         {
             throw new ProblemException(StatusCodes.Status503ServiceUnavailable, "the monitors did not respond in 10 s; check their quorum");
         }
 
-        var (status, health) = (JsonObject.Create(answers[0])!, JsonObject.Create(answers[1])!);
+        var (status, health) = (JsonObject.Create(replies[0])!, JsonObject.Create(replies[1])!);
         var features = await ModuleFeatures.ReadAsync(cluster, cancellationToken);
         foreach (var (code, check) in health["checks"] as JsonObject ?? [])
         {
@@ -86,16 +86,16 @@ internal sealed class ClusterStatus
     {
         lock (_lock)
         {
-            if (_answers is null or { IsFaulted: true } || (_answers.IsCompleted && time.GetElapsedTime(_askedAt) > OldestAnswer))
+            if (_replies is null or { IsFaulted: true } || (_replies.IsCompleted && time.GetElapsedTime(_askedAt) > OldestAnswer))
             {
                 _askedAt = time.GetTimestamp();
-                _answers = Task.WhenAll(
+                _replies = Task.WhenAll(
                     cluster.AskAsync("status", CancellationToken.None),
                     cluster.AskAsync(
                         CephTarget.Mon, new JsonObject { ["prefix"] = "health", ["detail"] = "detail" }, CancellationToken.None));
             }
 
-            return _answers;
+            return _replies;
         }
     }
 }

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using MgrPlatform.CephTool.Answers;
+using MgrPlatform.CephTool.Replies;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Commands;
@@ -24,7 +24,7 @@ public sealed class CapturedCommand(ClusterClient client, ConfigSnapshot options
         }
 
         input = arguments.InputFile is null ? input : await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
-        var format = AnswerFormat.Parse(arguments.Format, null);
+        var format = ReplyFormat.Parse(arguments.Format, null);
         await using var details = new StringWriter();
         var dialogue = new CommandDialogue(_cluster, format.Requested, input, details)
         {

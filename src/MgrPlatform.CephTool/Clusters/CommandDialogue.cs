@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.CephTool.Answers;
+using MgrPlatform.CephTool.Replies;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.CephTool.Answers;
+using MgrPlatform.CephTool.Replies;
 using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool.Words;

@@ -14,7 +14,7 @@ internal static class Background
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
-    public static async Task<int> StartAsync(string[] verb, CancellationToken cancellationToken)
+    public static async Task<int> StartAsync(string[] subcommand, CancellationToken cancellationToken)
     {
         var name = $"mgrp-{Guid.NewGuid():N}";
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
@@ -23,12 +23,12 @@ internal static class Background
         // ProcessPath resolves the link mgrp-mon, which gives a monitor its process name.
         var program = RuntimeFeature.IsDynamicCodeSupported
             ? Environment.ProcessPath!
-            : Path.Combine(AppContext.BaseDirectory, SiblingProgram.For(verb));
+            : Path.Combine(AppContext.BaseDirectory, SiblingProgram.For(subcommand));
         string[] start = Path.GetFileName(program) switch
         {
-            "dotnet" => [program, Environment.GetCommandLineArgs()[0], .. verb],
-            var file when file == verb[0] => [program, .. verb[1..]],
-            _ => [program, .. verb],
+            "dotnet" => [program, Environment.GetCommandLineArgs()[0], .. subcommand],
+            var file when file == subcommand[0] => [program, .. subcommand[1..]],
+            _ => [program, .. subcommand],
         };
         using var daemon = Process.Start(new ProcessStartInfo("setsid", start)
         {

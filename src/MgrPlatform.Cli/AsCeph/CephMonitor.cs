@@ -31,7 +31,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys
         arguments.Has("mkfs") ? token => CephMkfs.RunAsync(configuration, new MonitorDirectory(Data(configuration)), FindInstalled(), token)
         : arguments.Has("extract-monmap") || arguments.Has("inject-monmap")
             ? _ => Task.FromResult(
-                MonMapVerb.Run(Data(configuration), [], arguments["inject-monmap"], arguments["extract-monmap"], Console.Out))
+                MonMapCommand.Run(Data(configuration), [], arguments["inject-monmap"], arguments["extract-monmap"], Console.Out))
             : null;
 
     protected override async Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys
             Directory = new MonitorDirectory(Data(configuration)),
             FindJoiningAddresses = () => InitialMonitors.FindOwnAddresses(configuration),
             Monitor = new MonitorOptions { InstalledCeph = FindInstalled() },
-            BindAddress = MonRunVerb.BindAddress(configuration.Get("public_bind_addr", "")),
+            BindAddress = MonRunCommand.BindAddress(configuration.Get("public_bind_addr", "")),
             Modes = configuration.Get("ms_mon_service_mode", "").Contains("crc", StringComparison.Ordinal)
                 ? [ConnectionMode.Secure, ConnectionMode.Crc]
                 : [ConnectionMode.Secure],
@@ -59,7 +59,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys
         var isVerbose = int.TryParse(configuration.Get("debug_mon", "").Split('/')[0], out var level) && level >= 5;
         using var loggers =
             new LoggerFactory([log], new LoggerFilterOptions { MinLevel = isVerbose ? LogLevel.Debug : LogLevel.Information });
-        return await MonRunVerb.ServeAsync(options, configuration.Get("admin_socket", ""), loggers, TextWriter.Null, cancellationToken);
+        return await MonRunCommand.ServeAsync(options, configuration.Get("admin_socket", ""), loggers, TextWriter.Null, cancellationToken);
     }
 
     private static string Data(CephConfiguration configuration) => configuration.Get("mon_data", ".");

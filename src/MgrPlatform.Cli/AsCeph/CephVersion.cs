@@ -42,8 +42,8 @@ internal static class CephVersion
             var options = await MonitorClientOptions.FromAsync(configuration, cancellationToken);
             await using var cluster = await ClusterClient.ConnectAsync(
                 options, ProbeTimeout, null, TimeProvider.System, NullLoggerFactory.Instance, cancellationToken);
-            var answer = await cluster.Monitors.CommandAsync("""{"prefix":"version"}""", default, ProbeTimeout, cancellationToken);
-            return answer.IsSuccess ? answer.OutputText.Trim() : null;
+            var reply = await cluster.Monitors.CommandAsync("""{"prefix":"version"}""", default, ProbeTimeout, cancellationToken);
+            return reply.IsSuccess ? reply.OutputText.Trim() : null;
         }
         catch (ClientException)
         {

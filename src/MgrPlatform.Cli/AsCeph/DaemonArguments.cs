@@ -90,7 +90,7 @@ internal sealed class DaemonArguments
         var values = _line.Values(kind);
         if (values.GetValueOrDefault("keyring") is { Length: > 0 } keyring)
         {
-            values["keyring"] = MgrVerb.Absolute(keyring);
+            values["keyring"] = MgrCommand.Absolute(keyring);
         }
 
         return values;

@@ -66,7 +66,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
         if (isOfModule || await new DevPrompt(cluster).RunAsync(words, cancellationToken) is not { } output)
         {
-            await CephVerb.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateAnswer.Render, cancellationToken);
+            await CephCommand.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateReply.Render, cancellationToken);
         }
         else if (words is ["help"] or ["document", _])
         {

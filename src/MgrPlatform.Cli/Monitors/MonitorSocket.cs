@@ -37,7 +37,7 @@ internal static class MonitorSocket
     }
 
     private static async Task<CommandResult> AskAsync(MonitorDaemon monitor, CommandRequest request, CancellationToken stopping) =>
-        await monitor.AskAsync(request.Command.ToJsonString(), stopping) is { } answer
-            ? new CommandResult(answer.Result, answer.Data, answer.Status)
+        await monitor.AskAsync(request.Command.ToJsonString(), stopping) is { } reply
+            ? new CommandResult(reply.Result, reply.Data, reply.Status)
             : CommandResult.Failure(Errno.TryAgain, "the monitor has shut down");
 }

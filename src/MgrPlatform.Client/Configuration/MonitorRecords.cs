@@ -17,24 +17,24 @@ internal static partial class MonitorRecords
     /// <summary>Each as <c>host:port</c>; none when nobody answers. Blocks for as long as resolv.conf allows.</summary>
     public static IReadOnlyList<string> Find(string option)
     {
-        var answer = new byte[ushort.MaxValue];
+        var reply = new byte[ushort.MaxValue];
         int length;
         try
         {
-            length = Search(NameFor(option), Internet, ServiceRecords.Type, answer, answer.Length);
+            length = Search(NameFor(option), Internet, ServiceRecords.Type, reply, reply.Length);
         }
         catch (EntryPointNotFoundException)
         {
-            length = SearchWithLibresolv(NameFor(option), Internet, ServiceRecords.Type, answer, answer.Length);
+            length = SearchWithLibresolv(NameFor(option), Internet, ServiceRecords.Type, reply, reply.Length);
         }
 
-        return ServiceRecords.Read(answer.AsSpan(0, Math.Clamp(length, 0, answer.Length)));
+        return ServiceRecords.Read(reply.AsSpan(0, Math.Clamp(length, 0, reply.Length)));
     }
 
     [LibraryImport("libc", EntryPoint = "res_search", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Search(string name, int @class, int type, Span<byte> answer, int length);
+    private static partial int Search(string name, int @class, int type, Span<byte> reply, int length);
 
     /// <summary>The same function before glibc 2.34.</summary>
     [LibraryImport("libresolv.so.2", EntryPoint = "__res_search", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int SearchWithLibresolv(string name, int @class, int type, Span<byte> answer, int length);
+    private static partial int SearchWithLibresolv(string name, int @class, int type, Span<byte> reply, int length);
 }

@@ -60,8 +60,8 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         try
         {
             var connection = Connect(name, await FindMonitorAsync(monitor, limited.Token));
-            var answer = (MPing)await connection.AskAsync(new MPing(null), limited.Token);
-            return answer.Answer ?? "";
+            var reply = (MPing)await connection.AskAsync(new MPing(null), limited.Token);
+            return reply.Reply ?? "";
         }
         catch (DaemonGoneException gone)
         {

@@ -24,8 +24,8 @@ internal sealed class DaemonConnection : IPeerHandler
     public async Task<Message> AskAsync(Message question, CancellationToken cancellationToken)
     {
         var id = question is MPing ? 0 : Interlocked.Increment(ref _lastId);
-        var answer = new TaskCompletionSource<Message>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _questions[id] = answer;
+        var reply = new TaskCompletionSource<Message>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _questions[id] = reply;
         try
         {
             if (IsClosed || !_connection!.Send(question, id))
@@ -33,7 +33,7 @@ internal sealed class DaemonConnection : IPeerHandler
                 throw new DaemonGoneException(Volatile.Read(ref _reason) ?? new CloseReason(CloseKind.Reset, "the send queue is full"));
             }
 
-            return await answer.Task.WaitAsync(cancellationToken);
+            return await reply.Task.WaitAsync(cancellationToken);
         }
         finally
         {
@@ -47,10 +47,10 @@ internal sealed class DaemonConnection : IPeerHandler
 
     public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
     {
-        var answer = MessageCodec.Decode(message.Header, message.Front, message.Middle, message.Data);
-        if (answer is MCommandReply or MPing && _questions.TryGetValue(message.Header.TransactionId, out var asker))
+        var reply = MessageCodec.Decode(message.Header, message.Front, message.Middle, message.Data);
+        if (reply is MCommandReply or MPing && _questions.TryGetValue(message.Header.TransactionId, out var asker))
         {
-            asker.TrySetResult(answer);
+            asker.TrySetResult(reply);
         }
 
         return ValueTask.CompletedTask;

@@ -120,15 +120,15 @@ public sealed partial class ManagerClient : IAsyncDisposable
     {
         await StartAsync();
         var id = Interlocked.Increment(ref _lastId);
-        var answer = new TaskCompletionSource<CommandResult>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _questions[id] = answer;
+        var reply = new TaskCompletionSource<CommandResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _questions[id] = reply;
         var length = limit ?? _monitors.Options.CommandLimitTime;
         var deadline = length == Timeout.InfiniteTimeSpan || length > TimeSpan.FromDays(3650) ? TimeSpan.MaxValue : Uptime + length;
         try
         {
             var given = new ManagerClientInput.CommandGiven(id, command, input, tellFsid, deadline) { OnlyManager = onlyManager };
             return await TryPostAsync(given)
-                ? await answer.Task.WaitAsync(cancellationToken)
+                ? await reply.Task.WaitAsync(cancellationToken)
                 : CommandResult.Failure(Errno.NotConnected, "the client is closed");
         }
         catch (OperationCanceledException)
@@ -264,10 +264,10 @@ public sealed partial class ManagerClient : IAsyncDisposable
             case ManagerClientEffect.DoubtTickets:
                 _monitors.Credentials.DoubtTickets();
                 break;
-            case ManagerClientEffect.Answered answered:
-                if (_questions.TryGetValue(answered.Id, out var asker))
+            case ManagerClientEffect.Replied replied:
+                if (_questions.TryGetValue(replied.Id, out var asker))
                 {
-                    asker.TrySetResult(answered.Result);
+                    asker.TrySetResult(replied.Result);
                 }
 
                 break;

@@ -30,7 +30,7 @@ public abstract record ManagerClientEffect
     /// <summary>The manager does not take our ticket.</summary>
     public sealed record DoubtTickets : ManagerClientEffect;
 
-    public sealed record Answered(ulong Id, CommandResult Result) : ManagerClientEffect;
+    public sealed record Replied(ulong Id, CommandResult Result) : ManagerClientEffect;
 
     /// <summary>We talk to this manager now; null when to none.</summary>
     public sealed record SessionChanged(string? Manager) : ManagerClientEffect;

@@ -110,7 +110,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
             if (FindFailure(command, now) is { } failure)
             {
                 _commands.Remove(command.Id);
-                Answer(command.Id, failure, effects);
+                Reply(command.Id, failure, effects);
             }
         }
 
@@ -199,7 +199,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         {
             foreach (var id in _commands.Keys)
             {
-                Answer(id, Oversized.Reply($"mgr.{_map!.ActiveName}", reason), effects);
+                Reply(id, Oversized.Reply($"mgr.{_map!.ActiveName}", reason), effects);
             }
 
             _commands.Clear();
@@ -214,10 +214,10 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         switch (received.Message)
         {
             case MMgrCommandReply reply when _commands.Remove(received.TransactionId):
-                Answer(received.TransactionId, new CommandResult(reply.Result, reply.Data, reply.Status), effects);
+                Reply(received.TransactionId, new CommandResult(reply.Result, reply.Data, reply.Status), effects);
                 break;
             case MCommandReply reply when _commands.Remove(received.TransactionId):
-                Answer(received.TransactionId, new CommandResult(reply.Result, reply.Data, reply.Status), effects);
+                Reply(received.TransactionId, new CommandResult(reply.Result, reply.Data, reply.Status), effects);
                 break;
             case MMgrConfigure wanted when reports:
                 _session!.Wanted = wanted;
@@ -232,15 +232,15 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
     {
         if (_isOver)
         {
-            Answer(command.Id, CommandResult.Failure(Errno.NotConnected, "the client is closed"), effects);
+            Reply(command.Id, CommandResult.Failure(Errno.NotConnected, "the client is closed"), effects);
         }
         else if (Oversized.CheckCommand(command.Command, command.Data) is { } refusal)
         {
-            Answer(command.Id, refusal, effects);
+            Reply(command.Id, refusal, effects);
         }
         else if (_commands.Count >= commandLimit)
         {
-            Answer(command.Id, CommandResult.Failure(Errno.TryAgain, $"too many pending manager commands ({commandLimit})"), effects);
+            Reply(command.Id, CommandResult.Failure(Errno.TryAgain, $"too many pending manager commands ({commandLimit})"), effects);
         }
         else
         {
@@ -260,8 +260,8 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         effects.Add(new ManagerClientEffect.Send(_session!.Connection, message, command.Id));
     }
 
-    private static void Answer(ulong id, CommandResult result, ICollection<ManagerClientEffect> effects) =>
-        effects.Add(new ManagerClientEffect.Answered(id, result));
+    private static void Reply(ulong id, CommandResult result, ICollection<ManagerClientEffect> effects) =>
+        effects.Add(new ManagerClientEffect.Replied(id, result));
 
     private void Leave(ICollection<ManagerClientEffect> effects)
     {
@@ -290,7 +290,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
 
         foreach (var id in _commands.Keys)
         {
-            Answer(id, CommandResult.Failure(Errno.NotConnected, "the client is closed"), effects);
+            Reply(id, CommandResult.Failure(Errno.NotConnected, "the client is closed"), effects);
         }
 
         _commands.Clear();

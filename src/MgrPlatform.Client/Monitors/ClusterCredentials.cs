@@ -88,18 +88,18 @@ public sealed class ClusterCredentials
     /// <summary>A rejected peer may be valid and the local keys stale, so a rejection triggers a key refresh.</summary>
     private sealed class DoubtingVerifier(IServerAuthenticator inner, Action doubt) : IServerAuthenticator
     {
-        public ServerAuthAnswer Begin(AuthRequest request) => Pass(inner.Begin(request));
+        public ServerAuthReply Begin(AuthRequest request) => Pass(inner.Begin(request));
 
-        public ServerAuthAnswer Continue(byte[] payload) => Pass(inner.Continue(payload));
+        public ServerAuthReply Continue(byte[] payload) => Pass(inner.Continue(payload));
 
-        private ServerAuthAnswer Pass(ServerAuthAnswer answer)
+        private ServerAuthReply Pass(ServerAuthReply reply)
         {
-            if (answer is ServerAuthAnswer.Refused)
+            if (reply is ServerAuthReply.Refused)
             {
                 doubt();
             }
 
-            return answer;
+            return reply;
         }
     }
 }

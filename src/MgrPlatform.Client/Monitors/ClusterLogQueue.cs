@@ -18,7 +18,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
     private const int MaxBatchCharacters = 1 << 20;
     private const int MaxCharacters = 16 << 20;
 
-    private static readonly Writer OwnAudit = new("", IsAudit: true);
+    private static readonly Writer BuiltInAudit = new("", IsAudit: true);
 
     // What is sent and not acknowledged in that time is sent again: the monitor may have dropped it during an election.
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
@@ -116,7 +116,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
 
     private long UsageOf(Writer writer)
     {
-        if (writer == OwnAudit)
+        if (writer == BuiltInAudit)
         {
             return -1;
         }
@@ -163,7 +163,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
             var last = Entries.MaxBy(static entry => entry.Sequence)!;
 
             // Queued with the audit records, so that the flood cannot displace its own report.
-            Enqueue(OwnAudit, new LogEntry(name, last.Rank, last.Addresses, stamp, ++_lastSequence, LogLevel.Warning, text, "cluster"));
+            Enqueue(BuiltInAudit, new LogEntry(name, last.Rank, last.Addresses, stamp, ++_lastSequence, LogLevel.Warning, text, "cluster"));
             (_dropped, _hasDroppedOffline) = (0, false);
         }
     }

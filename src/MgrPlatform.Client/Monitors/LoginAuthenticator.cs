@@ -15,16 +15,16 @@ internal sealed class LoginAuthenticator(IClientAuthenticator inner) : IClientAu
 
     public byte[] Begin() => inner.Begin();
 
-    public ClientAuthAnswer Continue(byte[] payload) => inner.Continue(payload);
+    public ClientAuthReply Continue(byte[] payload) => inner.Continue(payload);
 
-    public ClientAuthAnswer Finish(AuthDone done)
+    public ClientAuthReply Finish(AuthDone done)
     {
-        var answer = inner.Finish(done);
-        if (answer is ClientAuthAnswer.Established established)
+        var reply = inner.Finish(done);
+        if (reply is ClientAuthReply.Established established)
         {
             GlobalId = established.Result.GlobalId;
         }
 
-        return answer;
+        return reply;
     }
 }

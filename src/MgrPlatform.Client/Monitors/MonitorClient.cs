@@ -103,19 +103,19 @@ public sealed partial class MonitorClient : IAsyncDisposable
     public async Task<CommandResult> CommandAsync(
         string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken)
     {
-        var answer = await AskAsync(id => new MonitorClientInput.CommandGiven(id, command, input, Deadline(limit)), cancellationToken);
-        return ((MonitorClientEffect.Answered)answer).Result;
+        var reply = await AskAsync(id => new MonitorClientInput.CommandGiven(id, command, input, Deadline(limit)), cancellationToken);
+        return ((MonitorClientEffect.Replied)reply).Result;
     }
 
     /// <summary>Which versions of a map the monitors have: <c>osdmap</c>, <c>fsmap</c>, <c>mgrmap</c>, <c>monmap</c>.</summary>
     /// <exception cref="ClientException">No answer in time.</exception>
     public async Task<(ulong Newest, ulong Oldest)> GetVersionAsync(string map, TimeSpan? limit, CancellationToken cancellationToken)
     {
-        var answer = await AskAsync(id => new MonitorClientInput.VersionAsked(id, map, Deadline(limit)), cancellationToken);
-        return answer switch
+        var reply = await AskAsync(id => new MonitorClientInput.VersionAsked(id, map, Deadline(limit)), cancellationToken);
+        return reply switch
         {
-            MonitorClientEffect.VersionAnswered versions => (versions.Newest, versions.Oldest),
-            MonitorClientEffect.Answered { Result: var result } => throw new ClientException(-result.Code, result.Status),
+            MonitorClientEffect.VersionReceived versions => (versions.Newest, versions.Oldest),
+            MonitorClientEffect.Replied { Result: var result } => throw new ClientException(-result.Code, result.Status),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
     }
@@ -178,9 +178,9 @@ public sealed partial class MonitorClient : IAsyncDisposable
         void Look()
         {
             var maps = Maps;
-            if (find(maps) is { } answer)
+            if (find(maps) is { } reply)
             {
-                found.TrySetResult(answer);
+                found.TrySetResult(reply);
             }
             else if (maps.Problem is { } problem)
             {
@@ -213,16 +213,16 @@ public sealed partial class MonitorClient : IAsyncDisposable
     private async Task<MonitorClientEffect> AskAsync(Func<ulong, MonitorClientInput> question, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastId);
-        var answer = new TaskCompletionSource<MonitorClientEffect>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _questions[id] = answer;
+        var reply = new TaskCompletionSource<MonitorClientEffect>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _questions[id] = reply;
         try
         {
             if (!await TryPostAsync(question(id)))
             {
-                return new MonitorClientEffect.Answered(id, CommandResult.Failure(Errno.NotConnected, "the client is closed"));
+                return new MonitorClientEffect.Replied(id, CommandResult.Failure(Errno.NotConnected, "the client is closed"));
             }
 
-            return await answer.Task.WaitAsync(cancellationToken);
+            return await reply.Task.WaitAsync(cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -269,7 +269,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
             _connected.TrySetException(new ClientException(Errno.InputOutput, failure.Status, error));
             foreach (var (id, asker) in _questions)
             {
-                asker.TrySetResult(new MonitorClientEffect.Answered(id, failure));
+                asker.TrySetResult(new MonitorClientEffect.Replied(id, failure));
             }
 
             End(error);
@@ -356,11 +356,11 @@ public sealed partial class MonitorClient : IAsyncDisposable
             case MonitorClientEffect.KeyChanged changed:
                 _options = _options with { Key = changed.Key };
                 break;
-            case MonitorClientEffect.Answered answered:
-                Answer(answered.Id, answered);
+            case MonitorClientEffect.Replied replied:
+                Reply(replied.Id, replied);
                 break;
-            case MonitorClientEffect.VersionAnswered answered:
-                Answer(answered.Id, answered);
+            case MonitorClientEffect.VersionReceived replied:
+                Reply(replied.Id, replied);
                 break;
             case MonitorClientEffect.TicketsChanged changed:
                 Credentials.Take(changed);
@@ -381,11 +381,11 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
     }
 
-    private void Answer(ulong id, MonitorClientEffect answer)
+    private void Reply(ulong id, MonitorClientEffect reply)
     {
         if (_questions.TryGetValue(id, out var asker))
         {
-            asker.TrySetResult(answer);
+            asker.TrySetResult(reply);
         }
     }
 

@@ -28,10 +28,10 @@ public abstract record MonitorClientEffect
     /// <summary>There will be no more sessions: the first authentication failed, or the cluster is not the expected one.</summary>
     public sealed record Failed(int Errno, string Text) : MonitorClientEffect;
 
-    public sealed record Answered(ulong Id, CommandResult Result) : MonitorClientEffect;
+    public sealed record Replied(ulong Id, CommandResult Result) : MonitorClientEffect;
 
     /// <summary>Versions of a map.</summary>
-    public sealed record VersionAnswered(ulong Id, ulong Newest, ulong Oldest) : MonitorClientEffect;
+    public sealed record VersionReceived(ulong Id, ulong Newest, ulong Oldest) : MonitorClientEffect;
 
     public sealed record Happened(MonitorEvent Event) : MonitorClientEffect;
 

@@ -163,7 +163,7 @@ public sealed class MonitorClientMachine
     {
         foreach (var id in _commands.TakeExpired(now.Uptime))
         {
-            effects.Add(new MonitorClientEffect.Answered(id, CommandResult.Failure(Errno.TimedOut, $"timed out: {WhyNoAnswer()}")));
+            effects.Add(new MonitorClientEffect.Replied(id, CommandResult.Failure(Errno.TimedOut, $"timed out: {WhyNoReply()}")));
         }
 
         if (_session is null)
@@ -261,7 +261,7 @@ public sealed class MonitorClientMachine
         {
             foreach (var id in closed.Reason.Kind == CloseKind.Oversized ? _commands.TakeAll() : [])
             {
-                effects.Add(new MonitorClientEffect.Answered(id, Oversized.Reply($"the monitor at {_session.Address}", closed.Reason)));
+                effects.Add(new MonitorClientEffect.Replied(id, Oversized.Reply($"the monitor at {_session.Address}", closed.Reason)));
             }
 
             LoseSession(closed.Reason.Text, now, effects);
@@ -415,7 +415,7 @@ public sealed class MonitorClientMachine
     {
         if (Oversized.CheckCommand(command.Command, command.Data) is { } refusal)
         {
-            effects.Add(new MonitorClientEffect.Answered(command.Id, refusal));
+            effects.Add(new MonitorClientEffect.Replied(command.Id, refusal));
         }
         else if (_phase == Phase.Over || !_commands.TryAdd(command.Id, command.Command, command.Data, command.Deadline))
         {
@@ -439,7 +439,7 @@ public sealed class MonitorClientMachine
         }
     }
 
-    private void Refuse(ulong id, ICollection<MonitorClientEffect> effects) => effects.Add(new MonitorClientEffect.Answered(
+    private void Refuse(ulong id, ICollection<MonitorClientEffect> effects) => effects.Add(new MonitorClientEffect.Replied(
         id,
         _phase == Phase.Over
             ? CommandResult.Failure(Errno.NotConnected, _closedReason)
@@ -470,7 +470,7 @@ public sealed class MonitorClientMachine
     private static void Happened(MonitorEvent what, ICollection<MonitorClientEffect> effects) =>
         effects.Add(new MonitorClientEffect.Happened(what));
 
-    private string WhyNoAnswer() => _session is null ? _hunt.LastFailure : $"the monitor at {_session.Address} is not responding";
+    private string WhyNoReply() => _session is null ? _hunt.LastFailure : $"the monitor at {_session.Address} is not responding";
 
     private void Fail(int errno, string text, ICollection<MonitorClientEffect> effects)
     {

@@ -64,12 +64,12 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
         {
             case MMonCommandAck ack when commands.Remove(received.TransactionId):
                 var result = new CommandResult(ack.Result, ack.Data, ack.Status);
-                effects.Add(new MonitorClientEffect.Answered(received.TransactionId, result));
+                effects.Add(new MonitorClientEffect.Replied(received.TransactionId, result));
                 break;
             case MMonCommandAck:
                 break; // Nobody waits for it any more.
             case MMonGetVersionReply reply when commands.Remove(reply.Handle):
-                effects.Add(new MonitorClientEffect.VersionAnswered(reply.Handle, reply.Newest, reply.Oldest));
+                effects.Add(new MonitorClientEffect.VersionReceived(reply.Handle, reply.Newest, reply.Oldest));
                 break;
             case MAuthReply reply:
                 TakeAuth(tickets.Take(reply, now), tickets, effects);

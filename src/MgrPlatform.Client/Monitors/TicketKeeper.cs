@@ -176,20 +176,20 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     private TicketChange TakeTickets(byte[] payload, Moment now)
     {
         var reader = new WireReader(payload);
-        var answer = reader.Read<ServiceTicketsReply>();
+        var reply = reader.Read<ServiceTicketsReply>();
         if (Tickets is not { } tickets)
         {
             return TicketChange.None;
         }
 
-        if (answer.Status < 0 || answer.Tickets is null)
+        if (reply.Status < 0 || reply.Tickets is null)
         {
             LogInAtOnce(now); // The monitors no longer accept the AUTH ticket.
             return TicketChange.None;
         }
 
         var services = new Dictionary<EntityType, ServiceTicket>(tickets.Services);
-        foreach (var sealedTicket in answer.Tickets.Tickets)
+        foreach (var sealedTicket in reply.Tickets.Tickets)
         {
             var old = services.GetValueOrDefault(sealedTicket.Service)?.Grant.SessionKey;
             if (!sealedTicket.TryOpen(tickets.Auth.Grant.SessionKey, old, out var ticket))
@@ -209,10 +209,10 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     private TicketChange TakeRotatingKeys(byte[] payload, Moment now)
     {
         var reader = new WireReader(payload);
-        var answer = reader.Read<RotatingKeysReply>();
+        var reply = reader.Read<RotatingKeysReply>();
         if (Key is null
-            || answer.Status < 0
-            || !Envelope.TryOpen<RotatingKeys>(Key, KeyUsage.RotatingKeys, answer.SealedKeys, out var keys)
+            || reply.Status < 0
+            || !Envelope.TryOpen<RotatingKeys>(Key, KeyUsage.RotatingKeys, reply.SealedKeys, out var keys)
             || keys.Keys.Count == 0)
         {
             return TicketChange.None;

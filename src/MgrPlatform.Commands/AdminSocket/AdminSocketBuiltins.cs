@@ -17,7 +17,7 @@ public sealed class AdminSocketBuiltins(Func<string> cephVersion, Func<CommandTa
     private string Commit => cephVersion().Split('(', ')').ElementAtOrDefault(1) ?? "";
 
     /// <returns>The reply, or null when the command is not built in.</returns>
-    public CommandResult? TryAnswer(CommandRequest request) => request.Prefix switch
+    public CommandResult? TryReply(CommandRequest request) => request.Prefix switch
     {
         "0" => CommandResult.Success(ProtocolVersion),
         "version" => Write(request, new JsonObject
@@ -58,9 +58,9 @@ public sealed class AdminSocketBuiltins(Func<string> cephVersion, Func<CommandTa
         .Select(static entry => KeyValuePair.Create(entry.Prefix, (JsonNode?)entry.Declaration.Description)));
 
     // As Ceph: indented and ended by a newline, unless plain JSON is asked for.
-    private static CommandResult Write(CommandRequest request, JsonObject answer)
+    private static CommandResult Write(CommandRequest request, JsonObject reply)
     {
         var isPretty = request.Format != "json";
-        return new CommandResult(0, JsonBytes.Write(json => answer.WriteTo(json), isPretty, endsLine: isPretty), "");
+        return new CommandResult(0, JsonBytes.Write(json => reply.WriteTo(json), isPretty, endsLine: isPretty), "");
     }
 }

@@ -28,14 +28,15 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
 
         using var socket = await ConnectAsync(cancellationToken);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(_options.AnswerTime);
+        limit.CancelAfter(_options.ReplyTimeout);
         try
         {
             return await ExchangeAsync(socket, Encoding.UTF8.GetBytes(map.ToJsonString()), limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"the daemon at {path} did not reply to '{map["prefix"]}' within {_options.AnswerTime.TotalSeconds:0} s");
+            throw new IOException(
+                $"the daemon at {path} did not reply to '{map["prefix"]}' within {_options.ReplyTimeout.TotalSeconds:0} s");
         }
         catch (Exception error) when (error is SocketException or EndOfStreamException or IOException { InnerException: SocketException })
         {
@@ -116,7 +117,7 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
 
         var text = await ReadFrameAsync(stream, cancellationToken) ?? throw new EndOfStreamException();
         var parts = await ReadFrameAsync(stream, cancellationToken);
-        return AdminSocketAnswer.Decode(text, parts);
+        return AdminSocketReply.Decode(text, parts);
     }
 
     /// <returns>Null when the daemon has nothing more to say.</returns>
@@ -136,9 +137,9 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         }
 
         var length = BinaryPrimitives.ReadUInt32BigEndian(header);
-        if (length > _options.MaximumAnswerBytes)
+        if (length > _options.MaximumReplyBytes)
         {
-            throw new IOException($"the daemon at {path} sent a reply of {length} bytes; the limit is {_options.MaximumAnswerBytes}");
+            throw new IOException($"the daemon at {path} sent a reply of {length} bytes; the limit is {_options.MaximumReplyBytes}");
         }
 
         var body = new byte[length];

@@ -30,8 +30,8 @@ internal sealed partial class AdminSocketConnection(
             var request = await ReadRequestAsync(closing);
             if (request is not null)
             {
-                var result = refusal is null ? request.Refusal ?? await AnswerAsync(request, peer, stopping) : guard.Refuse(peer, refusal);
-                await WriteAsync(AdminSocketAnswer.Encode(result, request.WantsResult));
+                var result = refusal is null ? request.Refusal ?? await ReplyAsync(request, peer, stopping) : guard.Refuse(peer, refusal);
+                await WriteAsync(AdminSocketReply.Encode(result, request.WantsResult));
             }
         }
         catch (SocketException)
@@ -57,7 +57,7 @@ internal sealed partial class AdminSocketConnection(
     {
         try
         {
-            await WriteAsync(AdminSocketAnswer.Encode(CommandResult.Failure(Errno.TryAgain, reason), withResult: false));
+            await WriteAsync(AdminSocketReply.Encode(CommandResult.Failure(Errno.TryAgain, reason), withResult: false));
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
@@ -131,14 +131,14 @@ internal sealed partial class AdminSocketConnection(
         return end >= 0 && from + end <= options.MaximumRequestBytes ? AdminSocketRequest.Parse(received[..(from + end)]) : null;
     }
 
-    private async Task<CommandResult> AnswerAsync(AdminSocketRequest request, AdminSocketPeer peer, CancellationToken stopping)
+    private async Task<CommandResult> ReplyAsync(AdminSocketRequest request, AdminSocketPeer peer, CancellationToken stopping)
     {
         var caller = CommandCaller.Local with { Origin = peer.ToString() };
         var command = new CommandRequest(request.Command, request.Input, caller) { HasClientGone = HasClientGone };
         command = AdminSocketBuiltins.ResolveAlias(command);
-        if (words.TryAnswer(command) is { } answer)
+        if (words.TryReply(command) is { } reply)
         {
-            return answer;
+            return reply;
         }
 
         try
@@ -173,12 +173,12 @@ internal sealed partial class AdminSocketConnection(
     }
 
     // Not under the stopping token: an answer that exists is sent, within its own limit.
-    private async Task WriteAsync(ReadOnlyMemory<byte> answer)
+    private async Task WriteAsync(ReadOnlyMemory<byte> reply)
     {
-        using var limit = new CancellationTokenSource(options.AnswerTime, time);
-        while (!answer.IsEmpty)
+        using var limit = new CancellationTokenSource(options.ReplyTimeout, time);
+        while (!reply.IsEmpty)
         {
-            answer = answer[await socket.SendAsync(answer, limit.Token)..];
+            reply = reply[await socket.SendAsync(reply, limit.Token)..];
         }
     }
 }

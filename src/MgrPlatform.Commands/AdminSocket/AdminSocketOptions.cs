@@ -26,7 +26,7 @@ public sealed record AdminSocketOptions
     public TimeSpan RequestTime { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>An answer that has not been read whole by then is given up.</summary>
-    public TimeSpan AnswerTime { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a stop waits for commands that are being answered.</summary>
     public TimeSpan StopTime { get; init; } = TimeSpan.FromSeconds(5);

@@ -175,7 +175,7 @@ internal sealed class ElectionRoutes(
         else
         {
             context.Drop(DropReason.WrongEpoch);
-            elector.AnswerLate(from);
+            elector.ReplyLate(from);
         }
     }
 

@@ -215,7 +215,7 @@ internal sealed class Elector(MachineContext context)
     }
 
     /// <summary>Somebody proposes an older epoch: if we stand, it has not heard us.</summary>
-    public void AnswerLate(int from)
+    public void ReplyLate(int from)
     {
         if (IsElecting && IsStanding && _isVoteStored && !_acks.ContainsKey(from))
         {

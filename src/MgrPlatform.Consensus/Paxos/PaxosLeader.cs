@@ -10,7 +10,7 @@ namespace MgrPlatform.Consensus.Paxos;
 /// </summary>
 internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKeeper lease, LeasePromise promise, ProposalQueue proposals)
 {
-    private readonly HashSet<int> _answered = []; // Who answered the question under way: collect, begin or lease.
+    private readonly HashSet<int> _replied = []; // Who answered the question under way: collect, begin or lease.
     private readonly HashSet<int> _leaseAcks = [];
     private readonly HashSet<int> _behind = [];  // Members that have not accepted the last committed value.
     private readonly HashSet<int> _readers = []; // Who was granted a lease and has accepted nothing since.
@@ -52,7 +52,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         _previous = null;
         _unannounced = null;
         _uncommitted.Clear();
-        _answered.Clear();
+        _replied.Clear();
         _leaseAcks.Clear();
     }
 
@@ -112,7 +112,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     private void Collect(ulong floor)
     {
         Phase = PaxosPhase.Recovering;
-        _answered.Clear();
+        _replied.Clear();
         _peerLast.Clear();
         _uncommitted.Clear();
         _previous = null;
@@ -212,10 +212,10 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         return true;
     }
 
-    private void FinishCollect(int answered)
+    private void FinishCollect(int replied)
     {
-        _answered.Add(answered);
-        if (_answered.Count < _quorum.Count)
+        _replied.Add(replied);
+        if (_replied.Count < _quorum.Count)
         {
             return;
         }
@@ -289,13 +289,13 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     /// <summary>The leader and the peons write in parallel. The leader counts itself only after its own write completes.</summary>
     private void Begin(byte[] bytes, StoreTransaction transaction)
     {
-        _answered.Clear();
+        _replied.Clear();
         _heldPn.Clear();
         _begun = context.Now;
         var version = log.Last + 1;
         log.Accept(bytes, transaction, () =>
         {
-            _answered.Add(context.Rank);
+            _replied.Add(context.Rank);
             CommitWhenAccepted(version);
         });
         context.Pass(Failpoint.Paxos3BeginWritten);
@@ -328,7 +328,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             && accept.Pn == log.AcceptedPn
             && accept.LastCommitted == log.Last)
         {
-            _answered.Add(from);
+            _replied.Add(from);
             _heldPn[from] = accept.UncommittedPn;
             _behind.Remove(from);
             _readers.Remove(from); // The begin that it answers has cancelled its lease.
@@ -349,7 +349,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             return;
         }
 
-        if (_answered.Count == _quorum.Count)
+        if (_replied.Count == _quorum.Count)
         {
             context.CancelTimer(QuorumTimer.AcceptTimeout);
             context.CancelTimer(QuorumTimer.LeaseAckTimeout); // All are there: that they accepted says as much.
@@ -368,7 +368,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         var commit = log.Message(_epoch, PaxosOperation.Commit) with { Values = new Dictionary<ulong, byte[]> { [version] = bytes } };
         var mayRead = _begun - _committed >= context.Options.GrantDelay || context.Now - _granted >= context.Options.GrantInterval;
         _committed = context.Now;
-        _behind.UnionWith(_peons.Where(peon => !_answered.Contains(peon)));
+        _behind.UnionWith(_peons.Where(peon => !_replied.Contains(peon)));
         _unannounced = commit;
         if (mayRead)
         {
@@ -400,8 +400,8 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     /// earlier leader began, are for all of them.
     /// </summary>
     private bool IsAccepted(PendingValue value) => Phase == PaxosPhase.Updating && !value.ChangesMap
-        ? _answered.Contains(context.Rank) && _answered.Count >= context.Map.Majority && _behind.Count == 0 && _readers.Count == 0
-        : _answered.Count == _quorum.Count;
+        ? _replied.Contains(context.Rank) && _replied.Count >= context.Map.Majority && _behind.Count == 0 && _readers.Count == 0
+        : _replied.Count == _quorum.Count;
 
     /// <summary>Asks all for a new promise; when they gave it, what it is worth is granted to all.</summary>
     private void RenewLease()

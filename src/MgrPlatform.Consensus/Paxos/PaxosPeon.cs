@@ -62,16 +62,16 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
             log.Promise(collect.Pn, () =>
             {
                 context.Pass(Failpoint.Paxos2LastPromised);
-                Answer(collect);
+                ReplyToCollect(collect);
             });
         }
         else
         {
-            Answer(collect); // It learns the number that it must exceed.
+            ReplyToCollect(collect); // It learns the number that it must exceed.
         }
     }
 
-    private void Answer(PaxosMessage collect) => promise.AfterHold(log.UnderThisNumber(() => SendLast(collect)));
+    private void ReplyToCollect(PaxosMessage collect) => promise.AfterHold(log.UnderThisNumber(() => SendLast(collect)));
 
     private PaxosMessage Reply(PaxosOperation operation, PaxosMessage request) =>
         log.Message(_epoch, operation) with { Lease = request.Sent, LeaseLength = promise.Make(promise.WantedLength) };

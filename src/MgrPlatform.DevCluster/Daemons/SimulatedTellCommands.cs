@@ -11,7 +11,7 @@ namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>Answers <c>ceph tell osd.0 …</c>: the few words that a recorded daemon has something to say to.</summary>
 /// <param name="words">By prefix: what it is for, and the answer.</param>
-internal sealed class SimulatedTellCommands(IReadOnlyDictionary<string, (string Help, Func<JsonNode> Answer)> words) : IPeerHandler
+internal sealed class SimulatedTellCommands(IReadOnlyDictionary<string, (string Help, Func<JsonNode> Reply)> words) : IPeerHandler
 {
     public ValueTask OnReadyAsync(PeerConnection connection) => ValueTask.CompletedTask;
 
@@ -19,7 +19,7 @@ internal sealed class SimulatedTellCommands(IReadOnlyDictionary<string, (string 
     {
         if (MessageCodec.Decode(message.Header, message.Front, message.Middle, message.Data) is MCommand command)
         {
-            connection.Send(Answer(command), message.Header.TransactionId);
+            connection.Send(Reply(command), message.Header.TransactionId);
         }
 
         return ValueTask.CompletedTask;
@@ -31,7 +31,7 @@ internal sealed class SimulatedTellCommands(IReadOnlyDictionary<string, (string 
 
     public ValueTask OnClosedAsync(PeerConnection connection, CloseReason reason) => ValueTask.CompletedTask;
 
-    internal MCommandReply Answer(MCommand command)
+    internal MCommandReply Reply(MCommand command)
     {
         try
         {
@@ -53,7 +53,7 @@ internal sealed class SimulatedTellCommands(IReadOnlyDictionary<string, (string 
         }
 
         return words.TryGetValue(prefix, out var found)
-            ? JsonBytes.Write(json => found.Answer().WriteTo(json), isPretty: true, endsLine: true)
+            ? JsonBytes.Write(json => found.Reply().WriteTo(json), isPretty: true, endsLine: true)
             : throw new CommandException(Errno.Invalid, $"a simulated daemon supports only these commands: {string.Join(", ", known)}");
     }
 }

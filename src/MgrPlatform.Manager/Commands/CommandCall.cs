@@ -20,11 +20,11 @@ public sealed class CommandCall(JsonObject command)
     private string Format => Arguments.String("format", "plain");
 
     /// <summary>The JSON's bytes, in the layout that was asked for.</summary>
-    public ReadOnlyMemory<byte> Json(Action<Utf8JsonWriter> write) => XmlAnswer.IfAsked(Arguments, Json(write, IsPretty));
+    public ReadOnlyMemory<byte> Json(Action<Utf8JsonWriter> write) => XmlReply.IfAsked(Arguments, Json(write, IsPretty));
 
     /// <summary>An answer that is JSON even when none was asked for, then laid out for people.</summary>
     public ReadOnlyMemory<byte> JsonAnyway(Action<Utf8JsonWriter> write) =>
-        XmlAnswer.IfAsked(Arguments, Json(write, IsPretty || !WantsJson));
+        XmlReply.IfAsked(Arguments, Json(write, IsPretty || !WantsJson));
 
     internal static ReadOnlyMemory<byte> Json(Action<Utf8JsonWriter> write, bool isPretty) =>
         ReplyOutput.Collect(output => JsonBytes.WriteTo(output, write, isPretty, endsLine: isPretty));

@@ -7,7 +7,7 @@ namespace MgrPlatform.Manager.Commands;
 /// Dispatches the commands of the manager, the host and the modules. A command whose module has not loaded yet waits for a limited time
 /// instead of failing.
 /// </summary>
-internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own, TimeSpan timeout, TimeProvider time)
+internal sealed class CommandDispatcher(ModuleHost host, BuiltInCommandExecutor own, TimeSpan timeout, TimeProvider time)
 {
     private const int WaitingLimit = 256;
 
@@ -37,7 +37,7 @@ internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own,
     {
         if (request.Prefix == CommandDescriptions.Prefix)
         {
-            return CommandDescriptions.Answer(Table);
+            return CommandDescriptions.Reply(Table);
         }
 
         var entry = Table.Find(request.Prefix);

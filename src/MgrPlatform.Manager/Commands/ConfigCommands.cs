@@ -10,27 +10,27 @@ internal static class ConfigCommands
 {
     private static readonly string[] Levels = ["default", "mon", "file", "env", "cmdline", "override", "final"];
 
-    public static OwnAnswer Show(CommandCall call, OwnContext context)
+    public static BuiltInReply Show(CommandCall call, BuiltInContext context)
     {
         var who = call.Arguments.Find("who") ?? "";
         var dot = who.IndexOf('.', StringComparison.Ordinal);
         if (dot <= 0)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, "invalid daemon name: use <type>.<id>");
+            return BuiltInReply.Refuse(Errno.Invalid, "invalid daemon name: use <type>.<id>");
         }
 
         if (context.OptionsOf(who[..dot], who[(dot + 1)..]) is not { } options)
         {
-            return OwnAnswer.Refuse(Errno.NotFound, $"no config state for daemon {who}");
+            return BuiltInReply.Refuse(Errno.NotFound, $"no config state for daemon {who}");
         }
 
         if (options is { Config: null, Defaults.Count: 0 } && call.Arguments.Find("key") != "fsid")
         {
             return who[..dot] == "mon"
-                ? new OwnAnswer(
+                ? new BuiltInReply(
                     CommandResult.Failure(Errno.NotFound, $"cannot get the options of {who}; run 'ceph tell {who} config diff' instead"),
-                    [new OwnEffect.FetchMonitorOptions(who[(dot + 1)..])])
-                : OwnAnswer.Refuse(Errno.NotFound, $"{who} does not report its configuration to the manager");
+                    [new BuiltInEffect.FetchMonitorOptions(who[(dot + 1)..])])
+                : BuiltInReply.Refuse(Errno.NotFound, $"{who} does not report its configuration to the manager");
         }
 
         if (call.Prefix == "config show" && call.Arguments.Find("key") is { } key)
@@ -40,29 +40,29 @@ internal static class ConfigCommands
 
         if (options.Defaults.Count == 0)
         {
-            return OwnAnswer.Text("");
+            return BuiltInReply.Text("");
         }
 
         var settings = call.Prefix == "config show" ? Set(options) : All(options);
         return call.WantsJson
-            ? OwnAnswer.Coded(0, call.Json(json => Write(json, options, settings)), "")
-            : OwnAnswer.Text(Table(options, settings).WriteTo);
+            ? BuiltInReply.Coded(0, call.Json(json => Write(json, options, settings)), "")
+            : BuiltInReply.Text(Table(options, settings).WriteTo);
     }
 
     /// <summary>The name of the source of values at this level.</summary>
     public static string NameOf(int level) => level >= 0 && level < Levels.Length ? Levels[level] : "???";
 
-    private static OwnAnswer One(OwnContext context, DaemonOptions options, string key)
+    private static BuiltInReply One(BuiltInContext context, DaemonOptions options, string key)
     {
         if (key == "fsid")
         {
-            return OwnAnswer.Text($"{context.Map.OsdMap.Client.Fsid}\n");
+            return BuiltInReply.Text($"{context.Map.OsdMap.Client.Fsid}\n");
         }
 
         var value = options.Config?.Values.TryGetValue(key, out var levels) == true && levels.Count > 0
             ? Top(levels).Value
             : options.Defaults.GetValueOrDefault(key);
-        return value is null ? OwnAnswer.Refuse(Errno.NotFound, "") : OwnAnswer.Text(value + "\n");
+        return value is null ? BuiltInReply.Refuse(Errno.NotFound, "") : BuiltInReply.Text(value + "\n");
     }
 
     private static IEnumerable<(string Name, IReadOnlyList<KeyValuePair<int, string>> Levels)> Set(DaemonOptions options) =>

@@ -9,10 +9,10 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary><c>ceph device …</c>, but for the commands of the module <c>devicehealth</c>.</summary>
 internal static class DeviceCommands
 {
-    public static OwnAnswer List(CommandCall call, OwnContext context)
+    public static BuiltInReply List(CommandCall call, BuiltInContext context)
     {
         var table = new TextTable(("DEVICE", false), ("HOST:DEV", false), ("DAEMONS", false), ("WEAR", true), ("LIFE EXPECTANCY", false));
-        return Answer(
+        return Reply(
             call,
             context.Devices().Values,
             table,
@@ -23,50 +23,50 @@ internal static class DeviceCommands
             ]);
     }
 
-    public static OwnAnswer One(CommandCall call, OwnContext context)
+    public static BuiltInReply One(CommandCall call, BuiltInContext context)
     {
         var id = call.Arguments.Find("devid") ?? "";
         if (!context.Devices().TryGetValue(id, out var device))
         {
-            return OwnAnswer.Refuse(Errno.NotFound, $"device {id} not found");
+            return BuiltInReply.Refuse(Errno.NotFound, $"device {id} not found");
         }
 
         return call.WantsJson
-            ? OwnAnswer.Coded(0, call.Json(device.Write), "")
-            : OwnAnswer.Text(
+            ? BuiltInReply.Coded(0, call.Json(device.Write), "")
+            : BuiltInReply.Text(
                 $"device {id}\n"
                 + string.Concat(device.Locations.Select(static place => $"attachment {place.Host} {place.Name} {place.Path}\n\n"))
                 + $"{string.Join(',', device.Daemons)}\n{device.Record.Describe()}");
     }
 
-    public static OwnAnswer OfDaemon(CommandCall call, OwnContext context)
+    public static BuiltInReply OfDaemon(CommandCall call, BuiltInContext context)
     {
         var who = call.Arguments.Find("who") ?? "";
         var dot = who.IndexOf('.', StringComparison.Ordinal);
         if (dot <= 0)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, $"{who} is not a valid daemon name");
+            return BuiltInReply.Refuse(Errno.Invalid, $"{who} is not a valid daemon name");
         }
 
         if (context.FindDaemon(new DaemonKey(who[..dot], who[(dot + 1)..])) is not { } daemon)
         {
-            return OwnAnswer.Refuse(Errno.NotFound, $"daemon {who} not found");
+            return BuiltInReply.Refuse(Errno.NotFound, $"daemon {who} not found");
         }
 
         var devices = context.Devices();
         var table = new TextTable(("DEVICE", false), ("HOST:DEV", false), ("EXPECTED FAILURE", false));
-        return Answer(
+        return Reply(
             call,
             DeviceUse.IdsOf(daemon).Select(id => devices.GetValueOrDefault(id)).OfType<DeviceUse>(),
             table,
             device => [device.Id, Places(device), device.Record.Expectancy(context.Now)]);
     }
 
-    public static OwnAnswer OnHost(CommandCall call, OwnContext context)
+    public static BuiltInReply OnHost(CommandCall call, BuiltInContext context)
     {
         var host = call.Arguments.Find("host") ?? "";
         var table = new TextTable(("DEVICE", false), ("DEV", false), ("DAEMONS", false), ("EXPECTED FAILURE", false));
-        return Answer(
+        return Reply(
             call,
             context.Devices().Values.Where(device => device.IsOn(host)),
             table,
@@ -77,7 +77,7 @@ internal static class DeviceCommands
             ]);
     }
 
-    public static OwnAnswer SetLifeExpectancy(CommandCall call, OwnContext context)
+    public static BuiltInReply SetLifeExpectancy(CommandCall call, BuiltInContext context)
     {
         UTime Time(string text) =>
             DeviceRecord.ParseTime(text) ?? throw new CommandException(Errno.Invalid, $"unable to parse datetime '{text}'");
@@ -87,19 +87,19 @@ internal static class DeviceCommands
         return Store(id, DeviceRecord.Of(id, context.DeviceRecords).Expecting(from, to, context.Now));
     }
 
-    public static OwnAnswer RemoveLifeExpectancy(CommandCall call, OwnContext context)
+    public static BuiltInReply RemoveLifeExpectancy(CommandCall call, BuiltInContext context)
     {
         var id = call.Arguments.Find("devid") ?? "";
         return Store(id, DeviceRecord.Of(id, context.DeviceRecords).WithoutExpectancy());
     }
 
-    private static OwnAnswer Store(string id, DeviceRecord record) => OwnAnswer.FromMonitors(record.StoreCommand(id));
+    private static BuiltInReply Store(string id, DeviceRecord record) => BuiltInReply.FromMonitors(record.StoreCommand(id));
 
-    private static OwnAnswer Answer(CommandCall call, IEnumerable<DeviceUse> devices, TextTable table, Func<DeviceUse, string[]> row)
+    private static BuiltInReply Reply(CommandCall call, IEnumerable<DeviceUse> devices, TextTable table, Func<DeviceUse, string[]> row)
     {
         if (call.WantsJson)
         {
-            return OwnAnswer.Coded(
+            return BuiltInReply.Coded(
                 0,
                 call.Json(json =>
                 {
@@ -119,7 +119,7 @@ internal static class DeviceCommands
             table.Add(row(device));
         }
 
-        return OwnAnswer.Text(table.WriteTo);
+        return BuiltInReply.Text(table.WriteTo);
     }
 
     private static string Places(DeviceUse device) =>

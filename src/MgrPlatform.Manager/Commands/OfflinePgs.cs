@@ -24,7 +24,7 @@ internal sealed class OfflinePgs
         Osds = osds;
         foreach (var id in pgs)
         {
-            Add(map, id, map.FindLasting(id)!);
+            Add(map, id, map.FindInfo(id)!);
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class OfflinePgs
         json.WriteEndArray();
     }
 
-    private void Add(PgMapSnapshot map, PgId id, LastingPart stat)
+    private void Add(PgMapSnapshot map, PgId id, PgInfo stat)
     {
         if (stat.State == PgState.Unknown)
         {

@@ -9,7 +9,7 @@ internal static class OsdCommands
 {
     private const ulong NanosecondsPerMillisecond = 1_000_000;
 
-    public static OwnAnswer Perf(CommandCall call, OwnContext context)
+    public static BuiltInReply Perf(CommandCall call, BuiltInContext context)
     {
         if (call.WantsJson)
         {
@@ -42,7 +42,7 @@ internal static class OsdCommands
         return PgCommands.Plain(context, table.WriteTo);
     }
 
-    public static OwnAnswer BlockedBy(CommandCall call, OwnContext context)
+    public static BuiltInReply BlockedBy(CommandCall call, BuiltInContext context)
     {
         if (call.WantsJson)
         {
@@ -72,21 +72,21 @@ internal static class OsdCommands
         return PgCommands.Plain(context, table.WriteTo);
     }
 
-    public static OwnAnswer Use(CommandCall call, OwnContext context)
+    public static BuiltInReply Use(CommandCall call, BuiltInContext context)
     {
         var filter = call.Arguments.Find("filter") ?? "";
         if (OsdUtilization.Of(context.Map, filter) is not { } use)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, $"'{filter}' not a pool, crush node or device class name");
+            return BuiltInReply.Refuse(Errno.Invalid, $"'{filter}' not a pool, crush node or device class name");
         }
 
         var asTree = call.Arguments.Find("output_method") == "tree";
         return call.WantsJson
-            ? OwnAnswer.Coded(0, call.Json(json => OsdUtilizationReport.Write(json, use, asTree)), "")
-            : OwnAnswer.Text(output => OsdUtilizationReport.WriteTable(output, use, asTree));
+            ? BuiltInReply.Coded(0, call.Json(json => OsdUtilizationReport.Write(json, use, asTree)), "")
+            : BuiltInReply.Text(output => OsdUtilizationReport.WriteTable(output, use, asTree));
     }
 
-    public static OwnAnswer PoolStats(CommandCall call, OwnContext context)
+    public static BuiltInReply PoolStats(CommandCall call, BuiltInContext context)
     {
         var map = context.Map;
         IEnumerable<long> pools = map.OsdMap.Client.Pools.Keys;
@@ -94,7 +94,7 @@ internal static class OsdCommands
         {
             if (PoolNames.Find(map.OsdMap, name) is not { } found)
             {
-                return OwnAnswer.Refuse(Errno.NotFound, $"unrecognized pool '{name}'");
+                return BuiltInReply.Refuse(Errno.NotFound, $"unrecognized pool '{name}'");
             }
 
             pools = [found];
@@ -103,11 +103,11 @@ internal static class OsdCommands
         if (!call.WantsJson)
         {
             return map.OsdMap.Client.Pools.Count == 0
-                ? OwnAnswer.Text("", "there are no pools!")
-                : OwnAnswer.Text(string.Concat(pools.Select(pool => PoolRates.Text(map, pool))));
+                ? BuiltInReply.Text("", "there are no pools!")
+                : BuiltInReply.Text(string.Concat(pools.Select(pool => PoolRates.Text(map, pool))));
         }
 
-        return OwnAnswer.Coded(
+        return BuiltInReply.Coded(
             0,
             call.Json(json =>
             {

@@ -21,7 +21,7 @@ internal static class PgCommands
     // The state names that fit 32 bits are the ones that Ceph offers.
     private const PgState OfferedStates = (PgState)uint.MaxValue;
 
-    public static OwnAnswer Stat(CommandCall call, OwnContext context) =>
+    public static BuiltInReply Stat(CommandCall call, BuiltInContext context) =>
         call.WantsJson
             ? Json(call, context, 0, "", json =>
             {
@@ -31,15 +31,15 @@ internal static class PgCommands
             })
             : Plain(context, BriefLine(context.Map) + "\n");
 
-    public static OwnAnswer GetMap(CommandCall call, OwnContext context)
+    public static BuiltInReply GetMap(CommandCall call, BuiltInContext context)
     {
         var map = context.Map;
         var encoded = ReplyOutput.Collect(output => map.ToImageWithoutPgs().EncodeWith(map.Pgs, map.PgCount, output));
         PgMapImage.SetLength(encoded.Span);
-        return OwnAnswer.Coded(0, encoded, $"{Warning(context)}got pgmap version {map.Version}");
+        return BuiltInReply.Coded(0, encoded, $"{Warning(context)}got pgmap version {map.Version}");
     }
 
-    public static OwnAnswer Dump(CommandCall call, OwnContext context)
+    public static BuiltInReply Dump(CommandCall call, BuiltInContext context)
     {
         var parts = new SortedSet<string>(
             call.Prefix switch
@@ -55,7 +55,7 @@ internal static class PgCommands
             : Plain(context, output => DumpText(output, context.Map, parts, context.Release), status);
     }
 
-    public static OwnAnswer List(CommandCall call, OwnContext context)
+    public static BuiltInReply List(CommandCall call, BuiltInContext context)
     {
         var map = context.Map;
         var pool = call.Arguments.FindInteger("pool") ?? -1;
@@ -103,7 +103,7 @@ internal static class PgCommands
         return groups.Any() ? Plain(context, output => PgTables.List(output, groups, context.Now, context.Release)) : Plain(context, "");
     }
 
-    public static OwnAnswer DumpStuck(CommandCall call, OwnContext context)
+    public static BuiltInReply DumpStuck(CommandCall call, BuiltInContext context)
     {
         var kinds = call.Arguments.Strings("stuckops") is { Length: > 0 } asked ? asked : ["unclean"];
         if (kinds.FirstOrDefault(kind => !StuckPgs.IsKnown(kind)) is { } unknown)
@@ -120,11 +120,11 @@ internal static class PgCommands
             return Json(call, context, 0, "ok", json => PgDump.WritePgs(json, "stuck_pg_stats", groups, context.Release));
         }
 
-        var rows = groups.Select(static pg => KeyValuePair.Create(pg.Key, pg.Value.Lasting)).ToList();
+        var rows = groups.Select(static pg => KeyValuePair.Create(pg.Key, pg.Value.Info)).ToList();
         return rows.Count == 0 ? Plain(context, "", "ok") : Plain(context, output => PgTables.PgsBrief(output, rows), "ok");
     }
 
-    public static OwnAnswer Debug(CommandCall call, OwnContext context)
+    public static BuiltInReply Debug(CommandCall call, BuiltInContext context)
     {
         var stat = call.Arguments.Find("debugop") switch
         {
@@ -132,16 +132,17 @@ internal static class PgCommands
             "degraded_pgs_exist" => ObjectStat.ObjectsDegraded,
             var other => throw new CommandException(Errno.Invalid, $"'{other}' is not a valid debugop"),
         };
-        var answer = context.Map.Sum.Stats[stat] > 0 ? "TRUE" : "FALSE";
+        var reply = context.Map.Sum.Stats[stat] > 0 ? "TRUE" : "FALSE";
 
         // Ceph prints the word even where JSON was asked for, and then the JSON.
         return call.WantsJson
-            ? OwnAnswer.Coded(0, $"{answer}\n{{\"pg_ready\":{(context.Map.IsReady ? "true" : "false")}}}", Warning(context))
-            : Plain(context, answer + "\n");
+            ? BuiltInReply.Coded(0, $"{reply}\n{{\"pg_ready\":{(context.Map.IsReady ? "true" : "false")}}}", Warning(context))
+            : Plain(context, reply + "\n");
     }
 
-    internal static OwnAnswer Json(CommandCall call, OwnContext context, int code, string status, Action<Utf8JsonWriter> writeMembers) =>
-        OwnAnswer.Coded(
+    internal static BuiltInReply Json(
+        CommandCall call, BuiltInContext context, int code, string status, Action<Utf8JsonWriter> writeMembers) =>
+        BuiltInReply.Coded(
             code,
             call.Json(json =>
             {
@@ -152,30 +153,31 @@ internal static class PgCommands
             }),
             Warning(context) + status);
 
-    internal static OwnAnswer Plain(OwnContext context, string text, string status = "") => OwnAnswer.Text(text, Warning(context) + status);
+    internal static BuiltInReply Plain(BuiltInContext context, string text, string status = "") =>
+        BuiltInReply.Text(text, Warning(context) + status);
 
-    internal static OwnAnswer Plain(OwnContext context, Action<IBufferWriter<byte>> write, string status = "") =>
-        OwnAnswer.Text(write, Warning(context) + status);
+    internal static BuiltInReply Plain(BuiltInContext context, Action<IBufferWriter<byte>> write, string status = "") =>
+        BuiltInReply.Text(write, Warning(context) + status);
 
-    private static OwnAnswer Fail(CommandCall call, OwnContext context, int errno, string status) =>
+    private static BuiltInReply Fail(CommandCall call, BuiltInContext context, int errno, string status) =>
         call.WantsJson
             ? Json(call, context, -errno, status, static _ => { })
-            : OwnAnswer.Refuse(errno, Warning(context) + status);
+            : BuiltInReply.Refuse(errno, Warning(context) + status);
 
-    private static string Warning(OwnContext context) => context.Map.IsReady ? "" : NotReady;
+    private static string Warning(BuiltInContext context) => context.Map.IsReady ? "" : NotReady;
 
     /// <param name="pool">Negative for all pools.</param>
     private static IEnumerable<PgId> Select(PgMapSnapshot map, long pool, int? osd, bool byPrimary, PgState states)
     {
         return osd is { } wanted
-            ? map.PgsOf(wanted).Where(id => IsPool(id.Pool) && IsOnOsd(map.FindLasting(id)!, wanted))
+            ? map.PgsOf(wanted).Where(id => IsPool(id.Pool) && IsOnOsd(map.FindInfo(id)!, wanted))
             : PgSearch.InState(map.Pools.Where(other => IsPool(other.Id)), IsState);
 
         bool IsPool(long id) => pool < 0 || id == pool;
 
         bool IsState(PgState state) => states == AllStates || (state & states) != 0 || (states == 0 && state == 0);
 
-        bool IsOnOsd(LastingPart pg, int id) => IsState(pg.State) && (byPrimary ? pg.ActingPrimary == id : pg.Acting.Contains(id));
+        bool IsOnOsd(PgInfo pg, int id) => IsState(pg.State) && (byPrimary ? pg.ActingPrimary == id : pg.Acting.Contains(id));
     }
 
     private static PgState? StatesOf(CommandCall call, out string unknown)
@@ -202,7 +204,7 @@ internal static class PgCommands
         return states;
     }
 
-    private static void WriteParts(Utf8JsonWriter json, OwnContext context, SortedSet<string> parts)
+    private static void WriteParts(Utf8JsonWriter json, BuiltInContext context, SortedSet<string> parts)
     {
         var map = context.Map;
         if (parts.Overlaps(["all", "summary", "sum"]))
@@ -279,7 +281,7 @@ internal static class PgCommands
     {
         if (parts.Contains("pgs_brief"))
         {
-            PgTables.PgsBrief(output, map.LastingParts);
+            PgTables.PgsBrief(output, map.PgInfos);
         }
 
         if (parts.Contains("pgs"))

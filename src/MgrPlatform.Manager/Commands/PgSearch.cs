@@ -14,7 +14,7 @@ internal static class PgSearch
         {
             for (var seed = 0; seed < pool.Pgs.Count; seed++)
             {
-                if (isWanted(pool.Pgs.Lasting(seed).State))
+                if (isWanted(pool.Pgs.Info(seed).State))
                 {
                     yield return new PgId(pool.Id, (uint)seed);
                 }

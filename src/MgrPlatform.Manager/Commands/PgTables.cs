@@ -48,7 +48,7 @@ internal static class PgTables
         });
     }
 
-    public static void PgsBrief(IBufferWriter<byte> output, IEnumerable<KeyValuePair<PgId, LastingPart>> pgs) =>
+    public static void PgsBrief(IBufferWriter<byte> output, IEnumerable<KeyValuePair<PgId, PgInfo>> pgs) =>
         TableWriter.Write(output, Columns("PG_STAT", ["STATE", "UP", "UP_PRIMARY", "ACTING", "ACTING_PRIMARY"]), table =>
         {
             foreach (var (id, stat) in pgs)

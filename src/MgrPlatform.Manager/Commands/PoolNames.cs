@@ -8,19 +8,19 @@ namespace MgrPlatform.Manager.Commands;
 internal static class PoolNames
 {
     /// <summary>Adds the PGs of the pools that a command names, or returns the error.</summary>
-    public static OwnAnswer? AddPools(CommandCall call, OwnContext context, ICollection<PgId> candidates)
+    public static BuiltInReply? AddPools(CommandCall call, BuiltInContext context, ICollection<PgId> candidates)
     {
         var names = call.Arguments.Strings("who");
         if (names.Length == 0)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more pool names");
+            return BuiltInReply.Refuse(Errno.Invalid, "must specify one or more pool names");
         }
 
         foreach (var name in names)
         {
             if (Find(context.Map.OsdMap, name) is not { } pool)
             {
-                return OwnAnswer.Refuse(Errno.NotFound, $"unrecognized pool '{name}'");
+                return BuiltInReply.Refuse(Errno.NotFound, $"unrecognized pool '{name}'");
             }
 
             for (var seed = 0; seed < (context.Map.PoolOf(pool)?.Pgs.Count ?? 0); seed++)

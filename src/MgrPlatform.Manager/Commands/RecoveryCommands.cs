@@ -16,7 +16,7 @@ internal static class RecoveryCommands
     private const PgState NeedsRecovery = PgState.Degraded | PgState.RecoveryWait | PgState.Recovering;
     private const PgState NeedsBackfill = PgState.Degraded | PgState.BackfillWait | PgState.Backfilling;
 
-    public static OwnAnswer Force(CommandCall call, OwnContext context)
+    public static BuiltInReply Force(CommandCall call, BuiltInContext context)
     {
         var text = new StringBuilder();
         var code = 0;
@@ -50,7 +50,7 @@ internal static class RecoveryCommands
 
         var orders = Orders(call, context, chosen, option, text, ref code);
         text.Append('\n');
-        return new OwnAnswer(new CommandResult(code, ReadOnlyMemory<byte>.Empty, text.ToString()), orders);
+        return new BuiltInReply(new CommandResult(code, ReadOnlyMemory<byte>.Empty, text.ToString()), orders);
     }
 
     private static byte OptionOf(string word) => word switch
@@ -61,7 +61,7 @@ internal static class RecoveryCommands
         _ => Backfill | Cancel,
     };
 
-    private static List<PgId> Choose(OwnContext context, SortedSet<PgId> candidates, byte option, StringBuilder text, ref int code)
+    private static List<PgId> Choose(BuiltInContext context, SortedSet<PgId> candidates, byte option, StringBuilder text, ref int code)
     {
         var chosen = new List<PgId>();
         foreach (var id in candidates)
@@ -98,12 +98,12 @@ internal static class RecoveryCommands
         _ => ("", false),
     };
 
-    private static List<OwnEffect> Orders(
-        CommandCall call, OwnContext context, List<PgId> chosen, byte option, StringBuilder text, ref int code)
+    private static List<BuiltInEffect> Orders(
+        CommandCall call, BuiltInContext context, List<PgId> chosen, byte option, StringBuilder text, ref int code)
     {
         var what = call.Prefix[(call.Prefix.LastIndexOf(' ') + 1)..];
         var shards = new PrimaryShards(context.Map.OsdMap);
-        var orders = new List<OwnEffect>();
+        var orders = new List<BuiltInEffect>();
         foreach (var led in chosen.Select(shards.Of).GroupBy(static shard => shard.Primary).OrderBy(static group => group.Key))
         {
             if (!context.Map.OsdMap.IsUp(led.Key))
@@ -119,7 +119,7 @@ internal static class RecoveryCommands
             }
 
             ShardedPgId[] groups = [.. led.Select(static shard => shard.Pg)];
-            orders.Add(new OwnEffect.Send(led.Key, new MOSDForceRecovery(context.Map.OsdMap.Client.Fsid, groups, option)));
+            orders.Add(new BuiltInEffect.Send(led.Key, new MOSDForceRecovery(context.Map.OsdMap.Client.Fsid, groups, option)));
             text.Append($"instructing pg(s) [{string.Join(',', groups.Select(PrimaryShards.Text))}] on osd.{led.Key} to {what}; ");
         }
 

@@ -138,7 +138,7 @@ internal sealed class Reweight(PgMapSnapshot map, ReweightOptions bounds)
         var groups = new Dictionary<int, int>();
         var weights = new Dictionary<int, double>();
         var copies = 0;
-        foreach (var (id, stat) in map.LastingParts)
+        foreach (var (id, stat) in map.PgInfos)
         {
             if (Pools is not null && !Pools.Contains(id.Pool))
             {

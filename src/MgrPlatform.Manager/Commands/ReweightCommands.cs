@@ -9,7 +9,7 @@ internal static class ReweightCommands
 {
     private const int NotInDomain = 33; // EDOM
 
-    public static OwnAnswer Run(CommandCall call, OwnContext context)
+    public static BuiltInReply Run(CommandCall call, BuiltInContext context)
     {
         var map = context.Map;
         SortedSet<long>? pools = null;
@@ -17,7 +17,7 @@ internal static class ReweightCommands
         {
             if (PoolNames.Find(map.OsdMap, name) is not { } pool)
             {
-                return OwnAnswer.Refuse(Errno.NotFound, $"pool '{name}' does not exist");
+                return BuiltInReply.Refuse(Errno.NotFound, $"pool '{name}' does not exist");
             }
 
             (pools ??= []).Add(pool);
@@ -27,19 +27,19 @@ internal static class ReweightCommands
         var maxChange = call.Arguments.FindReal("max_change") ?? options.MaxChange;
         if (maxChange <= 0)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, $"max_change {Numbers.SixDigits(maxChange)} must be positive");
+            return BuiltInReply.Refuse(Errno.Invalid, $"max_change {Numbers.SixDigits(maxChange)} must be positive");
         }
 
         var maxOsds = call.Arguments.FindInteger("max_osds") ?? options.MaxOsds;
         if (maxOsds <= 0)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, $"max_osds {maxOsds} must be positive");
+            return BuiltInReply.Refuse(Errno.Invalid, $"max_osds {maxOsds} must be positive");
         }
 
         var overload = call.Arguments.FindInteger("oload") ?? 120;
         if (overload <= 100)
         {
-            return OwnAnswer.Refuse(
+            return BuiltInReply.Refuse(
                 Errno.Invalid,
                 "You must give a percentage higher than 100. The reweighting threshold will be calculated as <average-utilization> times "
                 + "<input-percentage>. For example, an argument of 200 would reweight OSDs which are twice as utilized as the average "
@@ -57,18 +57,18 @@ internal static class ReweightCommands
             Pools = pools,
         };
         return reweight.TryRun(out var refusal)
-            ? Answer(call, context, reweight, pools)
-            : OwnAnswer.Refuse(NotInDomain, refusal + "FAILED reweight-by-pg");
+            ? Reply(call, context, reweight, pools)
+            : BuiltInReply.Refuse(NotInDomain, refusal + "FAILED reweight-by-pg");
     }
 
-    private static OwnAnswer Answer(CommandCall call, OwnContext context, Reweight reweight, SortedSet<long>? pools)
+    private static BuiltInReply Reply(CommandCall call, BuiltInContext context, Reweight reweight, SortedSet<long>? pools)
     {
         var changes = reweight.Changes;
         var report = Report(call, context, reweight, pools);
         if (changes.Count == 0 || call.Prefix.StartsWith("osd test-", StringComparison.Ordinal))
         {
             // The code is the number of changes: a leftover in Ceph that its CLI never shows.
-            return OwnAnswer.Coded(changes.Count, report, "no change");
+            return BuiltInReply.Coded(changes.Count, report, "no change");
         }
 
         var weights = string.Join(
@@ -82,11 +82,11 @@ internal static class ReweightCommands
                 json.WriteEndObject();
             },
             isPretty: false);
-        return OwnAnswer.FromMonitors(Encoding.UTF8.GetString(command.Span), report);
+        return BuiltInReply.FromMonitors(Encoding.UTF8.GetString(command.Span), report);
     }
 
     /// <summary>Which weights change and how many PGs move.</summary>
-    private static ReadOnlyMemory<byte> Report(CommandCall call, OwnContext context, Reweight reweight, SortedSet<long>? pools)
+    private static ReadOnlyMemory<byte> Report(CommandCall call, BuiltInContext context, Reweight reweight, SortedSet<long>? pools)
     {
         var before = context.Map.OsdMap;
         var next = before.Client.OsdWeights.ToArray();

@@ -8,16 +8,16 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>Whether OSDs may stop or go for good; and their end, which the monitors carry out.</summary>
 internal static class SafetyCommands
 {
-    public static OwnAnswer OkToStop(CommandCall call, OwnContext context)
+    public static BuiltInReply OkToStop(CommandCall call, BuiltInContext context)
     {
         if (OsdIds.ParseList(call.Arguments.Strings("ids"), context.Map.OsdMap, out var complaint) is not { } osds)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, complaint);
+            return BuiltInReply.Refuse(Errno.Invalid, complaint);
         }
 
         if (osds.Count == 0)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more OSDs");
+            return BuiltInReply.Refuse(Errno.Invalid, "must specify one or more OSDs");
         }
 
         var max = (int)Math.Clamp(call.Arguments.FindInteger("max") ?? 1, osds.Count, int.MaxValue);
@@ -25,65 +25,66 @@ internal static class SafetyCommands
         byte[] output = [.. call.Json(report.Write).Span, (byte)'\n'];
         if (report.UnknownCount > 0)
         {
-            return OwnAnswer.Coded(-Errno.TryAgain, output, $"{report.UnknownCount} pgs have unknown state; cannot draw any conclusions");
+            return BuiltInReply.Coded(
+                -Errno.TryAgain, output, $"{report.UnknownCount} pgs have unknown state; cannot draw any conclusions");
         }
 
         return report.IsSafe
-            ? OwnAnswer.Coded(0, output, "")
-            : OwnAnswer.Coded(
+            ? BuiltInReply.Coded(0, output, "")
+            : BuiltInReply.Coded(
                 -Errno.Busy, output, $"unsafe to stop osd(s) at this time ({report.BadCount} PGs are or would become offline)");
     }
 
-    public static OwnAnswer SafeToDestroy(CommandCall call, OwnContext context)
+    public static BuiltInReply SafeToDestroy(CommandCall call, BuiltInContext context)
     {
         if (OsdIds.ParseList(call.Arguments.Strings("ids"), context.Map.OsdMap, out var complaint) is not { } osds)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, complaint);
+            return BuiltInReply.Refuse(Errno.Invalid, complaint);
         }
 
         if (osds.Count == 0)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more OSDs");
+            return BuiltInReply.Refuse(Errno.Invalid, "must specify one or more OSDs");
         }
 
         var verdict = Judge(context.Map, osds);
         if (verdict.IsBlind)
         {
-            return OwnAnswer.Refuse(-verdict.Code, verdict.Text);
+            return BuiltInReply.Refuse(-verdict.Code, verdict.Text);
         }
 
         if (call.WantsJson)
         {
-            return OwnAnswer.Coded(0, call.Json(verdict.Write), "");
+            return BuiltInReply.Coded(0, call.Json(verdict.Write), "");
         }
 
         return verdict.Code == 0
-            ? OwnAnswer.Text("", $"OSD(s) {OsdIds.Join(osds)} are safe to destroy without reducing data durability.")
-            : OwnAnswer.Refuse(-verdict.Code, verdict.Text);
+            ? BuiltInReply.Text("", $"OSD(s) {OsdIds.Join(osds)} are safe to destroy without reducing data durability.")
+            : BuiltInReply.Refuse(-verdict.Code, verdict.Text);
     }
 
     /// <summary><c>osd destroy</c> and <c>osd purge</c>: what is not safe is refused unless it is forced; the monitors do it.</summary>
-    public static OwnAnswer Remove(CommandCall call, OwnContext context)
+    public static BuiltInReply Remove(CommandCall call, BuiltInContext context)
     {
         if (call.Arguments.Find("id") is not { } text)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, "must specify OSD id");
+            return BuiltInReply.Refuse(Errno.Invalid, "must specify OSD id");
         }
 
         if (OsdIds.Parse(text, out var complaint) is not { } osd)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, complaint);
+            return BuiltInReply.Refuse(Errno.Invalid, complaint);
         }
 
         var verdict = Judge(context.Map, [osd]);
         if (verdict.Code != 0 && !call.Arguments.Flag("force") && !call.Arguments.Flag("yes_i_really_mean_it"))
         {
-            return OwnAnswer.Refuse(
+            return BuiltInReply.Refuse(
                 -verdict.Code,
                 verdict.Text + "\nYou can proceed by passing --force, but be warned that this will likely mean real, permanent data loss.");
         }
 
-        return OwnAnswer.FromMonitors(Encoding.UTF8.GetString(CommandCall.Json(
+        return BuiltInReply.FromMonitors(Encoding.UTF8.GetString(CommandCall.Json(
             json =>
             {
                 json.WriteStartObject();

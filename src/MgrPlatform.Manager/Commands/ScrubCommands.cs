@@ -8,30 +8,30 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>Scrub, deep-scrub and repair of a PG, an OSD or a pool, sent as messages to the primary OSDs.</summary>
 internal static class ScrubCommands
 {
-    public static OwnAnswer OfPg(CommandCall call, OwnContext context)
+    public static BuiltInReply OfPg(CommandCall call, BuiltInContext context)
     {
         var what = LastWord(call);
         var text = call.Arguments.Find("pgid") ?? "";
         if (!PgId.TryParse(text, out var id))
         {
-            return OwnAnswer.Refuse(Errno.Invalid, $"invalid pgid '{text}'");
+            return BuiltInReply.Refuse(Errno.Invalid, $"invalid pgid '{text}'");
         }
 
         var shards = new PrimaryShards(context.Map.OsdMap);
         if (!shards.Exists(id))
         {
-            return OwnAnswer.Refuse(Errno.NotFound, $"pg {id} does not exist");
+            return BuiltInReply.Refuse(Errno.NotFound, $"pg {id} does not exist");
         }
 
         var (primary, group) = shards.Of(id);
         if (primary == -1)
         {
-            return OwnAnswer.Refuse(Errno.TryAgain, $"pg {id} has no primary osd");
+            return BuiltInReply.Refuse(Errno.TryAgain, $"pg {id} has no primary osd");
         }
 
         if (!context.IsConnected(primary))
         {
-            return OwnAnswer.Refuse(Errno.TryAgain, $"pg {id} primary osd.{primary} is not currently connected");
+            return BuiltInReply.Refuse(Errno.TryAgain, $"pg {id} primary osd.{primary} is not currently connected");
         }
 
         return Instruct(
@@ -39,7 +39,7 @@ internal static class ScrubCommands
             $"instructing pg {PrimaryShards.Text(group)} on osd.{primary} to {what}");
     }
 
-    public static OwnAnswer OfOsd(CommandCall call, OwnContext context)
+    public static BuiltInReply OfOsd(CommandCall call, BuiltInContext context)
     {
         var what = LastWord(call);
         var map = context.Map.OsdMap;
@@ -51,11 +51,11 @@ internal static class ScrubCommands
         }
         else if (OsdIds.Parse(who, out var complaint) is not { } osd)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, $"{complaint}invalid osd '{who}'");
+            return BuiltInReply.Refuse(Errno.Invalid, $"{complaint}invalid osd '{who}'");
         }
         else if (!map.IsUp(osd))
         {
-            return OwnAnswer.Refuse(Errno.TryAgain, $"osd.{osd} is not up");
+            return BuiltInReply.Refuse(Errno.TryAgain, $"osd.{osd} is not up");
         }
         else
         {
@@ -66,11 +66,11 @@ internal static class ScrubCommands
         if (connected.Length == 0 && osds.Count > 0)
         {
             // Ceph prints this message but still returns 0.
-            return OwnAnswer.Text("", $"failed to instruct osd(s) {OsdIds.Join(osds)} to {what} (not connected)");
+            return BuiltInReply.Text("", $"failed to instruct osd(s) {OsdIds.Join(osds)} to {what} (not connected)");
         }
 
         var shards = new PrimaryShards(map);
-        var led = context.Map.LastingParts
+        var led = context.Map.PgInfos
             .Select(group => shards.Of(group.Key))
             .ToLookup(static shard => shard.Primary, static shard => shard.Pg);
         var lost = osds.Except(connected).ToArray();
@@ -80,7 +80,7 @@ internal static class ScrubCommands
             + (lost.Length > 0 ? $"; osd(s) {OsdIds.Join(lost)} were not connected" : ""));
     }
 
-    public static OwnAnswer OfPool(CommandCall call, OwnContext context)
+    public static BuiltInReply OfPool(CommandCall call, BuiltInContext context)
     {
         var groups = new List<PgId>();
         if (PoolNames.AddPools(call, context, groups) is { } refusal)
@@ -91,12 +91,12 @@ internal static class ScrubCommands
         var shards = new PrimaryShards(context.Map.OsdMap);
         var byPrimary = groups.Select(shards.Of).Where(static shard => shard.Primary >= 0)
             .ToLookup(static shard => shard.Primary, static shard => shard.Pg);
-        var orders = new List<OwnEffect>();
+        var orders = new List<BuiltInEffect>();
         foreach (var led in byPrimary.OrderBy(static group => group.Key))
         {
             if (!context.IsConnected(led.Key))
             {
-                return new OwnAnswer(CommandResult.Failure(Errno.TryAgain, $"osd.{led.Key} is not currently connected"), orders);
+                return new BuiltInReply(CommandResult.Failure(Errno.TryAgain, $"osd.{led.Key} is not currently connected"), orders);
             }
 
             orders.Add(Order(context, led.Key, [.. led], LastWord(call)));
@@ -105,9 +105,10 @@ internal static class ScrubCommands
         return Instruct(orders, "");
     }
 
-    private static OwnAnswer Instruct(IReadOnlyList<OwnEffect> orders, string status) => new(CommandResult.Success("", status), orders);
+    private static BuiltInReply Instruct(IReadOnlyList<BuiltInEffect> orders, string status) =>
+        new(CommandResult.Success("", status), orders);
 
-    private static OwnEffect.Send Order(OwnContext context, int osd, IReadOnlyList<ShardedPgId> groups, string what) => new(
+    private static BuiltInEffect.Send Order(BuiltInContext context, int osd, IReadOnlyList<ShardedPgId> groups, string what) => new(
         osd,
         new MOSDScrub2(
             context.Map.OsdMap.Client.Fsid, context.Map.OsdMap.Epoch, groups, Repair: what == "repair", Deep: what == "deep-scrub"));

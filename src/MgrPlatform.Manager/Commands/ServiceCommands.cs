@@ -6,7 +6,7 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary><c>ceph service dump</c> and <c>ceph service status</c>.</summary>
 internal static class ServiceCommands
 {
-    public static OwnAnswer Dump(CommandCall call, OwnContext context) => OwnAnswer.Coded(
+    public static BuiltInReply Dump(CommandCall call, BuiltInContext context) => BuiltInReply.Coded(
         0,
         call.JsonAnyway(json =>
         {
@@ -22,10 +22,10 @@ internal static class ServiceCommands
         }),
         "");
 
-    public static OwnAnswer Status(CommandCall call, OwnContext context) =>
-        OwnAnswer.Coded(0, call.JsonAnyway(json => WriteStatus(json, context)), "");
+    public static BuiltInReply Status(CommandCall call, BuiltInContext context) =>
+        BuiltInReply.Coded(0, call.JsonAnyway(json => WriteStatus(json, context)), "");
 
-    private static void WriteStatus(Utf8JsonWriter json, OwnContext context)
+    private static void WriteStatus(Utf8JsonWriter json, BuiltInContext context)
     {
         json.WriteStartObject();
         foreach (var (type, daemons) in context.ServiceStatus())

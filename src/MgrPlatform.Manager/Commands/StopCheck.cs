@@ -65,7 +65,7 @@ internal sealed class StopCheck(PgMapSnapshot map)
     {
         foreach (var id in PgSearch.InState(map.Pools, static state => state.Has(PgState.Degraded)))
         {
-            var pg = map.FindLasting(id)!;
+            var pg = map.FindInfo(id)!;
             foreach (var shard in pg.AvailableNoMissing)
             {
                 if (!pg.Acting.Contains(shard.Osd))

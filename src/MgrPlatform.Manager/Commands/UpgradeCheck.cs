@@ -9,13 +9,13 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary><c>osd ok-to-upgrade</c>: which OSDs of a bucket lack a version, and may stop together with all data still at hand.</summary>
 internal static partial class UpgradeCheck
 {
-    public static OwnAnswer Answer(CommandCall call, OwnContext context)
+    public static BuiltInReply Reply(CommandCall call, BuiltInContext context)
     {
         var (bucket, wanted) = (call.Arguments.Find("crush_bucket") ?? "", call.Arguments.Find("ceph_version") ?? "");
         var max = call.Arguments.FindInteger("max") ?? 0;
         if (max < 0 || !ShortVersion().IsMatch(wanted))
         {
-            return OwnAnswer.Refuse(
+            return BuiltInReply.Refuse(
                 Errno.Invalid,
                 "the version must have the form of 'ceph_version_short' in 'ceph osd metadata', and 'max' must be 0 (all) or more");
         }
@@ -40,7 +40,7 @@ internal static partial class UpgradeCheck
             : done.Count == osds.Count ? (0, $"all {osds.Count} osd(s) are running the new Ceph version({wanted})")
             : unknown.Count > 0 ? (Errno.TryAgain, $"{unknown.Count} osds have unknown version; cannot draw any conclusions")
             : (Errno.Busy, $"unsafe to upgrade OSD(s) at this time: no OSD in '{bucket}' can stop; see 'ceph osd ok-to-stop'");
-        return OwnAnswer.Coded(-errno, (byte[])[.. report.Span, (byte)'\n'], status);
+        return BuiltInReply.Coded(-errno, (byte[])[.. report.Span, (byte)'\n'], status);
     }
 
     /// <summary>OSDs with the fewest PGs come first, because they conflict least with each other.</summary>

@@ -61,12 +61,12 @@ public sealed class PerfQueryCollector : IPerfQueries
             var left = _queries.Values.Where(rows => rows.Query.Service == service).ToList();
             while (left is [{ Asked: var asked }, ..])
             {
-                var limits = left.Where(rows => rows.Answers(asked)).Select(static rows => rows.Query.Limit).Distinct().ToList();
+                var limits = left.Where(rows => rows.Replies(asked)).Select(static rows => rows.Query.Limit).Distinct().ToList();
                 requests.Add(new PerfMetricRequest(
                     asked,
                     limits.Contains(null) ? []
                     : [.. limits.Select(static limit => new PerfMetricLimit(limit!.Value.OrderBy, limit.Value.MaxCount))]));
-                left.RemoveAll(rows => rows.Answers(asked));
+                left.RemoveAll(rows => rows.Replies(asked));
             }
         }
 
@@ -88,7 +88,7 @@ public sealed class PerfQueryCollector : IPerfQueries
             {
                 foreach (var rows in _queries.Values)
                 {
-                    if (rows.Query.Service == sender.ToName() && rows.Answers(found.Query))
+                    if (rows.Query.Service == sender.ToName() && rows.Replies(found.Query))
                     {
                         rows.Add(found, report.Metrics?.DelayedRanks ?? [], now);
                     }

@@ -31,7 +31,7 @@ internal sealed class PerfQueryRows(PerfQuery query)
     public PerfMetricQuery Asked { get; } =
         new([.. query.Keys.Select(static key => new PerfMetricKey(key.Type, key.Pattern))], query.Counters);
 
-    public bool Answers(PerfMetricQuery other) => other.Keys.SequenceEqual(Asked.Keys) && other.Counters.SequenceEqual(Asked.Counters);
+    public bool Replies(PerfMetricQuery other) => other.Keys.SequenceEqual(Asked.Keys) && other.Counters.SequenceEqual(Asked.Counters);
 
     public void Add(PerfMetricReport report, IReadOnlyList<int> delayed, double now)
     {

@@ -174,7 +174,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     public Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken) =>
         _term is { } term
             ? term.ExecuteAsync(request, isTell: true, cancellationToken)
-            : Task.FromResult(_tell.TryAnswer(request) ?? CommandResult.Failure(Errno.TryAgain, StandsBy()));
+            : Task.FromResult(_tell.TryReply(request) ?? CommandResult.Failure(Errno.TryAgain, StandsBy()));
 
     public Task StopAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
 

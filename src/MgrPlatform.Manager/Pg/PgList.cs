@@ -6,7 +6,7 @@ namespace MgrPlatform.Manager.Pg;
 
 /// <summary>
 /// A pool's PGs in a snapshot, by PG number. The indexer and the enumerator allocate each <see cref="PgStat"/>, so code that scans all PGs
-/// should use <see cref="Lasting"/> and <see cref="Counters"/>.
+/// should use <see cref="Info"/> and <see cref="Counters"/>.
 /// </summary>
 public sealed class PgList : IReadOnlyList<PgStat>
 {
@@ -18,9 +18,9 @@ public sealed class PgList : IReadOnlyList<PgStat>
 
     internal IReadOnlyList<PgPage> Pages => _pages;
 
-    public PgStat this[int index] => new(Lasting(index), Counters(index));
+    public PgStat this[int index] => new(Info(index), Counters(index));
 
-    public LastingPart Lasting(int seed) => _pages[seed / PgPage.Size].Parts[seed % PgPage.Size];
+    public PgInfo Info(int seed) => _pages[seed / PgPage.Size].Parts[seed % PgPage.Size];
 
     public PgCounters Counters(int seed)
     {
@@ -39,7 +39,7 @@ public sealed class PgList : IReadOnlyList<PgStat>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>The numbers of the matching PGs. It reads only the pages whose summary may contain one.</summary>
-    internal IEnumerable<int> Search(Func<PageSummary, bool> mayContain, Func<LastingPart, bool> isMatch)
+    internal IEnumerable<int> Search(Func<PageSummary, bool> mayContain, Func<PgInfo, bool> isMatch)
     {
         for (var page = 0; page < _pages.Length; page++)
         {

@@ -40,7 +40,7 @@ public sealed class PgMap
         _options = options;
         _started = started;
         _delta = new StatDelta(options.SmoothIntervals);
-        _report = new PgStatsBuffer(id => PoolWith(id)?.Lasting((int)id.Seed));
+        _report = new PgStatsBuffer(id => PoolWith(id)?.Info((int)id.Seed));
         Current = PgMapSnapshot.Empty;
     }
 
@@ -165,8 +165,8 @@ public sealed class PgMap
         var taken = 0;
         foreach (ref readonly var pg in _report.Pgs)
         {
-            if (pg.Lasting.ActingPrimary == osd && PoolWith(pg.Id) is { } pool
-                && pool.SetUnlessOlder((int)pg.Id.Seed, pg.Lasting, pg.Counters))
+            if (pg.Info.ActingPrimary == osd && PoolWith(pg.Id) is { } pool
+                && pool.SetUnlessOlder((int)pg.Id.Seed, pg.Info, pg.Counters))
             {
                 taken++;
             }
@@ -341,7 +341,7 @@ public sealed class PgMap
         {
             for (var seed = 0; seed < pool.PgCount; seed++)
             {
-                var primary = pool.Lasting(seed).ActingPrimary;
+                var primary = pool.Info(seed).ActingPrimary;
                 if (primary != -1 && !map.IsUp(primary))
                 {
                     pool.MarkStale(seed, now);

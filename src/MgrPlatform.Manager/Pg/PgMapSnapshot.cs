@@ -101,11 +101,11 @@ public sealed class PgMapSnapshot
     /// <summary>By pool the snapshots that are purged from all of its PGs.</summary>
     public IReadOnlyDictionary<long, SnapInterval[]> PurgedSnaps => _purgedSnaps.Value;
 
-    /// <summary>All PGs, by pool and number. Each is allocated when it is read; <see cref="LastingParts"/> is cheaper.</summary>
+    /// <summary>All PGs, by pool and number. Each is allocated when it is read; <see cref="PgInfos"/> is cheaper.</summary>
     public IEnumerable<KeyValuePair<PgId, PgStat>> Pgs => EachPg(static (pgs, seed) => pgs[seed]);
 
     /// <summary>The state and placement of all PGs, by pool and number.</summary>
-    public IEnumerable<KeyValuePair<PgId, LastingPart>> LastingParts => EachPg(static (pgs, seed) => pgs.Lasting(seed));
+    public IEnumerable<KeyValuePair<PgId, PgInfo>> PgInfos => EachPg(static (pgs, seed) => pgs.Info(seed));
 
     /// <summary>The PGs that have the OSD in their up or acting set, sorted.</summary>
     public IReadOnlyList<PgId> PgsOf(int osd) => Index.Find(this, osd);
@@ -125,8 +125,8 @@ public sealed class PgMapSnapshot
 
     public PgStat? Find(PgId id) => PoolOf(id.Pool) is { } pool && id.Seed < pool.Pgs.Count ? pool.Pgs[(int)id.Seed] : null;
 
-    public LastingPart? FindLasting(PgId id) =>
-        PoolOf(id.Pool) is { } pool && id.Seed < pool.Pgs.Count ? pool.Pgs.Lasting((int)id.Seed) : null;
+    public PgInfo? FindInfo(PgId id) =>
+        PoolOf(id.Pool) is { } pool && id.Seed < pool.Pgs.Count ? pool.Pgs.Info((int)id.Seed) : null;
 
     /// <summary>As <c>ceph pg getmap</c> hands it out.</summary>
     public PgMapImage ToImage() => ToImageWithoutPgs() with { Pgs = new OrderedDictionary<PgId, PgStat>(Pgs) };

@@ -32,7 +32,7 @@ internal sealed class PoolReports
 
     public int DataShards { get; }
 
-    public PgStat? Find(uint seed) => FindLasting(seed) is null ? null : _pgs![(int)seed];
+    public PgStat? Find(uint seed) => FindInfo(seed) is null ? null : _pgs![(int)seed];
 
     public long LargestShard => Enumerable.Range(0, _pgs?.Count ?? 0).Max(seed => ShardData((uint)seed)) ?? 0;
 
@@ -45,7 +45,7 @@ internal sealed class PoolReports
     /// <summary>The copies of objects that are degraded or misplaced.</summary>
     public long ObjectsToCopy(uint seed) => (Count(seed, ObjectStat.ObjectsDegraded) + Count(seed, ObjectStat.ObjectsMisplaced)) ?? 0;
 
-    public bool IsRecovering(uint seed) => FindLasting(seed) is { } pg && (pg.State & (PgState.Recovering | PgState.RecoveryWait)) != 0;
+    public bool IsRecovering(uint seed) => FindInfo(seed) is { } pg && (pg.State & (PgState.Recovering | PgState.RecoveryWait)) != 0;
 
     /// <summary>Measures the space that a shard takes for each byte of its PG, with compression and allocation overhead.</summary>
     /// <param name="isSettled">Whether an OSD has only complete shards. Others have allocated more than their shards take.</param>
@@ -79,12 +79,12 @@ internal sealed class PoolReports
     /// <summary>Where the data is. The map's own acting set jumps to the new OSDs until the primary has asked for a pg_temp.</summary>
     public ReadOnlySpan<int> Acting(uint seed, PgCursor cursor) => FindActing(seed) is { } reported ? reported : cursor.Acting;
 
-    public int[]? FindActing(uint seed) => FindLasting(seed) is { Acting: var reported } ? reported as int[] ?? [.. reported] : null;
+    public int[]? FindActing(uint seed) => FindInfo(seed) is { Acting: var reported } ? reported as int[] ?? [.. reported] : null;
 
-    private long? Count(uint seed, ObjectStat stat) => FindLasting(seed) is null ? null : _pgs!.Counters((int)seed).CountOf(stat);
+    private long? Count(uint seed, ObjectStat stat) => FindInfo(seed) is null ? null : _pgs!.Counters((int)seed).CountOf(stat);
 
-    private LastingPart? FindLasting(uint seed) =>
-        seed < _pgs?.Count && _pgs.Lasting((int)seed) is { State: not PgState.Unknown } part ? part : null;
+    private PgInfo? FindInfo(uint seed) =>
+        seed < _pgs?.Count && _pgs.Info((int)seed) is { State: not PgState.Unknown } part ? part : null;
 
     private static int CountDataShards(OsdMap map, PgPool pool)
     {
@@ -106,7 +106,7 @@ internal sealed class PoolReports
         Dictionary<int, double> stored = [];
         for (var seed = 0; seed < pool.Pgs.Count; seed++)
         {
-            var pg = pool.Pgs.Lasting(seed);
+            var pg = pool.Pgs.Info(seed);
             if (pg.State == PgState.Unknown)
             {
                 return null;

@@ -31,7 +31,7 @@ public sealed partial class DaemonServer
         internal static partial void CommandFailed(ILogger logger, string prefix, string peer, Exception error);
 
         [LoggerMessage(EventId = 3206, Level = LogLevel.Debug, Message = "{Peer}: {Prefix} = {Code} in {Milliseconds} ms")]
-        internal static partial void Answered(ILogger logger, string peer, string prefix, int code, double milliseconds);
+        internal static partial void Replied(ILogger logger, string peer, string prefix, int code, double milliseconds);
 
         [LoggerMessage(EventId = 3207, Level = LogLevel.Trace, Message = "Received {Message} from {Peer}")]
         internal static partial void Received(ILogger logger, string peer, string message);

@@ -350,7 +350,7 @@ public sealed partial class DaemonServer(
 
             var took = time.GetElapsedTime(started);
             Counters.CountCommand(took, result.IsSuccess);
-            Log.Answered(logger, peer.Identity.Name.ToString(), prefix, result.Code, took.TotalMilliseconds);
+            Log.Replied(logger, peer.Identity.Name.ToString(), prefix, result.Code, took.TotalMilliseconds);
             if (result.Code != -Errno.Canceled || !_stopping.IsCancellationRequested)
             {
                 Reply(connection, transaction, result, isTell);

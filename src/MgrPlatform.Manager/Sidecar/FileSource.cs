@@ -68,7 +68,8 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
         {
             "config dump" when isJson && cluster.Source.Options != "none" => CommandResult.Success(cluster.Options.ToJsonString()),
             "osd df" or "pg stat" or "pg dump" or "pg ls" or "pg ls-by-pool" or "pg ls-by-osd" =>
-                OwnCommands.Answer(command, new OwnContext(View.Pgs.Map, View.Pgs.Map.Stamp) { Release = View.State.Release })?.Result,
+                BuiltInCommands.Reply(command, new BuiltInContext(View.Pgs.Map, View.Pgs.Map.Stamp) { Release = View.State.Release })
+                    ?.Result,
             _ => null,
         };
         return Task.FromResult(result ?? CommandResult.Failure(Errno.NotSupported, Unavailable(prefix)));

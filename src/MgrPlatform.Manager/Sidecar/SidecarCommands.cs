@@ -113,9 +113,9 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
         if (target.Type == "mon" && source.StaleReason is null
             && await source.SendAsync(target, command, default, cancellationToken) is { IsSuccess: true } reply)
         {
-            return CommandDescriptions.Answer(CommandDescriptions.FromJson(JsonElement.Parse(reply.Output.Span)).Table.Or(table));
+            return CommandDescriptions.Reply(CommandDescriptions.FromJson(JsonElement.Parse(reply.Output.Span)).Table.Or(table));
         }
 
-        return CommandDescriptions.Answer(target.Type == "mon" ? CommandCatalog.Monitor.Table.Or(table) : table);
+        return CommandDescriptions.Reply(target.Type == "mon" ? CommandCatalog.Monitor.Table.Or(table) : table);
     }
 }

@@ -19,7 +19,7 @@ internal static class ConfigTellCommands
     {
         var name = call.Arguments.Find("var")!;
         return ConfigViews.Find(options, name) is { } value
-            ? Answer(call, json => json.WriteString(name, value))
+            ? Reply(call, json => json.WriteString(name, value))
             : Refuse(Errno.NotFound, $"error getting '{name}'");
     }
 
@@ -41,7 +41,7 @@ internal static class ConfigTellCommands
             diff[name] = ConfigReport.Diff(options, name, value => ConfigJson.AsInCommands(options.FindOption(name)?.Type, value));
         }
 
-        return Answer(call, json =>
+        return Reply(call, json =>
         {
             json.WritePropertyName("diff");
             diff.WriteTo(json);
@@ -54,12 +54,12 @@ internal static class ConfigTellCommands
         var all = declared.RootElement.GetProperty("options");
         if (call.Arguments.Find("var") is not { } name)
         {
-            return Answer(call, json => WriteUnder(json, "options", all));
+            return Reply(call, json => WriteUnder(json, "options", all));
         }
 
         return all.EnumerateArray().FirstOrDefault(option => option.GetProperty("name").ValueEquals(name)) is
             { ValueKind: JsonValueKind.Object } found
-            ? Answer(call, json => WriteUnder(json, "option", found))
+            ? Reply(call, json => WriteUnder(json, "option", found))
             : CommandResult.Failure(Errno.NotFound, $"Setting not found: '{name}'");
     }
 
@@ -69,7 +69,7 @@ internal static class ConfigTellCommands
         var text = string.Join(' ', call.Arguments.Strings("val"));
         var (errno, reason) = Change(options, name, text, out var said);
         return errno == 0
-            ? Answer(call, json => json.WriteString("success", said))
+            ? Reply(call, json => json.WriteString("success", said))
             : Refuse(errno, $"error setting '{name}' to '{text}'", reason);
     }
 
@@ -83,7 +83,7 @@ internal static class ConfigTellCommands
 
         var before = options.Current;
         options.Override(name, null);
-        return Answer(call, static _ => { }, DescribeChange(name, before, options.Current));
+        return Reply(call, static _ => { }, DescribeChange(name, before, options.Current));
     }
 
     /// <summary>Applies options in command-line form. The first rejected one is reported; those before it stay in effect.</summary>
@@ -115,7 +115,7 @@ internal static class ConfigTellCommands
             remarks.Append(said);
         }
 
-        return Answer(call, static _ => { }, remarks.ToString());
+        return Reply(call, static _ => { }, remarks.ToString());
     }
 
     /// <param name="said">The message returned for a successful change.</param>
@@ -163,7 +163,7 @@ internal static class ConfigTellCommands
         return CommandResult.Failure(errno, $"{what}: ({errno}) {error}{(reason.Length > 0 ? $" ({reason})" : "")}");
     }
 
-    private static CommandResult Answer(CommandCall call, Action<Utf8JsonWriter> write, string status = "") => new(
+    private static CommandResult Reply(CommandCall call, Action<Utf8JsonWriter> write, string status = "") => new(
         0,
         call.JsonAnyway(json =>
         {

@@ -16,7 +16,7 @@ internal sealed record ManagerStatus(string Name, string State, uint MapEpoch, s
     /// <summary>The modules that are still coming up.</summary>
     public IReadOnlyList<string> Loading { get; init; } = [];
 
-    public CommandResult Answer(CommandCall call) => new(0, call.JsonAnyway(json =>
+    public CommandResult Reply(CommandCall call) => new(0, call.JsonAnyway(json =>
     {
         json.WriteStartObject();
         json.WriteString("name", Name);
@@ -28,7 +28,7 @@ internal sealed record ManagerStatus(string Name, string State, uint MapEpoch, s
     }), "");
 
     /// <summary><c>mgr_status</c>: cephadm's bootstrap waits for an epoch with it.</summary>
-    public CommandResult AnswerAsCeph(CommandCall call) => new(0, call.JsonAnyway(json =>
+    public CommandResult ReplyAsCeph(CommandCall call) => new(0, call.JsonAnyway(json =>
     {
         json.WriteStartObject();
         json.WriteNumber("mgrmap_epoch", ReadyEpoch ?? MapEpoch);

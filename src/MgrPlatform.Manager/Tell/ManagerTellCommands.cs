@@ -16,7 +16,7 @@ internal sealed class ManagerTellCommands(RunningOptions options, Func<ManagerSt
     public static CommandTable With(CommandTable others) => CommandCatalog.ManagerTell.Table.Or(others);
 
     /// <returns>The reply, or null when the command is not built in.</returns>
-    public CommandResult? TryAnswer(CommandRequest request)
+    public CommandResult? TryReply(CommandRequest request)
     {
         // "config show osd.0" is for the cluster's daemons, not for this manager.
         if (CommandCatalog.ManagerTell.Table.Find(request.Prefix) is not { } entry
@@ -27,7 +27,7 @@ internal sealed class ManagerTellCommands(RunningOptions options, Func<ManagerSt
 
         try
         {
-            return CommandAdmission.Refuse(entry, request, out var admitted) ?? Answer(new CommandCall(admitted.Command));
+            return CommandAdmission.Refuse(entry, request, out var admitted) ?? Reply(new CommandCall(admitted.Command));
         }
         catch (CommandException refused)
         {
@@ -35,7 +35,7 @@ internal sealed class ManagerTellCommands(RunningOptions options, Func<ManagerSt
         }
     }
 
-    private CommandResult Answer(CommandCall call) => call.Prefix switch
+    private CommandResult Reply(CommandCall call) => call.Prefix switch
     {
         "config diff" or "config diff get" => ConfigTellCommands.Diff(call, options.Current),
         "config get" => ConfigTellCommands.Get(call, options.Current),
@@ -48,8 +48,8 @@ internal sealed class ManagerTellCommands(RunningOptions options, Func<ManagerSt
         "injectargs" => ConfigTellCommands.Inject(call, options),
         "perf dump" => PerfTellCommands.Dump(call, counters()),
         "perf schema" => PerfTellCommands.Schema(call, counters()),
-        "mgr_status" => status().AnswerAsCeph(call),
-        "status" => status().Answer(call),
+        "mgr_status" => status().ReplyAsCeph(call),
+        "status" => status().Reply(call),
         _ => throw new InvalidOperationException($"'{call.Prefix}' is in the table and has no answer"),
     };
 }

@@ -55,7 +55,7 @@ internal static class PerfTellCommands
         new(0, call.JsonAnyway(json => LabelledCounters.Write(json, counters.Output)), "");
 
     private static CommandResult Write(
-        CommandCall call, IReadOnlyList<CounterGroup> groups, string? group, string? name, Action<Utf8JsonWriter, OwnCounter> write) =>
+        CommandCall call, IReadOnlyList<CounterGroup> groups, string? group, string? name, Action<Utf8JsonWriter, BuiltInCounter> write) =>
         new(0, call.JsonAnyway(json =>
         {
             json.WriteStartObject();

@@ -11,7 +11,7 @@ namespace MgrPlatform.Manager.Term;
 /// <summary>The data sources and targets of the manager's built-in commands.</summary>
 internal sealed partial class ActiveTerm
 {
-    private OwnContext OwnContext(PgMapSnapshot map) => new(map, UTime.From(_time.GetUtcNow()))
+    private BuiltInContext BuiltInContext(PgMapSnapshot map) => new(map, UTime.From(_time.GetUtcNow()))
     {
         Release = _state.Release,
         Config = _state.Config,

@@ -99,8 +99,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         options.DataSource.PublishIn(_state);
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
-        var executor = new OwnCommandExecutor(
-            _pgDocuments, OwnContext, Connections, sender.SendOrdersAsync, sender.SendOwnAsync,
+        var executor = new BuiltInCommandExecutor(
+            _pgDocuments, BuiltInContext, Connections, sender.SendOrdersAsync, sender.SendOwnAsync,
             new MonitorOptionFetcher(client).FetchAsync)
         {
             ScrubOrderSent = options.ScrubOrderSent,
@@ -215,8 +215,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         Backend.Announce(new BackendEvent.Notified(NotifyTypes.PerfSchemaUpdate, JsonValue.Create(daemon.ToString()), 0));
 
     public Task<CommandResult> ExecuteAsync(CommandRequest request, bool isTell, CancellationToken cancellationToken) =>
-        isTell && (_tellCommands.TryAnswer(_audit.Watch(request)) ?? _builtins.TryAnswer(request)) is { } answer
-            ? Task.FromResult(answer)
+        isTell && (_tellCommands.TryReply(_audit.Watch(request)) ?? _builtins.TryReply(request)) is { } reply
+            ? Task.FromResult(reply)
             : _dispatcher.ExecuteAsync(_audit.Watch(request), cancellationToken);
 
     public async ValueTask DisposeAsync()

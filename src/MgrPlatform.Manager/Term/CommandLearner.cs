@@ -26,12 +26,12 @@ internal sealed partial class CommandLearner(
 
     private async Task ReadAsync()
     {
-        var answer = await monitors.CommandAsync("""{"prefix":"get_command_descriptions"}""", default, ResponseTimeout, stopping);
+        var reply = await monitors.CommandAsync("""{"prefix":"get_command_descriptions"}""", default, ResponseTimeout, stopping);
         try
         {
-            if (answer.IsSuccess)
+            if (reply.IsSuccess)
             {
-                using var described = JsonDocument.Parse(answer.Output);
+                using var described = JsonDocument.Parse(reply.Output);
                 host.SetClusterCommands(CommandDescriptions.FromJson(described.RootElement).Table);
                 return;
             }
@@ -41,7 +41,7 @@ internal sealed partial class CommandLearner(
             // As good as none.
         }
 
-        CommandsUnknown(logger, answer.Status);
+        CommandsUnknown(logger, reply.Status);
     }
 
     [LoggerMessage(

@@ -77,7 +77,7 @@ internal sealed partial class MetadataFetcher(
 
     public void TakeMetadata(TermInput.MetadataKnown known)
     {
-        foreach (var (key, metadata) in MetadataQuery.Read(known.Type, known.Id, known.Answer))
+        foreach (var (key, metadata) in MetadataQuery.Read(known.Type, known.Id, known.Reply))
         {
             daemons.SetMetadata(key, metadata);
         }
@@ -87,15 +87,15 @@ internal sealed partial class MetadataFetcher(
     {
         try
         {
-            var answer = await monitors.CommandAsync(
+            var reply = await monitors.CommandAsync(
                 MetadataQuery.Command(type, id).ToJsonString(), default, TimeSpan.FromSeconds(30), stopping);
-            if (answer.IsSuccess)
+            if (reply.IsSuccess)
             {
-                post(new TermInput.MetadataKnown(type, id, answer.Output));
+                post(new TermInput.MetadataKnown(type, id, reply.Output));
             }
             else if (id is null)
             {
-                MetadataRefused(logger, type, answer.Status);
+                MetadataRefused(logger, type, reply.Status);
             }
         }
         catch (OperationCanceledException)

@@ -40,9 +40,9 @@ internal static class MetadataQuery
     /// The one daemon that was asked for: of a monitor or a metadata server the answer does not repeat the name.
     /// </param>
     public static IEnumerable<(DaemonKey Key, Dictionary<string, string> Metadata)> Read(
-        string type, string? asked, ReadOnlyMemory<byte> answer)
+        string type, string? asked, ReadOnlyMemory<byte> reply)
     {
-        using var document = Parse(answer);
+        using var document = Parse(reply);
         var root = document?.RootElement ?? default;
         var daemons = root.ValueKind switch
         {
@@ -79,11 +79,11 @@ internal static class MetadataQuery
         return text;
     }
 
-    private static JsonDocument? Parse(ReadOnlyMemory<byte> answer)
+    private static JsonDocument? Parse(ReadOnlyMemory<byte> reply)
     {
         try
         {
-            return JsonDocument.Parse(answer);
+            return JsonDocument.Parse(reply);
         }
         catch (JsonException)
         {

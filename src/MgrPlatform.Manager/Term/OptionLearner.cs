@@ -72,9 +72,9 @@ internal sealed partial class OptionLearner(
                 if (!HasDefault(known, name, value)
                     && await askMonitors(
                         new JsonObject { ["prefix"] = "config help", ["key"] = name, ["format"] = "json" }.ToJsonString(),
-                        cancellationToken) is { IsSuccess: true } answer)
+                        cancellationToken) is { IsSuccess: true } reply)
                 {
-                    declared[name] = JsonElement.Parse(answer.Output.Span);
+                    declared[name] = JsonElement.Parse(reply.Output.Span);
                 }
             }
 

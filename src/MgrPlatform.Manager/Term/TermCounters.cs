@@ -37,33 +37,33 @@ internal static class TermCounters
     }
 
     private static CounterGroup OfServer(DaemonServer server, MessengerEndpoint endpoint) => new("mgr", [
-        OwnCounter.Count("reports", server.Counters.Reports, "Daemon reports received") with { Nick = "rep" },
-        OwnCounter.Count("pg_reports", server.Counters.PgReports, "PG statistics reports received from OSDs") with { Nick = "pgs" },
-        OwnCounter.Gauge(
+        BuiltInCounter.Count("reports", server.Counters.Reports, "Daemon reports received") with { Nick = "rep" },
+        BuiltInCounter.Count("pg_reports", server.Counters.PgReports, "PG statistics reports received from OSDs") with { Nick = "pgs" },
+        BuiltInCounter.Gauge(
             "daemons",
             endpoint.Connections.Count(static connection => connection.Tag is ServerPeer { Session.Key: not null }),
             "Daemons with an open session") with { Nick = "sess" },
-        OwnCounter.Latency(
+        BuiltInCounter.Latency(
             "command_latency", server.Counters.Commands, server.Counters.CommandTime, "Commands handled over the network")
             with { Nick = "lat" },
-        OwnCounter.Count("commands_failed", server.Counters.FailedCommands, "Commands that returned an error") with { Nick = "fail" },
+        BuiltInCounter.Count("commands_failed", server.Counters.FailedCommands, "Commands that returned an error") with { Nick = "fail" },
     ]);
 
     public static CounterGroup OfProcess() => new("process", [
-        OwnCounter.Time("cpu_time", Environment.CpuUsage.TotalTime, "CPU time of the manager, excluding modules"),
-        OwnCounter.Gauge("resident_bytes", Environment.WorkingSet, "Resident memory of the manager, excluding modules")
+        BuiltInCounter.Time("cpu_time", Environment.CpuUsage.TotalTime, "CPU time of the manager, excluding modules"),
+        BuiltInCounter.Gauge("resident_bytes", Environment.WorkingSet, "Resident memory of the manager, excluding modules")
             with { Nick = "rss" },
-        OwnCounter.Gauge("heap_bytes", GC.GetTotalMemory(forceFullCollection: false), "Managed heap size of the manager")
+        BuiltInCounter.Gauge("heap_bytes", GC.GetTotalMemory(forceFullCollection: false), "Managed heap size of the manager")
             with { Nick = "heap" },
     ]);
 
     private static CounterGroup OfModule(ModuleStatus module) => new($"module-{module.Name}", [
-        OwnCounter.Time("cpu_time", module.CpuTime, "CPU time of the module's process"),
-        OwnCounter.Gauge("resident_bytes", module.ResidentBytes, "Resident memory of the module's process"),
-        OwnCounter.Count("calls", module.Calls, "Commands sent to the module"),
-        OwnCounter.Count("failures", module.Failures, "Commands that failed in the module"),
-        OwnCounter.Count("timeouts", module.Timeouts, "Commands that timed out in the module"),
-        OwnCounter.Gauge("queue_len", module.QueueLength, "Commands waiting for the module"),
-        OwnCounter.Count("restarts", module.Restarts, "Restarts of the module after a failure"),
+        BuiltInCounter.Time("cpu_time", module.CpuTime, "CPU time of the module's process"),
+        BuiltInCounter.Gauge("resident_bytes", module.ResidentBytes, "Resident memory of the module's process"),
+        BuiltInCounter.Count("calls", module.Calls, "Commands sent to the module"),
+        BuiltInCounter.Count("failures", module.Failures, "Commands that failed in the module"),
+        BuiltInCounter.Count("timeouts", module.Timeouts, "Commands that timed out in the module"),
+        BuiltInCounter.Gauge("queue_len", module.QueueLength, "Commands waiting for the module"),
+        BuiltInCounter.Count("restarts", module.Restarts, "Restarts of the module after a failure"),
     ]);
 }

@@ -25,5 +25,5 @@ internal abstract record TermInput
 
     /// <summary>The monitors answered what they know of daemons.</summary>
     /// <param name="Id">The one that was asked for; null for all of the kind.</param>
-    public sealed record MetadataKnown(string Type, string? Id, ReadOnlyMemory<byte> Answer) : TermInput;
+    public sealed record MetadataKnown(string Type, string? Id, ReadOnlyMemory<byte> Reply) : TermInput;
 }

@@ -17,16 +17,16 @@ public sealed class CephxServiceVerifier(
     private ConnectionMode _mode;
     private Challenge? _challenge;
 
-    public ServerAuthAnswer Begin(AuthRequest request)
+    public ServerAuthReply Begin(AuthRequest request)
     {
         _challenge = null;
         return _choice.Refuse(request, out _mode) ?? Verify(request.Payload);
     }
 
-    public ServerAuthAnswer Continue(byte[] payload) =>
+    public ServerAuthReply Continue(byte[] payload) =>
         _challenge is null ? _choice.Deny("unexpected challenge response") : Verify(payload);
 
-    private ServerAuthAnswer Verify(byte[] payload)
+    private ServerAuthReply Verify(byte[] payload)
     {
         var reader = new WireReader(payload);
         var authorizer = reader.Read<Authorizer>();
@@ -55,21 +55,21 @@ public sealed class CephxServiceVerifier(
         {
             // Without a fresh challenge a recorded authorizer could be played again.
             _challenge = Challenge.Create(random);
-            return new ServerAuthAnswer.Send(Envelope.Seal(info.SessionKey, KeyUsage.AuthorizerChallenge, _challenge, random));
+            return new ServerAuthReply.Send(Envelope.Seal(info.SessionKey, KeyUsage.AuthorizerChallenge, _challenge, random));
         }
 
-        return proof.Answer == unchecked(_challenge.Value + 1)
+        return proof.Reply == unchecked(_challenge.Value + 1)
             ? Accept(info, proof)
             : _choice.Deny("wrong challenge response");
     }
 
-    private ServerAuthAnswer.Established Accept(TicketInfo info, AuthorizerProof proof)
+    private ServerAuthReply.Established Accept(TicketInfo info, AuthorizerProof proof)
     {
         var secret = _mode == ConnectionMode.Secure ? ConnectionSecret.Create(random) : null;
         var reply = new AuthorizerReply(unchecked(proof.Nonce + 1), secret);
         var writer = new WireWriter();
         writer.WriteBlob(Envelope.Seal(info.SessionKey, KeyUsage.AuthorizerReply, reply, random));
-        return new ServerAuthAnswer.Established(
+        return new ServerAuthReply.Established(
             new AuthResult(info.Ticket.GlobalId, _mode, info.SessionKey, secret ?? ConnectionSecret.None),
             new AuthenticatedPeer(info.Ticket.Name, info.Ticket.GlobalId, info.Ticket.AllowAll, info.Ticket.CapsText),
             writer.ToArray());

@@ -11,8 +11,8 @@ public interface IClientAuthenticator
     byte[] Begin();
 
     /// <summary>The server wants more.</summary>
-    ClientAuthAnswer Continue(byte[] payload);
+    ClientAuthReply Continue(byte[] payload);
 
     /// <summary>The server is content; are we?</summary>
-    ClientAuthAnswer Finish(AuthDone done);
+    ClientAuthReply Finish(AuthDone done);
 }

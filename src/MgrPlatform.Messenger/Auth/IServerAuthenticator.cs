@@ -6,10 +6,10 @@ namespace MgrPlatform.Messenger.Auth;
 public interface IServerAuthenticator
 {
     /// <summary>The client's AUTH_REQUEST; a client that was refused may send another.</summary>
-    ServerAuthAnswer Begin(AuthRequest request);
+    ServerAuthReply Begin(AuthRequest request);
 
     /// <summary>The client's answer to what we sent.</summary>
-    ServerAuthAnswer Continue(byte[] payload);
+    ServerAuthReply Continue(byte[] payload);
 
     /// <summary>The id that the client will have once it is accepted. Over messenger v1 it must come with the challenge.</summary>
     ulong ReserveGlobalId() => 0;

@@ -10,7 +10,7 @@ public sealed class ModeChoice(AuthMethod method, IReadOnlyList<ConnectionMode> 
     private const int NotSupported = -95;
 
     /// <summary>The first mode in the client's order that we accept too.</summary>
-    public ServerAuthAnswer.Refused? Refuse(AuthRequest request, out ConnectionMode mode)
+    public ServerAuthReply.Refused? Refuse(AuthRequest request, out ConnectionMode mode)
     {
         mode = request.Modes.Select(static offered => (ConnectionMode)offered).FirstOrDefault(modes.Contains);
         return request.Method != method ? Refusal(request.Method, NotSupported, $"auth method {request.Method} offered, {method} required")
@@ -19,8 +19,8 @@ public sealed class ModeChoice(AuthMethod method, IReadOnlyList<ConnectionMode> 
     }
 
     /// <summary>A wrong key, an unknown entity or a key of a type that is not allowed: all look the same to the client.</summary>
-    public ServerAuthAnswer.Refused Deny(string reason) => Refusal(method, NotPermitted, reason);
+    public ServerAuthReply.Refused Deny(string reason) => Refusal(method, NotPermitted, reason);
 
-    private ServerAuthAnswer.Refused Refusal(AuthMethod asked, int result, string reason) =>
+    private ServerAuthReply.Refused Refusal(AuthMethod asked, int result, string reason) =>
         new(new AuthBadMethod(asked, result, [(uint)method], [.. modes.Select(static mode => (uint)mode)]), reason);
 }

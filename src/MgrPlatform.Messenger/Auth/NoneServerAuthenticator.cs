@@ -11,7 +11,7 @@ public sealed class NoneServerAuthenticator(Func<EntityName, ulong> newGlobalId)
 {
     private readonly ModeChoice _choice = new(AuthMethod.None, [ConnectionMode.Crc]);
 
-    public ServerAuthAnswer Begin(AuthRequest request)
+    public ServerAuthReply Begin(AuthRequest request)
     {
         if (_choice.Refuse(request, out var mode) is { } refused)
         {
@@ -20,13 +20,13 @@ public sealed class NoneServerAuthenticator(Func<EntityName, ulong> newGlobalId)
 
         var (name, known) = Read(request.Payload);
         var globalId = known != 0 ? known : newGlobalId(name);
-        return new ServerAuthAnswer.Established(
+        return new ServerAuthReply.Established(
             new AuthResult(globalId, mode, null, ConnectionSecret.None),
             new AuthenticatedPeer(name, globalId, AllowAll: true, Caps: ""),
             []);
     }
 
-    public ServerAuthAnswer Continue(byte[] payload) => _choice.Deny("unexpected authentication data for the auth method none");
+    public ServerAuthReply Continue(byte[] payload) => _choice.Deny("unexpected authentication data for the auth method none");
 
     /// <summary>A monitor is told in one form, any other daemon in another.</summary>
     private static (EntityName Name, ulong GlobalId) Read(byte[] payload)

@@ -14,7 +14,7 @@ namespace MgrPlatform.Messenger.Connections;
 internal sealed partial class Link(LinkContext context, ConnectionContext transport, ILinkMachine machine, PeerConnection? owner)
 {
     // The peer makes us answer (acknowledgements, keepalives); over this we read no more until it has taken the answers.
-    private const int AnswersLimit = 64 * 1024;
+    private const int RepliesLimit = 64 * 1024;
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly long _started = context.Time.GetTimestamp();
@@ -60,7 +60,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
     public long LastSeen => Volatile.Read(ref _lastSeen);
 
-    private IBufferWriter<byte> Output => _writer?.Answers ?? (IBufferWriter<byte>)transport.Transport.Output;
+    private IBufferWriter<byte> Output => _writer?.Replies ?? (IBufferWriter<byte>)transport.Transport.Output;
 
     /// <summary>Never throws. Afterwards there is a <see cref="Reason"/>; who called tells the owner, then calls <see cref="MarkEnded"/>.
     /// </summary>
@@ -206,7 +206,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     {
         lock (_gate)
         {
-            if (Reason is not null || !machine.WriteOwedAcknowledgement(writer.Answers))
+            if (Reason is not null || !machine.WriteOwedAcknowledgement(writer.Replies))
             {
                 return;
             }
@@ -220,9 +220,9 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         _lastAsked = context.Time.GetTimestamp();
         lock (_gate)
         {
-            if (Reason is null && writer.Answers.Length < AnswersLimit)
+            if (Reason is null && writer.Replies.Length < RepliesLimit)
             {
-                machine.AskKeepalive(UTime.From(context.Time.GetUtcNow()), writer.Answers);
+                machine.AskKeepalive(UTime.From(context.Time.GetUtcNow()), writer.Replies);
             }
         }
 
@@ -308,10 +308,10 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     {
         if (_writer is { } writer)
         {
-            if (writer.Answers.Length > 0)
+            if (writer.Replies.Length > 0)
             {
                 writer.Wake();
-                await writer.WaitForRoomAsync(AnswersLimit);
+                await writer.WaitForRoomAsync(RepliesLimit);
             }
         }
         else
@@ -437,7 +437,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 return;
             }
 
-            server.Answer(resolution.Decision, Output, _effects);
+            server.Reply(resolution.Decision, Output, _effects);
         }
 
         await PassOnAsync();

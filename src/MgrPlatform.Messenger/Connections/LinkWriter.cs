@@ -28,7 +28,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     private long _flushing;
 
     /// <summary>Used under the lock.</summary>
-    public WireWriter Answers { get; } = new(capacity: 64);
+    public WireWriter Replies { get; } = new(capacity: 64);
 
     public long Flushing => Volatile.Read(ref _flushing);
 
@@ -51,7 +51,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     /// <summary>The reader waits until the peer has taken most of the answers.</summary>
     public async ValueTask WaitForRoomAsync(int limit)
     {
-        while (link.Reason is null && Answers.Length > limit)
+        while (link.Reason is null && Replies.Length > limit)
         {
             await _room.WaitAsync();
         }
@@ -126,16 +126,16 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
             }
 
             var session = machine.Session!;
-            if (Answers.Length == 0 && !session.HasWaiting)
+            if (Replies.Length == 0 && !session.HasWaiting)
             {
                 return false;
             }
 
             // One piece of memory for all that goes out together, and so one call of the system.
             var batch = Math.Min(context.Options.WriteBatch, session.WaitingBytes + (FrameOverhead * session.Waiting));
-            output.GetMemory((int)batch + Answers.Length);
-            output.Write(Answers.Written);
-            Answers.Clear();
+            output.GetMemory((int)batch + Replies.Length);
+            output.Write(Replies.Written);
+            Replies.Clear();
             if (machine is ConnectionMachine { Phase: ConnectionPhase.Ready } ready && session.NextSingleUse is { } next)
             {
                 single = next;

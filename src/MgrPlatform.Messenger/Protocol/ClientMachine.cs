@@ -33,7 +33,7 @@ public sealed class ClientMachine(
                 OnBadMethod(frame.Payload<AuthBadMethod>(), effects);
                 break;
             case (ConnectionPhase.Authentication, FrameTag.AuthReplyMore):
-                OnAuthAnswer(authenticator.Continue(frame.Payload<AuthReplyMore>().Payload), output, effects);
+                OnAuthReply(authenticator.Continue(frame.Payload<AuthReplyMore>().Payload), output, effects);
                 break;
             case (ConnectionPhase.Authentication, FrameTag.AuthDone):
                 OnAuthDone(frame.Payload<AuthDone>(), output, effects);
@@ -101,17 +101,17 @@ public sealed class ClientMachine(
             effects,
             refusal);
 
-    private void OnAuthAnswer(ClientAuthAnswer answer, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    private void OnAuthReply(ClientAuthReply reply, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
-        switch (answer)
+        switch (reply)
         {
-            case ClientAuthAnswer.Send send:
+            case ClientAuthReply.Send send:
                 Channel.Write(output, new AuthRequestMore(send.Payload));
                 break;
-            case ClientAuthAnswer.Established established:
+            case ClientAuthReply.Established established:
                 OnEstablished(established.Result, output, effects);
                 break;
-            case ClientAuthAnswer.Failed failed:
+            case ClientAuthReply.Failed failed:
                 Refuse(RefusalKind.Authentication, failed.Reason, effects);
                 break;
         }
@@ -121,7 +121,7 @@ public sealed class ClientMachine(
     {
         if (options.Modes.Contains(done.Mode))
         {
-            OnAuthAnswer(authenticator.Finish(done), output, effects);
+            OnAuthReply(authenticator.Finish(done), output, effects);
         }
         else
         {

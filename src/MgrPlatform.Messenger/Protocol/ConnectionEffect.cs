@@ -19,7 +19,7 @@ public abstract record ConnectionEffect
     public sealed record Delivered(IncomingMessage Message) : ConnectionEffect;
 
     /// <summary>The peer was alive when it sent this; the timestamp is from the local clock.</summary>
-    public sealed record KeepaliveAnswered(UTime Stamp) : ConnectionEffect;
+    public sealed record KeepaliveAcknowledged(UTime Stamp) : ConnectionEffect;
 
     /// <summary>
     /// The peer has forgotten the session: what it kept for us is lost, and what was sent may or may not have been acted on.

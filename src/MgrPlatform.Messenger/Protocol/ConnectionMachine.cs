@@ -103,7 +103,7 @@ public abstract class ConnectionMachine : ILinkMachine
         return true;
     }
 
-    /// <summary>Asks the peer whether it is there; it answers with <see cref="ConnectionEffect.KeepaliveAnswered"/>.</summary>
+    /// <summary>Asks the peer whether it is there; it answers with <see cref="ConnectionEffect.KeepaliveAcknowledged"/>.</summary>
     public void AskKeepalive(UTime now, IBufferWriter<byte> output)
     {
         // The kernel takes the question for a breach of the protocol. It asks by itself, every ten seconds.
@@ -204,7 +204,7 @@ public abstract class ConnectionMachine : ILinkMachine
                 Channel.Write(output, new Keepalive2Ack(frame.Payload<Keepalive2>().Stamp));
                 break;
             case FrameTag.Keepalive2Ack:
-                effects.Add(new ConnectionEffect.KeepaliveAnswered(frame.Payload<Keepalive2Ack>().Stamp));
+                effects.Add(new ConnectionEffect.KeepaliveAcknowledged(frame.Payload<Keepalive2Ack>().Stamp));
                 break;
             default:
                 throw Unexpected(frame);

@@ -67,7 +67,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
         return true;
     }
 
-    public void Answer(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    public void Reply(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         if (decision is not SessionDecision.Open { Session: var session })
         {
@@ -175,35 +175,35 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
         }
         else if (message.Header.Type == (ushort)MessageType.Auth && message.Decode() is MAuth request)
         {
-            var answer = request.Protocol == 0 ? Begin(LegacyLogin.Read(request.Payload)) : authenticator.Continue(request.Payload);
-            OnAuthAnswer(answer, output, effects);
+            var reply = request.Protocol == 0 ? Begin(LegacyLogin.Read(request.Payload)) : authenticator.Continue(request.Payload);
+            OnAuthReply(reply, output, effects);
         }
     }
 
-    private ServerAuthAnswer Begin(LegacyLogin offer) => authenticator.Begin(new AuthRequest(
+    private ServerAuthReply Begin(LegacyLogin offer) => authenticator.Begin(new AuthRequest(
         offer.Methods.Contains((uint)AuthMethod.Cephx) ? AuthMethod.Cephx : AuthMethod.None,
         [(uint)ConnectionMode.Crc],
         WireWriter.Encode(offer.Login)));
 
-    private void OnAuthAnswer(ServerAuthAnswer answer, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    private void OnAuthReply(ServerAuthReply reply, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         static MAuthReply Reply(int result, ulong id, byte[] payload) => new((uint)AuthMethod.Cephx, result, id, payload, "");
-        switch (answer)
+        switch (reply)
         {
-            case ServerAuthAnswer.Send send:
+            case ServerAuthReply.Send send:
                 Write(output, Reply(0, authenticator.ReserveGlobalId(), send.Payload));
                 break;
-            case ServerAuthAnswer.Established { Peer.Name.Type: not (EntityType.Monitor or EntityType.Osd or EntityType.Mds) } done:
+            case ServerAuthReply.Established { Peer.Name.Type: not (EntityType.Monitor or EntityType.Osd or EntityType.Mds) } done:
                 (Client, _welcome, _phase) = (done.Peer, Reply(0, done.Peer.GlobalId, done.Payload), ConnectionPhase.Deciding);
                 effects.Add(new ConnectionEffect.SessionWanted(new SessionRequest.Open(
                     new ClientIdent(Addresses, ours, (long)Client.GlobalId, 0, _greeting!.Features, Features.None, IdentFlags.Lossy, 0))));
                 break;
-            case ServerAuthAnswer.NotNow notNow:
+            case ServerAuthReply.NotNow notNow:
                 Refuse(RefusalKind.NotNow, notNow.Reason, effects);
                 break;
             default:
                 Write(output, Reply(AccessDenied, 0, []));
-                Deny((answer as ServerAuthAnswer.Refused)?.Reason ?? "daemons must use msgr v2: put the v2 address in mon_host", effects);
+                Deny((reply as ServerAuthReply.Refused)?.Reason ?? "daemons must use msgr v2: put the v2 address in mon_host", effects);
                 break;
         }
     }

@@ -31,7 +31,7 @@ public sealed class ServerMachine(
     /// <summary>
     /// The answer to <see cref="ConnectionEffect.SessionWanted"/>. Then call <c>Receive</c> again with what is left of the input.
     /// </summary>
-    public void Answer(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    public void Reply(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         Phase = ConnectionPhase.Ident; // Unless it is accepted or closed now, the client may ask again.
         switch (decision, _request)
@@ -77,10 +77,10 @@ public sealed class ServerMachine(
                 Phase = ConnectionPhase.Authentication;
                 break;
             case (ConnectionPhase.Authentication, FrameTag.AuthRequest):
-                OnAuthAnswer(authenticator.Begin(frame.Payload<AuthRequest>()), output, effects);
+                OnAuthReply(authenticator.Begin(frame.Payload<AuthRequest>()), output, effects);
                 break;
             case (ConnectionPhase.Authentication, FrameTag.AuthRequestMore):
-                OnAuthAnswer(authenticator.Continue(frame.Payload<AuthRequestMore>().Payload), output, effects);
+                OnAuthReply(authenticator.Continue(frame.Payload<AuthRequestMore>().Payload), output, effects);
                 break;
             case (ConnectionPhase.Signature, FrameTag.AuthSignature):
                 OnSignature(frame.Payload<AuthSignature>(), effects);
@@ -96,24 +96,24 @@ public sealed class ServerMachine(
         }
     }
 
-    private void OnAuthAnswer(ServerAuthAnswer answer, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    private void OnAuthReply(ServerAuthReply reply, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
-        switch (answer)
+        switch (reply)
         {
-            case ServerAuthAnswer.Send send:
+            case ServerAuthReply.Send send:
                 Channel.Write(output, new AuthReplyMore(send.Payload));
                 break;
-            case ServerAuthAnswer.Established established:
+            case ServerAuthReply.Established established:
                 _auth = established.Result;
                 Client = established.Peer;
                 Channel.Write(output, new AuthDone(_auth.GlobalId, _auth.Mode, established.Payload));
                 Phase = ConnectionPhase.Signature;
                 Channel.Protect(output, _auth, weAreServer: true);
                 break;
-            case ServerAuthAnswer.NotNow notNow:
+            case ServerAuthReply.NotNow notNow:
                 Refuse(RefusalKind.NotNow, notNow.Reason, effects);
                 break;
-            case ServerAuthAnswer.Refused refused:
+            case ServerAuthReply.Refused refused:
                 Channel.Write(output, refused.BadMethod);
                 effects.Add(new ConnectionEffect.Denied(refused.Reason));
                 break;

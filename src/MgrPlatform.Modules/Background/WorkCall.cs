@@ -54,12 +54,12 @@ internal sealed class WorkCall(
                 writeParameters(writer);
                 writer.WriteNumber("deadline_ms", run.IsAttached ? int.MaxValue : (long)Math.Max(1, work.Timeout.TotalMilliseconds));
             });
-            if (call.Answer.Exception?.InnerException is RpcException)
+            if (call.Reply.Exception?.InnerException is RpcException)
             {
                 return null;
             }
 
-            ended = Task.WhenAny(call.Answer, run.Runner.Ended);
+            ended = Task.WhenAny(call.Reply, run.Runner.Ended);
             cancelled = await SuperviseAsync(call, ended);
         }
         finally
@@ -71,7 +71,7 @@ internal sealed class WorkCall(
         var (error, details) = await ReadErrorAsync(call);
         return (cancelled ?? error) is { } failure
             ? new WorkResult(ReportFailure(failure, cancelled ?? details))
-            : new WorkResult("", await call.Answer);
+            : new WorkResult("", await call.Reply);
     }
 
     /// <returns>The failure as it may be stored and shown.</returns>
@@ -126,7 +126,7 @@ internal sealed class WorkCall(
     {
         try
         {
-            await call.Answer.WaitAsync(LastResponseTimeout, env.Time);
+            await call.Reply.WaitAsync(LastResponseTimeout, env.Time);
             return (null, null);
         }
         catch (ModuleCallException error)

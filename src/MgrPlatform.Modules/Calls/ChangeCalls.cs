@@ -121,16 +121,16 @@ internal sealed class ChangeCalls(
         }
 
         callee.ReceiveSecrets(agent, MessageTexts.Of(parameters));
-        var answer = await CallAsync(caller, callee, method, parameters, cancellationToken);
-        agent.ReceiveSecrets(callee, MessageTexts.Of(answer));
-        if (answer.ValueKind != JsonValueKind.Object)
+        var reply = await CallAsync(caller, callee, method, parameters, cancellationToken);
+        agent.ReceiveSecrets(callee, MessageTexts.Of(reply));
+        if (reply.ValueKind != JsonValueKind.Object)
         {
             throw new ModuleCallException(-Errno.InputOutput, $"module '{module}' returned an invalid response to {method}");
         }
 
         return writer =>
         {
-            foreach (var property in answer.EnumerateObject())
+            foreach (var property in reply.EnumerateObject())
             {
                 property.WriteTo(writer);
             }

@@ -39,7 +39,7 @@ internal sealed class CommandRouter(HostEnvironment env, FeatureRegistry feature
 
         if (entry.Owner == CommandTable.HostOwner)
         {
-            return await ExecuteOwnAsync(entry, request, cancellationToken);
+            return await ExecuteBuiltInAsync(entry, request, cancellationToken);
         }
 
         if (modules.Find(entry.Owner) is not { } agent)
@@ -68,7 +68,7 @@ internal sealed class CommandRouter(HostEnvironment env, FeatureRegistry feature
         $"no module on mgr.{env.Backend.Identity.ManagerId} has the command '{command}'. Enabled but missing: "
             + $"{string.Join(", ", commands.Missing)}. See 'ceph health detail' for the remedy";
 
-    private async Task<CommandResult> ExecuteOwnAsync(CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)
+    private async Task<CommandResult> ExecuteBuiltInAsync(CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)
     {
         try
         {

@@ -30,14 +30,14 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
     /// <summary>Tools look commands up with the monitors, which learn them a moment later.</summary>
     private async Task<bool> IsAnnouncedAsync(string module, CancellationToken cancellationToken)
     {
-        var answer = await env.Backend.SendCommandAsync(
+        var reply = await env.Backend.SendCommandAsync(
             new CommandTarget("mon", ""), new JsonObject { ["prefix"] = CommandDescriptions.Prefix }, default, cancellationToken);
-        if (!answer.IsSuccess)
+        if (!reply.IsSuccess)
         {
             return false;
         }
 
-        using var described = JsonDocument.Parse(answer.Output);
+        using var described = JsonDocument.Parse(reply.Output);
         var known = CommandDescriptions.FromJson(described.RootElement).Table;
         return commands.Table.Entries.All(entry => entry.Owner != module || known.Find(entry.Prefix) is not null);
     }

@@ -94,8 +94,9 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     private static ParallelOptions Together(CancellationToken token) =>
         new() { MaxDegreeOfParallelism = AtOnce, CancellationToken = token };
 
-    private Task<ReadOnlyMemory<byte>> KeyAsync(string verb, string key, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
-        AskAsync(new JsonObject { ["prefix"] = $"config-key {verb}", ["key"] = key }, input, cancellationToken);
+    private Task<ReadOnlyMemory<byte>> KeyAsync(
+        string subcommand, string key, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
+        AskAsync(new JsonObject { ["prefix"] = $"config-key {subcommand}", ["key"] = key }, input, cancellationToken);
 
     private async Task<ReadOnlyMemory<byte>> AskAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {

@@ -44,11 +44,11 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             _history.RemoveUnused();
         });
 
-        void Add(string method, string capability, Func<JsonElement, RpcAnswer> read, string? data = null)
+        void Add(string method, string capability, Func<JsonElement, RpcReply> read, string? data = null)
         {
             registry.AddCall(method, ReadAsync, onStandby: true);
 
-            async ValueTask<RpcAnswer> ReadAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+            async ValueTask<RpcReply> ReadAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
             {
                 caller.RequireDocument(capability);
                 await Backend.PrepareAsync(data ?? capability, cancellationToken);
@@ -145,7 +145,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         };
     }
 
-    private RpcAnswer GetServer(JsonElement parameters)
+    private RpcReply GetServer(JsonElement parameters)
     {
         var hostname = OptionalText(parameters, "hostname");
         var hosts = Backend.Daemons.Where(daemon => hostname is null || daemon.Hostname == hostname)
@@ -155,10 +155,10 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         {
             var host = hosts.FirstOrDefault(host => host.Key == hostname)
                 ?? throw new ModuleCallException(-Errno.NotFound, $"no daemon has reported from host '{hostname}'");
-            return new RpcAnswer(writer => WriteServer(writer, host));
+            return new RpcReply(writer => WriteServer(writer, host));
         }
 
-        return new RpcAnswer(
+        return new RpcReply(
             writer =>
         {
             writer.WriteStartArray();

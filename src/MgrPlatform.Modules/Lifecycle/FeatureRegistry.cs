@@ -32,7 +32,7 @@ internal interface IBackgroundWork
 /// <summary>A <see cref="CommandException"/> becomes the command's error.</summary>
 internal delegate Task<CommandResult> CommandHandler(CommandRequest request, CancellationToken cancellationToken);
 
-internal delegate ValueTask<RpcAnswer> CallHandler(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken);
+internal delegate ValueTask<RpcReply> CallHandler(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken);
 
 /// <param name="What">Ends the summary "3 mgr modules …".</param>
 internal sealed record CheckKind(string Code, string What, HealthSeverity Severity = HealthSeverity.Warning)
@@ -119,7 +119,7 @@ internal sealed class FeatureRegistry
     public void AddCall(string method, CallHandler handler, bool onStandby = false) => Calls.Add(method, (handler, onStandby));
 
     public void AddCall(string method, Func<ModuleCalls, JsonElement, Result?> handler, bool onStandby = false) =>
-        AddCall(method, (caller, parameters, _) => new ValueTask<RpcAnswer>(handler(caller, parameters)), onStandby);
+        AddCall(method, (caller, parameters, _) => new ValueTask<RpcReply>(handler(caller, parameters)), onStandby);
 
     public void AddCall(string method, Func<ModuleCalls, JsonElement, CancellationToken, Task<Result?>> handler, bool onStandby = false) =>
         Calls.Add(method, (async (caller, parameters, token) => await handler(caller, parameters, token), onStandby));

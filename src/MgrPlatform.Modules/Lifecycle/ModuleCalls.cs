@@ -23,7 +23,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
     /// <summary>This run stays read-only until it ends, which happens after the manager has become active.</summary>
     public bool IsStandbyRun { get; init; }
 
-    public async ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    public async ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         if (!features.Calls.TryGetValue(method, out var call))
         {

@@ -13,7 +13,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
         CommandTable.Empty.With(CommandTable.HostOwner, CommandCatalog.ModuleHost.Declarations).Table;
 
     private readonly Lock _tableLock = new();
-    private CommandTable _answered = Own; // By the host and the modules that run.
+    private CommandTable _replied = Own; // By the host and the modules that run.
     private readonly SortedDictionary<string, ImmutableArray<CommandDeclaration>> _declared = new(StringComparer.Ordinal); // What runs.
     private CommandTable _offered = CommandTable.Empty; // By the others, if they were enabled.
     private CommandTable _elsewhere = CommandTable.Empty; // By modules of the manager before us.
@@ -78,7 +78,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
             _elsewhere = new CommandTable(commands.Entries
                 .Where(static entry => (entry.Flags & CommandFlags.Manager) != 0)
                 .Select(static entry => entry with { Owner = CommandTable.MissingOwner }));
-            hidden = [.. _answered.Entries.Where(IsHidden)];
+            hidden = [.. _replied.Entries.Where(IsHidden)];
             Join();
         }
 
@@ -98,12 +98,12 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
         lock (_tableLock)
         {
             _declared[agent.Name] = declarations.Commands;
-            change = _answered.With(agent.Name, declarations.Commands);
-            _answered = change.Table;
+            change = _replied.With(agent.Name, declarations.Commands);
+            _replied = change.Table;
             HandOver();
             _offered = _offered.Without(agent.Name);
             hidden =
-                [.. _answered.Entries.Where(entry => entry.Owner == agent.Name && IsHidden(entry)).Select(static entry => entry.Prefix)];
+                [.. _replied.Entries.Where(entry => entry.Owner == agent.Name && IsHidden(entry)).Select(static entry => entry.Prefix)];
             Join();
         }
 
@@ -115,7 +115,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
         lock (_tableLock)
         {
             _declared.Remove(agent.Name);
-            _answered = _answered.Without(agent.Name);
+            _replied = _replied.Without(agent.Name);
             HandOver();
             _offered = _offered.With(agent.Name, agent.Declarations.Commands).Table;
             Join();
@@ -138,7 +138,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
     {
         lock (_tableLock)
         {
-            foreach (var agent in agents.Where(agent => agent.Plugin is not null && !_answered.Has(agent.Name)))
+            foreach (var agent in agents.Where(agent => agent.Plugin is not null && !_replied.Has(agent.Name)))
             {
                 _offered = _offered.With(agent.Name, agent.Declarations.Commands).Table;
             }
@@ -158,9 +158,9 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
     {
         foreach (var (module, commands) in _declared)
         {
-            if (_answered.Entries.Count(entry => entry.Owner == module) < commands.Length)
+            if (_replied.Entries.Count(entry => entry.Owner == module) < commands.Length)
             {
-                _answered = _answered.With(module, commands).Table;
+                _replied = _replied.With(module, commands).Table;
             }
         }
     }
@@ -182,7 +182,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
 
     private void Join()
     {
-        var table = _answered.Or(_offered);
+        var table = _replied.Or(_offered);
         if (table.Entries.Any(IsHidden))
         {
             table = new CommandTable(table.Entries.Where(entry => !IsHidden(entry)));

@@ -270,7 +270,7 @@ internal sealed class ModuleRun
             // All modules are pinged in the same turn, so that they share the scan of /proc that follows any activity.
             if (_ping is not { } last || PeriodOf(last.SentAt) != PeriodOf(_time.GetTimestamp()))
             {
-                _ping = (_runner.Begin("ping", static _ => { }).Answer, _time.GetTimestamp());
+                _ping = (_runner.Begin("ping", static _ => { }).Reply, _time.GetTimestamp());
             }
 
             return null;
@@ -295,7 +295,7 @@ internal sealed class ModuleRun
         var command = new CommandInFlight(request.Name, _time.GetTimestamp());
         _inFlight[id] = command;
         var call = _runner.Begin(request.Method, writer => Write(writer, request, remaining));
-        if (call.Answer.IsFaulted && call.Answer.Exception.InnerException is RpcException)
+        if (call.Reply.IsFaulted && call.Reply.Exception.InnerException is RpcException)
         {
             _inFlight.TryRemove(id, out _);
             _permits.Release();
@@ -304,7 +304,7 @@ internal sealed class ModuleRun
         }
 
         // The permit is released only when the module replies, however late that is.
-        _ = call.Answer.ContinueWith(
+        _ = call.Reply.ContinueWith(
             _ =>
             {
                 _inFlight.TryRemove(id, out var _);
@@ -315,9 +315,9 @@ internal sealed class ModuleRun
             TaskScheduler.Default);
         try
         {
-            var answer = await call.Answer.WaitAsync(remaining, _time, cancellationToken);
+            var reply = await call.Reply.WaitAsync(remaining, _time, cancellationToken);
             _account.CountCall(_time.GetElapsedTime(command.Started));
-            return new CallOutcome(answer);
+            return new CallOutcome(reply);
         }
         catch (TimeoutException)
         {

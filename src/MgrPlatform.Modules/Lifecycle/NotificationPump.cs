@@ -127,7 +127,7 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
     {
         try
         {
-            await call.Answer;
+            await call.Reply;
             state.WasHandled = true;
         }
         catch (ModuleCallException error)

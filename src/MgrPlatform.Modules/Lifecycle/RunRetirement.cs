@@ -87,7 +87,7 @@ internal sealed class RunRetirement(ModuleAgent agent, ModuleLog log, HostEnviro
                 writer.WriteString("reason", NameOf(reason));
                 writer.WriteBoolean("export_state", exportsState);
             });
-            return (await call.Answer.WaitAsync(timeout, env.Time), killReason);
+            return (await call.Reply.WaitAsync(timeout, env.Time), killReason);
         }
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
         {

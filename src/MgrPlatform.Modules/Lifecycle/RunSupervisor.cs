@@ -393,7 +393,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         try
         {
             await run.StateImported;
-            await run.Runner.Begin("start", static _ => { }).Answer;
+            await run.Runner.Begin("start", static _ => { }).Reply;
             run.HasStarted = true;
             shared.Features.RunStarted?.Invoke();
         }

@@ -87,7 +87,7 @@ internal sealed class StateHandOver
                 writer.WritePropertyName("state");
                 writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(state), skipInputValidation: true);
             });
-            await call.Answer.WaitAsync(timeout, time);
+            await call.Reply.WaitAsync(timeout, time);
             return null;
         }
         catch (TimeoutException)

@@ -28,7 +28,7 @@ internal sealed class RouteCalls(
     }
 
     /// <param name="caller">The module that forwards the request.</param>
-    private async ValueTask<RpcAnswer> CallAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private async ValueTask<RpcReply> CallAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         if (!caller.Plugin.Capabilities.CallRoutes)
         {
@@ -36,7 +36,7 @@ internal sealed class RouteCalls(
         }
 
         var reply = await ForwardAsync(caller, parameters, cancellationToken);
-        return new RpcAnswer(reply.Write) { WaitsForRoom = true };
+        return new RpcReply(reply.Write) { WaitsForRoom = true };
     }
 
     private async Task<RouteReply> ForwardAsync(ModuleCalls? sender, JsonElement parameters, CancellationToken cancellationToken)

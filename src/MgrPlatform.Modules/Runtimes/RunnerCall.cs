@@ -3,11 +3,11 @@ using System.Text.Json;
 namespace MgrPlatform.Modules.Runtimes;
 
 /// <summary>A request to a module, in progress or answered.</summary>
-/// <param name="Answer">The result. It may still come after <paramref name="Cancel"/>: a module need not be able to stop.</param>
+/// <param name="Reply">The result. It may still come after <paramref name="Cancel"/>: a module need not be able to stop.</param>
 /// <param name="Cancel">Notifies the module that the caller has stopped waiting.</param>
-public sealed record RunnerCall(Task<JsonElement> Answer, Action Cancel)
+public sealed record RunnerCall(Task<JsonElement> Reply, Action Cancel)
 {
-    /// <summary>Ends <see cref="Answer"/> with nothing, for a call that was cancelled and gets no answer any more.</summary>
+    /// <summary>Ends <see cref="Reply"/> with nothing, for a call that was cancelled and gets no answer any more.</summary>
     public Action Forget { get; init; } = static () => { };
 
     /// <summary>Waits for the response. If the token is cancelled first, notifies the module and throws.</summary>
@@ -15,7 +15,7 @@ public sealed record RunnerCall(Task<JsonElement> Answer, Action Cancel)
     {
         try
         {
-            return await Answer.WaitAsync(cancellationToken);
+            return await Reply.WaitAsync(cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

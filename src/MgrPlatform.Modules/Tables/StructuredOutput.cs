@@ -19,7 +19,7 @@ internal static class StructuredOutput
         }
 
         using var rows = JsonDocument.Parse(json);
-        return Encoding.UTF8.GetBytes(format == "yaml" ? YamlAnswer.Render(rows.RootElement) : Xml(rows.RootElement, format != "xml"));
+        return Encoding.UTF8.GetBytes(format == "yaml" ? YamlReply.Render(rows.RootElement) : Xml(rows.RootElement, format != "xml"));
     }
 
     private static string Xml(JsonElement rows, bool isPretty)

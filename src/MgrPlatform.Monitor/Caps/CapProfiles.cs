@@ -88,7 +88,8 @@ internal static class CapProfiles
         }
 
         var mine = ("key", ArgumentConstraint.BeginsWith($"daemon-private/{request.Name}/"));
-        return ((string[])["get", "put", "set", "exists", "delete", "rm"]).Select(verb => CapGrant.ForCommand("config-key " + verb, mine));
+        return ((string[])["get", "put", "set", "exists", "delete", "rm"])
+            .Select(subcommand => CapGrant.ForCommand("config-key " + subcommand, mine));
     }
 
     private static IEnumerable<CapGrant> Bootstrap(

@@ -25,9 +25,9 @@ public sealed record CommandCall(MonitorSession Session, CommandArguments Argume
     public CommandResult Json(Action<Utf8JsonWriter> write, string status = "", bool prettyByDefault = false)
     {
         var isPretty = Format == "json-pretty" || (IsPlain && prettyByDefault);
-        return new CommandResult(0, XmlAnswer.IfAsked(Arguments, JsonBytes.Write(write, isPretty, endsLine: isPretty || EndsLine)), status);
+        return new CommandResult(0, XmlReply.IfAsked(Arguments, JsonBytes.Write(write, isPretty, endsLine: isPretty || EndsLine)), status);
     }
 
     /// <summary>An answer that is JSON also where text is asked for.</summary>
-    public CommandResult Json(JsonNode answer) => Json(json => answer.WriteTo(json), prettyByDefault: true);
+    public CommandResult Json(JsonNode reply) => Json(json => reply.WriteTo(json), prettyByDefault: true);
 }

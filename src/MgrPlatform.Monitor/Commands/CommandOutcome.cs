@@ -10,7 +10,7 @@ public abstract record CommandOutcome
     }
 
     /// <summary>Nothing is to be changed: the service gets no new version.</summary>
-    public static CommandOutcome Answer(CommandResult result) => new Now(result);
+    public static CommandOutcome Reply(CommandResult result) => new Now(result);
 
     /// <summary>
     /// The service's pending state was changed (now, or by an earlier command that is not committed yet): reply when it is committed. After

@@ -15,7 +15,7 @@ internal sealed class MonitorAuthenticator(
 {
     private IServerAuthenticator? _inner;
 
-    public ServerAuthAnswer Begin(AuthRequest request)
+    public ServerAuthReply Begin(AuthRequest request)
     {
         if (request.Payload is [Authorizer.Version, ..])
         {
@@ -25,32 +25,32 @@ internal sealed class MonitorAuthenticator(
         var current = keys();
         if (!current.IsReady)
         {
-            return new ServerAuthAnswer.NotNow("cannot authenticate clients without a quorum");
+            return new ServerAuthReply.NotNow("cannot authenticate clients without a quorum");
         }
 
         _inner = new CephxMonitorVerifier(current, modes, now(), random);
         return _inner.Begin(request);
     }
 
-    public ServerAuthAnswer Continue(byte[] payload) =>
-        _inner?.Continue(payload) ?? new ServerAuthAnswer.NotNow("the peer continued an authentication that it had not started");
+    public ServerAuthReply Continue(byte[] payload) =>
+        _inner?.Continue(payload) ?? new ServerAuthReply.NotNow("the peer continued an authentication that it had not started");
 
     public ulong ReserveGlobalId() => _inner?.ReserveGlobalId() ?? 0;
 
     // A ticket does not say which of the monitors' keys has sealed it.
-    private ServerAuthAnswer BeginWithMonitor(AuthRequest request)
+    private ServerAuthReply BeginWithMonitor(AuthRequest request)
     {
-        ServerAuthAnswer? answer = null;
+        ServerAuthReply? reply = null;
         foreach (var key in peers.Accepted)
         {
             _inner = new CephxServiceVerifier(EntityType.Monitor, id => id == PeerKeys.KeyId ? key : null, modes, now(), random);
-            answer = _inner.Begin(request);
-            if (answer is ServerAuthAnswer.Send)
+            reply = _inner.Begin(request);
+            if (reply is ServerAuthReply.Send)
             {
                 break;
             }
         }
 
-        return answer!;
+        return reply!;
     }
 }

@@ -29,7 +29,7 @@ public sealed class MonitorCore
 {
     private readonly MonitorContext _monitor;
     private readonly QuorumDriver _quorum;
-    private readonly ReplyCache _answers;
+    private readonly ReplyCache _replies;
     private readonly Proposer _proposals;
     private readonly ManagerForwarder _managers;
     private readonly RequestDispatcher _requests;
@@ -47,16 +47,16 @@ public sealed class MonitorCore
         var forward = new LeaderForwarder(_monitor);
         _commands = new CommandDispatcher(_monitor);
         _commands.Load();
-        _answers = new ReplyCache(_monitor);
-        _proposals = new Proposer(_monitor, _answers);
+        _replies = new ReplyCache(_monitor);
+        _proposals = new Proposer(_monitor, _replies);
         _managers = new ManagerForwarder(_monitor);
-        _requests = new RequestDispatcher(_monitor, forward, _managers, _proposals, _commands, _answers);
+        _requests = new RequestDispatcher(_monitor, forward, _managers, _proposals, _commands, _replies);
         _monitor.TakeAgain = _requests.TakeLater;
         _monitor.Defer = _requests.Defer;
         _monitor.HasBacklog = () => _requests.HasBacklog;
         _subscriptions = new SubscriptionDispatcher(_monitor);
         var machine = new QuorumMachine(identity.ToQuorum(), quorum, new QuorumStore(store), new QuorumCodec());
-        _quorum = new QuorumDriver(_monitor, machine, _proposals, _requests, _subscriptions, _answers);
+        _quorum = new QuorumDriver(_monitor, machine, _proposals, _requests, _subscriptions, _replies);
     }
 
     /// <summary>For those who look at a monitor from outside: tests, the simulator's checkers.</summary>
@@ -135,7 +135,7 @@ public sealed class MonitorCore
                 _monitor.Service<HealthService>().Measured(measured.Space);
                 break;
             case MonitorInput.Asked asked:
-                asked.Answer(_commands.Tell(Peer(), new MCommand(_monitor.Fsid, [asked.Command])));
+                asked.Reply(_commands.Tell(Peer(), new MCommand(_monitor.Fsid, [asked.Command])));
                 break;
             case MonitorInput.Computed computed:
                 _requests.OnComputed(computed.Result);
@@ -157,7 +157,7 @@ public sealed class MonitorCore
             _monitor.MonMap = seed;
         }
 
-        _answers.Load();
+        _replies.Load();
         foreach (var service in _monitor.PaxosServices)
         {
             service.Refresh();

@@ -11,9 +11,9 @@ public sealed partial class MonitorDaemon
     /// <param name="command">As JSON: <c>{"prefix": "mon_status"}</c>.</param>
     public async Task<MCommandReply?> AskAsync(string command, CancellationToken cancellationToken)
     {
-        var answer = new TaskCompletionSource<MCommandReply>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await _connections.PostAsync(new MonitorInput.Asked(command, answer.SetResult));
-        await Task.WhenAny(answer.Task, _loop).WaitAsync(cancellationToken);
-        return answer.Task.IsCompletedSuccessfully ? await answer.Task : null;
+        var reply = new TaskCompletionSource<MCommandReply>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _connections.PostAsync(new MonitorInput.Asked(command, reply.SetResult));
+        await Task.WhenAny(reply.Task, _loop).WaitAsync(cancellationToken);
+        return reply.Task.IsCompletedSuccessfully ? await reply.Task : null;
     }
 }

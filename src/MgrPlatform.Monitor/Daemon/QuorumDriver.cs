@@ -18,7 +18,7 @@ internal sealed partial class QuorumDriver
     private readonly Proposer _proposals;
     private readonly RequestDispatcher _requests;
     private readonly SubscriptionDispatcher _subscriptions;
-    private readonly ReplyCache _answers;
+    private readonly ReplyCache _replies;
     private readonly Queue<QuorumInput> _inputs = [];
     private readonly List<QuorumEffect> _effects = [];
     private QuorumMap? _map;
@@ -33,14 +33,14 @@ internal sealed partial class QuorumDriver
         Proposer proposals,
         RequestDispatcher requests,
         SubscriptionDispatcher subscriptions,
-        ReplyCache answers)
+        ReplyCache replies)
     {
         _monitor = monitor;
         _machine = machine;
         _proposals = proposals;
         _requests = requests;
         _subscriptions = subscriptions;
-        _answers = answers;
+        _replies = replies;
     }
 
     public TimeSpan DiskLatency => _machine.DiskLatency;
@@ -307,11 +307,11 @@ internal sealed partial class QuorumDriver
     {
         if (prefixes is null)
         {
-            _answers.Load();
+            _replies.Load();
         }
         else if (prefixes.Contains(ReplyCache.Prefix))
         {
-            _answers.Follow();
+            _replies.Follow();
         }
 
         Func<string, IEnumerable<string>>? keys = prefixes is null ? null : ChangedKeys;

@@ -59,7 +59,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         }
         catch (CommandException error)
         {
-            return new CommandVerdict.Answer(CommandResult.Failure(error.Errno, error.Message));
+            return new CommandVerdict.Reply(CommandResult.Failure(error.Errno, error.Message));
         }
     }
 
@@ -89,12 +89,12 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         }
         catch (CommandException error)
         {
-            return CommandOutcome.Answer(CommandResult.Failure(error.Errno, error.Message));
+            return CommandOutcome.Reply(CommandResult.Failure(error.Errno, error.Message));
         }
         catch (OverflowException error)
         {
             // A number that nothing here can hold is its client's mistake, and must not end one monitor after the other.
-            return CommandOutcome.Answer(CommandResult.Failure(Errno.Invalid, error.Message));
+            return CommandOutcome.Reply(CommandResult.Failure(Errno.Invalid, error.Message));
         }
     }
 
@@ -206,7 +206,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
 
         if (prefix == CommandDescriptions.Prefix)
         {
-            return new CommandVerdict.Answer(Describe(call, isTell: false));
+            return new CommandVerdict.Reply(Describe(call, isTell: false));
         }
 
         if (!_table.TryGetValue(prefix, out var found))
@@ -227,7 +227,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         if (command.ReadHandler is not null)
         {
             return command.Declaration.Traits.HasFlag(CommandTraits.Local)
-                ? new CommandVerdict.Answer(Run(command, call))
+                ? new CommandVerdict.Reply(Run(command, call))
                 : new CommandVerdict.Read(command, call);
         }
 

@@ -13,7 +13,7 @@ internal abstract record CommandVerdict
     }
 
     /// <summary>It is refused, or was answered without any service.</summary>
-    public sealed record Answer(CommandResult Result) : CommandVerdict;
+    public sealed record Reply(CommandResult Result) : CommandVerdict;
 
     /// <summary>Run it here, when the state may be shown.</summary>
     public sealed record Read(MonitorCommand Command, CommandCall Call) : CommandVerdict;

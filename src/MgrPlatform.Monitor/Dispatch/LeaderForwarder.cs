@@ -75,7 +75,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
 
         if (route.Reply is null)
         {
-            kept.Operation.IsAnswered = true;
+            kept.Operation.HasReply = true;
             return null;
         }
 

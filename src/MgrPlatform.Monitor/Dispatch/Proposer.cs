@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// While one is in flight, its services take no changes; the requests that come meanwhile go into the next one together. A
 /// <see cref="PaxosService.IsPaced"/> service joins a proposal only when it is due itself.
 /// </summary>
-internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
+internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
 {
     // What is far larger keeps the members from telling each other that they live, and after the election it would be as large again.
     private const long MaxValueSize = 1024 * 1024;
@@ -33,8 +33,8 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
 
     /// <summary>Calls <paramref name="finished"/> once, when what is pending at a service is committed (true) or not (false).</summary>
     /// <param name="size">Of the request, in bytes: about what it adds to the proposal.</param>
-    /// <param name="answer">What is then answered, and is committed with it; null for a request that may be done twice.</param>
-    public void WaitFor(PaxosService service, int size, RecordedAnswer? answer, Action<bool> finished)
+    /// <param name="reply">What is then answered, and is committed with it; null for a request that may be done twice.</param>
+    public void WaitFor(PaxosService service, int size, RecordedReply? reply, Action<bool> finished)
     {
         if (!_gathering.TryGetValue(service, out var waiters))
         {
@@ -43,26 +43,26 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
 
         _gathered += size;
         _gatheredPaced += service.IsPaced ? size : 0;
-        waiters.Add(new Waiter(answer, finished));
-        if (answer is not null)
+        waiters.Add(new Waiter(reply, finished));
+        if (reply is not null)
         {
-            _awaited.Add(answer.Request);
+            _awaited.Add(reply.Request);
         }
     }
 
     /// <summary>As <see cref="WaitFor"/>, for a request that changed nothing: only its answer is committed.</summary>
-    public void Record(RecordedAnswer answer, Action<bool> finished)
+    public void Record(RecordedReply reply, Action<bool> finished)
     {
-        _gathered += answer.Size;
-        _withoutChange.Add(new Waiter(answer, finished));
-        _awaited.Add(answer.Request);
+        _gathered += reply.Size;
+        _withoutChange.Add(new Waiter(reply, finished));
+        _awaited.Add(reply.Request);
     }
 
     /// <summary>Whether a copy of this request has been done here, and is not committed yet.</summary>
     public bool IsAwaited(RequestIdentity request) => _awaited.Contains(request);
 
     /// <summary>We lead, and know all that was committed.</summary>
-    public void BeginLeading() => answers.BeginLeading();
+    public void BeginLeading() => replies.BeginLeading();
 
     /// <summary>The next proposal, if one is due.</summary>
     public (long Ticket, MonitorTransaction Value)? Take()
@@ -87,7 +87,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
             }
         }
 
-        answers.Encode(transaction, [.. flight.Waiters.Select(static waiter => waiter.Answer).OfType<RecordedAnswer>()]);
+        replies.Encode(transaction, [.. flight.Waiters.Select(static waiter => waiter.Reply).OfType<RecordedReply>()]);
         var ticket = ++_lastTicket;
         _flights[ticket] = flight;
         return (ticket, transaction);
@@ -135,16 +135,16 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
     {
         foreach (var waiter in waiters)
         {
-            if (waiter.Answer is { } answer)
+            if (waiter.Reply is { } reply)
             {
-                _awaited.Remove(answer.Request);
+                _awaited.Remove(reply.Request);
             }
 
             waiter.Finished(isCommitted);
         }
     }
 
-    private readonly record struct Waiter(RecordedAnswer? Answer, Action<bool> Finished);
+    private readonly record struct Waiter(RecordedReply? Reply, Action<bool> Finished);
 
     private sealed record Flight(IReadOnlyList<PaxosService> Services, List<Waiter> Waiters);
 }

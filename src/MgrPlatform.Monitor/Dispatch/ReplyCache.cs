@@ -10,8 +10,8 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// <summary>
 /// The replies to recent requests. A request that changes something comes twice when its monitor, its leader or its connection dies before
 /// the reply; applied twice it would undo what others have written since. So its reply is committed with what it changes, in the same
-/// transaction: any later leader knows that it is done, and what to reply. Kept for <see cref="MonitorOptions.AnswerLife"/>, within the
-/// bounds of <see cref="MonitorOptions.AnswersKept"/> and <see cref="MonitorOptions.AnswerBytesKept"/>; a later retry is treated as a new
+/// transaction: any later leader knows that it is done, and what to reply. Kept for <see cref="MonitorOptions.ReplyLifetime"/>, within the
+/// bounds of <see cref="MonitorOptions.RepliesKept"/> and <see cref="MonitorOptions.ReplyBytesKept"/>; a later retry is treated as a new
 /// request.
 /// </summary>
 internal sealed class ReplyCache(MonitorContext monitor)
@@ -24,7 +24,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
     // After an idle hour there may be 50,000 to erase, and a commit is not to wait for that.
     private const int MaxTrimCount = 1000;
 
-    private readonly Dictionary<RequestIdentity, CommandResult> _answers = [];
+    private readonly Dictionary<RequestIdentity, CommandResult> _replies = [];
     private readonly Queue<Kept> _rows = [];
     private ulong _first;
     private ulong _last;
@@ -32,12 +32,12 @@ internal sealed class ReplyCache(MonitorContext monitor)
     private long _size;
 
     /// <summary>How many requests are known.</summary>
-    public int Count => _answers.Count;
+    public int Count => _replies.Count;
 
     /// <summary>The store has been replaced, or we begin.</summary>
     public void Load()
     {
-        _answers.Clear();
+        _replies.Clear();
         _rows.Clear();
         _size = 0;
         _first = _last = 0;
@@ -66,7 +66,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
         {
             foreach (var request in _rows.Dequeue().Requests)
             {
-                _answers.Remove(request);
+                _replies.Remove(request);
             }
 
             _size -= oldest.Size;
@@ -74,15 +74,15 @@ internal sealed class ReplyCache(MonitorContext monitor)
     }
 
     /// <summary>What was answered to it, if it was.</summary>
-    public CommandResult? Find(RequestIdentity request) => _answers.GetValueOrDefault(request);
+    public CommandResult? Find(RequestIdentity request) => _replies.GetValueOrDefault(request);
 
     /// <summary>We lead, and know all that was committed.</summary>
     public void BeginLeading() => _lastProposed = _last;
 
     /// <summary>Adds the answers to what changes with them, and drops what is too old or too much.</summary>
-    public void Encode(MonitorTransaction transaction, IReadOnlyList<RecordedAnswer> answers)
+    public void Encode(MonitorTransaction transaction, IReadOnlyList<RecordedReply> replies)
     {
-        if (answers.Count == 0)
+        if (replies.Count == 0)
         {
             return;
         }
@@ -94,39 +94,39 @@ internal sealed class ReplyCache(MonitorContext monitor)
         }
 
         _lastProposed = Math.Max(_lastProposed, _last) + 1;
-        transaction.Put(Prefix, Key(_lastProposed), WireWriter.Encode(new AnswerRow(first, answers)));
+        transaction.Put(Prefix, Key(_lastProposed), WireWriter.Encode(new ReplyRow(first, replies)));
     }
 
     private void Take(string key, byte[] value)
     {
-        var row = StoreReading.Decode(Prefix, key, value, static (ref reader) => reader.Read<AnswerRow>());
+        var row = StoreReading.Decode(Prefix, key, value, static (ref reader) => reader.Read<ReplyRow>());
         _last = ulong.Parse(key, CultureInfo.InvariantCulture);
         _first = row.First;
-        Add(_last, row.Answers);
+        Add(_last, row.Replies);
     }
 
-    private void Add(ulong number, IReadOnlyList<RecordedAnswer> answers)
+    private void Add(ulong number, IReadOnlyList<RecordedReply> replies)
     {
         var size = 0;
-        foreach (var answer in answers)
+        foreach (var reply in replies)
         {
-            _answers[answer.Request] = answer.Result;
-            size += answer.Size;
+            _replies[reply.Request] = reply.Result;
+            size += reply.Size;
         }
 
-        _rows.Enqueue(new Kept(number, monitor.Elapsed, [.. answers.Select(static answer => answer.Request)], size));
+        _rows.Enqueue(new Kept(number, monitor.Elapsed, [.. replies.Select(static reply => reply.Request)], size));
         _size += size;
     }
 
     private ulong FirstToKeep()
     {
-        var (count, size, dropped, first) = (_answers.Count, _size, 0, _first);
+        var (count, size, dropped, first) = (_replies.Count, _size, 0, _first);
         foreach (var row in _rows)
         {
             if (dropped == MaxTrimCount
-                || (count <= monitor.Options.AnswersKept
-                    && size <= monitor.Options.AnswerBytesKept
-                    && monitor.Elapsed - row.Since <= monitor.Options.AnswerLife))
+                || (count <= monitor.Options.RepliesKept
+                    && size <= monitor.Options.ReplyBytesKept
+                    && monitor.Elapsed - row.Since <= monitor.Options.ReplyLifetime))
             {
                 break;
             }

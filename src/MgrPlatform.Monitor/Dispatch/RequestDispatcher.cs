@@ -16,7 +16,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// </summary>
 internal sealed class RequestDispatcher(
     MonitorContext monitor, LeaderForwarder forward, ManagerForwarder managers, Proposer proposals, CommandDispatcher commands,
-    ReplyCache answers)
+    ReplyCache replies)
 {
     private readonly SortedDictionary<MessageType, MonitorService> _byType = [];
     private readonly WaitingRequests _waiting = new(monitor);
@@ -102,7 +102,7 @@ internal sealed class RequestDispatcher(
 
     private void Dispatch(MonitorOperation operation)
     {
-        if (operation.IsAnswered || (operation.Route is not null && operation.ElectionEpoch != monitor.ElectionEpoch))
+        if (operation.HasReply || (operation.Route is not null && operation.ElectionEpoch != monitor.ElectionEpoch))
         {
             return; // Its monitor sends it again.
         }
@@ -131,8 +131,8 @@ internal sealed class RequestDispatcher(
     {
         switch (commands.Judge(operation, message))
         {
-            case CommandVerdict.Answer answer:
-                Reply(operation, message, answer.Result);
+            case CommandVerdict.Reply reply:
+                Reply(operation, message, reply.Result);
                 break;
             case CommandVerdict.Read read when monitor.IsReadable && _slowReads.Accepts(read):
                 ServeSlowRead(operation, read);
@@ -225,7 +225,7 @@ internal sealed class RequestDispatcher(
         {
             Wait(operation);
         }
-        else if (service.TryAnswer(operation))
+        else if (service.TryReply(operation))
         {
             return;
         }
@@ -250,7 +250,7 @@ internal sealed class RequestDispatcher(
     private void Prepare(MonitorOperation operation, PaxosService service)
     {
         var identity = RequestIdentity.Of(operation);
-        if (IsDone(identity, again => service.AnswerAgain(operation, again)))
+        if (IsDone(identity, again => service.ReplyAgain(operation, again)))
         {
             return;
         }
@@ -270,7 +270,7 @@ internal sealed class RequestDispatcher(
             }
             else if (outcome.Finish is not null)
             {
-                FinishUnchanged(operation, service, Recorded(identity, outcome.Answer), outcome.Finish);
+                FinishUnchanged(operation, service, Recorded(identity, outcome.Reply), outcome.Finish);
             }
 
             return;
@@ -283,27 +283,27 @@ internal sealed class RequestDispatcher(
         }
         else if (outcome.Finish is { } finish)
         {
-            WaitForCommit(operation, service, Recorded(identity, outcome.Answer), finish);
+            WaitForCommit(operation, service, Recorded(identity, outcome.Reply), finish);
         }
     }
 
     /// <summary>It was done before, here or at another leader: it is answered, and not done again.</summary>
-    private bool IsDone(RequestIdentity? request, Action<CommandResult> answerAgain)
+    private bool IsDone(RequestIdentity? request, Action<CommandResult> replyAgain)
     {
-        if (request is not { } known || answers.Find(known) is not { } answer)
+        if (request is not { } known || replies.Find(known) is not { } reply)
         {
             return false;
         }
 
-        answerAgain(answer);
+        replyAgain(reply);
         return true;
     }
 
     /// <summary>Another copy of it is on its way: by the time this one is tried again its answer is known.</summary>
     private bool IsInFlight(RequestIdentity? request) => request is { } known && proposals.IsAwaited(known);
 
-    private static RecordedAnswer? Recorded(RequestIdentity? request, CommandResult? answer) =>
-        request is { } known && answer is not null ? new RecordedAnswer(known, answer) : null;
+    private static RecordedReply? Recorded(RequestIdentity? request, CommandResult? reply) =>
+        request is { } known && reply is not null ? new RecordedReply(known, reply) : null;
 
     private void ServeVersion(MonitorOperation operation, MMonGetVersion question)
     {
@@ -328,25 +328,25 @@ internal sealed class RequestDispatcher(
         monitor.Reply(operation, new MMonGetVersionReply(question.Handle, service.LastCommitted, service.FirstCommitted));
     }
 
-    private void WaitForCommit(MonitorOperation operation, PaxosService service, RecordedAnswer? answer, Action finish) =>
-        proposals.WaitFor(service, operation.Size, answer, WhenCommitted(operation, finish));
+    private void WaitForCommit(MonitorOperation operation, PaxosService service, RecordedReply? reply, Action finish) =>
+        proposals.WaitFor(service, operation.Size, reply, WhenCommitted(operation, finish));
 
     /// <summary>The answer is committed all the same: a copy may wait at a monitor that leads when it would change something.</summary>
-    private void FinishUnchanged(MonitorOperation operation, PaxosService service, RecordedAnswer? answer, Action finish)
+    private void FinishUnchanged(MonitorOperation operation, PaxosService service, RecordedReply? reply, Action finish)
     {
         if (service is { IsPaced: true, ProposeAt: not null })
         {
             // The answer may rest on pending changes ("it is set already"), and a proposal of answers would not take those along.
             service.Propose(cause: operation);
-            WaitForCommit(operation, service, answer, finish);
+            WaitForCommit(operation, service, reply, finish);
         }
-        else if (answer is null)
+        else if (reply is null)
         {
             finish();
         }
         else
         {
-            proposals.Record(answer, WhenCommitted(operation, finish));
+            proposals.Record(reply, WhenCommitted(operation, finish));
         }
     }
 

@@ -67,7 +67,7 @@ public abstract record MonitorInput
     /// Somebody on this machine asks this monitor itself, as with <c>ceph tell</c>; answered within the step, quorum or not.
     /// </summary>
     /// <param name="Command">As JSON.</param>
-    public sealed record Asked(string Command, Action<MCommandReply> Answer) : MonitorInput;
+    public sealed record Asked(string Command, Action<MCommandReply> Reply) : MonitorInput;
 
     /// <summary>The result of <see cref="MonitorEffect.Compute"/>.</summary>
     public sealed record Computed(CommandResult Result) : MonitorInput;

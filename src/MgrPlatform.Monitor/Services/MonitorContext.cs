@@ -136,12 +136,12 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// <summary>The one answer to an operation, wherever its client is.</summary>
     public void Reply(MonitorOperation operation, Message reply)
     {
-        if (operation.IsAnswered)
+        if (operation.HasReply)
         {
             throw new InvalidOperationException($"{operation.Message.Kind.Type} of {operation.Session.Name} is answered twice");
         }
 
-        operation.IsAnswered = true;
+        operation.HasReply = true;
         if (operation.Route is { } route)
         {
             var enclosed = EnclosedMessage.Of(
@@ -159,18 +159,18 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// </summary>
     public void NoReply(MonitorOperation operation)
     {
-        if (!operation.IsAnswered && operation.Route is { } route)
+        if (!operation.HasReply && operation.Route is { } route)
         {
             Effects.Add(new MonitorEffect.SendToMonitor(route.Address, new MRoute(route.ForwardId, null, 0)));
         }
 
-        operation.IsAnswered = true;
+        operation.HasReply = true;
     }
 
     /// <summary>Has the monitor that forwarded an operation send the OSD maps from an epoch on as its answer.</summary>
     internal void ReplyWithOwnMaps(MonitorOperation operation, ForwardRoute route, uint from)
     {
-        operation.IsAnswered = true;
+        operation.HasReply = true;
         Effects.Add(new MonitorEffect.SendToMonitor(route.Address, new MRoute(route.ForwardId, null, from)));
     }
 

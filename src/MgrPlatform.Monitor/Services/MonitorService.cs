@@ -33,7 +33,7 @@ public abstract class MonitorService(MonitorContext monitor)
     }
 
     /// <summary>Answers a message from the committed state; false when the leader must see it.</summary>
-    public virtual bool TryAnswer(MonitorOperation operation) => false;
+    public virtual bool TryReply(MonitorOperation operation) => false;
 
     /// <summary>Every few seconds, on every member of a quorum. Only the leader may propose.</summary>
     public virtual void Tick()

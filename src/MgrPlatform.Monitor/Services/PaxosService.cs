@@ -12,7 +12,7 @@ namespace MgrPlatform.Monitor.Services;
 /// <code>
 /// at every member, after each commit   UpdateFromStore (all services), then PostRefresh (all services)
 /// a new leader                         CreatePending, and CreateInitial if nothing was ever committed
-/// a message or command                 TryAnswer anywhere; else at the leader Prepare changes the pending state
+/// a message or command                 TryReply anywhere; else at the leader Prepare changes the pending state
 /// at the end of the step               EncodePending writes the next version into one transaction with all other services that wait
 /// committed                            UpdateFromStore, waiting requests get replies, CreatePending
 /// an election instead                  the pending state is thrown away; waiting requests are retried at the new leader
@@ -70,9 +70,9 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     public virtual UpdateOutcome Prepare(MonitorOperation operation) => UpdateOutcome.Done;
 
     /// <summary>
-    /// A message that was committed with an <see cref="UpdateOutcome.Answer"/> has come again: this is the answer. At the leader.
+    /// A message that was committed with an <see cref="UpdateOutcome.Reply"/> has come again: this is the answer. At the leader.
     /// </summary>
-    public virtual void AnswerAgain(MonitorOperation operation, CommandResult answer)
+    public virtual void ReplyAgain(MonitorOperation operation, CommandResult reply)
     {
     }
 

@@ -8,8 +8,8 @@ namespace MgrPlatform.Monitor.Services;
 /// <param name="Restarts">
 /// When it is committed, or with nothing proposed when something else is, the message is taken again, as if it had just come.
 /// </param>
-/// <param name="Answer">What to say when the message comes again although it was committed; null when doing it twice does no harm.</param>
-public readonly record struct UpdateOutcome(bool Proposes, Action? Finish, bool Restarts = false, CommandResult? Answer = null)
+/// <param name="Reply">What to say when the message comes again although it was committed; null when doing it twice does no harm.</param>
+public readonly record struct UpdateOutcome(bool Proposes, Action? Finish, bool Restarts = false, CommandResult? Reply = null)
 {
     /// <summary>Nothing is to be changed and no answer is owed any more.</summary>
     public static readonly UpdateOutcome Done;
@@ -23,8 +23,8 @@ public readonly record struct UpdateOutcome(bool Proposes, Action? Finish, bool 
     public static readonly UpdateOutcome NotNow = new(Proposes: false, Finish: null, Restarts: true);
 
     /// <summary>Nothing is to be changed, and a copy that comes when something would be is told the same.</summary>
-    public static UpdateOutcome Unchanged(Action finish, CommandResult answer) => new(Proposes: false, finish, Answer: answer);
+    public static UpdateOutcome Unchanged(Action finish, CommandResult reply) => new(Proposes: false, finish, Reply: reply);
 
-    public static UpdateOutcome AfterCommit(Action? finish = null, CommandResult? answer = null) =>
-        new(Proposes: true, finish, Answer: answer);
+    public static UpdateOutcome AfterCommit(Action? finish = null, CommandResult? reply = null) =>
+        new(Proposes: true, finish, Reply: reply);
 }

@@ -14,7 +14,7 @@ public sealed record MonitorOperation(MonitorSession Session, Message Message, u
     internal uint ElectionEpoch { get; init; }
 
     /// <summary>One answer is all there is.</summary>
-    internal bool IsAnswered { get; set; }
+    internal bool HasReply { get; set; }
 
     /// <summary>Set when the request has been handled and only its reply is left to send: the OSD maps from this epoch on.</summary>
     internal ulong? MapsOwedFrom { get; set; }

@@ -5,10 +5,10 @@ namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>A client's answer to a monitor's challenge.</summary>
 /// <param name="ClientChallenge">The client's own random number.</param>
-/// <param name="Answer">See <see cref="Challenge.Answer"/>.</param>
+/// <param name="Reply">See <see cref="Challenge.Reply"/>.</param>
 /// <param name="OldTicket">The AUTH ticket of a client that comes back and wants to keep its global id.</param>
 /// <param name="Services">The service tickets that it wants at once.</param>
-public sealed record Authenticate(ulong ClientChallenge, ulong Answer, TicketBlob OldTicket, EntityType Services) : IWireType<Authenticate>
+public sealed record Authenticate(ulong ClientChallenge, ulong Reply, TicketBlob OldTicket, EntityType Services) : IWireType<Authenticate>
 {
     private const byte Version = 3;
 
@@ -24,10 +24,10 @@ public sealed record Authenticate(ulong ClientChallenge, ulong Answer, TicketBlo
 
         var version = reader.ReadByte();
         var clientChallenge = reader.ReadUInt64();
-        var answer = reader.ReadUInt64();
+        var reply = reader.ReadUInt64();
         var oldTicket = reader.Read<TicketBlob>();
         var services = version >= 2 ? (EntityType)reader.ReadUInt32() : EntityType.None;
-        return new Authenticate(clientChallenge, answer, oldTicket, services);
+        return new Authenticate(clientChallenge, reply, oldTicket, services);
     }
 
     public void Encode(WireWriter writer)
@@ -35,7 +35,7 @@ public sealed record Authenticate(ulong ClientChallenge, ulong Answer, TicketBlo
         writer.WriteUInt16((ushort)RequestType.Authenticate);
         writer.WriteByte(Version);
         writer.WriteUInt64(ClientChallenge);
-        writer.WriteUInt64(Answer);
+        writer.WriteUInt64(Reply);
         writer.Write(OldTicket);
         writer.WriteUInt32((uint)Services);
     }

@@ -31,7 +31,7 @@ public sealed record Challenge(ulong Value) : IWireType<Challenge>
     }
 
     /// <summary>The answer to a monitor: only who has the key can compute it from both sides' challenges.</summary>
-    public static ulong Answer(CephxKey key, ulong server, ulong client)
+    public static ulong Reply(CephxKey key, ulong server, ulong client)
     {
         var both = new ChallengePair(server, client);
         Span<byte> words = stackalloc byte[HMACSHA256.HashSizeInBytes];

@@ -12,26 +12,26 @@ public static class ServiceRecords
     private const int MaxLabels = 128;
 
     /// <summary>The records of an answer (RFC 2782) as <c>host:port</c>, the preferred ones first; none of a damaged one.</summary>
-    public static IReadOnlyList<string> Read(ReadOnlySpan<byte> answer)
+    public static IReadOnlyList<string> Read(ReadOnlySpan<byte> reply)
     {
         List<(int Priority, string Place)> found = [];
         try
         {
             var at = HeaderBytes;
-            for (var questions = Number(answer, 4); questions > 0; questions--)
+            for (var questions = Number(reply, 4); questions > 0; questions--)
             {
-                at += Name(answer, at).Length + 4;
+                at += Name(reply, at).Length + 4;
             }
 
-            for (var records = Number(answer, 6); records > 0; records--)
+            for (var records = Number(reply, 6); records > 0; records--)
             {
-                at += Name(answer, at).Length;
-                if (Number(answer, at) == Type)
+                at += Name(reply, at).Length;
+                if (Number(reply, at) == Type)
                 {
-                    found.Add((Number(answer, at + 10), $"{Name(answer, at + 16).Text}:{Number(answer, at + 14)}"));
+                    found.Add((Number(reply, at + 10), $"{Name(reply, at + 16).Text}:{Number(reply, at + 14)}"));
                 }
 
-                at += 10 + Number(answer, at + 8);
+                at += 10 + Number(reply, at + 8);
             }
         }
         catch (ArgumentOutOfRangeException)
@@ -42,25 +42,25 @@ public static class ServiceRecords
         return [.. found.OrderBy(static record => record.Priority).Select(static record => record.Place)];
     }
 
-    private static int Number(ReadOnlySpan<byte> answer, int at) => BinaryPrimitives.ReadUInt16BigEndian(answer[at..]);
+    private static int Number(ReadOnlySpan<byte> reply, int at) => BinaryPrimitives.ReadUInt16BigEndian(reply[at..]);
 
     /// <summary>A name may end with a pointer to the rest of it, and a hostile one points in a circle.</summary>
-    private static (string Text, int Length) Name(ReadOnlySpan<byte> answer, int start)
+    private static (string Text, int Length) Name(ReadOnlySpan<byte> reply, int start)
     {
         List<string> labels = [];
         int? end = null;
         var at = start;
-        for (var steps = 0; answer.Slice(at, 1)[0] is > 0 and var length; steps++)
+        for (var steps = 0; reply.Slice(at, 1)[0] is > 0 and var length; steps++)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(steps, MaxLabels);
             if (length >= Pointer)
             {
                 end ??= at + 2;
-                at = Number(answer, at) - (Pointer << 8);
+                at = Number(reply, at) - (Pointer << 8);
             }
             else
             {
-                labels.Add(System.Text.Encoding.ASCII.GetString(answer.Slice(at + 1, length)));
+                labels.Add(System.Text.Encoding.ASCII.GetString(reply.Slice(at + 1, length)));
                 at += 1 + length;
             }
         }

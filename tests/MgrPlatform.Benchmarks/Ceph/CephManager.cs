@@ -99,7 +99,7 @@ internal sealed class CephManager : IAsyncDisposable
         }
 
         await UntilActiveAsync(manager);
-        await UntilModulesAnswerAsync();
+        await UntilModulesReplyAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -153,7 +153,7 @@ internal sealed class CephManager : IAsyncDisposable
             await CephAsync("mgr", "module", "enable", module);
         }
 
-        await UntilModulesAnswerAsync();
+        await UntilModulesReplyAsync();
     }
 
     private async Task<string> MakeKeyAsync(string manager)
@@ -182,7 +182,7 @@ internal sealed class CephManager : IAsyncDisposable
         },
         $"mgr.{manager} stands by");
 
-    private Task UntilModulesAnswerAsync() => Tool.UntilAsync(
+    private Task UntilModulesReplyAsync() => Tool.UntilAsync(
         async () =>
         {
             await Tool.RunAsync("/usr/bin/python3", [ClientScript, Conf, "0.01", "bench py", "spin py"]);

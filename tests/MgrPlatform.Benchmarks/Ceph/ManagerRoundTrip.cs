@@ -72,13 +72,13 @@ internal sealed class ManagerRoundTrip : IBenchmark
                 benchmark, $"{title}, disturbed : quiet", Busy.P50 / Quiet.P50, "x", goal, $"at p99 {Busy.P99 / Quiet.P99:0.00} x");
         }
 
-        private async Task<Answer> RunAsync(TimeSpan duration, params string[] spin)
+        private async Task<Reply> RunAsync(TimeSpan duration, params string[] spin)
         {
             var seconds = duration.TotalSeconds.ToString(CultureInfo.InvariantCulture);
             var text = await Tool.RunAsync("/usr/bin/python3", [CephManager.ClientScript, conf, seconds, "bench py", .. spin]);
-            return JsonSerializer.Deserialize<Answer>(text, JsonSerializerOptions.Web)!;
+            return JsonSerializer.Deserialize<Reply>(text, JsonSerializerOptions.Web)!;
         }
     }
 
-    private sealed record Answer(double[] Ms, double? Cpu);
+    private sealed record Reply(double[] Ms, double? Cpu);
 }

@@ -122,7 +122,7 @@ internal sealed class LongRun : IBenchmark
         Add("memory of its children", later, static look => look.Process.ChildMemory / MiB, "MiB");
         Add("open files", looks, static look => look.Process.OpenFiles, "");
         Add("children", looks, static look => look.Process.Children, "");
-        Add("a command of a module, the tool's start included", looks, static look => look.AnswerTook.TotalMilliseconds, "ms");
+        Add("a command of a module, the tool's start included", looks, static look => look.ReplyDuration.TotalMilliseconds, "ms");
         report.AddFigure(
             Name, "memory of the manager grows", Slope(later, static look => look.Process.OwnMemory / MiB), "MiB/h", GoalGrowth,
             "a line through the last three quarters");
@@ -131,7 +131,7 @@ internal sealed class LongRun : IBenchmark
             "a line through the last three quarters");
         report.AddFigure(
             Name, "CPU of the manager", (looks[^1].Process.Cpu - looks[0].Process.Cpu) / (looks[^1].At - looks[0].At) * 100, "% of a core");
-        report.AddFigure(Name, "looks without an answer", looks.Count(static look => !look.IsAnswered), "", 0);
+        report.AddFigure(Name, "looks without an answer", looks.Count(static look => !look.HasReply), "", 0);
         report.AddFigure(Name, "looks that were not available", looks.Count(static look => !look.IsAvailable), "", 0);
         report.AddFigure(Name, "other terms than the first", looks.Select(static look => look.Term).Distinct().Count() - 1, "", 0);
         report.AddFigure(

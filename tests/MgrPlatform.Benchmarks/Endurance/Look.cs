@@ -8,7 +8,7 @@ namespace MgrPlatform.Benchmarks.Endurance;
 /// <summary>A snapshot of a manager and its cluster, as reported by Ceph's CLI and the kernel.</summary>
 /// <param name="At">Since the run began.</param>
 /// <param name="Term">The global id and when the monitors made it active: another one is another term.</param>
-/// <param name="IsAnswered">A module's command was answered with what it answers.</param>
+/// <param name="HasReply">A module's command was answered with what it answers.</param>
 internal sealed record Look(
     TimeSpan At,
     ProcessMetrics Process,
@@ -17,8 +17,8 @@ internal sealed record Look(
     bool IsAvailable,
     string Health,
     string Pgs,
-    bool IsAnswered,
-    TimeSpan AnswerTook)
+    bool HasReply,
+    TimeSpan ReplyDuration)
 {
     public const string Heads =
         "seconds,own_rss_kib,child_rss_kib,children,files,cpu_s,term,epoch,available,health,groups,answered,answer_ms";
@@ -28,7 +28,7 @@ internal sealed record Look(
         var map = Json(await TryAskAsync(cluster, "mgr dump -f json"));
         var status = Json(await TryAskAsync(cluster, "status -f json"));
         var start = Stopwatch.GetTimestamp();
-        var answer = await TryAskAsync(cluster, $"bench {language}");
+        var reply = await TryAskAsync(cluster, $"bench {language}");
         var took = Stopwatch.GetElapsedTime(start);
         return new Look(
             at,
@@ -38,7 +38,7 @@ internal sealed record Look(
             map?.GetProperty("available").GetBoolean() ?? false,
             HealthOf(status),
             PgsOf(status),
-            answer?.Trim() == "ok",
+            reply?.Trim() == "ok",
             took);
     }
 
@@ -53,7 +53,7 @@ internal sealed record Look(
         CultureInfo.InvariantCulture,
         $"{At.TotalSeconds:0},{Process.OwnMemory / 1024},{Process.ChildMemory / 1024},{Process.Children},{Process.OpenFiles},"
             + $"{Process.Cpu.TotalSeconds:0.00},{Term},{Epoch},{IsAvailable},{Health},{Pgs},"
-            + $"{IsAnswered},{AnswerTook.TotalMilliseconds:0}");
+            + $"{HasReply},{ReplyDuration.TotalMilliseconds:0}");
 
     private static JsonElement? Json(string? text) => text is null ? null : JsonDocument.Parse(text).RootElement;
 

@@ -28,14 +28,14 @@ internal sealed class ManagerLoss : IBenchmark
         await fleet.StartAsync(Managers, Commands.Keys);
         var named = new Samples();
         var available = new Samples();
-        var answered = new Samples();
+        var replied = new Samples();
         for (var round = 0; round < pace.Losses; round++)
         {
             var active = fleet.Map.ActiveName;
             var next = Managers.Single(name => name != active);
             await fleet.UntilReadyAsync(next);
-            await AnswerAsync(fleet);
-            await LoseAsync(fleet, active, named, available, answered);
+            await ReplyAsync(fleet);
+            await LoseAsync(fleet, active, named, available, replied);
             if (Environment.GetEnvironmentVariable("MGRP_BENCH_LOG") is { Length: > 0 } file)
             {
                 await File.AppendAllTextAsync(file, $"--- round {round}\n{fleet.LogOf(next)}\n");
@@ -46,7 +46,7 @@ internal sealed class ManagerLoss : IBenchmark
 
         AddResults(report, "SIGKILL, the map names the next one", named, null);
         AddResults(report, "SIGKILL, it is available", available, null);
-        AddResults(report, "SIGKILL, commands that waited are answered, by every module", answered, Goal);
+        AddResults(report, "SIGKILL, commands that waited are answered, by every module", replied, Goal);
     }
 
     private void AddResults(Report report, string @case, Samples samples, double? goal)
@@ -55,33 +55,33 @@ internal sealed class ManagerLoss : IBenchmark
         report.AddFigure(Name, $"{@case}, longest", samples.Max, "ms", goal);
     }
 
-    private static async Task LoseAsync(ManagerFleet fleet, string active, Samples named, Samples available, Samples answered)
+    private static async Task LoseAsync(ManagerFleet fleet, string active, Samples named, Samples available, Samples replied)
     {
         var isNext = fleet.UntilAsync(map => map.ActiveName.Length > 0 && map.ActiveName != active, "the map names another manager");
         var isAvailable = fleet.UntilAsync(map => map.ActiveName != active && map.Available, "another manager is available");
         var start = Stopwatch.GetTimestamp();
         await fleet.KillAsync(active);
-        var answers = AnswerAsync(fleet);
+        var replies = ReplyAsync(fleet);
         await isNext;
         named.AddMilliseconds(start);
         await isAvailable;
         available.AddMilliseconds(start);
-        await answers;
-        answered.AddMilliseconds(start);
+        await replies;
+        replied.AddMilliseconds(start);
     }
 
-    private static async Task AnswerAsync(ManagerFleet fleet)
+    private static async Task ReplyAsync(ManagerFleet fleet)
     {
-        foreach (var (prefix, answer) in await Task.WhenAll(Commands.Values.Select(
+        foreach (var (prefix, reply) in await Task.WhenAll(Commands.Values.Select(
             async prefix => (prefix, await fleet.Client.Manager.CommandAsync(
                 JsonSerializer.Serialize(new Dictionary<string, string> { ["prefix"] = prefix }),
                 default,
                 TimeSpan.FromMinutes(1),
                 CancellationToken.None)))))
         {
-            if (!answer.IsSuccess)
+            if (!reply.IsSuccess)
             {
-                throw new InvalidOperationException($"{prefix}: {answer.Code} {answer.Status}");
+                throw new InvalidOperationException($"{prefix}: {reply.Code} {reply.Status}");
             }
         }
     }

@@ -42,7 +42,7 @@ internal sealed class Crowd : IAsyncDisposable
     private readonly EntityAddressVector _address;
     private readonly CrowdMember[] _daemons;
     private readonly CrowdReports _reports;
-    private int _answers;
+    private int _replies;
     private int _refused;
     private long _sent;
 
@@ -59,7 +59,7 @@ internal sealed class Crowd : IAsyncDisposable
             int.Parse(words[1], CultureInfo.InvariantCulture),
             uint.Parse(words[2], CultureInfo.InvariantCulture),
             int.Parse(words[3], CultureInfo.InvariantCulture));
-        Print(new CrowdAnswer(0, 0, 0, 0));
+        Print(new CrowdReply(0, 0, 0, 0));
         while (await Console.In.ReadLineAsync() is { } line)
         {
             var parts = line.Split(' ');
@@ -75,11 +75,11 @@ internal sealed class Crowd : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _endpoint.DisposeAsync();
 
-    private static void Print(CrowdAnswer answer) => Console.WriteLine(JsonSerializer.Serialize(answer));
+    private static void Print(CrowdReply reply) => Console.WriteLine(JsonSerializer.Serialize(reply));
 
-    private CrowdMember Connect(EntityName name, Message? first, Action onAnswer, Action onRefused)
+    private CrowdMember Connect(EntityName name, Message? first, Action onReply, Action onRefused)
     {
-        var member = new CrowdMember(first, onAnswer, onRefused);
+        var member = new CrowdMember(first, onReply, onRefused);
         var (id, ticket) = _keys.Ticket(name);
         member.Connection = _endpoint.Connect(
             _address,
@@ -95,7 +95,7 @@ internal sealed class Crowd : IAsyncDisposable
     }
 
     /// <summary>All at once; over when each has been told what to report.</summary>
-    private async Task<CrowdAnswer> OpenAsync()
+    private async Task<CrowdReply> OpenAsync()
     {
         var all = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var start = Stopwatch.GetTimestamp();
@@ -111,7 +111,7 @@ internal sealed class Crowd : IAsyncDisposable
         catch (TimeoutException)
         {
             var reasons = _daemons.CountBy(static daemon => daemon.Closed ?? "open");
-            throw new TimeoutException($"{_answers} of {_daemons.Length} were answered; they are {string.Join(", ", reasons)}");
+            throw new TimeoutException($"{_replies} of {_daemons.Length} were answered; they are {string.Join(", ", reasons)}");
         }
 
         var took = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
@@ -121,14 +121,14 @@ internal sealed class Crowd : IAsyncDisposable
             Report(osd, round: 0, isFirst: true);
         }
 
-        return new CrowdAnswer(_sent, took, 0, 0, refused);
+        return new CrowdReply(_sent, took, 0, 0, refused);
 
         void Open(int osd) => _daemons[osd] = Connect(
             new EntityName(EntityType.Osd, $"{osd}"),
             new MMgrOpen($"{osd}", "", false, null, null, null, null),
             () =>
             {
-                if (Interlocked.Increment(ref _answers) == _daemons.Length)
+                if (Interlocked.Increment(ref _replies) == _daemons.Length)
                 {
                     all.TrySetResult();
                 }
@@ -146,11 +146,11 @@ internal sealed class Crowd : IAsyncDisposable
         }
     }
 
-    private async Task<CrowdAnswer> ReportAsync(int rate, TimeSpan duration)
+    private async Task<CrowdReply> ReportAsync(int rate, TimeSpan duration)
     {
-        var answered = new SemaphoreSlim(0);
-        var admin = Connect(new EntityName(EntityType.Client, "admin"), null, () => answered.Release(), static () => { });
-        var asking = AskAsync(admin, answered, duration);
+        var replied = new SemaphoreSlim(0);
+        var admin = Connect(new EntityName(EntityType.Client, "admin"), null, () => replied.Release(), static () => { });
+        var asking = AskAsync(admin, replied, duration);
         using var timer = new PeriodicTimer(Beat);
         var start = Stopwatch.GetTimestamp();
         var due = 0L;
@@ -172,7 +172,7 @@ internal sealed class Crowd : IAsyncDisposable
 
         var samples = await asking;
         admin.Connection.Close("asked enough");
-        return new CrowdAnswer(_sent, Stopwatch.GetElapsedTime(start).TotalMilliseconds, samples.P50, samples.P99);
+        return new CrowdReply(_sent, Stopwatch.GetElapsedTime(start).TotalMilliseconds, samples.P50, samples.P99);
     }
 
     private void Report(int osd, long round, bool isFirst)
@@ -181,7 +181,7 @@ internal sealed class Crowd : IAsyncDisposable
         _sent++;
     }
 
-    private static async Task<Samples> AskAsync(CrowdMember admin, SemaphoreSlim answered, TimeSpan duration)
+    private static async Task<Samples> AskAsync(CrowdMember admin, SemaphoreSlim replied, TimeSpan duration)
     {
         var samples = new Samples();
         var command = new MMgrCommand(Guid.Empty, ["{\"prefix\":\"osd perf\",\"format\":\"json\"}"]);
@@ -192,7 +192,7 @@ internal sealed class Crowd : IAsyncDisposable
         {
             var asked = Stopwatch.GetTimestamp();
             admin.Connection.Send(command, 1);
-            await answered.WaitAsync(WaitTimeout);
+            await replied.WaitAsync(WaitTimeout);
             if (!isFirst)
             {
                 samples.AddMilliseconds(asked);

@@ -6,7 +6,7 @@ namespace MgrPlatform.Benchmarks.Load;
 
 /// <summary>A connection to the manager that sends its first message once accepted and reports each reply.</summary>
 /// <param name="onRefused">It was closed before it was accepted: a daemon tries again.</param>
-internal sealed class CrowdMember(Message? first, Action onAnswer, Action onRefused) : IPeerHandler
+internal sealed class CrowdMember(Message? first, Action onReply, Action onRefused) : IPeerHandler
 {
     private readonly TaskCompletionSource<string> _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -30,7 +30,7 @@ internal sealed class CrowdMember(Message? first, Action onAnswer, Action onRefu
 
     public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
     {
-        onAnswer();
+        onReply();
         return ValueTask.CompletedTask;
     }
 

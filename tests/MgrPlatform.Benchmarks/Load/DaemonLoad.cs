@@ -45,7 +45,7 @@ internal sealed class DaemonLoad : IBenchmark
 
     private async Task MeasureAsync(Report report, Pace pace, LoadedManager manager, Process crowd, int count)
     {
-        await AnswerAsync(crowd); // It has prepared what it will send.
+        await ReplyAsync(crowd); // It has prepared what it will send.
         var before = Environment.CpuUsage.TotalTime;
         var opened = await TellAsync(crowd, "open");
         var storm = Environment.CpuUsage.TotalTime - before;
@@ -96,18 +96,18 @@ internal sealed class DaemonLoad : IBenchmark
         }
     }
 
-    private static async Task<CrowdAnswer> TellAsync(Process crowd, string line)
+    private static async Task<CrowdReply> TellAsync(Process crowd, string line)
     {
         await crowd.StandardInput.WriteLineAsync(line);
         await crowd.StandardInput.FlushAsync();
-        return await AnswerAsync(crowd);
+        return await ReplyAsync(crowd);
     }
 
-    private static async Task<CrowdAnswer> AnswerAsync(Process crowd)
+    private static async Task<CrowdReply> ReplyAsync(Process crowd)
     {
         using var limit = new CancellationTokenSource(WaitTimeout);
         var line = await crowd.StandardOutput.ReadLineAsync(limit.Token) ?? throw new InvalidOperationException("the crowd has ended");
-        return JsonSerializer.Deserialize<CrowdAnswer>(line)!;
+        return JsonSerializer.Deserialize<CrowdReply>(line)!;
     }
 
     private static async Task UntilTakenAsync(LoadedManager manager, long sent)

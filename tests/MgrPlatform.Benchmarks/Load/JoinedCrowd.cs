@@ -64,10 +64,10 @@ internal sealed class JoinedCrowd(int count) : IAsyncDisposable
         var some = new ParallelOptions { MaxDegreeOfParallelism = 50, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, count, some, async (osd, token) =>
         {
-            var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var replied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             var open = new MMgrOpen($"{osd}", "", false, null, null, null, null);
-            daemons[osd] = Connect(osd, EntityType.Manager, manager, open, () => answered.TrySetResult());
-            await answered.Task.WaitAsync(WaitTimeout, token);
+            daemons[osd] = Connect(osd, EntityType.Manager, manager, open, () => replied.TrySetResult());
+            await replied.Task.WaitAsync(WaitTimeout, token);
         });
 
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
@@ -83,9 +83,9 @@ internal sealed class JoinedCrowd(int count) : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_endpoints.Select(static endpoint => endpoint.DisposeAsync().AsTask()));
 
-    private CrowdMember Connect(int osd, EntityType type, EntityAddressVector address, Message first, Action onAnswer)
+    private CrowdMember Connect(int osd, EntityType type, EntityAddressVector address, Message first, Action onReply)
     {
-        var member = new CrowdMember(first, onAnswer, static () => { });
+        var member = new CrowdMember(first, onReply, static () => { });
         var login = new NoneClientAuthenticator(new EntityName(EntityType.Osd, $"{osd}"), 0, type == EntityType.Monitor);
         member.Connection = _endpoints[osd].Connect(
             address, new ConnectOptions(type, PeerPolicy.Lossy, () => login, member) { Modes = [ConnectionMode.Crc] });

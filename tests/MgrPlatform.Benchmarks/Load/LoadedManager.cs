@@ -99,7 +99,7 @@ internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
     }
 
     public Task<CommandResult> ExecuteAsync(CommandRequest request, bool isTell, CancellationToken cancellationToken) => Task.Run(
-        () => OwnCommands.Answer(request.Command, new OwnContext(_documents.Map, UTime.From(DateTimeOffset.UtcNow)))!.Result!,
+        () => BuiltInCommands.Reply(request.Command, new BuiltInContext(_documents.Map, UTime.From(DateTimeOffset.UtcNow)))!.Result!,
         cancellationToken);
 
     public async ValueTask DisposeAsync()

@@ -14,7 +14,7 @@ internal sealed class BenchPeer : IPeerHandler, IDisposable
     /// <summary>So many messages make one arrival.</summary>
     public int Step { get; set; } = 1;
 
-    public Action<PeerConnection>? Answer { get; init; }
+    public Action<PeerConnection>? Reply { get; init; }
 
     public ValueTask OnReadyAsync(PeerConnection connection)
     {
@@ -24,7 +24,7 @@ internal sealed class BenchPeer : IPeerHandler, IDisposable
 
     public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
     {
-        Answer?.Invoke(connection);
+        Reply?.Invoke(connection);
         if (++_count >= Step)
         {
             _count = 0;

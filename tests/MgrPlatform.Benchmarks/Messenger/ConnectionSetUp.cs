@@ -19,7 +19,7 @@ internal sealed class ConnectionSetUp : IBenchmark
         foreach (var mode in new[] { ConnectionMode.Crc, ConnectionMode.Secure })
         {
             var message = new OutgoingMessage(50, 1, 1, new byte[100]);
-            using var server = new BenchPeer { Answer = connection => connection.Send(message) };
+            using var server = new BenchPeer { Reply = connection => connection.Send(message) };
             await using var ends = await BenchEnds.StartAsync(server);
             var (setUp, roundTrip) = (new Samples(), new Samples());
             for (var i = -PerRound; i < PerRound * pace.Rounds; i++)

@@ -1,4 +1,4 @@
-using MgrPlatform.CephTool.Answers;
+using MgrPlatform.CephTool.Replies;
 using MgrPlatform.Cli.Daemons;
 using Microsoft.Extensions.Logging;
 

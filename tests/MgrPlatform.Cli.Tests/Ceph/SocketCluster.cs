@@ -29,7 +29,7 @@ internal sealed class SocketCluster : IAsyncDisposable
         _server = new AdminSocketServer(
             new AdminSocketOptions { Path = Path.Combine(Folder, ".mgrp", "mgr.x.asok") },
             static () => Commands,
-            (request, _) => Task.FromResult(Answer(request)),
+            (request, _) => Task.FromResult(Reply(request)),
             NullLogger<AdminSocketServer>.Instance);
         _server.Start();
     }
@@ -43,7 +43,7 @@ internal sealed class SocketCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await _server.DisposeAsync();
 
-    private CommandResult Answer(CommandRequest request)
+    private CommandResult Reply(CommandRequest request)
     {
         Received.Enqueue(request.Command.ToJsonString());
         var isJson = request.Format.StartsWith("json", StringComparison.Ordinal);

@@ -66,10 +66,10 @@ public sealed class ClusterInitializationTests : IDisposable
     private static string Step(string command) => Regex.Replace(command, "\"uuid\":\"[^\"]*\"", "");
 
     /// <summary>Starts a monitor in the folder and initializes the cluster.</summary>
-    /// <param name="whenAnswered">Told of each command; cuts the start off by throwing.</param>
+    /// <param name="whenReplied">Told of each command; cuts the start off by throwing.</param>
     /// <returns>What the cluster has then, without what is by chance; null when it was cut off.</returns>
     private async Task<JsonObject?> InitializeClusterAsync(
-        string name, Action<string>? whenAnswered = null, Func<DevAdmin, Task>? afterwards = null, bool isAsked = false)
+        string name, Action<string>? whenReplied = null, Func<DevAdmin, Task>? afterwards = null, bool isAsked = false)
     {
         var directory = new DevDirectory(_folder.CreateSubdirectory(name).FullName);
         var waiter = new StartupWaiter(static _ => { }, TimeProvider.System);
@@ -82,7 +82,7 @@ public sealed class ClusterInitializationTests : IDisposable
         {
             lock (gate)
             {
-                (isFurnished ? null : whenAnswered)?.Invoke(command);
+                (isFurnished ? null : whenReplied)?.Invoke(command);
             }
         });
         try

@@ -129,7 +129,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
         await _dev.StandardInput.WriteLineAsync("config-key set 'typed here' \"two words\"");
         await Eventually.SeeAsync(
             () => client.Monitors.CommandAsync("""{"prefix":"config-key get","key":"typed here"}""", default, Limit, Token),
-            static answer => answer.OutputText == "two words", "what was typed has arrived", Token);
+            static reply => reply.OutputText == "two words", "what was typed has arrived", Token);
 
         await AskAsync(client, """{"prefix":"osd down","ids":["1"]}""");
         await Eventually.SeeAsync( // It may be back before anybody has looked; the map remembers.
@@ -151,9 +151,9 @@ public sealed class DevMonitorsTests : IAsyncDisposable
 
     private static async Task<string> AskAsync(ClusterClient client, string command)
     {
-        var answer = await client.Monitors.CommandAsync(command, default, Limit, Token);
-        Assert.True(answer.IsSuccess, $"{command}: {answer.Code} {answer.Status}");
-        return answer.OutputText;
+        var reply = await client.Monitors.CommandAsync(command, default, Limit, Token);
+        Assert.True(reply.IsSuccess, $"{command}: {reply.Code} {reply.Status}");
+        return reply.OutputText;
     }
 
     /// <summary>Runs last, because without Ceph's CLI the test stops here and reports that.</summary>

@@ -8,7 +8,7 @@ internal static class SubcommandPage
     {
         var page = new MarkdownPage("mgrp command-line reference", "the help of mgrp");
         page.Block("`mgrp help SUBCOMMAND` prints the same information. `mgrp --version` prints the version.");
-        var subcommands = Leaves(Verbs.CreateRoot(), "mgrp").ToList();
+        var subcommands = Leaves(Subcommands.CreateRoot(), "mgrp").ToList();
         page.Table(["Subcommand", "Description"], subcommands.Select(Summary));
         foreach (var subcommand in subcommands)
         {

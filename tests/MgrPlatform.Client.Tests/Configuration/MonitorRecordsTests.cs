@@ -8,7 +8,7 @@ namespace MgrPlatform.Client.Tests.Configuration;
 public sealed class MonitorRecordsTests
 {
     // _m._tcp.lab: b.lab:3300 with priority 20, a.lab:3301 with priority 10; names are compressed.
-    private static readonly byte[] Answer = Convert.FromHexString(
+    private static readonly byte[] Reply = Convert.FromHexString(
         "000181800001000200000000" + "025f6d045f746370036c6162000021" + "0001"
         + "c00c002100010000003c000a" + "001400000ce4" + "0162c014"
         + "c00c002100010000003c000a" + "000a00000ce5" + "0161c014");
@@ -16,8 +16,8 @@ public sealed class MonitorRecordsTests
     [Fact]
     public void An_answer_names_the_preferred_monitor_first_and_one_that_is_cut_short_names_none()
     {
-        Assert.Equal(["a.lab:3301", "b.lab:3300"], ServiceRecords.Read(Answer));
-        Assert.All(Enumerable.Range(0, Answer.Length), static length => Assert.Empty(ServiceRecords.Read(Answer.AsSpan(0, length))));
+        Assert.Equal(["a.lab:3301", "b.lab:3300"], ServiceRecords.Read(Reply));
+        Assert.All(Enumerable.Range(0, Reply.Length), static length => Assert.Empty(ServiceRecords.Read(Reply.AsSpan(0, length))));
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class MonitorRecordsTests
             configuration,
             static (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Loopback]),
             TestContext.Current.CancellationToken,
-            static option => MonitorRecords.NameFor(option) == "_m._tcp.lab" ? ServiceRecords.Read(Answer) : []);
+            static option => MonitorRecords.NameFor(option) == "_m._tcp.lab" ? ServiceRecords.Read(Reply) : []);
 
         Assert.Equal([3301, 3300], found.Select(static address => address.EndPoint!.Port));
     }

@@ -48,10 +48,10 @@ public sealed class ManagerClientTests : IAsyncLifetime
         var early = tool.Manager.CommandAsync("{\"prefix\":\"fs status\"}", default, Limit, Token);
         await using var manager = await StartManagerAsync(6800, 1);
 
-        var answer = await early.WaitAsync(Limit, Token);
+        var reply = await early.WaitAsync(Limit, Token);
         var told = await tool.Manager.TellAsync("{\"prefix\":\"version\"}", default, Limit, Token);
 
-        Assert.Equal((0, "{\"prefix\":\"fs status\"}"), (answer.Code, answer.OutputText));
+        Assert.Equal((0, "{\"prefix\":\"fs status\"}"), (reply.Code, reply.OutputText));
         Assert.Equal("told", told.Status);
         Assert.Equal(MachineHarness.Admin, manager.Peers.First().Identity!.Name);
     }

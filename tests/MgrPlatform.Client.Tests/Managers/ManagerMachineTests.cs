@@ -32,7 +32,7 @@ public sealed class ManagerMachineTests
         var sent = _effects.OfType<ManagerClientEffect.Send>().Single();
         Assert.Equal((7UL, "{}"), (sent.TransactionId, Assert.IsType<MMgrCommand>(sent.Message).Command[0]));
         Step(new ManagerClientInput.Received(1, 7, new MMgrCommandReply(0, "fine")));
-        Assert.Equal("fine", _effects.OfType<ManagerClientEffect.Answered>().Single().Result.Status);
+        Assert.Equal("fine", _effects.OfType<ManagerClientEffect.Replied>().Single().Result.Status);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class ManagerMachineTests
 
         Pass(3);
 
-        var result = _effects.OfType<ManagerClientEffect.Answered>().Single().Result;
+        var result = _effects.OfType<ManagerClientEffect.Replied>().Single().Result;
         Assert.Equal(-Errno.TimedOut, result.Code);
         Assert.Contains("no manager is active", result.Status, StringComparison.Ordinal);
     }
@@ -108,7 +108,7 @@ public sealed class ManagerMachineTests
 
         Step(Command(3));
 
-        Assert.Equal(-Errno.TryAgain, _effects.OfType<ManagerClientEffect.Answered>().Single().Result.Code);
+        Assert.Equal(-Errno.TryAgain, _effects.OfType<ManagerClientEffect.Replied>().Single().Result.Code);
     }
 
     [Fact]
@@ -169,7 +169,7 @@ public sealed class ManagerMachineTests
         Assert.Empty(Pass(5));
 
         Step(new ManagerClientInput.Received(1, 7, new MMgrCommandReply(0, "fine")));
-        Assert.Equal("fine", _effects.OfType<ManagerClientEffect.Answered>().Single().Result.Status);
+        Assert.Equal("fine", _effects.OfType<ManagerClientEffect.Replied>().Single().Result.Status);
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class ManagerMachineTests
 
         Step(new ManagerClientInput.MapChanged(Map(2, available: true)));
 
-        var result = _effects.OfType<ManagerClientEffect.Answered>().Single().Result;
+        var result = _effects.OfType<ManagerClientEffect.Replied>().Single().Result;
         Assert.Equal((-6, "mgr.mgr1 is not the active manager; mgr.mgr2 is active"), (result.Code, result.Status));
         Assert.Empty(_effects.OfType<ManagerClientEffect.Open>());
     }
@@ -196,7 +196,7 @@ public sealed class ManagerMachineTests
 
         Step(new ManagerClientInput.ConnectionClosed(1, new CloseReason(CloseKind.Oversized, "3 GiB")));
 
-        var result = _effects.OfType<ManagerClientEffect.Answered>().Single().Result;
+        var result = _effects.OfType<ManagerClientEffect.Replied>().Single().Result;
         Assert.Equal(-Errno.TooLong, result.Code);
         Assert.StartsWith("mgr.mgr1 sent a reply that is too large: 3 GiB", result.Status, StringComparison.Ordinal);
         Assert.Empty(Pass(10));
@@ -209,7 +209,7 @@ public sealed class ManagerMachineTests
 
         Step(Command(7) with { Data = GC.AllocateUninitializedArray<byte>(FrameLimits.Session.Frame) });
 
-        Assert.Equal(-Errno.TooLong, Assert.IsType<ManagerClientEffect.Answered>(Assert.Single(_effects)).Result.Code);
+        Assert.Equal(-Errno.TooLong, Assert.IsType<ManagerClientEffect.Replied>(Assert.Single(_effects)).Result.Code);
     }
 
     private static MgrMap Map(ulong gid, bool available) => new()

@@ -62,7 +62,7 @@ public sealed class CutConnectionTests
     {
         await using var client = await ClusterClient.ConnectAsync(
             options, Limit, transport, TimeProvider.System, NullLoggerFactory.Instance, CancellationToken.None);
-        var answer = await client.Monitors.CommandAsync("{\"prefix\":\"status\"}", default, Limit, CancellationToken.None);
-        return answer.Code;
+        var reply = await client.Monitors.CommandAsync("{\"prefix\":\"status\"}", default, Limit, CancellationToken.None);
+        return reply.Code;
     }
 }

@@ -46,9 +46,9 @@ public sealed class MonitorClientTests : IAsyncLifetime
         var key = _keys.Add(MachineHarness.Admin, type);
         await using var client = await ConnectAsync(Options() with { Key = key, MonitorModes = [mode] });
 
-        var answer = await client.Monitors.CommandAsync(Status, default, Limit, Token);
+        var reply = await client.Monitors.CommandAsync(Status, default, Limit, Token);
 
-        Assert.Equal((0, "done", Status), (answer.Code, answer.Status, answer.OutputText));
+        Assert.Equal((0, "done", Status), (reply.Code, reply.Status, reply.OutputText));
         Assert.NotEqual(0UL, client.Monitors.GlobalId);
     }
 
@@ -124,9 +124,9 @@ public sealed class MonitorClientTests : IAsyncLifetime
         await _monitor.StopAsync();
         _monitor.IsMute = false;
         await _monitor.StartAsync();
-        var answers = await Task.WhenAll(waiting).WaitAsync(Limit, Token);
+        var replies = await Task.WhenAll(waiting).WaitAsync(Limit, Token);
 
-        Assert.All(answers, static answer => Assert.Equal(0, answer.Code));
+        Assert.All(replies, static reply => Assert.Equal(0, reply.Code));
         Assert.Equal(100, _monitor.Commands.Count);
         Assert.Equal(_monitor.Commands.Take(50), _monitor.Commands.Skip(50));
         Assert.All(_monitor.Logins, login => Assert.Equal(globalId, login));
@@ -139,9 +139,9 @@ public sealed class MonitorClientTests : IAsyncLifetime
         await using var client = await ConnectAsync(Options());
         _monitor.IsMute = true;
 
-        var answer = await client.Monitors.CommandAsync(Status, default, TimeSpan.FromSeconds(0.2), Token).WaitAsync(Limit, Token);
+        var reply = await client.Monitors.CommandAsync(Status, default, TimeSpan.FromSeconds(0.2), Token).WaitAsync(Limit, Token);
 
-        Assert.Equal(-Errno.TimedOut, answer.Code);
+        Assert.Equal(-Errno.TimedOut, reply.Code);
     }
 
     [Fact]
@@ -219,11 +219,11 @@ public sealed class MonitorClientTests : IAsyncLifetime
     {
         await using var client = await ConnectAsync(Options());
 
-        var answer = await client.Daemons.TellMonitorAsync("a", Status, default, Limit, Token);
+        var reply = await client.Daemons.TellMonitorAsync("a", Status, default, Limit, Token);
         var byRank = await client.Daemons.TellMonitorAsync("0", Status, default, Limit, Token);
         var unknown = await client.Daemons.TellMonitorAsync("z", Status, default, Limit, Token);
 
-        Assert.Equal((0, "told", Status), (answer.Code, answer.Status, answer.OutputText));
+        Assert.Equal((0, "told", Status), (reply.Code, reply.Status, reply.OutputText));
         Assert.Equal(0, byRank.Code);
         Assert.Equal(-Errno.NotFound, unknown.Code);
         Assert.Equal("{\"health\":{}}", await client.Daemons.PingMonitorAsync("a", Limit, Token));

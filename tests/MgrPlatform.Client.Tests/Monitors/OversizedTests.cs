@@ -16,7 +16,7 @@ public sealed class OversizedTests
 
         harness.Close(1, CloseKind.Oversized);
 
-        Assert.Equal(-Errno.TooLong, harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Code);
+        Assert.Equal(-Errno.TooLong, harness.Last.OfType<MonitorClientEffect.Replied>().Single().Result.Code);
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class OversizedTests
 
         var harness = new MachineHarness().Connect().Step(new MonitorClientInput.CommandGiven(1, "{}", input, Later));
 
-        Assert.Equal(-Errno.TooLong, harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Code);
+        Assert.Equal(-Errno.TooLong, harness.Last.OfType<MonitorClientEffect.Replied>().Single().Result.Code);
         Assert.Empty(harness.Sent);
     }
 }

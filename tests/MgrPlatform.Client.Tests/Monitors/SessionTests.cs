@@ -60,8 +60,8 @@ public sealed class SessionTests
         AssertSent();
         harness.Receive(2, new MMonCommandAck(0, 0, "fine", [Status]) { Data = Encoding.ASCII.GetBytes("out") }, transactionId: 7);
 
-        var answer = harness.Last.OfType<MonitorClientEffect.Answered>().Single();
-        Assert.Equal((7UL, 0, "fine", "out"), (answer.Id, answer.Result.Code, answer.Result.Status, answer.Result.OutputText));
+        var reply = harness.Last.OfType<MonitorClientEffect.Replied>().Single();
+        Assert.Equal((7UL, 0, "fine", "out"), (reply.Id, reply.Result.Code, reply.Result.Status, reply.Result.OutputText));
         harness.Close(2).Pass(TimeSpan.FromSeconds(1)).Open(3);
         Assert.Empty(harness.Sent.OfType<MMonCommand>());
 
@@ -81,7 +81,7 @@ public sealed class SessionTests
         var harness = new MachineHarness().Step(new MonitorClientInput.Started());
         harness.Step(new MonitorClientInput.CommandGiven(1, Status, default, TimeSpan.FromSeconds(2)));
         harness.Close(1, CloseKind.ConnectionRefused).Pass(TimeSpan.FromSeconds(2));
-        var lost = harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result;
+        var lost = harness.Last.OfType<MonitorClientEffect.Replied>().Single().Result;
         Assert.Equal(-Errno.TimedOut, lost.Code);
         Assert.Contains("it broke", lost.Status, StringComparison.Ordinal);
 
@@ -90,7 +90,7 @@ public sealed class SessionTests
         harness.Pass(TimeSpan.FromSeconds(9));
 
         Assert.Contains(
-            "not responding", harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Status, StringComparison.Ordinal);
+            "not responding", harness.Last.OfType<MonitorClientEffect.Replied>().Single().Result.Status, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class SessionTests
         harness.Step(new MonitorClientInput.CommandGiven(2, Status, default, Later));
 
         harness.Step(new MonitorClientInput.CommandGiven(3, Status, default, Later));
-        Assert.Equal(-Errno.TryAgain, harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Code);
+        Assert.Equal(-Errno.TryAgain, harness.Last.OfType<MonitorClientEffect.Replied>().Single().Result.Code);
         harness.Step(new MonitorClientInput.Abandoned(1));
         harness.Step(new MonitorClientInput.CommandGiven(4, Status, default, Later));
 
@@ -130,7 +130,7 @@ public sealed class SessionTests
         Assert.Single(harness.Sent.OfType<MMonGetVersion>());
         harness.Receive(2, new MMonGetVersionReply(5, 30, 1));
 
-        Assert.Equal(new MonitorClientEffect.VersionAnswered(5, 30, 1), harness.Last.Single());
+        Assert.Equal(new MonitorClientEffect.VersionReceived(5, 30, 1), harness.Last.Single());
     }
 
     [Fact]
@@ -139,10 +139,10 @@ public sealed class SessionTests
         var harness = new MachineHarness().Connect();
         harness.Step(new MonitorClientInput.CommandGiven(1, Status, default, Later)).Step(new MonitorClientInput.Stopped());
 
-        Assert.Equal(-Errno.NotConnected, harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Code);
+        Assert.Equal(-Errno.NotConnected, harness.Last.OfType<MonitorClientEffect.Replied>().Single().Result.Code);
         Assert.Single(harness.Last.OfType<MonitorClientEffect.Close>());
         harness.Step(new MonitorClientInput.CommandGiven(2, Status, default, Later));
-        Assert.Equal(-Errno.NotConnected, harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Code);
+        Assert.Equal(-Errno.NotConnected, harness.Last.OfType<MonitorClientEffect.Replied>().Single().Result.Code);
     }
 
     [Fact]

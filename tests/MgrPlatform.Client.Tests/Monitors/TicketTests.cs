@@ -172,7 +172,7 @@ public sealed class TicketTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_planned_login_waits_a_bounded_time_for_a_pending_command_instead_of_sending_it_again(bool isAnswered)
+    public void A_planned_login_waits_a_bounded_time_for_a_pending_command_instead_of_sending_it_again(bool hasReply)
     {
         var harness = new MachineHarness(change: static options => options with { Services = EntityType.None });
         harness.Keys.AuthTicketLife = TimeSpan.FromSeconds(80);
@@ -180,7 +180,7 @@ public sealed class TicketTests
         harness.Connect().Step(new MonitorClientInput.CommandGiven(5, "{}", default, TimeSpan.MaxValue));
 
         Assert.Empty(harness.Pass(TimeSpan.FromSeconds(65)).Opens);
-        if (isAnswered)
+        if (hasReply)
         {
             harness.Receive(1, new Wire.Messages.Commands.MMonCommandAck(0, 0, "", ["{}"]), transactionId: 5);
         }

@@ -48,9 +48,9 @@ public sealed class AdminSocketClientTests : IDisposable
     [InlineData("{}\n", 0, "{}\n", "")]
     [InlineData("", 0, "", "")]
     [InlineData("ERROR: something\n", 0, "ERROR: something\n", "")]
-    public async Task A_real_daemon_s_error_line_becomes_a_code(string answer, int code, string output, string status)
+    public async Task A_real_daemon_s_error_line_becomes_a_code(string reply, int code, string output, string status)
     {
-        using var daemon = new OneAnswer(_folder.Socket, [0, 0, 0, (byte)answer.Length, .. Encoding.UTF8.GetBytes(answer)]);
+        using var daemon = new OneReply(_folder.Socket, [0, 0, 0, (byte)reply.Length, .. Encoding.UTF8.GetBytes(reply)]);
 
         var result = await SendAsync(new JsonObject { ["prefix"] = "x" });
 
@@ -63,9 +63,9 @@ public sealed class AdminSocketClientTests : IDisposable
     [InlineData(new byte[] { 0, 0, 0, 9, 1 }, "closed the connection before replying to 'x'")]
     [InlineData(new byte[] { 255, 0, 0, 0 }, "sent a reply of 4278190080 bytes; the limit is 268435456")]
     [InlineData(new byte[] { 0, 0, 0, 0, 0, 0, 0, 2, 123, 125 }, "sent a malformed reply")]
-    public async Task A_broken_answer_is_said_to_be_one(byte[] answer, string part)
+    public async Task A_broken_answer_is_said_to_be_one(byte[] reply, string part)
     {
-        using var daemon = new OneAnswer(_folder.Socket, answer);
+        using var daemon = new OneReply(_folder.Socket, reply);
 
         var error = await Assert.ThrowsAsync<IOException>(() => SendAsync(new JsonObject { ["prefix"] = "x" }));
 
@@ -88,7 +88,7 @@ public sealed class AdminSocketClientTests : IDisposable
             await new TaskCompletionSource().Task.WaitAsync(token);
             return CommandResult.Success("never");
         });
-        var client = new AdminSocketClient(_folder.Socket, new AdminSocketClientOptions { AnswerTime = TimeSpan.FromMilliseconds(100) });
+        var client = new AdminSocketClient(_folder.Socket, new AdminSocketClientOptions { ReplyTimeout = TimeSpan.FromMilliseconds(100) });
 
         var error = await Assert.ThrowsAsync<IOException>(
             () => client.SendAsync(new JsonObject { ["prefix"] = "x" }, default, TestContext.Current.CancellationToken));
@@ -123,27 +123,27 @@ public sealed class AdminSocketClientTests : IDisposable
     }
 
     /// <summary>A daemon that sends a fixed reply to its first client.</summary>
-    private sealed class OneAnswer : IDisposable
+    private sealed class OneReply : IDisposable
     {
         private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 
-        internal OneAnswer(string path, byte[] answer)
+        internal OneReply(string path, byte[] reply)
         {
             _listener.Bind(new UnixDomainSocketEndPoint(path));
             _listener.Listen();
-            Request = AnswerAsync(answer);
+            Request = ReplyAsync(reply);
         }
 
         internal Task<string> Request { get; }
 
         public void Dispose() => _listener.Dispose();
 
-        private async Task<string> AnswerAsync(byte[] answer)
+        private async Task<string> ReplyAsync(byte[] reply)
         {
             using var client = await _listener.AcceptAsync();
             var buffer = new byte[4096];
             var length = await client.ReceiveAsync(buffer);
-            await client.SendAsync(answer);
+            await client.SendAsync(reply);
             return Encoding.UTF8.GetString(buffer, 0, length);
         }
     }

@@ -40,11 +40,11 @@ public sealed class AdminSocketServerTests : IDisposable
     [InlineData("{\"prefix\":null}\0", "[42]ERROR: (22) Invalid argument\ninvalid json\n")]
     [InlineData("{\"prefix\":\"nosuch\",\"format\":5}\0", "[72]ERROR: (22) Invalid argument\ninvalid json, missing format and/or prefix\n")]
     [InlineData("{\"prefix\":5}\0", "[72]ERROR: (22) Invalid argument\ninvalid json, missing format and/or prefix\n")]
-    public async Task Answers_are_those_of_a_real_daemon(string request, string answer)
+    public async Task Answers_are_those_of_a_real_daemon(string request, string reply)
     {
         await using var server = Start(Unknown);
 
-        Assert.Equal(answer, await RawClient.AskAsync(_folder.Socket, request));
+        Assert.Equal(reply, await RawClient.AskAsync(_folder.Socket, request));
     }
 
     [Theory]
@@ -55,11 +55,11 @@ public sealed class AdminSocketServerTests : IDisposable
     [InlineData(22, "", "positive", "[8]positive")]
     [InlineData(-2, "", "i don't have pgid 9.0", "[59]ERROR: (2) No such file or directory\ni don't have pgid 9.0\n")]
     [InlineData(-22, "out", "said", "[37]ERROR: (22) Invalid argument\nsaid\nout")]
-    public async Task A_result_is_written_as_Ceph_writes_it(int code, string output, string status, string answer)
+    public async Task A_result_is_written_as_Ceph_writes_it(int code, string output, string status, string reply)
     {
         await using var server = Start((_, _) => Task.FromResult(new CommandResult(code, Encoding.UTF8.GetBytes(output), status)));
 
-        Assert.Equal(answer, await RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"x\"}\0"));
+        Assert.Equal(reply, await RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"x\"}\0"));
     }
 
     [Fact]
@@ -182,13 +182,13 @@ public sealed class AdminSocketServerTests : IDisposable
             await release.Task;
             return CommandResult.Success("done");
         });
-        var answer = RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"x\"}\0");
+        var reply = RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"x\"}\0");
         await started.Task.WaitAsync(Limit, TestContext.Current.CancellationToken);
 
         var stop = server.StopAsync();
         release.SetResult();
 
-        Assert.Equal("[4]done", await answer);
+        Assert.Equal("[4]done", await reply);
         await stop.WaitAsync(Limit, TestContext.Current.CancellationToken);
         Assert.Equal(0, server.ConnectionCount);
     }
@@ -203,12 +203,12 @@ public sealed class AdminSocketServerTests : IDisposable
             await new TaskCompletionSource().Task.WaitAsync(token);
             return CommandResult.Success("never");
         }, options => options with { StopTime = TimeSpan.FromMilliseconds(50) });
-        var answer = RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"x\"}\0");
+        var reply = RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"x\"}\0");
         await started.Task.WaitAsync(Limit, TestContext.Current.CancellationToken);
 
         await server.StopAsync().WaitAsync(Limit, TestContext.Current.CancellationToken);
 
-        Assert.Contains("ERROR: (125) Operation canceled\nthe manager is stopping", await answer, StringComparison.Ordinal);
+        Assert.Contains("ERROR: (125) Operation canceled\nthe manager is stopping", await reply, StringComparison.Ordinal);
     }
 
     private static Task<CommandResult> Unknown(CommandRequest request, CancellationToken cancellationToken) =>

@@ -16,14 +16,14 @@ public sealed class HostileClientTests : IDisposable
         await using var server = Start(new() { Path = _folder.Socket, RequestTime = TimeSpan.FromMilliseconds(300) });
         using var client = RawClient.Connect(_folder.Socket);
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        var answer = client.ReadAsync();
-        while (!answer.IsCompleted && await client.SendAsync([(byte)'{']))
+        var reply = client.ReadAsync();
+        while (!reply.IsCompleted && await client.SendAsync([(byte)'{']))
         {
             await tick.WaitForNextTickAsync(TestContext.Current.CancellationToken);
         }
 
         Assert.Contains(
-            "ERROR: (110) Connection timed out\nthe request did not arrive within 0.3 s", await answer, StringComparison.Ordinal);
+            "ERROR: (110) Connection timed out\nthe request did not arrive within 0.3 s", await reply, StringComparison.Ordinal);
         await AwaitNoConnectionsAsync(server);
     }
 
@@ -77,8 +77,8 @@ public sealed class HostileClientTests : IDisposable
     [Fact]
     public async Task A_client_that_never_reads_is_dropped()
     {
-        var answer = CommandResult.Success(new string('x', 8 * 1024 * 1024));
-        await using var server = Start(new() { Path = _folder.Socket, AnswerTime = TimeSpan.FromMilliseconds(300) }, answer);
+        var reply = CommandResult.Success(new string('x', 8 * 1024 * 1024));
+        await using var server = Start(new() { Path = _folder.Socket, ReplyTimeout = TimeSpan.FromMilliseconds(300) }, reply);
         using var client = RawClient.Connect(_folder.Socket);
 
         await client.SendAsync("{\"prefix\":\"x\"}\0");
@@ -132,9 +132,9 @@ public sealed class HostileClientTests : IDisposable
     {
         await using var server = Start(new() { Path = _folder.Socket });
 
-        var answer = await RawClient.AskAsync(_folder.Socket, "{\"prefix\":" + new string('[', 100_000) + "\0");
+        var reply = await RawClient.AskAsync(_folder.Socket, "{\"prefix\":" + new string('[', 100_000) + "\0");
 
-        Assert.Equal("[42]ERROR: (22) Invalid argument\ninvalid json\n", answer);
+        Assert.Equal("[42]ERROR: (22) Invalid argument\ninvalid json\n", reply);
     }
 
     private static Task AwaitNoConnectionsAsync(AdminSocketServer server) => AwaitConnectionsAsync(server, 0);
@@ -149,12 +149,12 @@ public sealed class HostileClientTests : IDisposable
         }
     }
 
-    private static AdminSocketServer Start(AdminSocketOptions options, CommandResult? answer = null)
+    private static AdminSocketServer Start(AdminSocketOptions options, CommandResult? reply = null)
     {
         var server = new AdminSocketServer(
             options,
             () => CommandTable.Empty,
-            (_, _) => Task.FromResult(answer ?? CommandResult.Success("ok")),
+            (_, _) => Task.FromResult(reply ?? CommandResult.Success("ok")),
             NullLogger<AdminSocketServer>.Instance);
         server.Start();
         return server;

@@ -67,9 +67,9 @@ public sealed class OfficialDaemonCommandTests : IDisposable
             return CommandResult.Success(request.Command["fs"]!.GetValue<string>());
         });
 
-        var answers = await Task.WhenAll(Enumerable.Range(0, 4).Select(i => RunAsync($"fs status fs{i}")));
+        var replies = await Task.WhenAll(Enumerable.Range(0, 4).Select(i => RunAsync($"fs status fs{i}")));
 
-        Assert.Equal(["fs0", "fs1", "fs2", "fs3"], answers.Select(answer => answer.Output.Trim()));
+        Assert.Equal(["fs0", "fs1", "fs2", "fs3"], replies.Select(reply => reply.Output.Trim()));
     }
 
     private static void Require()

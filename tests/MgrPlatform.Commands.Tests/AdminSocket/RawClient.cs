@@ -43,13 +43,13 @@ internal sealed class RawClient : IDisposable
     internal async Task<string> ReadAsync()
     {
         using var limit = new CancellationTokenSource(Limit);
-        var answer = new MemoryStream();
+        var reply = new MemoryStream();
         var buffer = new byte[65536];
         try
         {
             for (int received; (received = await _socket.ReceiveAsync(buffer, limit.Token)) > 0;)
             {
-                answer.Write(buffer, 0, received);
+                reply.Write(buffer, 0, received);
             }
         }
         catch (SocketException)
@@ -57,7 +57,7 @@ internal sealed class RawClient : IDisposable
             // Closed with some of the request unread.
         }
 
-        var bytes = answer.ToArray();
+        var bytes = reply.ToArray();
         return bytes.Length < 4 ? "" : $"[{Convert.ToInt32(Convert.ToHexString(bytes[..4]), 16)}]{Encoding.UTF8.GetString(bytes[4..])}";
     }
 

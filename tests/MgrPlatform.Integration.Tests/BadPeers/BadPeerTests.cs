@@ -106,8 +106,8 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
             for (var i = 0; i < 50; i++)
             {
                 attempt.Connection.Send(new MMonCommand(0, Guid.NewGuid(), ["{\"prefix\":\"config-key rm\",\"key\":\"honest\"}"]));
-                var answer = await attempt.NextAsync<MMonCommandAck>();
-                Assert.Equal((NotPermitted, "wrong fsid"), (answer.Result, answer.Status));
+                var reply = await attempt.NextAsync<MMonCommandAck>();
+                Assert.Equal((NotPermitted, "wrong fsid"), (reply.Result, reply.Status));
             }
         })).ToString());
     }

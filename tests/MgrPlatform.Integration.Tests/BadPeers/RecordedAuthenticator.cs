@@ -12,18 +12,18 @@ internal sealed class RecordedAuthenticator(IClientAuthenticator inner) : IClien
 
     public byte[] Begin() => Keep(inner.Begin());
 
-    public ClientAuthAnswer Continue(byte[] payload)
+    public ClientAuthReply Continue(byte[] payload)
     {
-        var answer = inner.Continue(payload);
-        if (answer is ClientAuthAnswer.Send send)
+        var reply = inner.Continue(payload);
+        if (reply is ClientAuthReply.Send send)
         {
             Keep(send.Payload);
         }
 
-        return answer;
+        return reply;
     }
 
-    public ClientAuthAnswer Finish(AuthDone done) => inner.Finish(done);
+    public ClientAuthReply Finish(AuthDone done) => inner.Finish(done);
 
     /// <summary>Says the same once more, whatever it is asked.</summary>
     public IClientAuthenticator Again() => new Replay(Method, _said);
@@ -42,10 +42,10 @@ internal sealed class RecordedAuthenticator(IClientAuthenticator inner) : IClien
 
         public byte[] Begin() => said[0];
 
-        public ClientAuthAnswer Continue(byte[] payload) => _next < said.Count
-            ? new ClientAuthAnswer.Send(said[_next++])
-            : new ClientAuthAnswer.Failed("there is no more on the record");
+        public ClientAuthReply Continue(byte[] payload) => _next < said.Count
+            ? new ClientAuthReply.Send(said[_next++])
+            : new ClientAuthReply.Failed("there is no more on the record");
 
-        public ClientAuthAnswer Finish(AuthDone done) => new ClientAuthAnswer.Failed("it was let in with what another one had said");
+        public ClientAuthReply Finish(AuthDone done) => new ClientAuthReply.Failed("it was let in with what another one had said");
     }
 }

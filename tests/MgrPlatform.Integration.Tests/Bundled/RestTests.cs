@@ -43,7 +43,7 @@ public sealed class RestTests
 
         await cluster.AskAsync("module reload rest");
         await cluster.UntilTextAsync("module logs rest", "run 1 exited"); // Until then the old code may respond.
-        osds = await Eventually.SeeAsync(() => GetAsync(client, "/api/v2/cluster/osd"), answer => answer.ValueKind == JsonValueKind.Array,
+        osds = await Eventually.SeeAsync(() => GetAsync(client, "/api/v2/cluster/osd"), reply => reply.ValueKind == JsonValueKind.Array,
             "the reloaded module answers on the same port", TestContext.Current.CancellationToken);
         Assert.Equal(3, osds.GetArrayLength());
         Assert.Equal(address, await UntilServiceAsync(cluster, address.Port));
@@ -133,8 +133,8 @@ public sealed class RestTests
     {
         try
         {
-            using var answer = await client.GetAsync(path, TestContext.Current.CancellationToken);
-            return answer.StatusCode;
+            using var reply = await client.GetAsync(path, TestContext.Current.CancellationToken);
+            return reply.StatusCode;
         }
         catch (HttpRequestException)
         {
@@ -147,9 +147,9 @@ public sealed class RestTests
     {
         try
         {
-            using var answer = await client.GetAsync(path, TestContext.Current.CancellationToken);
-            var text = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
-            Assert.True(answer.IsSuccessStatusCode, $"{path}: {answer.StatusCode} {text}");
+            using var reply = await client.GetAsync(path, TestContext.Current.CancellationToken);
+            var text = await reply.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+            Assert.True(reply.IsSuccessStatusCode, $"{path}: {reply.StatusCode} {text}");
             return JsonElement.Parse(text);
         }
         catch (HttpRequestException)

@@ -31,11 +31,11 @@ public sealed class CephsOwnModulesTests
         await using var cluster = await StartAsync("iostat");
         await cluster.EnableAsync("iostat");
 
-        var answer = await cluster.SayAsync("iostat --width 80 --print_header");
+        var reply = await cluster.SayAsync("iostat --width 80 --print_header");
 
-        Assert.True(answer.IsSuccess, answer.Status);
-        Assert.Matches(@"Read\s+\|\s+Write\s+\|\s+Total\s+\|\s+Read IOPS\s+\|\s+Write IOPS\s+\|\s+Total IOPS", answer.OutputText);
-        Assert.Matches(@"\d+ [kMGi]*B/s", answer.OutputText);
+        Assert.True(reply.IsSuccess, reply.Status);
+        Assert.Matches(@"Read\s+\|\s+Write\s+\|\s+Total\s+\|\s+Read IOPS\s+\|\s+Write IOPS\s+\|\s+Total IOPS", reply.OutputText);
+        Assert.Matches(@"\d+ [kMGi]*B/s", reply.OutputText);
         var once = await cluster.MgrpCephAsync("-p", "0", "iostat");
         Assert.True(once.ExitCode == 0, once.Everything);
         Assert.Contains("B/s", once.Output, StringComparison.Ordinal);

@@ -158,7 +158,7 @@ internal sealed class MonitorProcesses : IAsyncDisposable
         await using var client = await ConnectAsync();
         await Eventually.SeeAsync(
             async () => await client.AskAsync("quorum_status", Token),
-            answer => answer.Code == 0 && JsonDocument.Parse(answer.Text).RootElement.GetProperty("quorum_names").EnumerateArray()
+            reply => reply.Code == 0 && JsonDocument.Parse(reply.Text).RootElement.GetProperty("quorum_names").EnumerateArray()
                 .Select(static name => name.GetString()!).Order(StringComparer.Ordinal)
                 .SequenceEqual(names.Order(StringComparer.Ordinal)),
             $"the quorum is {string.Join(", ", names)}; the monitors say\n{Log}",

@@ -19,7 +19,7 @@ public sealed class BundledModulesTests
                 "prometheus dotnet Disabled", "rebalance dotnet Disabled", "rest dotnet Running", "webhook javascript Running",
             ],
             cluster.Dev.Managers.Modules.Select(module => $"{module.Name} {module.Kind} {module.State}"));
-        await AssertAnswersAsync(cluster, "fs status", "webhook ls", "auth_key_list", "status", "osd tree");
+        await AssertRepliesAsync(cluster, "fs status", "webhook ls", "auth_key_list", "status", "osd tree");
 
         // The options of a .NET module are known although it has never been enabled.
         await cluster.SetOptionAsync("prometheus", "server_port", 9284);
@@ -47,7 +47,7 @@ public sealed class BundledModulesTests
         await cluster.AskAsync("mgr module enable greeter_js --force");
         await cluster.UntilAsync("greeter_js", static status => status.State == ModuleState.Unsupported, "refused");
         await AssertUnsupportedAsync(cluster, "greeter_js", "/nowhere/node", "Node");
-        await AssertAnswersAsync(cluster, "fs status", "auth_key_list", "status");
+        await AssertRepliesAsync(cluster, "fs status", "auth_key_list", "status");
     }
 
     [Fact]
@@ -56,10 +56,10 @@ public sealed class BundledModulesTests
         await using var cluster = await TestCluster.StartAsync(options => options with { Python = "/nowhere/python3" });
 
         await AssertUnsupportedAsync(cluster, "fsstatus", "/nowhere/python3", "Python");
-        await AssertAnswersAsync(cluster, "webhook ls", "auth_key_list", "status");
+        await AssertRepliesAsync(cluster, "webhook ls", "auth_key_list", "status");
     }
 
-    private static async Task AssertAnswersAsync(TestCluster cluster, params string[] commands)
+    private static async Task AssertRepliesAsync(TestCluster cluster, params string[] commands)
     {
         foreach (var words in commands)
         {

@@ -26,9 +26,9 @@ public sealed class DisturbanceTests
         await cluster.KillAsync("mon.a", Token);
         var more = Enumerable.Range(40, 10).Select(i => SetAsync(client, i)).ToArray();
         await cluster.StartDaemonAsync("mon.a", Token);
-        var answers = await Task.WhenAll([.. writes, .. more]);
+        var replies = await Task.WhenAll([.. writes, .. more]);
 
-        Assert.All(answers, static answer => Assert.Equal(0, answer.Code));
+        Assert.All(replies, static reply => Assert.Equal(0, reply.Code));
         Assert.Equal(globalId, client.Monitors.GlobalId);
         Assert.Equal("49", await cluster.AskAsync("config-key get client/n49", Token));
     }
@@ -55,7 +55,7 @@ public sealed class DisturbanceTests
         {
             var writes = Enumerable.Range(0, 10).Select(i => SetAsync(client, i)).ToArray();
             await cluster.KillAsync($"mon.{monitor}", Token);
-            Assert.All(await Task.WhenAll(writes), static answer => Assert.Equal(0, answer.Code));
+            Assert.All(await Task.WhenAll(writes), static reply => Assert.Equal(0, reply.Code));
             await cluster.StartDaemonAsync($"mon.{monitor}", Token);
             await cluster.UntilCleanAsync(Token);
         }
@@ -73,7 +73,7 @@ public sealed class DisturbanceTests
         await using var client = await RealClient.ConnectAsync(cluster);
         await cluster.KillAsync("mon.a", Token);
 
-        var answer = await client.Monitors.CommandAsync("{\"prefix\":\"status\"}", default, TimeSpan.FromSeconds(2), Token)
+        var reply = await client.Monitors.CommandAsync("{\"prefix\":\"status\"}", default, TimeSpan.FromSeconds(2), Token)
             .WaitAsync(RealClient.Limit, Token);
         var late = await Assert.ThrowsAsync<ClientException>(() => ClusterClient.ConnectAsync(
             RealClient.ConfigurationOf(cluster),
@@ -81,7 +81,7 @@ public sealed class DisturbanceTests
             Microsoft.Extensions.Logging.Abstractions.NullLoggerFactory.Instance,
             Token));
 
-        Assert.Equal(-Errno.TimedOut, answer.Code);
+        Assert.Equal(-Errno.TimedOut, reply.Code);
         Assert.Equal(Errno.TimedOut, late.Errno);
     }
 
@@ -157,13 +157,13 @@ public sealed class DisturbanceTests
 
         async Task AskAllAsync()
         {
-            CommandResult[] answers =
+            CommandResult[] replies =
             [
                 await client.Monitors.CommandAsync("{\"prefix\":\"status\"}", default, RealClient.Limit, Token),
                 await client.Manager.CommandAsync("{\"prefix\":\"pg ls\"}", default, RealClient.Limit, Token),
                 await client.Daemons.TellOsdAsync(0, "{\"prefix\":\"version\"}", default, RealClient.Limit, Token),
             ];
-            failures.AddRange(answers.Where(static answer => answer.Code != 0));
+            failures.AddRange(replies.Where(static reply => reply.Code != 0));
         }
     }
 

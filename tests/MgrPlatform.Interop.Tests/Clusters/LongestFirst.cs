@@ -14,7 +14,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     [
         nameof(Manager.Trouble.TroubleTests), nameof(Commands.OneMonitorCommandTests), nameof(Manager.TakeoverTests),
         nameof(Manager.MainLinesTests), nameof(Clients.DisturbanceTests), nameof(Monitors.RealWorkTests),
-        PacificCollection.Name, nameof(Manager.OwnAnswerTests), nameof(Monitors.LifeOnOurMonitorsTests),
+        PacificCollection.Name, nameof(Manager.BuiltInReplyTests), nameof(Monitors.LifeOnOurMonitorsTests),
         nameof(Monitors.SnapshotsOnOurMonitorsTests), nameof(Clients.MapTests), nameof(Manager.Documents.DocumentTests),
     ];
 

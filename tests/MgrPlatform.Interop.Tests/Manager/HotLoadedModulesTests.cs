@@ -88,16 +88,16 @@ public sealed class HotLoadedModulesTests
 
         var script = await CephRun.RunAsync(new("/usr/bin/python3", ["-c", Caller, conf]), default, Token);
         Assert.True(script.ExitCode == 0, script.Everything);
-        var answers = JsonDocument.Parse(script.Text).RootElement.EnumerateArray()
-            .Select(static answer => (Code: answer[0].GetInt32(), Output: answer[1].GetString()!, Status: answer[2].GetString()!))
+        var replies = JsonDocument.Parse(script.Text).RootElement.EnumerateArray()
+            .Select(static reply => (Code: reply[0].GetInt32(), Output: reply[1].GetString()!, Status: reply[2].GetString()!))
             .ToArray();
         string[] greetings = ["v1 hello world", "v1 hello world", "v1 hello Ada", "v1 hello Ada"];
         Assert.Equal(
             Languages.SelectMany(_ => greetings.Select(static text => (0, text, ""))),
-            answers[..^2].Select(static answer => (answer.Code, answer.Output.TrimEnd('\n'), answer.Status)));
-        Assert.Equal(-22, answers[^2].Code); // As in Ceph, whatever a command throws; the reason is in the status.
-        Assert.Contains("mon_map", answers[^2].Status, StringComparison.Ordinal);
-        Assert.Equal(-22, answers[^1].Code);
+            replies[..^2].Select(static reply => (reply.Code, reply.Output.TrimEnd('\n'), reply.Status)));
+        Assert.Equal(-22, replies[^2].Code); // As in Ceph, whatever a command throws; the reason is in the status.
+        Assert.Contains("mon_map", replies[^2].Status, StringComparison.Ordinal);
+        Assert.Equal(-22, replies[^1].Code);
     }
 
     /// <summary>Repeats words until they succeed: a module that was only just put there is not known yet.</summary>

@@ -67,7 +67,7 @@ public sealed class MainLinesTests
             "our manager shows what ceph-mgr showed",
             Token);
 
-        await AnswerLibradosAsync(cluster);
+        await ReplyToLibradosAsync(cluster);
         await LoseAnOsdAsync(cluster);
         await cluster.AskAsync("mgr fail y", Token);
         await Eventually.SeeAsync(
@@ -83,7 +83,7 @@ public sealed class MainLinesTests
         await UntilReadyAsync(cluster);
     }
 
-    private static async Task AnswerLibradosAsync(RealCluster cluster)
+    private static async Task ReplyToLibradosAsync(RealCluster cluster)
     {
         var run = await CephRun.RunAsync(
             cluster.Inside(

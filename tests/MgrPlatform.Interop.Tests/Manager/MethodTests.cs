@@ -68,13 +68,13 @@ public sealed class MethodTests
 
     private static async Task<Dictionary<string, string>> OfActiveAsync(RealCluster cluster)
     {
-        var answers = Read((await cluster.UntilDoneAsync("methods", Token)).Text);
+        var replies = Read((await cluster.UntilDoneAsync("methods", Token)).Text);
         foreach (var words in (string[])["device ls", "device info disk"])
         {
-            answers[words] = await cluster.AskAsync(words, Token);
+            replies[words] = await cluster.AskAsync(words, Token);
         }
 
-        return answers;
+        return replies;
     }
 
     private static async Task<Dictionary<string, string>> OfStandbyAsync(RealCluster cluster, string manager)
@@ -85,5 +85,5 @@ public sealed class MethodTests
     }
 
     private static Dictionary<string, string> Read(string json) =>
-        JsonElement.Parse(json).EnumerateObject().ToDictionary(static answer => answer.Name, static answer => answer.Value.ToString());
+        JsonElement.Parse(json).EnumerateObject().ToDictionary(static reply => reply.Name, static reply => reply.Value.ToString());
 }

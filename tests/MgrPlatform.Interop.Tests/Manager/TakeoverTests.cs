@@ -57,7 +57,7 @@ public sealed class TakeoverTests
 
         Assert.Contains("mgr: y(active", await cluster.AskAsync("-s", Token), StringComparison.Ordinal);
         Assert.Equal(Pgs(before["pg stat"]), Pgs(after["pg stat"]));
-        await ModulesAnswerAsync(cluster, ours);
+        await ModulesReplyAsync(cluster, ours);
     }
 
     [Fact]
@@ -131,7 +131,7 @@ public sealed class TakeoverTests
         Assert.DoesNotContain("is no longer active", ours.Log, StringComparison.Ordinal);
     }
 
-    private static async Task ModulesAnswerAsync(RealCluster cluster, ManagerProcess ours)
+    private static async Task ModulesReplyAsync(RealCluster cluster, ManagerProcess ours)
     {
         await cluster.AskAsync("config set mgr mgr/rest/server_port 0 --force", Token); // Other clusters run beside this one.
         foreach (var module in new[] { "fsstatus", "webhook", "rest" })
@@ -192,20 +192,20 @@ public sealed class TakeoverTests
     /// <summary>A group may be scrubbed at any moment, and has another state for as long.</summary>
     private static Task<Dictionary<string, string>> AskWhileCleanAsync(RealCluster cluster) => Eventually.SeeAsync(
         () => AskAllAsync(cluster),
-        static answers => Summary(answers["pg stat"]).GetProperty("num_pg_by_state").EnumerateArray()
+        static replies => Summary(replies["pg stat"]).GetProperty("num_pg_by_state").EnumerateArray()
             .All(static state => state.GetProperty("name").ValueEquals("active+clean")),
         "all groups are clean",
         Token);
 
     private static async Task<Dictionary<string, string>> AskAllAsync(RealCluster cluster)
     {
-        Dictionary<string, string> answers = [];
+        Dictionary<string, string> replies = [];
         foreach (var words in Compared)
         {
-            answers[words] = await cluster.AskAsync($"{words} -f json", Token);
+            replies[words] = await cluster.AskAsync($"{words} -f json", Token);
         }
 
-        return answers;
+        return replies;
     }
 
     private static Task<string> ActiveAsync(RealCluster cluster, string active, string standby) => Eventually.SeeAsync(

@@ -17,7 +17,7 @@ public sealed class TravellingModuleTests : IAsyncDisposable
     private const int Ballast = 6 << 20;
 
     private readonly Dictionary<string, ManagerProcess> _managers = [];
-    private readonly ConcurrentQueue<string> _answers = []; // Without repetitions.
+    private readonly ConcurrentQueue<string> _replies = []; // Without repetitions.
     private RealCluster? _cluster;
     private ClusterClient? _client;
 
@@ -98,16 +98,16 @@ public sealed class TravellingModuleTests : IAsyncDisposable
 
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         var asking = AskAsync(timer);
-        await UntilAnsweredAsync("absent"); // A new manager holds an unknown command until it knows all of its modules.
+        await UntilRepliedAsync("absent"); // A new manager holds an unknown command until it knows all of its modules.
         await StepAsync($"module install -i {Package("1.0.0")}", kills);
         Assert.Equal("1.0.0", (await Cluster.AskAsync("hello", Token)).Trim());
-        await UntilAnsweredAsync("1.0.0");
+        await UntilRepliedAsync("1.0.0");
         await StepAsync($"module upgrade hello -i {Package("2.0.0")} --watch-seconds 1", kills);
         await UntilAllHaveAsync("2.0.0");
-        await UntilAnsweredAsync("2.0.0");
+        await UntilRepliedAsync("2.0.0");
         await StepAsync("module rollback hello", kills);
         await UntilAllHaveAsync("1.0.0");
-        await UntilAnsweredAsync("1.0.0");
+        await UntilRepliedAsync("1.0.0");
 
         foreach (var manager in _managers.Values.OrderBy(manager => manager.Name == Client.Monitors.Maps.MgrMap!.ActiveName).ToList())
         {
@@ -125,10 +125,10 @@ public sealed class TravellingModuleTests : IAsyncDisposable
             "no manager has a package",
             Token);
         Assert.DoesNotContain("hello", await Cluster.AskAsync("module ls", Token), StringComparison.Ordinal);
-        await UntilAnsweredAsync("absent");
+        await UntilRepliedAsync("absent");
         timer.Dispose();
         await asking;
-        Assert.Equal("absent, 1.0.0, 2.0.0, 1.0.0, absent", string.Join(", ", _answers));
+        Assert.Equal("absent, 1.0.0, 2.0.0, 1.0.0, absent", string.Join(", ", _replies));
         Assert.DoesNotContain(kills ? "modules/hello" : "mgrp/packages", await KeysAsync(), StringComparison.Ordinal);
     }
 
@@ -148,19 +148,19 @@ public sealed class TravellingModuleTests : IAsyncDisposable
     {
         while (await timer.WaitForNextTickAsync(Token))
         {
-            var answer = await Client.Manager.CommandAsync("""{"prefix":"hello"}""", default, Eventually.Limit, Token);
-            var text = answer.IsSuccess ? answer.OutputText
-                : -answer.Code is Errno.Invalid or Errno.NotSupported ? "absent"
-                : answer.Status;
-            if (text != _answers.LastOrDefault())
+            var reply = await Client.Manager.CommandAsync("""{"prefix":"hello"}""", default, Eventually.Limit, Token);
+            var text = reply.IsSuccess ? reply.OutputText
+                : -reply.Code is Errno.Invalid or Errno.NotSupported ? "absent"
+                : reply.Status;
+            if (text != _replies.LastOrDefault())
             {
-                _answers.Enqueue(text);
+                _replies.Enqueue(text);
             }
         }
     }
 
-    private Task<string?> UntilAnsweredAsync(string expected) =>
-        Eventually.SeeAsync(_answers.LastOrDefault, last => last == expected, $"the client's last reply is '{expected}'", Token);
+    private Task<string?> UntilRepliedAsync(string expected) =>
+        Eventually.SeeAsync(_replies.LastOrDefault, last => last == expected, $"the client's last reply is '{expected}'", Token);
 
     /// <summary>The active manager is killed when the step's first write shows: amid an upload, or between commit and sweep.</summary>
     private async Task StepAsync(string words, bool kills)

@@ -71,11 +71,11 @@ public sealed class UnequalManagersTests
             "MGR_CEPH_MODULES_MISSING: mgr.y is running without Ceph's modules balancer, crash.*\n"
                 + ".*install the package ceph-mgr-modules-core",
             await cluster.AskAsync("health", "detail"));
-        var answer = await cluster.CephAsync(["osd", "slow", "ls"]);
-        Assert.Equal(95, answer.ExitCode);
+        var reply = await cluster.CephAsync(["osd", "slow", "ls"]);
+        Assert.Equal(95, reply.ExitCode);
         Assert.Contains(
             "no module on mgr.y has the command 'osd slow ls'. Enabled but missing: slowosds.",
-            answer.Everything,
+            reply.Everything,
             StringComparison.Ordinal);
     }
 

@@ -107,5 +107,5 @@ public sealed class PgsOnOurMonitorsTests
         }
     }
 
-    private static int PgCountOf(string answer) => JsonDocument.Parse(answer).RootElement.GetProperty("pg_num").GetInt32();
+    private static int PgCountOf(string reply) => JsonDocument.Parse(reply).RootElement.GetProperty("pg_num").GetInt32();
 }

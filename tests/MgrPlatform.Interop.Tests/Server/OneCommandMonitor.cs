@@ -112,7 +112,7 @@ internal sealed class OneCommandMonitor : IPeerHandler, IAsyncDisposable
                 subscribe.Wanted.Keys.ToList().ForEach(name => SendMap(connection, name));
                 break;
             case MMonCommand command:
-                connection.Send(Answer(command), transaction);
+                connection.Send(Reply(command), transaction);
                 break;
             case MMonGetVersion version:
                 connection.Send(new MMonGetVersionReply(version.Handle, 1, 1));
@@ -182,7 +182,7 @@ internal sealed class OneCommandMonitor : IPeerHandler, IAsyncDisposable
         }
     }
 
-    private static MMonCommandAck Answer(MMonCommand command)
+    private static MMonCommandAck Reply(MMonCommand command)
     {
         using var words = JsonDocument.Parse(command.Command[0]);
         var (result, status, output) = words.RootElement.GetProperty("prefix").GetString() switch

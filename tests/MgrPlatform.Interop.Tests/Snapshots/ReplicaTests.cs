@@ -39,10 +39,10 @@ public sealed partial class ReplicaTests
         await using var replica = await DevPrompt.StartAsync(start, Token);
         Func<string, Task<string>> askReplica = command => AskAsync(folder, command);
 
-        foreach (var (command, answer) in Commands.Zip(expected))
+        foreach (var (command, reply) in Commands.Zip(expected))
         {
             var actual = Normalize(command, await askReplica(command));
-            Assert.True(answer == actual, $"{command} in the source:\n{answer}\nin the replica:\n{actual}\n{replica.Printed}");
+            Assert.True(reply == actual, $"{command} in the source:\n{reply}\nin the replica:\n{actual}\n{replica.Printed}");
         }
 
         Assert.NotEqual(await askSource("fsid"), await askReplica("fsid"));
@@ -91,10 +91,10 @@ public sealed partial class ReplicaTests
     }
 
     /// <summary>Repeats until the source gives the same answers before and after the snapshot.</summary>
-    private static async Task<(string Path, string[] Answers)> TakeQuietSnapshotAsync(SourceCluster source, Func<string, Task<string>> ask)
+    private static async Task<(string Path, string[] Replies)> TakeQuietSnapshotAsync(SourceCluster source, Func<string, Task<string>> ask)
     {
         var before = await ReadAllAsync();
-        var (path, answers, _) = await Eventually.SeeAsync(
+        var (path, replies, _) = await Eventually.SeeAsync(
             async () =>
             {
                 var file = await source.SnapshotAsync();
@@ -106,7 +106,7 @@ public sealed partial class ReplicaTests
             static attempt => attempt.isQuiet,
             "the source cluster is quiet",
             Token);
-        return (path, answers);
+        return (path, replies);
 
         Task<string[]> ReadAllAsync() => Task.WhenAll(Commands.Select(async command => Normalize(command, await ask(command))));
     }
@@ -157,14 +157,14 @@ public sealed partial class ReplicaTests
     }
 
     /// <summary>Removes what changes in an idle cluster, and what the balancer of 20.2 prints after the score.</summary>
-    private static string Normalize(string command, string answer)
+    private static string Normalize(string command, string reply)
     {
         if (command != "pg ls")
         {
-            return command == "balancer eval" ? answer.Split('\n')[0] : answer;
+            return command == "balancer eval" ? reply.Split('\n')[0] : reply;
         }
 
-        var rows = answer.Split('\n').Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToList();
+        var rows = reply.Split('\n').Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToList();
         int[] changing = [Array.IndexOf(rows[0], "SINCE"), Array.IndexOf(rows[0], "REPORTED")];
         return string.Join('\n', rows.Select(row => string.Join(' ', row.Where((_, column) => !changing.Contains(column)))));
     }

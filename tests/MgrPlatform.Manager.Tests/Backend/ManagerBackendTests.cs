@@ -58,7 +58,7 @@ public sealed class ManagerBackendTests
     [Fact]
     public async Task What_the_monitors_refuse_is_not_believed_and_fails_with_their_reason()
     {
-        _sender.Answer = CommandResult.Failure(Errno.Invalid, "unrecognized config option 'mgr/hello/nope'");
+        _sender.Reply = CommandResult.Failure(Errno.Invalid, "unrecognized config option 'mgr/hello/nope'");
 
         var error = await Assert.ThrowsAsync<ModuleCallException>(
             () => _backend.SetOptionAsync("mgr/hello/nope", "1", TestContext.Current.CancellationToken));

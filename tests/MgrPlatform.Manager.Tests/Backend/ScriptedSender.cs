@@ -12,7 +12,7 @@ internal sealed class ScriptedSender : ICommandSender
 
     public List<ClusterLogEntry> Logged { get; } = [];
 
-    public CommandResult Answer { get; set; } = CommandResult.Success("");
+    public CommandResult Reply { get; set; } = CommandResult.Success("");
 
     /// <summary>What the monitors do before they reply.</summary>
     public Action? BeforeReply { get; set; }
@@ -22,7 +22,7 @@ internal sealed class ScriptedSender : ICommandSender
     {
         Sent.Add((target, command.ToJsonString()));
         BeforeReply?.Invoke();
-        return Task.FromResult(Answer);
+        return Task.FromResult(Reply);
     }
 
     public void Log(ClusterLogEntry entry) => Logged.Add(entry);

@@ -26,7 +26,7 @@ public sealed partial class CommandPageTests
         var named = Rows().Matches(Page).SelectMany(static row => Names(row.Groups[1].Value));
 
         Assert.Equal(Real.Append("osd ok-to-upgrade").Order(StringComparer.Ordinal), named.Order(StringComparer.Ordinal));
-        Assert.All(named, static prefix => Assert.True(OwnCommands.Has(prefix), prefix));
+        Assert.All(named, static prefix => Assert.True(BuiltInCommands.Has(prefix), prefix));
     }
 
     private static IEnumerable<string> Names(string text) => Code().Matches(text).Select(static name => name.Groups[1].Value);

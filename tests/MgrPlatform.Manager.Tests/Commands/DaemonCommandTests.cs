@@ -20,7 +20,7 @@ public sealed class DaemonCommandTests
         Daemon("mon", "a", "sda=ACME_1", "sda=/dev/disk/1"),
     ];
 
-    private static readonly OwnContext Context = new(PgMapSnapshot.Empty, default)
+    private static readonly BuiltInContext Context = new(PgMapSnapshot.Empty, default)
     {
         FindDaemon = static key => Array.Find(Daemons, daemon => daemon.Key == key),
         Devices = static () => DeviceList.Index(Daemons, ImmutableDictionary<string, string>.Empty),
@@ -67,29 +67,29 @@ public sealed class DaemonCommandTests
     public void A_scrub_is_a_message_to_the_OSD_that_leads()
     {
         var scene = PgScene.Load("acts");
-        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
+        var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);
         var (id, stat) = scene.Image.Pgs.First(static pair => pair.Key.Pool == 5); // The erasure-coded one.
 
-        var answer = OwnCommands.Answer(new JsonObject { ["prefix"] = "pg deep-scrub", ["pgid"] = id.ToString() }, context)!;
+        var reply = BuiltInCommands.Reply(new JsonObject { ["prefix"] = "pg deep-scrub", ["pgid"] = id.ToString() }, context)!;
 
-        var send = Assert.IsType<OwnEffect.Send>(Assert.Single(answer.Effects));
+        var send = Assert.IsType<BuiltInEffect.Send>(Assert.Single(reply.Effects));
         var scrub = Assert.IsType<MOSDScrub2>(send.Message);
         Assert.Equal(stat.ActingPrimary, send.Osd);
         Assert.Equal((true, false), (scrub.Deep, scrub.Repair));
         var group = Assert.Single(scrub.Pgs);
         Assert.Equal((id, (sbyte)stat.Acting.ToList().IndexOf(stat.ActingPrimary)), (group.Pg, group.Shard));
-        Assert.Equal($"instructing pg {id}s{group.Shard} on osd.{send.Osd} to deep-scrub", answer.Result!.Status);
+        Assert.Equal($"instructing pg {id}s{group.Shard} on osd.{send.Osd} to deep-scrub", reply.Result!.Status);
     }
 
     [Fact]
     public void All_groups_that_an_OSD_leads_are_scrubbed_and_none_else()
     {
         var scene = PgScene.Load("acts");
-        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
+        var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);
 
-        var answer = OwnCommands.Answer(new JsonObject { ["prefix"] = "osd scrub", ["who"] = "1" }, context)!;
+        var reply = BuiltInCommands.Reply(new JsonObject { ["prefix"] = "osd scrub", ["who"] = "1" }, context)!;
 
-        var scrub = Assert.IsType<MOSDScrub2>(Assert.IsType<OwnEffect.Send>(Assert.Single(answer.Effects)).Message);
+        var scrub = Assert.IsType<MOSDScrub2>(Assert.IsType<BuiltInEffect.Send>(Assert.Single(reply.Effects)).Message);
         Assert.Equal(
             scene.Image.Pgs.Where(static pair => pair.Value.ActingPrimary == 1).Select(static pair => pair.Key).Order(),
             scrub.Pgs.Select(static pg => pg.Pg).Order());
@@ -99,24 +99,24 @@ public sealed class DaemonCommandTests
     public void A_message_to_an_OSD_that_is_not_connected_is_refused()
     {
         var scene = PgScene.Load("acts");
-        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now) { IsConnected = static _ => false };
+        var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now) { IsConnected = static _ => false };
 
-        var answer = OwnCommands.Answer(new JsonObject { ["prefix"] = "pg scrub", ["pgid"] = "4.0" }, context)!;
+        var reply = BuiltInCommands.Reply(new JsonObject { ["prefix"] = "pg scrub", ["pgid"] = "4.0" }, context)!;
 
-        Assert.Empty(answer.Effects);
-        Assert.Equal(-11, answer.Result!.Code);
-        Assert.EndsWith("is not currently connected", answer.Result.Status, StringComparison.Ordinal);
+        Assert.Empty(reply.Effects);
+        Assert.Equal(-11, reply.Result!.Code);
+        Assert.EndsWith("is not currently connected", reply.Result.Status, StringComparison.Ordinal);
     }
 
     [Fact]
     public void What_is_forced_or_safe_the_monitors_carry_out()
     {
         var scene = PgScene.Load("healthy");
-        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
+        var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);
 
-        var forced = OwnCommands.Answer(new JsonObject { ["prefix"] = "osd destroy", ["id"] = 0, ["force"] = true }, context)!;
-        var safe = OwnCommands.Answer(new JsonObject { ["prefix"] = "osd purge", ["id"] = 99 }, context)!;
-        var reweight = OwnCommands.Answer(new JsonObject { ["prefix"] = "osd reweight-by-pg", ["oload"] = 101 }, context)!;
+        var forced = BuiltInCommands.Reply(new JsonObject { ["prefix"] = "osd destroy", ["id"] = 0, ["force"] = true }, context)!;
+        var safe = BuiltInCommands.Reply(new JsonObject { ["prefix"] = "osd purge", ["id"] = 99 }, context)!;
+        var reweight = BuiltInCommands.Reply(new JsonObject { ["prefix"] = "osd reweight-by-pg", ["oload"] = 101 }, context)!;
 
         Assert.Equal(["""{"prefix":"osd destroy-actual","id":0,"yes_i_really_mean_it":true}"""], Asked(forced));
         Assert.Equal(["""{"prefix":"osd purge-actual","id":99,"yes_i_really_mean_it":true}"""], Asked(safe));
@@ -130,11 +130,11 @@ public sealed class DaemonCommandTests
         var map = new PgMap(new PgMapOptions(), scene.Now);
         map.Follow(scene.OsdMap, scene.Now);
 
-        var answer = OwnCommands.Answer(new JsonObject { ["prefix"] = "pg stat" }, new OwnContext(map.Current, scene.Now))!.Result!;
+        var reply = BuiltInCommands.Reply(new JsonObject { ["prefix"] = "pg stat" }, new BuiltInContext(map.Current, scene.Now))!.Result!;
 
         Assert.StartsWith(
-            "Warning: due to ceph-mgr restart, some PG states may not be up to date", answer.Status, StringComparison.Ordinal);
-        Assert.StartsWith("45 pgs: 45 unknown;", answer.OutputText, StringComparison.Ordinal);
+            "Warning: due to ceph-mgr restart, some PG states may not be up to date", reply.Status, StringComparison.Ordinal);
+        Assert.StartsWith("45 pgs: 45 unknown;", reply.OutputText, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -143,8 +143,8 @@ public sealed class DaemonCommandTests
     public async Task A_reweight_that_changes_weights_prints_what_its_dry_run_prints(string format)
     {
         var scene = PgScene.Load("healthy");
-        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
-        var executor = new OwnCommandExecutor(
+        var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);
+        var executor = new BuiltInCommandExecutor(
             new(static () => default, TimeProvider.System),
             _ => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Done),
             static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")),
@@ -169,9 +169,9 @@ public sealed class DaemonCommandTests
     public async Task An_order_reaches_an_osd_only_through_the_fence(bool isActive)
     {
         var scene = PgScene.Load("healthy");
-        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now) { IsConnected = static _ => true };
+        var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now) { IsConnected = static _ => true };
         List<int> reached = [];
-        var executor = new OwnCommandExecutor(
+        var executor = new BuiltInCommandExecutor(
             new(static () => default, TimeProvider.System),
             _ => context,
             osd =>
@@ -207,21 +207,21 @@ public sealed class DaemonCommandTests
     public void Config_show_explains_that_a_daemon_reports_no_configuration()
     {
         var scene = PgScene.Load("healthy");
-        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now)
+        var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now)
         {
             OptionsOf = static (_, _) => new DaemonOptions(null, new Dictionary<string, string>()),
         };
 
-        var result = OwnCommands.Answer(new JsonObject { ["prefix"] = "config show", ["who"] = "mon.a" }, context)!.Result!;
+        var result = BuiltInCommands.Reply(new JsonObject { ["prefix"] = "config show", ["who"] = "mon.a" }, context)!.Result!;
 
         Assert.Equal(-Errno.NotFound, result.Code);
         Assert.EndsWith("run 'ceph tell mon.a config diff' instead", result.Status, StringComparison.Ordinal);
     }
 
-    private static string[] Asked(OwnAnswer answer)
+    private static string[] Asked(BuiltInReply reply)
     {
-        Assert.Null(answer.Result);
-        return [.. answer.Effects.Select(static effect => Assert.IsType<OwnEffect.AskMonitors>(effect).Command)];
+        Assert.Null(reply.Result);
+        return [.. reply.Effects.Select(static effect => Assert.IsType<BuiltInEffect.AskMonitors>(effect).Command)];
     }
 
     private static (int Code, string Status) Coded(string prefix, params (string Name, string Value)[] arguments)
@@ -238,7 +238,7 @@ public sealed class DaemonCommandTests
             command[name] = value;
         }
 
-        return OwnCommands.Answer(command, Context)!.Result!;
+        return BuiltInCommands.Reply(command, Context)!.Result!;
     }
 
     private static DaemonState Daemon(string type, string id, string devices, string paths) => new(

@@ -32,5 +32,5 @@ internal static class GeneratedCluster
     }
 
     public static CommandResult Run(PgMapSnapshot map, string command) =>
-        OwnCommands.Answer(JsonNode.Parse(command)!.AsObject(), new OwnContext(map, map.Stamp))!.Result!;
+        BuiltInCommands.Reply(JsonNode.Parse(command)!.AsObject(), new BuiltInContext(map, map.Stamp))!.Result!;
 }

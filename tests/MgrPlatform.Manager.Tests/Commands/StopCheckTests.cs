@@ -20,7 +20,7 @@ public sealed class StopCheckTests
             for (var osd = 0; osd < GeneratedCluster.OsdCount; osd++)
             {
                 HashSet<int> osds = [.. safe, osd];
-                var expected = new OfflinePgs(map, osds, map.LastingParts.Select(static pg => pg.Key));
+                var expected = new OfflinePgs(map, osds, map.PgInfos.Select(static pg => pg.Key));
 
                 Assert.Equal(JsonBytes.Text(expected.Write), JsonBytes.Text(check.Report(osds).Write));
                 Assert.Equal(expected.IsSafe, check.TryAdd(safe, osd));

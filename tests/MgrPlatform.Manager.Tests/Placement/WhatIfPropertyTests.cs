@@ -49,8 +49,8 @@ public sealed class WhatIfPropertyTests
             await RunAsync(seed, 20, (command, input) =>
             {
                 var transaction = client.Ask(JsonElement.Parse(command), input);
-                monitors.Until(() => client.Answer(transaction) is not null);
-                var reply = client.Answer(transaction)!;
+                monitors.Until(() => client.Reply(transaction) is not null);
+                var reply = client.Reply(transaction)!;
                 return Task.FromResult(new CommandResult(reply.Result, reply.Data, reply.Status));
             });
         }

@@ -29,7 +29,7 @@ public sealed class DaemonServerTests
     public async Task It_counts_what_it_takes_in_and_answers()
     {
         await using var scene = await ServerScene.StartAsync();
-        scene.Answer = static (_, _) => Task.FromResult(CommandResult.Failure(Errno.Invalid, "no"));
+        scene.Reply = static (_, _) => Task.FromResult(CommandResult.Failure(Errno.Invalid, "no"));
         var osd = await scene.OpenOsdAsync(0);
 
         osd.Send(Reports.Report("0", Types, Types, 10, 20));
@@ -210,7 +210,7 @@ public sealed class DaemonServerTests
         EntityType type, string name, string needs, bool allowed)
     {
         await using var scene = await ServerScene.StartAsync();
-        scene.Answer = (request, _) => Task.FromResult(CommandResult.Success(
+        scene.Reply = (request, _) => Task.FromResult(CommandResult.Success(
             request.Caller.IsAllowed(new CommandPermission("m", request.Prefix, new Dictionary<string, string>(), needs)).ToString()));
         var client = scene.Connect(type, name).Open();
 
@@ -224,7 +224,7 @@ public sealed class DaemonServerTests
     public async Task A_monitor_may_hand_on_any_command_for_it_has_looked_at_its_clients_capabilities()
     {
         await using var scene = await ServerScene.StartAsync();
-        scene.Answer = (request, _) => Task.FromResult(CommandResult.Success(
+        scene.Reply = (request, _) => Task.FromResult(CommandResult.Success(
             request.Caller.IsAllowed(new CommandPermission("", request.Prefix, new Dictionary<string, string>(), "rw")).ToString()));
         var monitor = scene.Connect(EntityType.Monitor, "a:").Open();
 
@@ -238,7 +238,7 @@ public sealed class DaemonServerTests
     {
         await using var scene = await ServerScene.StartAsync(new DaemonServerOptions { CommandsPerConnection = 2 });
         var gate = new TaskCompletionSource<CommandResult>(TaskCreationOptions.RunContinuationsAsynchronously);
-        scene.Answer = (_, _) => gate.Task;
+        scene.Reply = (_, _) => gate.Task;
         var client = scene.Connect(EntityType.Client, "admin").Open();
         for (ulong transaction = 1; transaction <= 3; transaction++)
         {
@@ -258,7 +258,7 @@ public sealed class DaemonServerTests
     public async Task A_client_at_its_limit_may_send_the_next_command_as_soon_as_it_has_a_reply()
     {
         await using var scene = await ServerScene.StartAsync(new DaemonServerOptions { CommandsPerConnection = 1 });
-        scene.Answer = static (_, _) => Task.Run(static () => CommandResult.Success("done"));
+        scene.Reply = static (_, _) => Task.Run(static () => CommandResult.Success("done"));
         var client = scene.Connect(EntityType.Client, "admin").Open();
 
         for (ulong transaction = 1; transaction <= 200; transaction++)
@@ -273,7 +273,7 @@ public sealed class DaemonServerTests
     public async Task A_command_that_throws_is_answered_and_the_server_lives()
     {
         await using var scene = await ServerScene.StartAsync();
-        scene.Answer = static (_, _) => throw new InvalidOperationException("planted");
+        scene.Reply = static (_, _) => throw new InvalidOperationException("planted");
         var client = scene.Connect(EntityType.Client, "admin").Open();
 
         client.Send(new MMgrCommand(Guid.Empty, ["{\"prefix\":\"x\"}"]));
@@ -288,7 +288,7 @@ public sealed class DaemonServerTests
     {
         await using var scene = await ServerScene.StartAsync();
         var hasBegun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        scene.Answer = async (_, cancellationToken) =>
+        scene.Reply = async (_, cancellationToken) =>
         {
             var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             await using var ending = cancellationToken.Register(ended.SetResult);

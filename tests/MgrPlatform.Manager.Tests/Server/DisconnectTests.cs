@@ -12,7 +12,7 @@ public sealed class DisconnectTests
     {
         await using var scene = await ServerScene.StartAsync();
         var received = new TaskCompletionSource<CommandRequest>(TaskCreationOptions.RunContinuationsAsynchronously);
-        scene.Answer = (request, cancellationToken) =>
+        scene.Reply = (request, cancellationToken) =>
         {
             received.SetResult(request);
             return new TaskCompletionSource<CommandResult>().Task.WaitAsync(cancellationToken);

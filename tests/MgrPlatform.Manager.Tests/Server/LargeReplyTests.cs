@@ -18,7 +18,7 @@ public sealed class LargeReplyTests
         await using var scene = await ServerScene.StartAsync();
         var output = new byte[FrameLimits.Session.Frame + 1];
         output[^1] = 42;
-        scene.Answer = (_, _) => Task.FromResult(new CommandResult(0, output, ""));
+        scene.Reply = (_, _) => Task.FromResult(new CommandResult(0, output, ""));
         var client = scene.Connect(EntityType.Client, "admin").Open();
 
         client.Send(Dump, 1);
@@ -35,7 +35,7 @@ public sealed class LargeReplyTests
     {
         await using var scene = await ServerScene.StartAsync();
         var output = GC.AllocateUninitializedArray<byte>(FrameLimits.Replies.Frame); // Its pages are never touched.
-        scene.Answer = (_, _) => Task.FromResult(new CommandResult(0, output, ""));
+        scene.Reply = (_, _) => Task.FromResult(new CommandResult(0, output, ""));
         var client = scene.Connect(EntityType.Client, "admin").Open();
 
         client.Send(Dump, 1);
@@ -48,7 +48,7 @@ public sealed class LargeReplyTests
     {
         await using var scene = await ServerScene.StartAsync(new DaemonServerOptions { LargeReplyBytes = ReplySender.Large });
         var output = new byte[ReplySender.Large + 1];
-        scene.Answer = (request, _) => Task.FromResult(new CommandResult(0, request.Prefix == "pg dump" ? output : default, ""));
+        scene.Reply = (request, _) => Task.FromResult(new CommandResult(0, request.Prefix == "pg dump" ? output : default, ""));
         var small = new MMgrCommand(Guid.Empty, ["""{"prefix":"pg stat"}"""]);
         var reading = new TaskCompletionSource();
         var stalled = scene.Connect(EntityType.Client, "stalled").Open();

@@ -49,7 +49,7 @@ internal sealed class ServerScene : IDaemonServerOwner, IAsyncDisposable
     public Channel<(int Osd, MPGStats Report)> Stats { get; } = Channel.CreateUnbounded<(int, MPGStats)>();
 
     /// <summary>What commands are answered with; by default their prefix.</summary>
-    public Func<CommandRequest, CancellationToken, Task<CommandResult>> Answer { get; set; } =
+    public Func<CommandRequest, CancellationToken, Task<CommandResult>> Reply { get; set; } =
         static (request, _) => Task.FromResult(CommandResult.Success(request.Prefix));
 
     public IReadOnlyList<PeerConnection> Connections => _endpoint.Connections;
@@ -103,7 +103,7 @@ internal sealed class ServerScene : IDaemonServerOwner, IAsyncDisposable
     }
 
     public Task<CommandResult> ExecuteAsync(CommandRequest request, bool isTell, CancellationToken cancellationToken) =>
-        Answer(request, cancellationToken);
+        Reply(request, cancellationToken);
 
     public async ValueTask DisposeAsync()
     {
@@ -125,14 +125,14 @@ internal sealed class ServerScene : IDaemonServerOwner, IAsyncDisposable
     {
         private readonly NoneServerAuthenticator _inner = new(static _ => 4242);
 
-        public ServerAuthAnswer Begin(AuthRequest request) => _inner.Begin(request) switch
+        public ServerAuthReply Begin(AuthRequest request) => _inner.Begin(request) switch
         {
-            ServerAuthAnswer.Established { Peer.Name: var name } established when name.Id.Split(':') is [var id, var caps] =>
+            ServerAuthReply.Established { Peer.Name: var name } established when name.Id.Split(':') is [var id, var caps] =>
                 established with { Peer = established.Peer with { Name = name with { Id = id }, AllowAll = false, Caps = caps } },
             var other => other,
         };
 
-        public ServerAuthAnswer Continue(byte[] payload) => _inner.Continue(payload);
+        public ServerAuthReply Continue(byte[] payload) => _inner.Continue(payload);
     }
 
     private sealed class ListLogger<T>(ConcurrentQueue<string> lines) : ILogger<T>

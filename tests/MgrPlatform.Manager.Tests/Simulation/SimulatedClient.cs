@@ -101,8 +101,8 @@ internal sealed class SimulatedClient
             case MonitorClientEffect.Send send when send.Connection == Link?.Number:
                 Link.SendToMonitor(send);
                 break;
-            case MonitorClientEffect.Answered answered when _replies.Remove(answered.Id, out var reply):
-                reply.SetResult(answered.Result);
+            case MonitorClientEffect.Replied replied when _replies.Remove(replied.Id, out var reply):
+                reply.SetResult(replied.Result);
                 break;
             case MonitorClientEffect.Happened happened:
                 _listener(happened.Event);

@@ -26,10 +26,10 @@ public sealed class ManagerTellCommandsTests
             static () =>
             [
                 new CounterGroup("mgr", [
-                    OwnCounter.Count("reports", 3, "Reports"),
-                    OwnCounter.Latency("command_latency", 4, TimeSpan.FromSeconds(1), "Commands"),
+                    BuiltInCounter.Count("reports", 3, "Reports"),
+                    BuiltInCounter.Latency("command_latency", 4, TimeSpan.FromSeconds(1), "Commands"),
                 ]),
-                new CounterGroup("process", [OwnCounter.Gauge("heap_bytes", 5, "Objects")]),
+                new CounterGroup("process", [BuiltInCounter.Gauge("heap_bytes", 5, "Objects")]),
             ]);
     }
 
@@ -71,7 +71,7 @@ public sealed class ManagerTellCommandsTests
 
         Assert.Equal(
             """{"diff":{"mgr_data":{"default":"/var/lib/ceph/mgr/$cluster-$id","final":"/var/lib/ceph/mgr/ceph-y"}}}""",
-            words.TryAnswer(Request(CommandCaller.Local, "config diff get", ("var", "mgr_data")))!.OutputText);
+            words.TryReply(Request(CommandCaller.Local, "config diff get", ("var", "mgr_data")))!.OutputText);
     }
 
     [Theory]
@@ -84,9 +84,9 @@ public sealed class ManagerTellCommandsTests
     {
         var before = _options.Current;
 
-        var answer = Ask("config set", ("var", name), ("val", value));
+        var reply = Ask("config set", ("var", name), ("val", value));
 
-        Assert.Equal((code, $"error setting '{name}' to '{value}': {reason}"), (answer.Code, answer.Status));
+        Assert.Equal((code, $"error setting '{name}' to '{value}': {reason}"), (reply.Code, reply.Status));
         Assert.Same(before, _options.Current);
     }
 
@@ -117,9 +117,9 @@ public sealed class ManagerTellCommandsTests
     [Fact]
     public void Options_can_be_injected_in_the_form_of_a_command_line()
     {
-        var answer = Ask("injectargs", ("injected_args", "--debug-mgr 4/5 --mgr_stats_period=9"));
+        var reply = Ask("injectargs", ("injected_args", "--debug-mgr 4/5 --mgr_stats_period=9"));
 
-        Assert.Equal((0, "{}", "mgr_stats_period = '9' "), (answer.Code, answer.OutputText, answer.Status));
+        Assert.Equal((0, "{}", "mgr_stats_period = '9' "), (reply.Code, reply.OutputText, reply.Status));
         Assert.Equal("4/5", _options.Current.Find("debug_mgr"));
 
         Ask("injectargs", ("injected_args", "--no-mgr_standby_modules"));
@@ -166,8 +166,8 @@ public sealed class ManagerTellCommandsTests
     [Fact]
     public void What_is_not_about_the_manager_itself_is_left_to_others()
     {
-        Assert.Null(_commands.TryAnswer(Request(CommandCaller.Local, "pg stat")));
-        Assert.Null(_commands.TryAnswer(Request(CommandCaller.Local, "config show", ("who", "osd.0"))));
+        Assert.Null(_commands.TryReply(Request(CommandCaller.Local, "pg stat")));
+        Assert.Null(_commands.TryReply(Request(CommandCaller.Local, "config show", ("who", "osd.0"))));
         Assert.Equal(
             """{"name":"mgr.y","state":"standby","mgrmap_epoch":7,"active_name":"x","uptime":90}""", Ask("status").OutputText);
     }
@@ -190,5 +190,5 @@ public sealed class ManagerTellCommandsTests
         Ask(CommandCaller.Local, prefix, arguments);
 
     private CommandResult Ask(CommandCaller caller, string prefix, params (string Name, string Value)[] arguments) =>
-        _commands.TryAnswer(Request(caller, prefix, arguments))!;
+        _commands.TryReply(Request(caller, prefix, arguments))!;
 }

@@ -75,9 +75,9 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     public async Task Everybody_may_ask_what_commands_there_are_and_is_told_of_the_managers_and_the_hosts()
     {
         var nobody = new CommandCaller("client.nobody", static _ => false);
-        var answer = await CreateDispatcher(Long).ExecuteAsync(Request("get_command_descriptions", nobody), Token);
+        var reply = await CreateDispatcher(Long).ExecuteAsync(Request("get_command_descriptions", nobody), Token);
 
-        var signatures = JsonNode.Parse(answer.OutputText)!.AsObject()
+        var signatures = JsonNode.Parse(reply.OutputText)!.AsObject()
             .Select(static command =>
                 string.Join(' ', command.Value!["sig"]!.AsArray().OfType<JsonValue>().Select(static word => word.ToString())))
             .ToArray();
@@ -148,9 +148,9 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
 
     private CommandDispatcher CreateDispatcher(TimeSpan timeout)
     {
-        var own = new OwnCommandExecutor(
+        var own = new BuiltInCommandExecutor(
             new(static () => default, TimeProvider.System),
-            static map => new OwnContext(map, UTime.Zero),
+            static map => new BuiltInContext(map, UTime.Zero),
             static _ => [],
             static (_, _) => Task.FromResult(CommandResult.Done),
             static (_, _) => Task.FromResult(CommandResult.Success("")),

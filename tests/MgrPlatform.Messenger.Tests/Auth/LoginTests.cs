@@ -162,8 +162,8 @@ public sealed class LoginTests
             var verifier = new CephxServiceVerifier(
                 EntityType.Manager, id => findKey(EntityType.Manager, id), [ConnectionMode.Crc], now, cluster.Random.NextBytes);
             var authenticator = new CephxServiceAuthenticator(tickets.GlobalId, ticket, cluster.Random.NextBytes);
-            var answer = verifier.Begin(new AuthRequest(AuthMethod.Cephx, [1], authenticator.Begin()));
-            return Assert.IsType<ServerAuthAnswer.Refused>(answer).Reason;
+            var reply = verifier.Begin(new AuthRequest(AuthMethod.Cephx, [1], authenticator.Begin()));
+            return Assert.IsType<ServerAuthReply.Refused>(reply).Reason;
         }
     }
 
@@ -176,12 +176,12 @@ public sealed class LoginTests
         CephxServiceVerifier[] verifiers = [cluster.ManagerVerifier(), cluster.ManagerVerifier()];
         var authenticator = new CephxServiceAuthenticator(tickets.GlobalId, tickets.Services[EntityType.Manager], cluster.Random.NextBytes);
         recorded.Add(authenticator.Begin());
-        var challenge = Assert.IsType<ServerAuthAnswer.Send>(verifiers[0].Begin(new AuthRequest(AuthMethod.Cephx, [1], recorded[0])));
-        recorded.Add(Assert.IsType<ClientAuthAnswer.Send>(authenticator.Continue(challenge.Payload)).Payload);
-        Assert.IsType<ServerAuthAnswer.Established>(verifiers[0].Continue(recorded[1]));
+        var challenge = Assert.IsType<ServerAuthReply.Send>(verifiers[0].Begin(new AuthRequest(AuthMethod.Cephx, [1], recorded[0])));
+        recorded.Add(Assert.IsType<ClientAuthReply.Send>(authenticator.Continue(challenge.Payload)).Payload);
+        Assert.IsType<ServerAuthReply.Established>(verifiers[0].Continue(recorded[1]));
 
-        Assert.IsType<ServerAuthAnswer.Send>(verifiers[1].Begin(new AuthRequest(AuthMethod.Cephx, [1], recorded[0])));
-        Assert.IsType<ServerAuthAnswer.Refused>(verifiers[1].Continue(recorded[1]));
+        Assert.IsType<ServerAuthReply.Send>(verifiers[1].Begin(new AuthRequest(AuthMethod.Cephx, [1], recorded[0])));
+        Assert.IsType<ServerAuthReply.Refused>(verifiers[1].Continue(recorded[1]));
     }
 
     private static ClientMachine ClientWithoutKey(TestCluster cluster) => cluster.ClientFor(

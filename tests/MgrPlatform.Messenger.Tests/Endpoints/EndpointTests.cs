@@ -179,7 +179,7 @@ public sealed class EndpointTests
         await using var ends = await TestEndpoints.StartAsync(
             isTcp ? new SocketTransport() : null,
             SlowClose,
-            prepare: ends => ends.ServerHandler = new RecordingHandler { OnMessage = AnswerLateAsync });
+            prepare: ends => ends.ServerHandler = new RecordingHandler { OnMessage = ReplyLateAsync });
         var connection = ends.Connect();
         connection.Send(TestCluster.Message(1));
         await isBusy.Task.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
@@ -198,7 +198,7 @@ public sealed class EndpointTests
         Assert.Equal(2ul, (await ends.ServerHandler.NextAsync<IncomingMessage>()).Header.TransactionId);
         await ends.ServerHandler.NextAsync<RecordingHandler.Closed>();
 
-        async ValueTask AnswerLateAsync(PeerConnection peer, IncomingMessage message)
+        async ValueTask ReplyLateAsync(PeerConnection peer, IncomingMessage message)
         {
             isBusy.TrySetResult();
             await isClosed.Task;

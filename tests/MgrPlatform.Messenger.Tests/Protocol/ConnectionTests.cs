@@ -89,7 +89,7 @@ public sealed class ConnectionTests
             Pass(toServer, server, toClient, effects);
             Pass(toClient, client, toServer, effects);
 
-            Assert.Equal(new ConnectionEffect.KeepaliveAnswered(new UTime(12, 34)), Assert.Single(effects));
+            Assert.Equal(new ConnectionEffect.KeepaliveAcknowledged(new UTime(12, 34)), Assert.Single(effects));
         }
     }
 
@@ -233,10 +233,10 @@ public sealed class ConnectionTests
     }
 
     private static void Pass(
-        ArrayBufferWriter<byte> bytes, ConnectionMachine to, ArrayBufferWriter<byte> answers, List<ConnectionEffect> effects)
+        ArrayBufferWriter<byte> bytes, ConnectionMachine to, ArrayBufferWriter<byte> replies, List<ConnectionEffect> effects)
     {
         var input = new ReadOnlySequence<byte>(bytes.WrittenMemory);
-        to.Receive(ref input, answers, effects);
+        to.Receive(ref input, replies, effects);
         Assert.True(input.IsEmpty);
     }
 }

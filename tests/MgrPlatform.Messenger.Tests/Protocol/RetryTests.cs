@@ -86,13 +86,13 @@ public sealed class RetryTests
 
     /// <summary>A further connection; the test answers for the server where it wants to.</summary>
     private static MemoryLink Again(
-        TestCluster cluster, Session session, ClientTickets tickets, Func<SessionReconnect, SessionDecision?> answer)
+        TestCluster cluster, Session session, ClientTickets tickets, Func<SessionReconnect, SessionDecision?> reply)
     {
         var (client, server) = cluster.ManagerConnection(ConnectionMode.Crc, tickets, session);
         return new MemoryLink(
             client,
             server,
             (request, machine) =>
-                (request is SessionRequest.TakeUp takeUp ? answer(takeUp.Reconnect) : null) ?? cluster.Decide(request, machine));
+                (request is SessionRequest.TakeUp takeUp ? reply(takeUp.Reconnect) : null) ?? cluster.Decide(request, machine));
     }
 }

@@ -48,9 +48,9 @@ public sealed class ObserveModeTests : IAsyncDisposable
     public async Task Only_what_is_known_to_read_is_sent(string target, string id, string prefix, bool isChange)
     {
         await _host.RunAsync("other", Declare(("other look", "r"), ("other change", "rw")), static call =>
-            call.Answer("""{"retval": 0, "stdout": "from the module", "stderr": ""}"""));
+            call.Reply("""{"retval": 0, "stdout": "from the module", "stderr": ""}"""));
         var agent = await ObserveAsync(Declare(("watched look", "r")));
-        _host.Backend.Answer = static (_, _) => CommandResult.Success("from the cluster");
+        _host.Backend.Reply = static (_, _) => CommandResult.Success("from the cluster");
 
         var reply = await SendAsync(agent, $$"""{"prefix": "{{prefix}}"}""", target, id);
 
@@ -100,7 +100,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
         await _host.RunAsync("watched", Declare(("watched change", "rw")), call =>
         {
             _host.Get<ActionLog>().Add("watched", trigger, "osd set", ModuleAction.Observed);
-            call.Answer("""{"retval": 0, "stdout": "", "stderr": ""}""");
+            call.Reply("""{"retval": 0, "stdout": "", "stderr": ""}""");
         });
 
         var error = await Record.ExceptionAsync(() => SendAsync(_host.Add("rest", Gateway), """{"prefix": "watched change"}""", "mgr"));
@@ -115,7 +115,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     {
         var agent = await ObserveAsync();
         await _host.Get<ModuleModes>().ActAsync("watched", Token);
-        _host.Backend.Answer = static (_, command) =>
+        _host.Backend.Reply = static (_, command) =>
             (string?)command["key"] == "noout" ? CommandResult.Done : CommandResult.Failure(Errno.Invalid, "no such\nflag");
 
         await SendAsync(agent, """{"prefix": "osd set", "key": "noout", "format": "json"}""");
@@ -146,7 +146,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     public async Task Secrets_are_hidden_and_a_failure_does_not_repeat_them(string command, string shown)
     {
         var agent = _host.Add("watched", All);
-        _host.Backend.Answer = static (_, sent) => CommandResult.Failure(Errno.Invalid, $"bad: {sent}");
+        _host.Backend.Reply = static (_, sent) => CommandResult.Failure(Errno.Invalid, $"bad: {sent}");
 
         await SendAsync(agent, command);
 
@@ -166,11 +166,11 @@ public sealed class ObserveModeTests : IAsyncDisposable
         await _host.CallAsync(agent, "set_store", """{"key": "k", "value": "v"}""");
         await _host.CallAsync(agent, "set_module_option", """{"module": "watched", "name": "active", "value": "true"}""");
         await _host.CallAsync(agent, "set_module_option", """{"module": "other", "name": "active", "value": "true"}""");
-        var answer = await _host.CallAsync(agent, "remote", """{"module": "other", "method": "wipe", "args": ["s3"]}""");
+        var reply = await _host.CallAsync(agent, "remote", """{"module": "other", "method": "wipe", "args": ["s3"]}""");
 
         Assert.Equal("v", _host.Backend.Store["mgr/watched/k"]);
         Assert.Equal(["mgr/watched/active"], _host.Backend.Options.Keys);
-        Assert.Equal(("""{"value":null}""", 0), (answer.ToJsonString(), calls));
+        Assert.Equal(("""{"value":null}""", 0), (reply.ToJsonString(), calls));
         Assert.Equal(
             ["config set who=mgr name=mgr/other/active value=true", "remote other.wipe"],
             Actions().Select(static action => action.Command));

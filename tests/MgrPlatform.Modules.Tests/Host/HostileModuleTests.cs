@@ -244,7 +244,7 @@ public sealed class HostileModuleTests
             var bystander = Task.Run(async () =>
             {
                 using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10)); // Without it, this loop takes a whole CPU.
-                for (var answers = 0; answers < 10 || !stop.IsCancellationRequested; answers++)
+                for (var replies = 0; replies < 10 || !stop.IsCancellationRequested; replies++)
                 {
                     Assert.Equal("v1 hello world", (await test.CallAsync("greet py")).OutputText);
                     await pace.WaitForNextTickAsync();

@@ -58,7 +58,7 @@ public sealed class HostileReachTests
         else if (isHit)
         {
             // It went on writing, into the neighbour's next connection too: that shows with the next line on it.
-            await Eventually.SeeAsync(() => test.CallAsync("greet py"), static answer => answer.IsSuccess, "it recovers", Token);
+            await Eventually.SeeAsync(() => test.CallAsync("greet py"), static reply => reply.IsSuccess, "it recovers", Token);
         }
 
         Assert.Equal("v1 hello world", (await test.CallAsync("greet py")).OutputText);

@@ -37,9 +37,9 @@ public sealed class MissingModuleTests
         Assert.DoesNotContain("balancer", Text(test), StringComparison.Ordinal);
         foreach (var command in (string[])["greet py", "osd slow ls"])
         {
-            var answer = await test.CallAsync(command);
-            Assert.Equal(-Errno.NotSupported, answer.Code);
-            Assert.Contains($"the command '{command}'. Enabled but missing: greeter_py.", answer.Status, StringComparison.Ordinal);
+            var reply = await test.CallAsync(command);
+            Assert.Equal(-Errno.NotSupported, reply.Code);
+            Assert.Contains($"the command '{command}'. Enabled but missing: greeter_py.", reply.Status, StringComparison.Ordinal);
         }
 
         Assert.NotNull(test.Host.Commands.Find("greet py")); // Clients go on sending it here.

@@ -83,7 +83,7 @@ public sealed class ReloadUnderLoadTests
         await test.UntilRunningAsync(module);
 
         using var stop = new CancellationTokenSource();
-        var answers = new ConcurrentDictionary<string, long>();
+        var replies = new ConcurrentDictionary<string, long>();
         var failures = new ConcurrentQueue<string>();
         var clients = Enumerable.Range(0, Clients).Select(_ => Task.Run(async () =>
         {
@@ -92,7 +92,7 @@ public sealed class ReloadUnderLoadTests
                 var result = await test.CallAsync(prefix);
                 if (result.IsSuccess)
                 {
-                    answers.AddOrUpdate(result.OutputText, 1, static (_, count) => count + 1);
+                    replies.AddOrUpdate(result.OutputText, 1, static (_, count) => count + 1);
                 }
                 else
                 {
@@ -119,7 +119,7 @@ public sealed class ReloadUnderLoadTests
         var late = await SettledResourcesAsync(test, module);
 
         Assert.Empty(failures);
-        Assert.All(answers.Keys, answer => Assert.Matches(@"^v\d+ hello world$", answer));
+        Assert.All(replies.Keys, reply => Assert.Matches(@"^v\d+ hello world$", reply));
         Assert.True(late.Children <= 1, $"{late.Children} children are left");
         Assert.True(late.OpenFiles <= early!.OpenFiles + 8, $"open files grew from {early.OpenFiles} to {late.OpenFiles}");
         await Eventually.SeeAsync( // On a busy machine the pool has some more for a while.
@@ -131,7 +131,7 @@ public sealed class ReloadUnderLoadTests
         Assert.Equal(ModuleState.Running, test.Module(module).State);
         TestContext.Current.SendDiagnosticMessage(
             string.Create(
-                CultureInfo.InvariantCulture, $"{module}: {answers.Values.Sum()} calls during {ReloadsEach} reloads; {early} -> {late}"));
+                CultureInfo.InvariantCulture, $"{module}: {replies.Values.Sum()} calls during {ReloadsEach} reloads; {early} -> {late}"));
     }
 
     /// <summary>What the host holds once the last former run has gone.</summary>

@@ -76,13 +76,13 @@ public sealed class WarmModuleTests
         await test.Host.WhenSettledAsync(Token);
 
         // The module's word, not the backend's: the key is stored before the module hears that it is.
-        var answer = await Eventually.SeeAsync(
+        var reply = await Eventually.SeeAsync(
             async () => (await test.CallAsync("eager")).OutputText,
             static said => said.EndsWith("|yes", StringComparison.Ordinal),
             "it serves",
             Token);
-        Assert.StartsWith("7|", answer, StringComparison.Ordinal);
-        Assert.Contains("not allowed on a standby", answer, StringComparison.Ordinal);
+        Assert.StartsWith("7|", reply, StringComparison.Ordinal);
+        Assert.Contains("not allowed on a standby", reply, StringComparison.Ordinal);
         Assert.Equal(["mgr/eager/served"], Written());
 
         IEnumerable<string> Written() => test.Backend.Store.Keys.Except(["mgr/.packages/managers/x"]); // The host's own report.

@@ -108,9 +108,9 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
         return test.Host.ExecuteAsync(new CommandRequest(binding.Command!, input, CommandCaller.Local), Token);
     }
 
-    public async Task ChangeAsync(string verb)
+    public async Task ChangeAsync(string subcommand)
     {
-        var result = await RunAsync($"module job {verb} walker walk/a");
+        var result = await RunAsync($"module job {subcommand} walker walk/a");
         Assert.True(result.IsSuccess, result.Status);
     }
 

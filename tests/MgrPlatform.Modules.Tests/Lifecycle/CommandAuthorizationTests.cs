@@ -15,7 +15,7 @@ public sealed class CommandAuthorizationTests
         var agent = await host.RunAsync(
             "tidy",
             """{"commands": [{"cmd": "scan", "perm": "rw"}]}""",
-            static call => call.Answer("""{"retval": 0, "stdout": "", "stderr": ""}"""));
+            static call => call.Reply("""{"retval": 0, "stdout": "", "stderr": ""}"""));
         var commands = host.Get<ModuleCommandTable>();
         string ListedTag() => DeclarationTag.Of(commands.Table.Find("scan")!, hasManifest: true);
         var runningTag = ListedTag();

@@ -78,7 +78,7 @@ internal sealed class FakeRunner : IRunner
     internal sealed class Call(string method, JsonElement parameters)
     {
         // Synchronous: when Answer returns, what waited has gone on.
-        private readonly TaskCompletionSource<JsonElement> _answer = new();
+        private readonly TaskCompletionSource<JsonElement> _reply = new();
 
         public string Method { get; } = method;
 
@@ -86,10 +86,10 @@ internal sealed class FakeRunner : IRunner
 
         public bool IsCancelled { get; set; }
 
-        public Task<JsonElement> Task => _answer.Task;
+        public Task<JsonElement> Task => _reply.Task;
 
-        public void Answer(string json) => _answer.TrySetResult(JsonElement.Parse(json));
+        public void Reply(string json) => _reply.TrySetResult(JsonElement.Parse(json));
 
-        public void Fail(Exception error) => _answer.TrySetException(error);
+        public void Fail(Exception error) => _reply.TrySetException(error);
     }
 }

@@ -41,7 +41,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         var result = _run.ExecuteAsync(Request("hello", Encoding.UTF8.GetBytes("in")), session: 7, CancellationToken.None);
         var sent = _runner.Calls.Single();
         _time.Advance(TimeSpan.FromMilliseconds(20));
-        sent.Answer(Fine);
+        sent.Reply(Fine);
 
         Assert.Equal(
             ("command", "hello", "in", 7, 30000),
@@ -58,7 +58,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     {
         var result = _run.ExecuteAsync(Request("hello", new byte[] { 0xFF, 0 }), 1, CancellationToken.None);
         var sent = _runner.Calls.Single();
-        sent.Answer("""{"retval": 0, "stdout_base64": "/wA=", "stderr": ""}""");
+        sent.Reply("""{"retval": 0, "stdout_base64": "/wA=", "stderr": ""}""");
 
         Assert.Equal("/wA=", sent.Parameters.GetProperty("inbuf_base64").GetString());
         Assert.Equal(new byte[] { 0xFF, 0 }, (await result.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Output.ToArray());
@@ -71,10 +71,10 @@ public sealed class ModuleRunTests : IAsyncDisposable
     [InlineData("""{"retval": 0, "stdout": ""}""")]
     [InlineData("""{"retval": 1e99, "stdout": "", "stderr": ""}""")]
     [InlineData("""{"retval": 0, "stdout_base64": "???", "stderr": ""}""")]
-    public async Task An_answer_that_is_no_command_result_is_EINVAL_and_counts_as_a_failure(string answer)
+    public async Task An_answer_that_is_no_command_result_is_EINVAL_and_counts_as_a_failure(string reply)
     {
         var result = _run.ExecuteAsync(Request("hello"), 1, CancellationToken.None);
-        _runner.Calls.Single().Answer(answer);
+        _runner.Calls.Single().Reply(reply);
 
         Assert.Equal(
             (-Errno.Invalid, "", "module 'hello' returned an invalid result for 'hello'"),
@@ -101,9 +101,9 @@ public sealed class ModuleRunTests : IAsyncDisposable
         var late = await slow.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
         var refused = await _run.ExecuteAsync(Request("next"), 1, CancellationToken.None)
             .WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
-        _runner.Calls.Single().Answer(Fine);
+        _runner.Calls.Single().Reply(Fine);
         var next = _run.ExecuteAsync(Request("next"), 1, CancellationToken.None);
-        _runner.Calls[1].Answer(Fine);
+        _runner.Calls[1].Reply(Fine);
 
         Assert.Equal(
             (-Errno.TimedOut, "", "module 'hello' did not respond to 'slow' within 30 s; the command is still running. "
@@ -126,11 +126,11 @@ public sealed class ModuleRunTests : IAsyncDisposable
 
         var refused = await _run.ExecuteAsync(Request("c3"), 1, CancellationToken.None)
             .WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
-        _runner.Calls[0].Answer(Fine);
+        _runner.Calls[0].Reply(Fine);
         await UntilAsync(() => _runner.Calls.Count == 2);
-        _runner.Calls[1].Answer(Fine);
+        _runner.Calls[1].Reply(Fine);
         await UntilAsync(() => _runner.Calls.Count == 3);
-        _runner.Calls[2].Answer(Fine);
+        _runner.Calls[2].Reply(Fine);
 
         Assert.Equal((-Errno.TryAgain, "", "module 'hello' has 2 commands queued; try again later"), Show(refused));
         Assert.All(
@@ -208,13 +208,13 @@ public sealed class ModuleRunTests : IAsyncDisposable
         {
             _time.Advance(TimeSpan.FromMinutes(1));
             Assert.Null(run.FindFault(Options));
-            _runner.Calls.Last(static call => call.Method == "ping").Answer("{}");
+            _runner.Calls.Last(static call => call.Method == "ping").Reply("{}");
         }
 
         Assert.False(slow.IsCompleted);
-        _runner.Calls[0].Answer(Fine);
+        _runner.Calls[0].Reply(Fine);
         await UntilAsync(() => _runner.Calls[^1].Method == "command");
-        _runner.Calls[^1].Answer(Fine);
+        _runner.Calls[^1].Reply(Fine);
         Assert.Equal(0, (await slow.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
         Assert.Equal(0, (await next.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
     }
@@ -264,7 +264,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     public void Who_answers_pings_is_asked_again_only_after_the_interval()
     {
         _run.FindFault(Options);
-        _runner.Calls[0].Answer("{}");
+        _runner.Calls[0].Reply("{}");
         _time.Advance(TimeSpan.FromSeconds(4));
         _run.FindFault(Options);
         Assert.Single(_runner.Calls);
@@ -284,7 +284,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         foreach (var run in runs)
         {
             run.FindFault(Options);
-            _runner.Calls[^1].Answer("{}");
+            _runner.Calls[^1].Reply("{}");
             _time.Advance(Options.PingInterval / 2);
         }
 

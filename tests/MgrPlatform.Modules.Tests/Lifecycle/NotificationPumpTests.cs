@@ -27,9 +27,9 @@ public sealed class NotificationPumpTests : IAsyncDisposable
         }
 
         Assert.Equal([1], Versions("osd_map"));
-        Answer(0);
+        Reply(0);
         Assert.Equal([1, 5], Versions("osd_map"));
-        Answer(1);
+        Reply(1);
         Assert.Equal(2, _runner.Calls.Count);
         Assert.Equal(0, _pump.Dropped);
     }
@@ -55,7 +55,7 @@ public sealed class NotificationPumpTests : IAsyncDisposable
         Assert.Equal(3, _pump.Dropped); // One is under way, 256 wait.
         for (var call = 0; call < 257; call++)
         {
-            Answer(call);
+            Reply(call);
         }
 
         Assert.Equal([1, .. Enumerable.Range(5, 256)], Versions("clog"));
@@ -83,7 +83,7 @@ public sealed class NotificationPumpTests : IAsyncDisposable
         _time.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(("osd_map", TimeSpan.FromSeconds(3)), _pump.Oldest());
-        Answer(0);
+        Reply(0);
         Assert.Equal(("clog", TimeSpan.FromSeconds(1)), _pump.Oldest());
     }
 
@@ -111,14 +111,14 @@ public sealed class NotificationPumpTests : IAsyncDisposable
         Assert.False(await first);
         Assert.False(await WaitAsync());
 
-        Answer(0);
+        Reply(0);
         Assert.True(await WaitAsync());
         Assert.Single(_runner.Calls);
     }
 
     private void Offer(string type, int version) => _pump.Offer(new BackendEvent.Notified(type, JsonValue.Create("")!, version));
 
-    private void Answer(int call) => _runner.Calls[call].Answer("{}");
+    private void Reply(int call) => _runner.Calls[call].Reply("{}");
 
     private IEnumerable<int> Versions(string type) => _runner.Calls
         .Where(call => call.Parameters.GetProperty("type").GetString() == type)

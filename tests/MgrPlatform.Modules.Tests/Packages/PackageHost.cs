@@ -29,7 +29,7 @@ internal sealed class PackageHost : IAsyncDisposable
         host.Test = await TestModuleHost.StartAsync(
             (plugins, backend) =>
             {
-                backend.Monitors = (command, input) => host.Answer(backend, command, input);
+                backend.Monitors = (command, input) => host.Reply(backend, command, input);
                 backend.Enable([.. before?.Test.Backend.EnabledModules ?? []]);
                 foreach (var (key, value) in before?.Test.Backend.Store.ToArray() ?? [])
                 {
@@ -82,7 +82,7 @@ internal sealed class PackageHost : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Test.DisposeAsync();
 
-    private CommandResult Answer(MemoryBackend backend, JsonObject command, ReadOnlyMemory<byte> input)
+    private CommandResult Reply(MemoryBackend backend, JsonObject command, ReadOnlyMemory<byte> input)
     {
         var key = (string?)command["key"] ?? "";
         switch ((string)command["prefix"]!)
@@ -106,7 +106,7 @@ internal sealed class PackageHost : IAsyncDisposable
                 backend.Disable((string)command["module"]!);
                 break;
             default:
-                return CommandDescriptions.Answer(Test.Host.Commands);
+                return CommandDescriptions.Reply(Test.Host.Commands);
         }
 
         return CommandResult.Done;

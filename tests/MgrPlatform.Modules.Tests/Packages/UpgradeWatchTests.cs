@@ -56,14 +56,14 @@ public sealed class UpgradeWatchTests : IDisposable
         await first.AskAsync("module install", first.Package("1.0.0"));
         var broken = first.Package("2.0.0", more: FailsOnFuse);
         var interrupted = first.SayAsync(LongWatch, broken);
-        await UntilAnswersAsync(first, "2.0.0");
+        await UntilRepliesAsync(first, "2.0.0");
         await first.DisposeAsync();
         Assert.Equal(-Errno.TryAgain, (await interrupted).Code);
 
         await File.WriteAllTextAsync(Fuse, "", Token);
         await using var next = await PackageHost.StartAsync(first);
 
-        await UntilAnswersAsync(next, "1.0.0");
+        await UntilRepliesAsync(next, "1.0.0");
         var runs = next.Test.Module("hello").Runs;
         await next.RefusesAsync(LongWatch, broken, "serve broke\nhello 1.0.0 was restored and runs");
         Assert.Equal((runs, 1), (next.Test.Module("hello").Runs, next.Pieces.Count));
@@ -92,7 +92,7 @@ public sealed class UpgradeWatchTests : IDisposable
         await host.UntilHealthAsync("MGR_MODULE_SCHEDULE", "pools");
         var next = host.Package("2.0.0", more: $"{Scheduled("1d")}\n    {Scheduled("1d", "added")}");
         var upgrade = host.RefusesAsync(LongWatch, next, "the schedule 'added' failed");
-        await UntilAnswersAsync(host, "2.0.0");
+        await UntilRepliesAsync(host, "2.0.0");
 
         await host.RefusesAsync("module schedule run hello work", null, "pools");
 
@@ -109,7 +109,7 @@ public sealed class UpgradeWatchTests : IDisposable
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("1.0.0"));
         var upgrade = host.RefusesAsync(LongWatch, host.Package("2.0.0"), "was rolled back or removed while it was being watched");
-        await UntilAnswersAsync(host, "2.0.0");
+        await UntilRepliesAsync(host, "2.0.0");
         await host.RefusesAsync("module upgrade hello --dry-run", host.Package("3.0.0"), "to 2.0.0 is still being watched");
 
         await host.AskAsync("module rollback hello");
@@ -125,7 +125,7 @@ public sealed class UpgradeWatchTests : IDisposable
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("1.0.0"));
         var first = host.RefusesAsync(LongWatch, host.Package("2.0.0", more: FailsOnFuse), "serve broke");
-        await UntilAnswersAsync(host, "2.0.0");
+        await UntilRepliesAsync(host, "2.0.0");
         var second = host.AskAsync("module upgrade hello", host.Package("3.0.0"));
 
         await File.WriteAllTextAsync(Fuse, "", Token);
@@ -156,6 +156,6 @@ public sealed class UpgradeWatchTests : IDisposable
 
     private static string RecordOf(PackageHost host) => host.Test.Backend.Store[PackageRecords.ModulePrefix + "hello"];
 
-    private static async Task UntilAnswersAsync(PackageHost host, string version) => await Eventually.SeeAsync(
+    private static async Task UntilRepliesAsync(PackageHost host, string version) => await Eventually.SeeAsync(
         () => host.SayAsync("hello"), result => result.OutputText == version, $"{version} answers", Token);
 }

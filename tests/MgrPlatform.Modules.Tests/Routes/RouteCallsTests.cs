@@ -20,7 +20,7 @@ public sealed class RouteCallsTests : IAsyncLifetime
     private readonly FakeHost _host = new();
     private ModuleAgent _rest = null!;
     private ModuleAgent _flaps = null!;
-    private Action<FakeRunner.Call> _handler = static call => call.Answer($$"""{"json": {{call.Parameters}}}""");
+    private Action<FakeRunner.Call> _handler = static call => call.Reply($$"""{"json": {{call.Parameters}}}""");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -77,7 +77,7 @@ public sealed class RouteCallsTests : IAsyncLifetime
         {
             var trigger = _host.Get<ActionTriggers>().Describe(_flaps, _flaps.Current!.Number, JsonElement.Parse("{}"));
             _host.Get<ActionLog>().Add("flaps", trigger, "osd out", ModuleAction.Observed);
-            call.Answer("{}");
+            call.Reply("{}");
         };
 
         var error = await RefusalAsync(() => CallAsync("DELETE", "/osds/1"));
@@ -94,7 +94,7 @@ public sealed class RouteCallsTests : IAsyncLifetime
     {
         _handler = response is null
             ? static call => call.Fail(new ModuleCallException(-Errno.NotFound, "private", "a stack trace"))
-            : call => call.Answer(response);
+            : call => call.Reply(response);
 
         var error = await RefusalAsync(() => CallAsync("GET", "/"));
 
@@ -121,12 +121,12 @@ public sealed class RouteCallsTests : IAsyncLifetime
         _handler = call => held = call;
         var old = (FakeRunner)_flaps.Current!.Runner;
         var first = CallAsync("GET", "/");
-        _handler = static call => call.Answer("""{"body": "new"}""");
+        _handler = static call => call.Reply("""{"body": "new"}""");
 
         Assert.Null(await _flaps.ReloadAsync(Token));
         Assert.Equal("new", Body(await CallAsync("GET", "/")));
         Assert.DoesNotContain(old.Calls, static call => call.Method == "shutdown");
-        held!.Answer("""{"body": "old"}""");
+        held!.Reply("""{"body": "old"}""");
 
         Assert.Equal("old", Body(await first));
         old.Kill("it has exited");

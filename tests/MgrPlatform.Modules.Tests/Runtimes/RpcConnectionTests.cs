@@ -45,7 +45,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         Assert.Equal("command", (string?)request["method"]);
         Assert.Equal(1, (int?)request["params"]!["x"]);
-        Assert.Equal(0, (await call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetProperty("retval").GetInt32());
+        Assert.Equal(0, (await call.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetProperty("retval").GetInt32());
         Assert.Equal(0, connection.CallsInFlight);
     }
 
@@ -59,8 +59,8 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         await SendAsync($$"""{"id":{{two}},"result":"b"}""", $$"""{"id":{{one}},"result":"a"}""", """{"id":99,"result":"nobody asked"}""");
 
-        Assert.Equal("a", (await first.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetString());
-        Assert.Equal("b", (await second.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetString());
+        Assert.Equal("a", (await first.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetString());
+        Assert.Equal("b", (await second.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetString());
         Assert.False(connection.Ended.IsCompleted);
     }
 
@@ -74,7 +74,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
             $$$$"""{"id":{{{{id}}}},"error":{"code":-32000,"message":"bad","data":{"errno":-2,"file":"module.py","line":3,"traceback":"T"}}}""");
 
         var error = await Assert.ThrowsAsync<ModuleCallException>(
-            () => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
+            () => call.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         Assert.Equal((-2, "bad (module.py, line 3)", "T"), (error.Errno, error.Message, error.Traceback));
     }
 
@@ -84,16 +84,16 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [InlineData("""{"id":1,"error":{"code":"x"}}""", -22, "no reason given")]
     [InlineData("""{"id":1,"error":5}""", -22, "the response has neither result nor error")]
     [InlineData("""{"id":1}""", -22, "the response has neither result nor error")]
-    public async Task Poor_errors_are_errors_too(string answer, int errno, string message)
+    public async Task Poor_errors_are_errors_too(string reply, int errno, string message)
     {
         var connection = Start();
         var call = connection.Begin("ping", static _ => { });
         await ReadAsync();
 
-        await SendAsync(answer);
+        await SendAsync(reply);
 
         var error = await Assert.ThrowsAsync<ModuleCallException>(
-            () => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
+            () => call.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         Assert.Equal((errno, message), (error.Errno, error.Message));
         Assert.False(connection.Ended.IsCompleted);
     }
@@ -109,14 +109,14 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [InlineData(
         """{"id":7,"method":"break"}""",
         """{"jsonrpc":"2.0","id":7,"error":{"code":-32000,"message":"the manager failed to handle break: no space left","data":{"errno":-5}}}""")]
-    public async Task Requests_of_theirs_are_answered(string request, string answer)
+    public async Task Requests_of_theirs_are_answered(string request, string reply)
     {
         Start();
 
         await SendAsync(request);
 
         Assert.Equal(
-            answer,
+            reply,
             (await ReadAsync()).ToJsonString(
                 new JsonSerializerOptions { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping }));
     }
@@ -151,7 +151,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
             "it sent a line that is not JSON",
             await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken),
             StringComparison.Ordinal);
-        await Assert.ThrowsAsync<RpcException>(() => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<RpcException>(() => call.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         var refusal = await ReadAsync();
         Assert.Equal((7, -22), ((int)refusal["id"]!, (int)refusal["error"]!["data"]!["errno"]!));
-        var error = await Assert.ThrowsAsync<ModuleCallException>(() => call.Answer);
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => call.Reply);
         Assert.Equal("the message is nested more than 64 levels deep", error.Message);
         Assert.Contains(error.Message, Assert.Single(_handler.Discarded), StringComparison.Ordinal);
         Assert.False(connection.Ended.IsCompleted);
@@ -207,7 +207,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         Assert.Equal(
             text,
             (await Assert.ThrowsAsync<ModuleCallException>(
-                () => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken))).Message);
+                () => call.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken))).Message);
     }
 
     [Fact]
@@ -295,12 +295,12 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         foreach (var call in calls)
         {
-            await Assert.ThrowsAsync<RpcException>(() => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
+            await Assert.ThrowsAsync<RpcException>(() => call.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         }
 
         Assert.Equal("", await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         await Assert.ThrowsAsync<RpcException>(
-            () => connection.Begin("late", static _ => { }).Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
+            () => connection.Begin("late", static _ => { }).Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
     }
 
     [Theory]
@@ -350,7 +350,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         Assert.Equal(
             -7,
             (await Assert.ThrowsAsync<ModuleCallException>(
-                () => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken))).Errno);
+                () => call.Reply.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken))).Errno);
         await SendAsync("""{"id":1,"method":"echo","params":{"text":"still here"}}""");
         Assert.Equal("still here", (string?)(await ReadAsync())["result"]!["text"]);
     }

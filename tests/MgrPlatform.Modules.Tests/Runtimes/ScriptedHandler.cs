@@ -17,18 +17,18 @@ internal sealed class ScriptedHandler : IRpcHandler
 
     public void OnDiscarded(string reason) => Discarded.Enqueue(reason);
 
-    public async ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    public async ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         switch (method)
         {
             case "echo":
                 var text = parameters.GetProperty("text").GetString();
-                return new RpcAnswer(writer => writer.WriteString("text", text));
+                return new RpcReply(writer => writer.WriteString("text", text));
             case "bulk":
-                return new RpcAnswer(static writer => writer.WriteString("text", new string('x', 100_000))) { WaitsForRoom = true };
+                return new RpcReply(static writer => writer.WriteString("text", new string('x', 100_000))) { WaitsForRoom = true };
             case "shape":
                 var number = parameters.GetProperty("number").GetInt32();
-                return new RpcAnswer(writer => writer.WriteNumber("number", number));
+                return new RpcReply(writer => writer.WriteNumber("number", number));
             case "refuse":
                 throw new ModuleCallException(-Errno.AccessDenied, "not you", "line 1");
             case "break":

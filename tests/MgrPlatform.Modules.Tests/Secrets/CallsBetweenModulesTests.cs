@@ -89,7 +89,7 @@ public sealed class CallsBetweenModulesTests
     public async Task A_secret_is_masked_for_the_module_that_it_is_passed_to(string method, string parameters, string logged)
     {
         await using var host = await WithSecretAsync();
-        var other = await host.RunAsync("other", Declarations, static call => call.Answer("""{"value": null}"""));
+        var other = await host.RunAsync("other", Declarations, static call => call.Reply("""{"value": null}"""));
 
         await host.CallAsync(host.Add("pager", new() { Remote = ["*"], Commands = ["*"] }), method, parameters);
 
@@ -102,7 +102,7 @@ public sealed class CallsBetweenModulesTests
     public async Task A_secret_in_a_result_is_masked_for_the_caller_unless_that_is_a_gateway(bool isGateway, string logged)
     {
         await using var host = await WithSecretAsync();
-        await host.RunAsync("pager", "{}", static call => call.Answer("""{"value": "t0ken"}"""));
+        await host.RunAsync("pager", "{}", static call => call.Reply("""{"value": "t0ken"}"""));
         var caller = host.Add("caller", new() { Remote = ["*"], CallRoutes = isGateway });
 
         var result = await host.CallAsync(caller, "remote", """{"module": "pager", "method": "m"}""");

@@ -113,7 +113,7 @@ public sealed class SecretTests
     public async Task A_module_that_may_send_every_command_cannot_read_secrets_with_config_key()
     {
         await using var host = new FakeHost();
-        host.Backend.Answer = static (_, _) => CommandResult.Success($$"""{"mgr/.secrets/a/b": "{{Value}}", "mgr/a/c": "plain"}""");
+        host.Backend.Reply = static (_, _) => CommandResult.Success($$"""{"mgr/.secrets/a/b": "{{Value}}", "mgr/a/c": "plain"}""");
         var agent = host.Add("rest", new() { Commands = ["*"] });
 
         var get = await host.CallAsync(agent, "send_command", """{"cmd": {"prefix": "config-key get", "key": "mgr/.secrets/a/b"}}""");

@@ -71,10 +71,10 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
             switch (call.Method)
             {
                 case "initialize":
-                    call.Answer(declarations);
+                    call.Reply(declarations);
                     break;
                 case "start" or "shutdown" or "ping":
-                    call.Answer("{}");
+                    call.Reply("{}");
                     break;
                 default:
                     script(call);
@@ -96,12 +96,12 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
     public async Task<JsonNode> CallAsync(ModuleAgent caller, string method, string parameters, int run = 1)
     {
         var calls = new ModuleCalls(Get<FeatureRegistry>(), caller, caller.Plugin!, run);
-        var answer = await calls.CallAsync(method, JsonElement.Parse(parameters), CancellationToken.None);
+        var reply = await calls.CallAsync(method, JsonElement.Parse(parameters), CancellationToken.None);
         calls.OnResponseSent(method, JsonElement.Parse(parameters));
         using var buffer = new MemoryStream();
         using (var writer = new Utf8JsonWriter(buffer))
         {
-            answer.WriteTo(writer);
+            reply.WriteTo(writer);
         }
 
         return JsonNode.Parse(buffer.ToArray())!;

@@ -352,9 +352,9 @@ public sealed class ModuleCallsTests : IAsyncDisposable
         var session = _host.Get<CallerSessions>().Open(admitted);
         _host.Get<ModuleCommandTable>().SwitchCommands(agent, ModuleDeclarations.None); // A reload while the command runs.
 
-        var answer = await _host.CallAsync(agent, "is_authorized", $$"""{"args":{"pool":"images"},"session":{{session}} }""");
+        var reply = await _host.CallAsync(agent, "is_authorized", $$"""{"args":{"pool":"images"},"session":{{session}} }""");
 
-        Assert.True((bool)answer["allowed"]!);
+        Assert.True((bool)reply["allowed"]!);
     }
 
     [Fact]
@@ -369,10 +369,10 @@ public sealed class ModuleCallsTests : IAsyncDisposable
             }
 
             var caller = _host.Get<CallerSessions>().InProgress().FirstOrDefault().Value?.Caller.Entity;
-            call.Answer($$"""{"retval": 0, "stdout": "host: fs status for {{caller}}", "stderr": ""}""");
+            call.Reply($$"""{"retval": 0, "stdout": "host: fs status for {{caller}}", "stderr": ""}""");
         });
         var agent = Unrestricted();
-        _host.Backend.Answer = static (target, _) => new CommandResult(-5, new byte[] { 0xFF }, $"from {target.Type}.{target.Id}");
+        _host.Backend.Reply = static (target, _) => new CommandResult(-5, new byte[] { 0xFF }, $"from {target.Type}.{target.Id}");
 
         var osd = await _host.CallAsync(agent, "send_command", """{"target":"osd","id":"3","cmd":{"prefix":"perf dump"},"tag":"t1"}""");
         var mgr = await _host.CallAsync(agent, "send_command", """{"target":"mgr","cmd":{"prefix":"fs status"}}""");
@@ -394,10 +394,10 @@ public sealed class ModuleCallsTests : IAsyncDisposable
             switch (call.Parameters.GetProperty("method").GetString())
             {
                 case "add":
-                    call.Answer($$"""{"value":{{call.Parameters.GetProperty("args").GetArrayLength()}}}""");
+                    call.Reply($$"""{"value":{{call.Parameters.GetProperty("args").GetArrayLength()}}}""");
                     break;
                 case "odd":
-                    call.Answer("5");
+                    call.Reply("5");
                     break;
                 default:
                     call.Fail(new ModuleCallException(-2, "no such method"));
@@ -431,8 +431,8 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     public async Task What_makes_no_sense_is_refused(string method, string parameters, int errno) =>
         Assert.Equal(errno, await ErrnoAsync(Unrestricted(), method, parameters));
 
-    private static async Task<JsonNode> ValueAsync(JsonNode answer) =>
-        answer["value"] ?? JsonNode.Parse(await File.ReadAllTextAsync((string)answer["path"]!, CancellationToken.None))!;
+    private static async Task<JsonNode> ValueAsync(JsonNode reply) =>
+        reply["value"] ?? JsonNode.Parse(await File.ReadAllTextAsync((string)reply["path"]!, CancellationToken.None))!;
 
     private static PerfCounter Counter(string path, int type, int priority, CounterSample? sample = null)
     {

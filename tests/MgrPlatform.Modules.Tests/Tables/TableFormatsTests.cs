@@ -108,7 +108,7 @@ public sealed class TableFormatsTests
         var agent = await host.RunAsync("a", """{"commands": [{"cmd": "a"}]}""", call =>
         {
             seen = call.Parameters.GetProperty("cmd").GetProperty("format").GetString();
-            call.Answer(Response(table));
+            call.Reply(Response(table));
         });
         var request = new CommandRequest(new() { ["prefix"] = "a", ["format"] = format }, default, CommandCaller.Local);
         return (await agent.ExecuteAsync(request, TestContext.Current.CancellationToken), seen);

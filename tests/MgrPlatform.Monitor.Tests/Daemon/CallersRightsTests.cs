@@ -85,12 +85,12 @@ public sealed class CallersRightsTests
         var cluster = new TestCluster(1).Start();
         var client = cluster.Connect("a", $"client.{profile}", $"allow profile {profile}");
 
-        var answer = client.Run(new Dictionary<string, object>
+        var reply = client.Run(new Dictionary<string, object>
         {
             ["prefix"] = "auth get-or-create", ["entity"] = entity, ["caps"] = caps,
         });
 
-        Assert.Equal(code, answer.Code);
+        Assert.Equal(code, reply.Code);
     }
 
     [Theory]

@@ -178,7 +178,7 @@ public sealed class CephCompatibilityTests
         var transaction = _admin.Send(new MMonCommand(0, TestCluster.Fsid, [command]));
         _cluster.Settle();
 
-        var (ack, told) = (_admin.Answer(transaction)!, Tell(command));
+        var (ack, told) = (_admin.Reply(transaction)!, Tell(command));
         Assert.Equal((-Errno.Invalid, -Errno.Invalid), (ack.Result, told.Result));
         Assert.All([ack.Status, told.Status], static status => Assert.Matches(@"^[^\[]*nested[^\[]*16 levels[^\[]*$", status));
     }

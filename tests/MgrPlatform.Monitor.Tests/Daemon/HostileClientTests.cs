@@ -107,9 +107,9 @@ public sealed class HostileClientTests(ITestOutputHelper output)
         var transaction = client.Send(new Wire.Messages.Commands.MMonCommand(0, TestCluster.Fsid, [command]));
         cluster.Settle();
 
-        var answer = client.Answer(transaction)!;
-        Assert.Equal(-22, answer.Result);
-        Assert.StartsWith(status, answer.Status, StringComparison.Ordinal);
+        var reply = client.Reply(transaction)!;
+        Assert.Equal(-22, reply.Result);
+        Assert.StartsWith(status, reply.Status, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
         var shrink = client.Ask(new { prefix = "osd setmaxosd", newmax = 0 });
         cluster.Pass(TimeSpan.FromSeconds(5));
 
-        Assert.Equal((0, 0), (client.Answer(purge)!.Result, client.Answer(shrink)!.Result));
+        Assert.Equal((0, 0), (client.Reply(purge)!.Result, client.Reply(shrink)!.Result));
         Assert.StartsWith("max_osd = 0 ", client.Run("osd getmaxosd").Output, StringComparison.Ordinal);
     }
 

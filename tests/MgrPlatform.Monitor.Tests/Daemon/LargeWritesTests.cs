@@ -19,9 +19,9 @@ public sealed class LargeWritesTests
             Client: client,
             Transaction: client.Ask(Write($"{index}/{number}", ValueSize))))).ToList();
 
-        cluster.Until(() => asked.All(static ask => ask.Client.Answer(ask.Transaction) is not null));
+        cluster.Until(() => asked.All(static ask => ask.Client.Reply(ask.Transaction) is not null));
 
-        Assert.All(asked, static ask => Assert.Equal(0, ask.Client.Answer(ask.Transaction)!.Result));
+        Assert.All(asked, static ask => Assert.Equal(0, ask.Client.Reply(ask.Transaction)!.Result));
         // A value is written twice: where it is read, and in the change that subscribers are sent.
         Assert.InRange(Largest(cluster), 10 * ValueSize, 2 * ((1024 * 1024) + (2 * ValueSize)));
         Assert.Equal(ValueSize, clients[0].Run("config-key get", "key", $"2/{WritesPerClient - 1}").Output.Length);

@@ -33,9 +33,9 @@ public sealed class ManagerForwarderTests
         var command = Assert.IsType<MMgrCommand>(Assert.Single(Monitor.ToManager).Message);
         Assert.Equal((Guid.Empty, """{"prefix":"osd df","format":"json"}"""), (command.Fsid, Assert.Single(command.Command)));
         Assert.Equal([1, 2], command.Data.ToArray());
-        Answer(Monitor.ToManager[0], -5, "outs", "outbl");
-        var answer = client.Answer(asked)!;
-        Assert.Equal((-5, "outs", "outbl"), (answer.Result, answer.Status, Encoding.UTF8.GetString(answer.Data.Span)));
+        Reply(Monitor.ToManager[0], -5, "outs", "outbl");
+        var reply = client.Reply(asked)!;
+        Assert.Equal((-5, "outs", "outbl"), (reply.Result, reply.Status, Encoding.UTF8.GetString(reply.Data.Span)));
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class ManagerForwarderTests
         _cluster.Settle();
 
         Assert.Equal(isAllowed ? 1 : 0, Monitor.ToManager.Count);
-        Assert.Equal(isAllowed ? null : -13, client.Answer(asked)?.Result);
+        Assert.Equal(isAllowed ? null : -13, client.Reply(asked)?.Result);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class ManagerForwarderTests
         _cluster.Pass(TimeSpan.FromSeconds(12));
         Assert.Matches(@"SLOW_OPS: 1 slow ops, oldest one blocked for \d+ sec, mon.c has slow ops\n.*tell mon.c ops", Health());
 
-        Answer(Monitor.ToManager[^1], 0, "", "");
+        Reply(Monitor.ToManager[^1], 0, "", "");
         _cluster.Pass(TimeSpan.FromSeconds(12));
         Assert.DoesNotContain("SLOW_OPS", Health(), StringComparison.Ordinal);
     }
@@ -107,8 +107,8 @@ public sealed class ManagerForwarderTests
 
         Assert.Equal([AddressOf(6800), AddressOf(6900)], Monitor.ManagerConnections.Select(static connection => connection.Addresses));
         _cluster.Give(Peon, new MonitorInput.ManagerMessage(1, new MMgrCommandReply(0, "from the grave"), first.TransactionId));
-        Answer(Assert.Single(Monitor.ToManager), 0, "", "pgs");
-        Assert.Equal("", client.Answer(asked)!.Status);
+        Reply(Assert.Single(Monitor.ToManager), 0, "", "pgs");
+        Assert.Equal("", client.Reply(asked)!.Status);
     }
 
     [Fact]
@@ -125,8 +125,8 @@ public sealed class ManagerForwarderTests
         _cluster.Pass(RetryInterval);
 
         Assert.Equal(2, Monitor.ManagerConnections.Count);
-        Answer(Assert.Single(Monitor.ToManager), 0, "", "pgs");
-        Assert.Equal(0, client.Answer(asked)!.Result);
+        Reply(Assert.Single(Monitor.ToManager), 0, "", "pgs");
+        Assert.Equal(0, client.Reply(asked)!.Result);
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class ManagerForwarderTests
         client.Close();
         _cluster.Give(Peon, new MonitorInput.ManagerLost(1, "refused"));
         _cluster.Pass(2 * RetryInterval);
-        Answer(sent, 0, "", "pgs");
+        Reply(sent, 0, "", "pgs");
 
         Assert.Single(Monitor.ManagerConnections);
         Assert.Empty(client.Received);
@@ -157,7 +157,7 @@ public sealed class ManagerForwarderTests
 
         Assert.Equal((-11, "hit limit on proxied mgr commands", ""), client.Run(new { prefix = "pg stat" }, large));
 
-        Answer(Assert.Single(Monitor.ToManager), 0, "", "");
+        Reply(Assert.Single(Monitor.ToManager), 0, "", "");
         client.Ask(new { prefix = "pg stat" }, large);
         _cluster.Settle();
         Assert.Equal(2, Monitor.ToManager.Count);
@@ -184,7 +184,7 @@ public sealed class ManagerForwarderTests
     private static EntityAddressVector AddressOf(int port) =>
         new([new EntityAddress(EntityAddressType.Msgr2, 77, new IPEndPoint(IPAddress.Loopback, port))]);
 
-    private void Answer(MonitorEffect.SendToManager command, int code, string status, string output)
+    private void Reply(MonitorEffect.SendToManager command, int code, string status, string output)
     {
         var reply = new MMgrCommandReply(code, status) { Data = Encoding.UTF8.GetBytes(output) };
         _cluster.Give(Peon, new MonitorInput.ManagerMessage(Monitor.ManagerConnections.Count, reply, command.TransactionId));

@@ -80,7 +80,7 @@ public sealed class MembersTests
 
         var asked = clients.SelectMany(client => Enumerable.Range(0, 900).Select(i => (Client: client, Transaction: client.Ask(
             new Dictionary<string, object> { ["prefix"] = "config-key set", ["key"] = $"k{i}", ["val"] = "v" })))).ToList();
-        cluster.Until(() => asked.TrueForAll(static one => one.Client.Answer(one.Transaction) is { Result: 0 }));
+        cluster.Until(() => asked.TrueForAll(static one => one.Client.Reply(one.Transaction) is { Result: 0 }));
     }
 
     [Fact]

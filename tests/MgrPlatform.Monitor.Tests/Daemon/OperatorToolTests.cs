@@ -38,7 +38,7 @@ public sealed class OperatorToolTests
 
         Assert.Matches("mon_command\\(config-key set\\) of client.admin", _cluster.Tell("c", "ops"));
         _cluster.Tell("c", "quorum enter");
-        _cluster.Until(() => client.Answer(asked) is not null);
+        _cluster.Until(() => client.Reply(asked) is not null);
         Assert.Matches("\"num_ops\": 0", _cluster.Tell("c", "ops"));
         Assert.Matches("(?s)^(?!.*hidden).*config-key set", _cluster.Tell("c", "dump_historic_ops"));
     }

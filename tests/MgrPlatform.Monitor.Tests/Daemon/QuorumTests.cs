@@ -31,9 +31,9 @@ public sealed class QuorumTests
 
         var transaction = client.Ask(new Dictionary<string, object> { ["prefix"] = "config-key set", ["key"] = "k", ["val"] = "v" });
         cluster.Kill("a");
-        cluster.Until(() => client.Answer(transaction) is not null);
+        cluster.Until(() => client.Reply(transaction) is not null);
 
-        Assert.Equal(0, client.Answer(transaction)!.Result);
+        Assert.Equal(0, client.Reply(transaction)!.Result);
         Assert.Equal("v", client.Run("config-key get", "key", "k").Output);
     }
 
@@ -49,11 +49,11 @@ public sealed class QuorumTests
 
         var transaction = client.Ask(new Dictionary<string, object> { ["prefix"] = "config-key set", ["key"] = "k", ["val"] = "v" });
         cluster.Pass(TimeSpan.FromSeconds(3));
-        Assert.Null(client.Answer(transaction));
+        Assert.Null(client.Reply(transaction));
 
         cluster.Restart("c");
-        cluster.Until(() => client.Answer(transaction) is not null);
-        Assert.Equal(0, client.Answer(transaction)!.Result);
+        cluster.Until(() => client.Reply(transaction) is not null);
+        Assert.Equal(0, client.Reply(transaction)!.Result);
     }
 
     [Fact]

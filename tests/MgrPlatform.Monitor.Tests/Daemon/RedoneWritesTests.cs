@@ -25,9 +25,9 @@ public sealed class RedoneWritesTests
 
         var again = cluster.Connect("c", globalId: GlobalId);
         var transaction = again.Ask(Write("tried"));
-        cluster.Until(() => again.Answer(transaction) is not null);
+        cluster.Until(() => again.Reply(transaction) is not null);
 
-        Assert.Equal((0, "set k"), (again.Answer(transaction)!.Result, again.Answer(transaction)!.Status));
+        Assert.Equal((0, "set k"), (again.Reply(transaction)!.Result, again.Reply(transaction)!.Status));
         Assert.Equal("second", Get(other));
     }
 
@@ -38,9 +38,9 @@ public sealed class RedoneWritesTests
         var client = cluster.Connect("c", globalId: GlobalId);
         var other = cluster.Connect("b");
         var transaction = AskAndLoseTheLeader(cluster, client, () => other.Ask(Write("second")));
-        cluster.Until(() => client.Answer(transaction) is not null && other.Answer(1) is not null);
+        cluster.Until(() => client.Reply(transaction) is not null && other.Reply(1) is not null);
 
-        Assert.Equal((0, "set k"), (client.Answer(transaction)!.Result, client.Answer(transaction)!.Status));
+        Assert.Equal((0, "set k"), (client.Reply(transaction)!.Result, client.Reply(transaction)!.Status));
         Assert.Equal("second", Get(other));
     }
 
@@ -77,10 +77,10 @@ public sealed class RedoneWritesTests
 
         one.Ask(Write("tried"));
         other.Ask(Write("tried"));
-        cluster.Until(() => one.Answer(1) is not null && other.Answer(1) is not null);
+        cluster.Until(() => one.Reply(1) is not null && other.Reply(1) is not null);
 
-        Assert.Equal(0, one.Answer(1)!.Result);
-        Assert.Equal(0, other.Answer(1)!.Result);
+        Assert.Equal(0, one.Reply(1)!.Result);
+        Assert.Equal(0, other.Reply(1)!.Result);
         Assert.Equal(versions + 1, Versions(cluster));
     }
 
@@ -105,13 +105,13 @@ public sealed class RedoneWritesTests
     public void What_had_nothing_to_remove_removes_nothing_under_the_next_leader(string remove, string argument, string add, string get)
     {
         var cluster = Start();
-        var answer = cluster.Connect("c", globalId: GlobalId).Run(remove, argument, "client.k");
+        var reply = cluster.Connect("c", globalId: GlobalId).Run(remove, argument, "client.k");
         cluster.Kill("a");
         cluster.Until(() => cluster.Monitors["b"].Context.IsWriteable);
         var other = cluster.Connect("b");
         Assert.Equal(0, other.Run(add, argument, "client.k").Code);
 
-        Assert.Equal(answer, cluster.Connect("b", globalId: GlobalId).Run(remove, argument, "client.k"));
+        Assert.Equal(reply, cluster.Connect("b", globalId: GlobalId).Run(remove, argument, "client.k"));
 
         Assert.Equal(0, other.Run(get, argument, "client.k").Code);
     }
@@ -143,20 +143,20 @@ public sealed class RedoneWritesTests
     {
         var cluster = Start();
         Assert.Equal(0, cluster.Connect("b").Run("osd pool create", "pool", "data").Code);
-        var answer = CreatePool(cluster, "c");
+        var reply = CreatePool(cluster, "c");
         cluster.Kill("a");
         cluster.Until(() => cluster.Monitors["b"].Context.IsWriteable);
         var other = cluster.Connect("b");
         Assert.Equal(0, other.Run("osd pool rename", "srcpool", "data", "destpool", "old").Code);
 
-        Assert.Equal(answer, CreatePool(cluster, "c"));
+        Assert.Equal(reply, CreatePool(cluster, "c"));
         Assert.Equal("old\n", other.Run("osd pool ls").Output);
     }
 
     [Fact]
     public void No_more_answers_are_kept_than_allowed_and_all_members_keep_the_same()
     {
-        var cluster = new TestCluster(3, options: new() { AnswersKept = 100 }).Start();
+        var cluster = new TestCluster(3, options: new() { RepliesKept = 100 }).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var client = cluster.Connect("a");
         for (var i = 0; i < 400; i++)
@@ -174,7 +174,7 @@ public sealed class RedoneWritesTests
     [Fact]
     public void Old_answers_are_dropped_with_the_writes_that_follow()
     {
-        var cluster = new TestCluster(1, options: new() { AnswerLife = TimeSpan.FromSeconds(5) }).Start();
+        var cluster = new TestCluster(1, options: new() { ReplyLifetime = TimeSpan.FromSeconds(5) }).Start();
         var client = cluster.Connect("a");
         for (var i = 0; i < 100; i++)
         {

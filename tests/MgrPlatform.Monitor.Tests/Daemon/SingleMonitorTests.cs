@@ -131,7 +131,7 @@ public sealed class SingleMonitorTests
         var transaction = client.Send(new MMonCommand(0, Guid.NewGuid(), ["""{"prefix":"fsid"}"""]));
         cluster.Settle();
 
-        Assert.Equal(-1, client.Answer(transaction)!.Result);
+        Assert.Equal(-1, client.Reply(transaction)!.Result);
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class SingleMonitorTests
             new Dictionary<string, object> { ["prefix"] = "config-key set", ["key"] = $"k{i}", ["val"] = "v" }))).ToList();
         cluster.Settle();
 
-        Assert.All(asked, static one => Assert.Equal(0, one.Client.Answer(one.Transaction)!.Result));
+        Assert.All(asked, static one => Assert.Equal(0, one.Client.Reply(one.Transaction)!.Result));
         Assert.InRange(cluster.Leader.Store.Get("paxos", "last_committed")![0] - before, 1, 3);
     }
 

@@ -34,7 +34,7 @@ internal sealed class SoleMonitor
     private readonly Queue<MonitorInput> _inputs = [];
     private readonly Guid _fsid;
     private TimeSpan _elapsed;
-    private MMonCommandAck? _answer;
+    private MMonCommandAck? _reply;
     private ulong _transaction;
     private ulong _chance = 1;
 
@@ -90,16 +90,16 @@ internal sealed class SoleMonitor
             command[arguments[i]] = prefix == "log" ? new[] { arguments[i + 1] } : arguments[i + 1];
         }
 
-        _answer = null;
+        _reply = null;
         Step(new MonitorInput.ClientMessage(Client, new MMonCommand(0, _fsid, [JsonSerializer.Serialize(command)]), ++_transaction));
-        for (var i = 0; _answer is null && i < 100; i++)
+        for (var i = 0; _reply is null && i < 100; i++)
         {
             Pass(TimeSpan.FromMilliseconds(100));
         }
 
-        return _answer is { Result: 0 } answer
-            ? Encoding.UTF8.GetString(answer.Data.Span)
-            : throw new InvalidOperationException($"{prefix}: {_answer?.Result} {_answer?.Status ?? "no answer"}");
+        return _reply is { Result: 0 } reply
+            ? Encoding.UTF8.GetString(reply.Data.Span)
+            : throw new InvalidOperationException($"{prefix}: {_reply?.Result} {_reply?.Status ?? "no answer"}");
     }
 
     private MonMap Make(IMonitorStore store)
@@ -144,8 +144,8 @@ internal sealed class SoleMonitor
     {
         switch (effect)
         {
-            case MonitorEffect.Send { Message: MMonCommandAck answer, TransactionId: var transaction } when transaction == _transaction:
-                _answer = answer;
+            case MonitorEffect.Send { Message: MMonCommandAck reply, TransactionId: var transaction } when transaction == _transaction:
+                _reply = reply;
                 break;
             case MonitorEffect.Sync sync:
                 _store.Sync();

@@ -11,7 +11,7 @@ namespace MgrPlatform.Monitor.Tests.Harness;
 /// <summary>A client of a monitor: sends, and keeps what it is sent.</summary>
 internal sealed class TestClient(TestCluster cluster, string monitor, long connection)
 {
-    private readonly SortedDictionary<ulong, Message> _answers = [];
+    private readonly SortedDictionary<ulong, Message> _replies = [];
     private ulong _lastTransaction;
 
     public bool IsOpen { get; set; } = true;
@@ -26,7 +26,7 @@ internal sealed class TestClient(TestCluster cluster, string monitor, long conne
         Received.Add(message);
         if (transactionId != 0)
         {
-            Assert.True(_answers.TryAdd(transactionId, message), $"the request {transactionId} was answered twice");
+            Assert.True(_replies.TryAdd(transactionId, message), $"the request {transactionId} was answered twice");
         }
     }
 
@@ -64,15 +64,15 @@ internal sealed class TestClient(TestCluster cluster, string monitor, long conne
 
     public ulong Ask(string prefix) => Ask(new Dictionary<string, object> { ["prefix"] = prefix });
 
-    public MMonCommandAck? Answer(ulong transaction) => _answers.TryGetValue(transaction, out var answer) ? (MMonCommandAck)answer : null;
+    public MMonCommandAck? Reply(ulong transaction) => _replies.TryGetValue(transaction, out var reply) ? (MMonCommandAck)reply : null;
 
     /// <summary>A command, and its answer.</summary>
     public (int Code, string Status, string Output) Run(object command, byte[]? input = null)
     {
         var transaction = Ask(command, input);
-        cluster.Until(() => Answer(transaction) is not null);
-        var answer = Answer(transaction)!;
-        return (answer.Result, answer.Status, Encoding.UTF8.GetString(answer.Data.Span));
+        cluster.Until(() => Reply(transaction) is not null);
+        var reply = Reply(transaction)!;
+        return (reply.Result, reply.Status, Encoding.UTF8.GetString(reply.Data.Span));
     }
 
     /// <summary>The words of a command whose arguments are named in pairs: <c>"config-key set", "key", "a", "val", "b"</c>.</summary>

@@ -21,7 +21,7 @@ public sealed class EpochBatchingTests
         var id = osds.Admin.Ask(new { prefix = "osd set", key = "noout" });
         osds.Cluster.Settle();
 
-        Assert.Equal(0, osds.Admin.Answer(id)?.Result);
+        Assert.Equal(0, osds.Admin.Reply(id)?.Result);
         Assert.True(osds.Map.Client.Flags.HasFlag(OsdMapFlags.NoOut));
     }
 
@@ -77,7 +77,7 @@ public sealed class EpochBatchingTests
             osds.Osds[osd].Send(new MOSDAlive(osds.Map.Epoch, osds.Map.Epoch), transaction: 0);
             var write = osds.Admin.Ask(new { prefix = "config-key set", key = "k", val = $"{osd}" });
             osds.Cluster.Settle();
-            Assert.NotNull(osds.Admin.Answer(write));
+            Assert.NotNull(osds.Admin.Reply(write));
             osds.Cluster.Pass(MinWait);
         }
 
@@ -125,8 +125,8 @@ public sealed class EpochBatchingTests
         osds.Cluster.Settle();
 
         Assert.Equal(8u, osds.Map.Client.Pools[1].PgCountTarget);
-        Assert.Null(other.Answer(repeated));
-        osds.Cluster.Until(() => other.Answer(repeated) is { Result: 0 });
+        Assert.Null(other.Reply(repeated));
+        osds.Cluster.Until(() => other.Reply(repeated) is { Result: 0 });
         Assert.Equal(16u, osds.Map.Client.Pools[1].PgCountTarget);
     }
 

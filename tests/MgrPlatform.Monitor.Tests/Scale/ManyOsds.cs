@@ -101,8 +101,8 @@ internal sealed class ManyOsds
         HashSet<ulong> open = [];
         Cluster.Until(() =>
         {
-            Assert.Null(open.Select(client.Answer).FirstOrDefault(static answer => answer is { Result: not 0 })?.Status);
-            open.RemoveWhere(id => client.Answer(id) is not null);
+            Assert.Null(open.Select(client.Reply).FirstOrDefault(static reply => reply is { Result: not 0 })?.Status);
+            open.RemoveWhere(id => client.Reply(id) is not null);
             while (open.Count < window && unsent.TryDequeue(out var command))
             {
                 open.Add(client.Ask(command));

@@ -195,7 +195,7 @@ public sealed class OsdStormTests
         };
 
         var asked = Enumerable.Range(0, 30).Select(i => client.Ask(new { prefix = "config-key set", key = "k", val = $"{i}" })).ToList();
-        cluster.Until(() => asked.TrueForAll(id => client.Answer(id) is { Result: 0 }));
+        cluster.Until(() => asked.TrueForAll(id => client.Reply(id) is { Result: 0 }));
         cluster.Pass(TimeSpan.FromSeconds(1));
 
         Assert.Equal((1, 30), (maxReplies, allReplies));

@@ -40,10 +40,10 @@ public sealed class SlowReadTests
         _osds.SendBoot(3);
         _osds.Rest();
         Assert.True(_osds.Map.IsUp(3));
-        Assert.Null(_osds.Admin.Answer(id));
+        Assert.Null(_osds.Admin.Reply(id));
         FinishWork();
 
-        Assert.Equal(expected.Output, Encoding.UTF8.GetString(_osds.Admin.Answer(id)!.Data.Span));
+        Assert.Equal(expected.Output, Encoding.UTF8.GetString(_osds.Admin.Reply(id)!.Data.Span));
     }
 
     [Fact]
@@ -56,8 +56,8 @@ public sealed class SlowReadTests
         FinishWork();
         FinishWork();
 
-        Assert.All(ids, id => Assert.Equal(0, _osds.Admin.Answer(id)?.Result));
-        using var all = JsonDocument.Parse(_osds.Admin.Answer(ids[1])!.Data);
+        Assert.All(ids, id => Assert.Equal(0, _osds.Admin.Reply(id)?.Result));
+        using var all = JsonDocument.Parse(_osds.Admin.Reply(ids[1])!.Data);
         var hasBooted = all.RootElement.EnumerateArray().Select(static osd => osd.TryGetProperty("hostname", out _));
         Assert.Equal([false, true, true, false], hasBooted);
     }

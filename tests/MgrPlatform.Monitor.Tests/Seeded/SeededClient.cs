@@ -49,9 +49,9 @@ internal sealed class SeededClient(SeededCluster cluster, int number)
         _lastArrival[connection] = arrival;
         cluster.Events.At(arrival, () =>
         {
-            if (connection == _connection && message is MMonCommandAck answer)
+            if (connection == _connection && message is MMonCommandAck reply)
             {
-                OnAnswer(answer, transaction);
+                OnReply(reply, transaction);
             }
         });
     }
@@ -178,7 +178,7 @@ internal sealed class SeededClient(SeededCluster cluster, int number)
         Ask();
     }
 
-    private void OnAnswer(MMonCommandAck answer, ulong transaction)
+    private void OnReply(MMonCommandAck reply, ulong transaction)
     {
         if (_current is not { } entry || transaction != _transaction)
         {
@@ -186,12 +186,12 @@ internal sealed class SeededClient(SeededCluster cluster, int number)
         }
 
         var isGet = entry.Kind == OperationKind.Get;
-        if (answer.Result != 0 && !(isGet && answer.Result == KeyNotFound))
+        if (reply.Result != 0 && !(isGet && reply.Result == KeyNotFound))
         {
-            cluster.Errors.Add($"client {number}, {_command}: {answer.Result} {answer.Status}");
+            cluster.Errors.Add($"client {number}, {_command}: {reply.Result} {reply.Status}");
         }
 
-        entry.Result = isGet && answer.Result == 0 ? Encoding.UTF8.GetString(answer.Data.Span) : null;
+        entry.Result = isGet && reply.Result == 0 ? Encoding.UTF8.GetString(reply.Data.Span) : null;
         entry.Returned = cluster.Events.Now.Ticks;
         _current = null;
         Done++;

@@ -40,7 +40,7 @@ public sealed class SeededWritesTests(ITestOutputHelper output)
     {
         var (operations, faults) = (0, 0);
         var found = Enumerable.Range(1, 200)
-            .FirstOrDefault(seed => Run(seed, new MonitorOptions { AnswersKept = 0 }, ref operations, ref faults) is not null);
+            .FirstOrDefault(seed => Run(seed, new MonitorOptions { RepliesKept = 0 }, ref operations, ref faults) is not null);
 
         output.WriteLine($"seed {found}");
         Assert.NotEqual(0, found);

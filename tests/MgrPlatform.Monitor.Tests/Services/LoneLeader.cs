@@ -126,7 +126,7 @@ internal sealed class LoneLeader
         var operation = new MonitorOperation(session, message, ++_transactions);
         for (var round = 0; round < 3; round++)
         {
-            if (service.TryAnswer(operation))
+            if (service.TryReply(operation))
             {
                 break;
             }

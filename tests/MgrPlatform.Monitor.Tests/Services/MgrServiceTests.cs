@@ -322,7 +322,7 @@ public sealed class MgrServiceTests
         cluster.Connect("a").Run("mgr fail");
         Beat(cluster, second, "y", Second, isAvailable: true, nonce: 78);
 
-        Assert.Equal(-Errno.Stale, first.Answer(request)?.Result);
+        Assert.Equal(-Errno.Stale, first.Reply(request)?.Result);
         Assert.Empty(cluster.Leader.ToManager);
     }
 

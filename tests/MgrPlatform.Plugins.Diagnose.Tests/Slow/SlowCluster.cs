@@ -52,7 +52,7 @@ internal sealed class SlowCluster(int hosts = 6, int osdsPerHost = 4)
     public Task<TestHost<DiagnoseModule>> StartAsync(string? stored = null) => TestHost.StartAsync<DiagnoseModule>(setup =>
     {
         setup.Time = new NoWaitTime();
-        setup.AnswerCommand = (_, command) => CommandReply.Success(Answer((string)command["prefix"]!));
+        setup.AnswerCommand = (_, command) => CommandReply.Success(Reply((string)command["prefix"]!));
         foreach (var (name, json) in Documents())
         {
             setup.Documents[name] = json;
@@ -87,7 +87,7 @@ internal sealed class SlowCluster(int hosts = 6, int osdsPerHost = 4)
 
     private static string Json(object value) => JsonSerializer.Serialize(value);
 
-    private string Answer(string prefix)
+    private string Reply(string prefix)
     {
         switch (prefix)
         {

@@ -70,7 +70,7 @@ public sealed class KeyValueMember : ISimulatedMember
 
                 break;
             case Route route:
-                AnswerOwn(route.Reply);
+                ReplyBuiltIn(route.Reply);
                 break;
             default:
                 break;
@@ -96,7 +96,7 @@ public sealed class KeyValueMember : ISimulatedMember
         {
             _reads.RemoveAll(read => read.Client == request.Client);
             _reads.Add(request);
-            AnswerReads();
+            ReplyToReads();
         }
         else
         {
@@ -252,10 +252,10 @@ public sealed class KeyValueMember : ISimulatedMember
             }
         }
 
-        AnswerReads();
+        ReplyToReads();
     }
 
-    private void AnswerReads()
+    private void ReplyToReads()
     {
         if (_reads.Count == 0 || !View.IsReadable(_now))
         {
@@ -296,7 +296,7 @@ public sealed class KeyValueMember : ISimulatedMember
             && _setup.Codec.TryDecodeNumber(bytes, out var done)
             && done >= (ulong)request.Id)
         {
-            Answer(request, origin); // Committed before, perhaps by another leader; only the answer was lost.
+            Reply(request, origin); // Committed before, perhaps by another leader; only the answer was lost.
             return;
         }
 
@@ -348,7 +348,7 @@ public sealed class KeyValueMember : ISimulatedMember
             _setup.Host.Acknowledged(finished.Version);
             foreach (var origin in write.Origins.Distinct())
             {
-                Answer(request, origin);
+                Reply(request, origin);
             }
         }
 
@@ -356,7 +356,7 @@ public sealed class KeyValueMember : ISimulatedMember
         // again.
     }
 
-    private void Answer(ClientRequest request, string origin)
+    private void Reply(ClientRequest request, string origin)
     {
         var reply = new ClientReply(request.Client, request.Id, request.Attempt, null);
         if (origin != _setup.Identity.Address)
@@ -365,12 +365,12 @@ public sealed class KeyValueMember : ISimulatedMember
         }
         else
         {
-            AnswerOwn(reply);
+            ReplyBuiltIn(reply);
         }
     }
 
     /// <summary>Once, and to the last attempt that came here.</summary>
-    private void AnswerOwn(ClientReply reply)
+    private void ReplyBuiltIn(ClientReply reply)
     {
         if (_own.Remove((reply.Client, reply.Id), out var request))
         {

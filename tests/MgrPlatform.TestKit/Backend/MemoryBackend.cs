@@ -35,9 +35,9 @@ public sealed class MemoryBackend : IModuleBackend
     /// <summary>What the host gets for its next report; null for none.</summary>
     public Exception? Trouble { get; set; }
 
-    public Func<CommandTarget, JsonObject, CommandResult> Answer { get; set; } = static (_, _) => CommandResult.Success("");
+    public Func<CommandTarget, JsonObject, CommandResult> Reply { get; set; } = static (_, _) => CommandResult.Success("");
 
-    /// <summary>In the place of <see cref="Answer"/>, for commands with an input.</summary>
+    /// <summary>In the place of <see cref="Reply"/>, for commands with an input.</summary>
     public Func<JsonObject, ReadOnlyMemory<byte>, CommandResult>? Monitors { get; set; }
 
     /// <summary>The epoch of the manager map; null when another manager has become active.</summary>
@@ -161,7 +161,7 @@ public sealed class MemoryBackend : IModuleBackend
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         Sent.Enqueue((target, command));
-        return Task.FromResult(Monitors?.Invoke(command, input) ?? Answer(target, command));
+        return Task.FromResult(Monitors?.Invoke(command, input) ?? Reply(target, command));
     }
 
     public void SetHealthChecks(string owner, ImmutableSortedDictionary<string, HealthCheck> checks)

@@ -89,13 +89,13 @@ public sealed class CephCli
     {
         while (await _server.StandardOutput.ReadLineAsync() is { } line)
         {
-            var answer = JsonDocument.Parse(line).RootElement;
-            if (_calls.TryRemove(answer.GetProperty("id").GetInt32(), out var call))
+            var reply = JsonDocument.Parse(line).RootElement;
+            if (_calls.TryRemove(reply.GetProperty("id").GetInt32(), out var call))
             {
                 call.SetResult(new CephRun(
-                    answer.GetProperty("code").GetInt32(),
-                    answer.GetProperty("out").GetBytesFromBase64(),
-                    Encoding.UTF8.GetString(answer.GetProperty("err").GetBytesFromBase64())));
+                    reply.GetProperty("code").GetInt32(),
+                    reply.GetProperty("out").GetBytesFromBase64(),
+                    Encoding.UTF8.GetString(reply.GetProperty("err").GetBytesFromBase64())));
             }
         }
 

@@ -36,7 +36,7 @@ public sealed class LoginTranscriptTests
 
         var authenticate = Vectors.Read<Authenticate>(payload);
 
-        Assert.Equal(Challenge.Answer(PrincipalKey(transcript), challenge.Value, authenticate.ClientChallenge), authenticate.Answer);
+        Assert.Equal(Challenge.Reply(PrincipalKey(transcript), challenge.Value, authenticate.ClientChallenge), authenticate.Reply);
         Assert.Equal(payload, WireWriter.Encode(authenticate));
     }
 

@@ -78,9 +78,9 @@ public sealed class Rfc8009CipherTests
         var challenge = Root.GetProperty("challenge");
         var key = new CephxKey(KeyType.Aes256k, default, new Secret(Key));
 
-        var answer = Challenge.Answer(key, Number(challenge, "server_challenge"), Number(challenge, "client_challenge"));
+        var reply = Challenge.Reply(key, Number(challenge, "server_challenge"), Number(challenge, "client_challenge"));
 
-        Assert.Equal(Number(challenge, "key"), answer);
+        Assert.Equal(Number(challenge, "key"), reply);
     }
 
     private static byte[] Hex(JsonElement element, string property) => Convert.FromHexString(element.GetProperty(property).GetString()!);

@@ -34,7 +34,7 @@ public sealed class SharingTests
 
         var now = ReadAfter(earlier with { ReportedSequence = 7 }, earlier);
 
-        Assert.Same(earlier.Lasting, now.Lasting);
+        Assert.Same(earlier.Info, now.Info);
         Assert.Equal(7UL, now.ReportedSequence);
     }
 
@@ -54,14 +54,14 @@ public sealed class SharingTests
 
     private static PgStat ReadAfter(PgStat now, PgStat earlier)
     {
-        var buffer = new PgStatsBuffer(_ => earlier.Lasting);
+        var buffer = new PgStatsBuffer(_ => earlier.Info);
         foreach (var stat in (PgStat[])[earlier, now])
         {
             var report = new MPGStats { PgStats = new Dictionary<PgId, PgStat> { [new PgId(1, 0)] = stat } };
             buffer.Read(MessageCodec.EncodeFront(report), MPGStats.KindOf.Version);
         }
 
-        return new PgStat(buffer.Pgs[0].Lasting, buffer.Pgs[0].Counters);
+        return new PgStat(buffer.Pgs[0].Info, buffer.Pgs[0].Counters);
     }
 
     private static IEnumerable<string> Settable<T>() => typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance)

@@ -15,7 +15,7 @@ internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
             ? given.GetInt64()
             : (long?)null;
         var isTrigger = method is "command" or "notify" or "remote" or "schedule" or "job" or "route" or "shutdown";
-        var schedule = method == "schedule" ? Answers.Text(parameters, "name") : null;
+        var schedule = method == "schedule" ? Replies.Text(parameters, "name") : null;
         Current.Value = isTrigger ? new CallTrigger(method, session, schedule) : null;
     }
 

@@ -27,19 +27,19 @@ internal sealed class DocumentCache(IHostChannel channel)
             parameters["have"] = held.Version;
         }
 
-        var answer = await channel.CallAsync(method, parameters, cancellationToken).ConfigureAwait(false);
-        if (held is not null && Answers.Member(answer, "unchanged") is { ValueKind: JsonValueKind.True })
+        var reply = await channel.CallAsync(method, parameters, cancellationToken).ConfigureAwait(false);
+        if (held is not null && Replies.Member(reply, "unchanged") is { ValueKind: JsonValueKind.True })
         {
             return held;
         }
 
-        if (await ReadAsync(answer, cancellationToken).ConfigureAwait(false) is not { } root)
+        if (await ReadAsync(reply, cancellationToken).ConfigureAwait(false) is not { } root)
         {
             _held.TryRemove(key, out _);
             return null;
         }
 
-        var document = new ModuleDocument(key, Answers.Integer(answer, "version"), root);
+        var document = new ModuleDocument(key, Replies.Integer(reply, "version"), root);
         if (_held.Count >= MaxDocuments && !_held.ContainsKey(key))
         {
             _held.Clear();
@@ -53,11 +53,11 @@ internal sealed class DocumentCache(IHostChannel channel)
             document);
     }
 
-    public static async ValueTask<JsonElement?> ReadAsync(JsonElement answer, CancellationToken cancellationToken)
+    public static async ValueTask<JsonElement?> ReadAsync(JsonElement reply, CancellationToken cancellationToken)
     {
-        if (Answers.Text(answer, "path") is not { } path)
+        if (Replies.Text(reply, "path") is not { } path)
         {
-            return Answers.Member(answer, "value");
+            return Replies.Member(reply, "value");
         }
 
         var bytes = await File.ReadAllBytesAsync(path, cancellationToken).ConfigureAwait(false);

@@ -68,12 +68,12 @@ internal sealed class LoadedModule
         };
     }
 
-    public async ValueTask<CommandReply> AnswerAsync(JsonElement parameters, CancellationToken cancellationToken)
+    public async ValueTask<CommandReply> ReplyAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        var command = Answers.Member(parameters, "cmd") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map)! : [];
-        var milliseconds = Answers.Integer(parameters, "deadline_ms");
+        var command = Replies.Member(parameters, "cmd") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map)! : [];
+        var milliseconds = Replies.Integer(parameters, "deadline_ms");
         var context = new CommandContext(
-            Host, command, Input(parameters), Answers.Integer(parameters, "session"),
+            Host, command, Input(parameters), Replies.Integer(parameters, "session"),
             milliseconds > 0 ? TimeSpan.FromMilliseconds(milliseconds) : null);
         try
         {
@@ -125,8 +125,8 @@ internal sealed class LoadedModule
 
     public async ValueTask<JsonNode?> AnswerRemoteAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        var method = Answers.Text(parameters, "method") ?? "";
-        if (Answers.Text(parameters, "pickle") is not null)
+        var method = Replies.Text(parameters, "method") ?? "";
+        if (Replies.Text(parameters, "pickle") is not null)
         {
             throw new ModuleCallException(
                 -ErrorCode.NotSupported, $"{Host.Identity.Module} is not a Python module: call {method} with plain JSON arguments");
@@ -135,8 +135,8 @@ internal sealed class LoadedModule
         var call = _commands.FindRemote(method) ?? throw new ModuleCallException(
             -ErrorCode.NotFound, $"module {Host.Identity.Module} has no method '{method}' for other modules; mark it with [RemoteMethod]");
         await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
-        var positional = Answers.Member(parameters, "args") is { ValueKind: JsonValueKind.Array } list ? JsonArray.Create(list) : null;
-        var named = Answers.Member(parameters, "kwargs") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map) : null;
+        var positional = Replies.Member(parameters, "args") is { ValueKind: JsonValueKind.Array } list ? JsonArray.Create(list) : null;
+        var named = Replies.Member(parameters, "kwargs") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map) : null;
         return PlainJson.From(await call.InvokeAsync(Module, positional, named ?? [], null, cancellationToken).ConfigureAwait(false));
     }
 
@@ -151,8 +151,8 @@ internal sealed class LoadedModule
     }
 
     private static ReadOnlyMemory<byte> Input(JsonElement parameters) =>
-        Answers.Text(parameters, "inbuf_base64") is { } encoded ? Convert.FromBase64String(encoded)
-        : Answers.Text(parameters, "inbuf") is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text)
+        Replies.Text(parameters, "inbuf_base64") is { } encoded ? Convert.FromBase64String(encoded)
+        : Replies.Text(parameters, "inbuf") is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text)
         : ReadOnlyMemory<byte>.Empty;
 
     private bool Overrides(string method, params Type[] parameters) =>

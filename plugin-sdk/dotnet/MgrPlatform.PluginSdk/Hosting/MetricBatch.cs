@@ -28,8 +28,8 @@ internal sealed class MetricBatch : IAsyncDisposable
     {
         _channel = channel;
         _log = log;
-        var limits = Answers.Member(initialize, "limits") ?? default;
-        _limit = Answers.Member(limits, "metric_series") is null ? DefaultLimit : Answers.Integer(limits, "metric_series");
+        var limits = Replies.Member(initialize, "limits") ?? default;
+        _limit = Replies.Member(limits, "metric_series") is null ? DefaultLimit : Replies.Integer(limits, "metric_series");
         _timer = new Timer(_ => Flush());
     }
 

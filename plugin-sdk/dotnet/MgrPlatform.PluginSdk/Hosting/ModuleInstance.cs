@@ -136,7 +136,7 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     private void Apply(LoadedModule loaded, string method, JsonElement parameters)
     {
-        var removed = Answers.Texts(parameters, "removed");
+        var removed = Replies.Texts(parameters, "removed");
         switch (method)
         {
             case "options":
@@ -148,7 +148,7 @@ public sealed class ModuleInstance : IAsyncDisposable
                 (_time as HostClock)?.Set(parameters.GetProperty("now_ms").GetInt64());
                 break;
             case "store":
-                loaded.Host.Store.Apply(Answers.Pairs(parameters, "set"), removed);
+                loaded.Host.Store.Apply(Replies.Pairs(parameters, "set"), removed);
                 break;
             default:
                 break;
@@ -199,17 +199,17 @@ public sealed class ModuleInstance : IAsyncDisposable
             throw new ModuleCallException(-ErrorCode.Invalid, "initialize was sent twice");
         }
 
-        _isStandby = Answers.Member(parameters, "standby") is { ValueKind: JsonValueKind.True };
+        _isStandby = Replies.Member(parameters, "standby") is { ValueKind: JsonValueKind.True };
         var identity = new ModuleIdentity(
-            Answers.Text(parameters, "module") ?? "",
-            Answers.Text(parameters, "path") ?? "",
-            Answers.Text(parameters, "data_dir") ?? "",
-            Answers.Text(parameters, "mgr_id") ?? "",
-            Answers.Text(parameters, "fsid") ?? "",
-            Answers.Text(parameters, "ceph_version") ?? "",
-            Answers.Text(parameters, "release") ?? "");
+            Replies.Text(parameters, "module") ?? "",
+            Replies.Text(parameters, "path") ?? "",
+            Replies.Text(parameters, "data_dir") ?? "",
+            Replies.Text(parameters, "mgr_id") ?? "",
+            Replies.Text(parameters, "fsid") ?? "",
+            Replies.Text(parameters, "ceph_version") ?? "",
+            Replies.Text(parameters, "release") ?? "");
         var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, StoredOption.Read(parameters, "options"));
-        var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Answers.Store(parameters)), _time);
+        var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Replies.Store(parameters)), _time);
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var loaded = new LoadedModule(_type, host, _log.Logger(identity.Module));
         _metrics = new MetricBatch(_channel, _log.Logger(identity.Module), parameters);
@@ -227,7 +227,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private async ValueTask<JsonObject> ImportStateAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var loaded = Loaded();
-        if (Answers.Member(parameters, "state") is { } state)
+        if (Replies.Member(parameters, "state") is { } state)
         {
             await loaded.OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
             await loaded.Module.RunImportStateAsync(JsonNode.Parse(state.GetRawText())!, cancellationToken).ConfigureAwait(false);
@@ -281,7 +281,7 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     private async ValueTask<JsonObject> CommandAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        var reply = await Loaded().AnswerAsync(parameters, cancellationToken).ConfigureAwait(false);
+        var reply = await Loaded().ReplyAsync(parameters, cancellationToken).ConfigureAwait(false);
         var result = new JsonObject { ["retval"] = reply.Code, ["stdout"] = reply.Output, ["stderr"] = reply.Status };
         if (reply.Table is { } table)
         {
@@ -343,11 +343,11 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     private async ValueTask<JsonObject> NotifyAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        var id = Answers.Member(parameters, "id") ?? default;
+        var id = Replies.Member(parameters, "id") ?? default;
         var notification = new ModuleNotification(
-            Answers.Text(parameters, "type") ?? "",
+            Replies.Text(parameters, "type") ?? "",
             id.ValueKind == JsonValueKind.String ? id.GetString()! : "",
-            Answers.Integer(parameters, "version"),
+            Replies.Integer(parameters, "version"),
             id.ValueKind == JsonValueKind.Object ? id : default);
         var loaded = Loaded();
         if (notification.Type == NotifyType.Command)
@@ -375,15 +375,15 @@ public sealed class ModuleInstance : IAsyncDisposable
             _shutDown = true;
         }
 
-        var milliseconds = Answers.Integer(parameters, "deadline_ms");
+        var milliseconds = Replies.Integer(parameters, "deadline_ms");
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(TimeSpan.FromMilliseconds(milliseconds > 0 ? milliseconds : 5000));
         await _stopping.CancelAsync().ConfigureAwait(false);
         if (Volatile.Read(ref _loaded) is { } loaded)
         {
-            await loaded.Module.RunShutdownAsync(Answers.Reason(parameters), deadline.Token).ConfigureAwait(false);
+            await loaded.Module.RunShutdownAsync(Replies.Reason(parameters), deadline.Token).ConfigureAwait(false);
             await BackgroundWork(loaded).WaitAsync(deadline.Token).ConfigureAwait(false);
-            if (Answers.Member(parameters, "export_state") is { ValueKind: JsonValueKind.True })
+            if (Replies.Member(parameters, "export_state") is { ValueKind: JsonValueKind.True })
             {
                 // As text and back: the node may have a parent, or hold objects whose types would keep the plugin loaded.
                 var state = await loaded.Module.RunExportStateAsync(deadline.Token).ConfigureAwait(false);

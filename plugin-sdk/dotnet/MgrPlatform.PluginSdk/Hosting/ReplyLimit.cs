@@ -14,7 +14,7 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
     private string TooLarge => $"the module's reply is larger than {Bytes} bytes, which is the limit; this is a bug in the module";
 
     public static ReplyLimit Of(JsonElement initialize) =>
-        Answers.Integer(Answers.Member(initialize, "limits") ?? default, "reply_bytes") is > 0 and var bytes ? new(bytes) : new();
+        Replies.Integer(Replies.Member(initialize, "limits") ?? default, "reply_bytes") is > 0 and var bytes ? new(bytes) : new();
 
     public JsonObject ApplyToRoute(JsonObject response) =>
         Fits(response) ? response : throw new ModuleCallException(-ErrorCode.Invalid, TooLarge);

@@ -19,7 +19,7 @@ internal static class RouteJson
     };
 
     public static RouteCallResult Result(JsonElement result) =>
-        new((int)Answers.Integer(result, "status"), Headers(result), Convert.FromBase64String(Answers.Text(result, "body_base64") ?? ""));
+        new((int)Replies.Integer(result, "status"), Headers(result), Convert.FromBase64String(Replies.Text(result, "body_base64") ?? ""));
 
     /// <summary>The response for what a route's method returned.</summary>
     public static JsonObject Response(object? returned)
@@ -39,11 +39,11 @@ internal static class RouteJson
     public static Dictionary<string, string[]> Query(JsonElement message)
     {
         var values = new Dictionary<string, string[]>(StringComparer.Ordinal);
-        if (Answers.Member(message, "query") is { ValueKind: JsonValueKind.Object } query)
+        if (Replies.Member(message, "query") is { ValueKind: JsonValueKind.Object } query)
         {
             foreach (var parameter in query.EnumerateObject())
             {
-                values[parameter.Name] = [.. Answers.Texts(query, parameter.Name)];
+                values[parameter.Name] = [.. Replies.Texts(query, parameter.Name)];
             }
         }
 
@@ -64,7 +64,7 @@ internal static class RouteJson
     public static Dictionary<string, string> Headers(JsonElement message)
     {
         var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var (name, value) in Answers.Pairs(message, "headers"))
+        foreach (var (name, value) in Replies.Pairs(message, "headers"))
         {
             headers[name] = value;
         }

@@ -26,7 +26,7 @@ internal sealed class RouteTable
     public async Task<JsonObject> HandleAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
         var request = new RouteRequest(parameters);
-        var route = $"{request.Method} {Answers.Text(parameters, "route")}";
+        var route = $"{request.Method} {Replies.Text(parameters, "route")}";
         var call = _calls.GetValueOrDefault(route)
             ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no route '{route}'");
         try

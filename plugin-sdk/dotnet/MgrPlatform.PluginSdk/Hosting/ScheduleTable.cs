@@ -26,10 +26,10 @@ internal sealed class ScheduleTable
     public async Task RunAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
         var run = new ScheduleRun(
-            Answers.Text(parameters, "name") ?? "",
-            Answers.Time(parameters, "due") ?? module.Host.Time.GetUtcNow(),
-            Answers.Time(parameters, "previous"),
-            Answers.Text(parameters, "trigger") == "manual");
+            Replies.Text(parameters, "name") ?? "",
+            Replies.Time(parameters, "due") ?? module.Host.Time.GetUtcNow(),
+            Replies.Time(parameters, "previous"),
+            Replies.Text(parameters, "trigger") == "manual");
         var call = _calls.GetValueOrDefault(run.Name)
             ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no schedule '{run.Name}'");
         await call.InvokeAsync(module, null, [], run, cancellationToken).ConfigureAwait(false);

@@ -8,10 +8,10 @@ internal sealed record StoredOption(string Text, IReadOnlyDictionary<string, str
     /// <summary>The options in a message of the host.</summary>
     public static IEnumerable<KeyValuePair<string, StoredOption>> Read(JsonElement parameters, string member)
     {
-        var normalized = Answers.Member(parameters, "normalized");
-        foreach (var (name, text) in Answers.Pairs(parameters, member))
+        var normalized = Replies.Member(parameters, "normalized");
+        foreach (var (name, text) in Replies.Pairs(parameters, member))
         {
-            var forms = normalized is { } all ? Answers.Pairs(all, name) : [];
+            var forms = normalized is { } all ? Replies.Pairs(all, name) : [];
             yield return KeyValuePair.Create(name, new StoredOption(text, forms.ToDictionary(StringComparer.Ordinal)));
         }
     }

@@ -44,13 +44,13 @@ internal sealed class CleanPgs(DevAdmin admin, StartupWaiter waiter, Func<long>?
     /// <summary>The manager hears the OSDs; the monitors may still tell what they were told before the last stop.</summary>
     private async Task<(bool IsClean, string States)> LookAsync(CancellationToken cancellationToken)
     {
-        var answer = await admin.AskManagerAsync("""{"prefix":"pg stat","format":"json"}""", ReplyTimeout, cancellationToken);
-        if (!answer.IsSuccess)
+        var reply = await admin.AskManagerAsync("""{"prefix":"pg stat","format":"json"}""", ReplyTimeout, cancellationToken);
+        if (!reply.IsSuccess)
         {
-            return (false, answer.Status); // Another manager takes over.
+            return (false, reply.Status); // Another manager takes over.
         }
 
-        using var seen = JsonDocument.Parse(answer.Output);
+        using var seen = JsonDocument.Parse(reply.Output);
         var summary = seen.RootElement.GetProperty("pg_summary").GetProperty("num_pg_by_state");
         if (!seen.RootElement.GetProperty("pg_ready").GetBoolean() || !IsClean(summary, "name", "num"))
         {

@@ -14,21 +14,21 @@ internal sealed class DevAdmin : IAsyncDisposable
     private readonly DevDirectory _directory;
     private readonly ClusterClient _client;
     private readonly StartupWaiter _waiter;
-    private readonly Action<string>? _whenAnswered;
+    private readonly Action<string>? _whenReplied;
     private readonly ConcurrentDictionary<object, string> _unanswered = [];
 
-    private DevAdmin(DevDirectory directory, ClusterClient client, StartupWaiter waiter, Action<string>? whenAnswered) =>
-        (_directory, _client, _waiter, _whenAnswered) = (directory, client, waiter, whenAnswered);
+    private DevAdmin(DevDirectory directory, ClusterClient client, StartupWaiter waiter, Action<string>? whenReplied) =>
+        (_directory, _client, _waiter, _whenReplied) = (directory, client, waiter, whenReplied);
 
     public ClusterClient Client => _client;
 
     /// <summary>Null before the monitors have told.</summary>
     public MgrMap? MgrMap => _client.Monitors.Maps.MgrMap;
 
-    /// <param name="whenAnswered">Told of each command that the monitors have carried out or refused; what it throws ends the step.</param>
+    /// <param name="whenReplied">Told of each command that the monitors have carried out or refused; what it throws ends the step.</param>
     /// <exception cref="ClientException">The monitors refuse client.admin.</exception>
     public static async Task<DevAdmin> ConnectAsync(
-        DevDirectory directory, StartupWaiter waiter, CancellationToken cancellationToken, Action<string>? whenAnswered = null)
+        DevDirectory directory, StartupWaiter waiter, CancellationToken cancellationToken, Action<string>? whenReplied = null)
     {
         var client = await waiter.AwaitAsync(
             token => ClusterClient.ConnectAsync(
@@ -36,7 +36,7 @@ internal sealed class DevAdmin : IAsyncDisposable
             static () => "the monitors to authenticate client.admin",
             cancellationToken);
         await client.Manager.StartAsync(); // From now on we know which manager is active.
-        return new DevAdmin(directory, client, waiter, whenAnswered);
+        return new DevAdmin(directory, client, waiter, whenReplied);
     }
 
     /// <summary>Runs one step of cluster initialization, however long the monitors take.</summary>
@@ -53,10 +53,10 @@ internal sealed class DevAdmin : IAsyncDisposable
     /// <inheritdoc cref="AskAsync(string, CancellationToken)"/>
     public async Task<string> AskAsync(string command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
-        var answer = await TryAsync(command, input, cancellationToken);
-        return answer.IsSuccess
-            ? answer.OutputText
-            : throw new CommandLineException($"cluster setup failed: {command}: {answer.Status}", ExitCode.Failure);
+        var reply = await TryAsync(command, input, cancellationToken);
+        return reply.IsSuccess
+            ? reply.OutputText
+            : throw new CommandLineException($"cluster setup failed: {command}: {reply.Status}", ExitCode.Failure);
     }
 
     public async Task<JsonDocument> ReadAsync(string prefix, CancellationToken cancellationToken) =>
@@ -72,9 +72,9 @@ internal sealed class DevAdmin : IAsyncDisposable
     /// <summary>For callers that poll and report their own errors. Returns null when there is no reply yet.</summary>
     public async Task<JsonDocument?> TryReadAsync(string prefix, CancellationToken cancellationToken)
     {
-        var answer = await _client.Monitors.CommandAsync(
+        var reply = await _client.Monitors.CommandAsync(
             $$"""{"prefix":"{{prefix}}","format":"json"}""", default, StartupWaiter.Limit, cancellationToken);
-        return answer.IsSuccess ? JsonDocument.Parse(answer.Output) : null;
+        return reply.IsSuccess ? JsonDocument.Parse(reply.Output) : null;
     }
 
     /// <summary>Asks the active manager, whichever that is now, a command for managers.</summary>
@@ -131,9 +131,9 @@ internal sealed class DevAdmin : IAsyncDisposable
         _unanswered[asked] = command;
         try
         {
-            var answer = await _client.Monitors.CommandAsync(command, input, StartupWaiter.Limit, cancellationToken);
-            _whenAnswered?.Invoke(command);
-            return answer;
+            var reply = await _client.Monitors.CommandAsync(command, input, StartupWaiter.Limit, cancellationToken);
+            _whenReplied?.Invoke(command);
+            return reply;
         }
         finally
         {

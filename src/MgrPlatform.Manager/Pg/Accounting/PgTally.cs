@@ -40,7 +40,7 @@ internal sealed class PgTally
     /// <summary>
     /// Applies a change to a PG; <paramref name="before"/> is null for a new one, <paramref name="after"/> for a removed one.
     /// </summary>
-    public void Change(LastingPart? before, LastingPart? after)
+    public void Change(PgInfo? before, PgInfo? after)
     {
         if (before is not null)
         {
@@ -88,7 +88,7 @@ internal sealed class PgTally
         }
     }
 
-    private static bool SamePlaces(LastingPart before, LastingPart after) =>
+    private static bool SamePlaces(PgInfo before, PgInfo after) =>
         before.UpPrimary == after.UpPrimary
         && Same(before.Acting, after.Acting)
         && Same(before.Up, after.Up)
@@ -117,7 +117,7 @@ internal sealed class PgTally
         return true;
     }
 
-    private void CountPlaces(LastingPart stat, int step)
+    private void CountPlaces(PgInfo stat, int step)
     {
         _byOsdSnapshot = null;
         _index = null;

@@ -25,7 +25,7 @@ internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
 
     public int PgCount => _pgs.Count;
 
-    public LastingPart Lasting(int seed) => _pgs.Lasting(seed);
+    public PgInfo Info(int seed) => _pgs.Info(seed);
 
     /// <summary>Notes the sums that the next delta is taken from.</summary>
     public void BeginStep()
@@ -55,24 +55,24 @@ internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
     public void Set(int seed, PgStat stat)
     {
         _pgs.SetCounters(seed, stat.ToCounters());
-        SetLasting(seed, stat.Lasting);
+        SetInfo(seed, stat.Info);
     }
 
     /// <summary>Returns false, and changes nothing, if a later report of the PG is stored.</summary>
-    public bool SetUnlessOlder(int seed, LastingPart part, in PgCounters counters)
+    public bool SetUnlessOlder(int seed, PgInfo part, in PgCounters counters)
     {
         if (!_pgs.SetCountersUnlessOlder(seed, counters))
         {
             return false;
         }
 
-        SetLasting(seed, part);
+        SetInfo(seed, part);
         return true;
     }
 
     public void MarkStale(int seed, UTime now)
     {
-        var part = _pgs.Lasting(seed);
+        var part = _pgs.Info(seed);
         if (!part.State.Has(PgState.Stale))
         {
             _pgs.Read(seed, out var counters);
@@ -90,13 +90,13 @@ internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
 
         for (var seed = count; seed < _pgs.Count; seed++)
         {
-            Account(_pgs.Lasting(seed), null);
+            Account(_pgs.Info(seed), null);
         }
 
         var unknown = Unknown(mapModified);
         for (var seed = _pgs.Count; seed < count; seed++)
         {
-            Account(null, unknown.Lasting);
+            Account(null, unknown.Info);
         }
 
         _pgs.Resize(count, unknown);
@@ -127,24 +127,24 @@ internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
     /// <inheritdoc cref="PgMap.Recycle"/>
     public void Recycle(long newestKept) => _pgs.Recycle(newestKept);
 
-    private void SetLasting(int seed, LastingPart part)
+    private void SetInfo(int seed, PgInfo part)
     {
-        var before = _pgs.Lasting(seed);
+        var before = _pgs.Info(seed);
         if (!ReferenceEquals(before, part))
         {
             Account(before, part);
-            _pgs.SetLasting(seed, part);
+            _pgs.SetInfo(seed, part);
         }
     }
 
-    private void Account(LastingPart? before, LastingPart? after)
+    private void Account(PgInfo? before, PgInfo? after)
     {
         Count(before, -1);
         Count(after, 1);
         tally.Change(before, after);
     }
 
-    private void Count(LastingPart? part, int step)
+    private void Count(PgInfo? part, int step)
     {
         if (part is not null)
         {

@@ -61,7 +61,7 @@ public static class DigestBuilder
             var isAvailable = pool.Sum.Stats[ObjectStat.ObjectsUnfound] == 0
                 && pool.ByState.Keys.All(static state => (state & (PgState.Active | PgState.Stale)) == PgState.Active);
             unavailable[(ulong)pool.Id] = isAvailable ? [] : [.. Enumerable.Range(0, pool.Pgs.Count)
-                .Where(seed => IsUnavailable(pool.Pgs.Lasting(seed).State, pool.Pgs.Counters(seed), clock, stuckThreshold.TotalSeconds))
+                .Where(seed => IsUnavailable(pool.Pgs.Info(seed).State, pool.Pgs.Counters(seed), clock, stuckThreshold.TotalSeconds))
                 .Select(seed => new PgId(pool.Id, (uint)seed))];
         }
 

@@ -56,7 +56,7 @@ public static class PgDocuments
     private static void WriteSummary(Utf8JsonWriter json, PgMapSnapshot map)
     {
         var byOsd = new Dictionary<int, Dictionary<PgState, int>>();
-        foreach (var (_, stat) in map.LastingParts)
+        foreach (var (_, stat) in map.PgInfos)
         {
             // An OSD that is missing twice in an erasure-coded PG counts once more, as in Ceph.
             for (var at = 0; at < stat.Acting.Count; at++)

@@ -67,12 +67,12 @@ public static class PgHealth
             return;
         }
 
-        List<KeyValuePair<PgId, LastingPart>> slow = [];
+        List<KeyValuePair<PgId, PgInfo>> slow = [];
         foreach (var pool in map.Pools)
         {
             foreach (var seed in pool.Pgs.Search(page => page.MaxSnapTrimQueue >= limit, pg => pg.SnapTrimQueueLength >= limit))
             {
-                slow.Add(new(new PgId(pool.Id, (uint)seed), pool.Pgs.Lasting(seed)));
+                slow.Add(new(new PgId(pool.Id, (uint)seed), pool.Pgs.Info(seed)));
             }
         }
 

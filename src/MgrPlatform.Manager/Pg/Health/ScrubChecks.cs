@@ -31,7 +31,7 @@ internal sealed class ScrubChecks(PgMapSnapshot map, CheckClock clock, PgHealthO
         int option,
         TimeSpan interval,
         Func<PageSummary, UTime> oldestOf,
-        Func<LastingPart, UTime> stampOf)
+        Func<PgInfo, UTime> stampOf)
     {
         if (ratio == 0)
         {
@@ -54,7 +54,7 @@ internal sealed class ScrubChecks(PgMapSnapshot map, CheckClock clock, PgHealthO
                 total++;
                 if (detail.Count < options.MaxDetail)
                 {
-                    detail.Add($"pg {new PgId(pool.Id, (uint)seed)} not {what} since {stampOf(pool.Pgs.Lasting(seed))}");
+                    detail.Add($"pg {new PgId(pool.Id, (uint)seed)} not {what} since {stampOf(pool.Pgs.Info(seed))}");
                 }
             }
         }

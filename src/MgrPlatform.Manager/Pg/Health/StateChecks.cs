@@ -57,7 +57,7 @@ internal sealed class StateChecks(PgMapSnapshot map, CheckClock clock, PgHealthO
         {
             foreach (var seed in pool.Pgs.Search(HasUnhealthy, static pg => !IsHealthy(pg.State)))
             {
-                Examine(new PgId(pool.Id, (uint)seed), pool.Pgs.Lasting(seed), pool.Pgs.Counters(seed));
+                Examine(new PgId(pool.Id, (uint)seed), pool.Pgs.Info(seed), pool.Pgs.Counters(seed));
             }
         }
 
@@ -82,7 +82,7 @@ internal sealed class StateChecks(PgMapSnapshot map, CheckClock clock, PgHealthO
 
     private static string NameOf(PgState state) => state == PgState.Active ? "inactive" : state.ToName();
 
-    private void Examine(PgId id, LastingPart stat, in PgCounters counters)
+    private void Examine(PgId id, PgInfo stat, in PgCounters counters)
     {
         foreach (var (state, code, since) in Responses)
         {
@@ -105,11 +105,11 @@ internal sealed class StateChecks(PgMapSnapshot map, CheckClock clock, PgHealthO
         }
     }
 
-    private bool IsStuck(LastingPart stat, UTime since) => IsLongAgo(since) && (!since.IsZero || IsLongAgo(stat.LastChange));
+    private bool IsStuck(PgInfo stat, UTime since) => IsLongAgo(since) && (!since.IsZero || IsLongAgo(stat.LastChange));
 
     private bool IsLongAgo(UTime stamp) => clock.IsOlder(stamp, options.StuckThreshold.TotalSeconds);
 
-    private string Message(PgId id, LastingPart stat, in PgCounters counters, PgState state, StampOf? since)
+    private string Message(PgId id, PgInfo stat, in PgCounters counters, PgState state, StampOf? since)
     {
         var acting = $"[{string.Join(',', stat.Acting)}]";
         if (since is null)
@@ -123,7 +123,7 @@ internal sealed class StateChecks(PgMapSnapshot map, CheckClock clock, PgHealthO
         return $"pg {id} is stuck {NameOf(state)} {howLong}, current state {stat.State.ToName()}, last acting {acting}";
     }
 
-    private string Advice(PgId id, LastingPart stat) =>
+    private string Advice(PgId id, PgInfo stat) =>
         (stat.State & PgState.Incomplete) != 0 && map.OsdMap.Client.Pools.TryGetValue(id.Pool, out var pool) && pool.MinSize > 1
             ? $" (reducing pool {map.OsdMap.Client.PoolNames.GetValueOrDefault(id.Pool)} min_size from {pool.MinSize} may help; "
                 + "search ceph.com/docs for 'incomplete')"

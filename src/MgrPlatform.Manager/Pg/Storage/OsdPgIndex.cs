@@ -14,7 +14,7 @@ internal sealed class OsdPgIndex
     private static Dictionary<int, List<PgId>> Build(PgMapSnapshot map)
     {
         var byOsd = new Dictionary<int, List<PgId>>(map.PgsByOsd.Count);
-        foreach (var (id, part) in map.LastingParts)
+        foreach (var (id, part) in map.PgInfos)
         {
             Add(id, part.Up);
             if (!ReferenceEquals(part.Up, part.Acting))

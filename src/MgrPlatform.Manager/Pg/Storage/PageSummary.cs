@@ -8,7 +8,7 @@ namespace MgrPlatform.Manager.Pg.Storage;
 internal sealed class PageSummary
 {
     /// <param name="parts">At least one.</param>
-    public PageSummary(LastingPart[] parts)
+    public PageSummary(PgInfo[] parts)
     {
         AreAllActive = true;
         OldestScrub = parts[0].LastScrubStamp;

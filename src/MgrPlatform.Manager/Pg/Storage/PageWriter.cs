@@ -8,18 +8,18 @@ namespace MgrPlatform.Manager.Pg.Storage;
 /// </summary>
 internal sealed class PageWriter
 {
-    private LastingPart[] _parts = [];
+    private PgInfo[] _parts = [];
     private CounterRows _counters = new(0, []);
     private PgPage _published;
     private long _publishedSince; // The version of the first snapshot with the published counters.
     private (long[]? Words, long Since) _retired;
     private long[]? _spare;
 
-    public LastingPart Lasting(int row) => _parts[row];
+    public PgInfo Info(int row) => _parts[row];
 
     public void Read(int row, out PgCounters counters) => _counters.Read(row, out counters);
 
-    public void SetLasting(int row, LastingPart part)
+    public void SetInfo(int row, PgInfo part)
     {
         if (_parts == _published.Parts)
         {
@@ -48,7 +48,7 @@ internal sealed class PageWriter
     }
 
     /// <summary>New rows get <paramref name="part"/> and counters of zero.</summary>
-    public void Resize(int rows, LastingPart part)
+    public void Resize(int rows, PgInfo part)
     {
         var had = _parts.Length;
         if (rows != had)

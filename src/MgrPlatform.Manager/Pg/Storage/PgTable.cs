@@ -16,13 +16,13 @@ internal sealed class PgTable
     /// <summary>Only the object counts and the log sizes are meaningful.</summary>
     public ref readonly PgCounters Sum => ref _sum;
 
-    public LastingPart Lasting(int seed) => _pages[seed / PgPage.Size].Lasting(seed % PgPage.Size);
+    public PgInfo Info(int seed) => _pages[seed / PgPage.Size].Info(seed % PgPage.Size);
 
     public void Read(int seed, out PgCounters counters) => _pages[seed / PgPage.Size].Read(seed % PgPage.Size, out counters);
 
-    public void SetLasting(int seed, LastingPart part)
+    public void SetInfo(int seed, PgInfo part)
     {
-        _pages[seed / PgPage.Size].SetLasting(seed % PgPage.Size, part);
+        _pages[seed / PgPage.Size].SetInfo(seed % PgPage.Size, part);
         _published = null;
     }
 
@@ -59,7 +59,7 @@ internal sealed class PgTable
         for (var i = 0; i < _pages.Length; i++)
         {
             _pages[i] ??= new PageWriter();
-            _pages[i].Resize(Math.Min(PgPage.Size, count - (i * PgPage.Size)), added.Lasting);
+            _pages[i].Resize(Math.Min(PgPage.Size, count - (i * PgPage.Size)), added.Info);
         }
 
         var counters = added.ToCounters();

@@ -96,7 +96,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         var call = Confinement is { } confinement
             ? ConfinedReplies.Begin(_connection!, method, writeParameters, confinement)
             : _connection!.Begin(method, writeParameters);
-        (_process as SharedTenant)?.NoteCall(method, call.Answer);
+        (_process as SharedTenant)?.NoteCall(method, call.Reply);
         return launch.Start.Plugin.Language switch
         {
             PluginLanguage.DotNet => call, // Answers what was cancelled, too.
@@ -143,7 +143,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         }
     }
 
-    async ValueTask<RpcAnswer> IRpcHandler.CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    async ValueTask<RpcReply> IRpcHandler.CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         if (method == "hello")
         {
@@ -184,7 +184,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         call.Cancel();
         try
         {
-            await _connection!.Begin("ping", static _ => { }).Answer;
+            await _connection!.Begin("ping", static _ => { }).Reply;
         }
         catch (Exception error) when (error is RpcException or ModuleCallException)
         {

@@ -14,7 +14,7 @@ internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) 
     /// <summary>A result that only names a file is shorter.</summary>
     private const int MaxFileResultLength = 4096;
 
-    public ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    public ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         switch (method)
         {
@@ -69,27 +69,27 @@ internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) 
     private static JsonElement Member(JsonElement parent, string name) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var member) ? member : default;
 
-    private async ValueTask<RpcAnswer> GetAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    private async ValueTask<RpcReply> GetAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         var json = JsonBytes.Write((await calls.CallAsync(method, parameters, cancellationToken)).WriteTo);
         if (json.Length <= MaxFileResultLength && json.Span is [(byte)'{', ..] && json.Span.IndexOf("\"path\""u8) >= 0)
         {
             var named = JsonElement.Parse(json.Span);
-            json = JsonBytes.Write(new RpcAnswer(writer => confinement.WriteWithLinks(writer, named)).WriteTo);
+            json = JsonBytes.Write(new RpcReply(writer => confinement.WriteWithLinks(writer, named)).WriteTo);
         }
 
-        return new RpcAnswer(writer => writer.WriteRawValue(json.Span, skipInputValidation: true), IsWhole: true);
+        return new RpcReply(writer => writer.WriteRawValue(json.Span, skipInputValidation: true), IsWhole: true);
     }
 
     /// <summary>Never as a file or a difference, which all modules share.</summary>
-    private async ValueTask<RpcAnswer> GetConfigAsync(JsonElement parameters, CancellationToken cancellationToken)
+    private async ValueTask<RpcReply> GetConfigAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        var answer = await calls.CallAsync("get", parameters, cancellationToken);
-        var result = JsonElement.Parse(JsonBytes.Write(answer.WriteTo).Span);
+        var reply = await calls.CallAsync("get", parameters, cancellationToken);
+        var result = JsonElement.Parse(JsonBytes.Write(reply.WriteTo).Span);
         var options = TextOrNull(result, "path") is { } path
             ? JsonElement.Parse(await File.ReadAllBytesAsync(path, cancellationToken))
             : Member(result, "value");
-        return options.ValueKind != JsonValueKind.Object ? answer : new RpcAnswer(writer =>
+        return options.ValueKind != JsonValueKind.Object ? reply : new RpcReply(writer =>
         {
             writer.WriteNumber("version", Number(result, "version"));
             writer.WritePropertyName("value");

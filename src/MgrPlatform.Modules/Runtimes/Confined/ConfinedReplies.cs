@@ -18,12 +18,12 @@ internal static class ConfinedReplies
         if (method == "initialize")
         {
             // A large store is passed as a file.
-            var parameters = JsonElement.Parse(JsonBytes.Write(new RpcAnswer(writeParameters).WriteTo).Span);
+            var parameters = JsonElement.Parse(JsonBytes.Write(new RpcReply(writeParameters).WriteTo).Span);
             writeParameters = writer => confinement.WriteWithLinks(writer, parameters);
         }
 
         var call = connection.Begin(method, writeParameters);
-        return call with { Answer = CheckAsync(call.Answer, method, confinement) };
+        return call with { Reply = CheckAsync(call.Reply, method, confinement) };
     }
 
     /// <summary>Unpickling runs code, so a pickle would let a sandboxed module run code in the module that receives it.</summary>

@@ -7,7 +7,7 @@ public interface IRpcHandler
 {
     /// <summary>Answers a request.</summary>
     /// <exception cref="PluginSdk.ModuleCallException">The call is refused or failed; its errno and message form the response.</exception>
-    ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken);
+    ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken);
 
     /// <summary>Takes a notification. Must not block.</summary>
     void Notify(string method, JsonElement parameters);

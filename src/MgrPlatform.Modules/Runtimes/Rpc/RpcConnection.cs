@@ -65,8 +65,8 @@ public sealed class RpcConnection : IAsyncDisposable
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
     {
         var id = Interlocked.Increment(ref _nextId);
-        var answer = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _calls[id] = answer;
+        var reply = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _calls[id] = reply;
         try
         {
             Enqueue(RpcLines.Message(method, id, writeParameters));
@@ -74,15 +74,15 @@ public sealed class RpcConnection : IAsyncDisposable
         catch (ModuleCallException tooLong)
         {
             _calls.TryRemove(id, out _);
-            answer.TrySetException(tooLong);
+            reply.TrySetException(tooLong);
         }
 
         if (_reason.Task.IsCompletedSuccessfully && _calls.TryRemove(id, out _))
         {
-            answer.TrySetException(new RpcException(_reason.Task.Result));
+            reply.TrySetException(new RpcException(_reason.Task.Result));
         }
 
-        return new RunnerCall(answer.Task, () => Notify("cancel", writer => writer.WriteNumber("id", id)))
+        return new RunnerCall(reply.Task, () => Notify("cancel", writer => writer.WriteNumber("id", id)))
         {
             Forget = () =>
             {
@@ -199,7 +199,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
         catch (JsonException error)
         {
-            await EndWithAnswerAsync($"it sent a line that is not JSON ({error.Message.Split('.')[0]})");
+            await EndWithReplyAsync($"it sent a line that is not JSON ({error.Message.Split('.')[0]})");
         }
         catch (Exception error) when (error is InvalidOperationException or FormatException or ModuleCallException)
         {
@@ -215,7 +215,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private string TooLong() => $"it sent a message above the limit of {_limits.MessageBytes} bytes";
 
     /// <summary>Lets the other side read what was wrong before the connection ends.</summary>
-    private async Task EndWithAnswerAsync(string reason)
+    private async Task EndWithReplyAsync(string reason)
     {
         _lastWord = reason;
         TryEnqueueError(null, ParseError, "this is not JSON", -22, null);
@@ -261,7 +261,7 @@ public sealed class RpcConnection : IAsyncDisposable
         {
             TryEnqueueError(request, InvalidParams, DeepMessage.Problem, -Errno.Invalid, null);
         }
-        else if (message.Id is { } answered && _calls.TryRemove(answered, out var call))
+        else if (message.Id is { } replied && _calls.TryRemove(replied, out var call))
         {
             call.TrySetException(new ModuleCallException(-Errno.Invalid, DeepMessage.Problem));
         }
@@ -287,9 +287,9 @@ public sealed class RpcConnection : IAsyncDisposable
             var parameters = message.TryGetProperty("params", out var given) ? given.Clone() : default;
             OnRequest(id, methodValue.GetString()!, parameters);
         }
-        else if (id is { } answered && _calls.TryRemove(answered, out var call))
+        else if (id is { } replied && _calls.TryRemove(replied, out var call))
         {
-            OnAnswer(call, message);
+            OnReply(call, message);
         }
         else if (id is null && message.TryGetProperty("error", out var error))
         {
@@ -301,7 +301,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
-    private static void OnAnswer(TaskCompletionSource<JsonElement> call, JsonElement message)
+    private static void OnReply(TaskCompletionSource<JsonElement> call, JsonElement message)
     {
         if (message.TryGetProperty("result", out var result))
         {
@@ -359,11 +359,11 @@ public sealed class RpcConnection : IAsyncDisposable
             return;
         }
 
-        _ = AnswerAsync(request, method, parameters);
+        _ = ReplyAsync(request, method, parameters);
     }
 
     /// <summary>Owned by the connection: it cannot fail, and ends with the token of the connection.</summary>
-    private async Task AnswerAsync(long id, string method, JsonElement parameters)
+    private async Task ReplyAsync(long id, string method, JsonElement parameters)
     {
         var holdsSlot = true;
         try

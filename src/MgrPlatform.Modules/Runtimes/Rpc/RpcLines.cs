@@ -29,7 +29,7 @@ internal static class RpcLines
         return Line(buffer);
     }
 
-    public static byte[] Result(long id, RpcAnswer answer)
+    public static byte[] Result(long id, RpcReply reply)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
         using (var writer = JsonBytes.Writer(buffer))
@@ -38,7 +38,7 @@ internal static class RpcLines
             writer.WriteString("jsonrpc"u8, "2.0"u8);
             writer.WriteNumber("id"u8, id);
             writer.WritePropertyName("result"u8);
-            answer.WriteTo(writer);
+            reply.WriteTo(writer);
             writer.WriteEndObject();
         }
 

@@ -37,13 +37,13 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
 
     public ProcessUsage? Usage => process.UsageOf(this);
 
-    public void NoteCall(string method, Task answer)
+    public void NoteCall(string method, Task reply)
     {
         Served = method == "start" ? Stopwatch.GetTimestamp() : Served;
         ImmutableInterlocked.Update(ref _calls, static calls => calls.FindAll(IsUnanswered));
-        if (method != "ping" && !answer.IsCompleted)
+        if (method != "ping" && !reply.IsCompleted)
         {
-            ImmutableInterlocked.Update(ref _calls, calls => calls.Add(answer));
+            ImmutableInterlocked.Update(ref _calls, calls => calls.Add(reply));
         }
     }
 

@@ -180,7 +180,7 @@ internal static class AuthCommands
     /// <summary>The entity may be on its way still; what a client is told must be committed.</summary>
     private static CommandOutcome WhenCommitted(AuthService auth, EntityName name, EntityAuth entity, CommandResult result) =>
         auth.Keys.Entities.TryGetValue(name, out var committed) && committed == entity
-            ? CommandOutcome.Answer(result)
+            ? CommandOutcome.Reply(result)
             : CommandOutcome.AfterCommit(result);
 
     private static CommandOutcome SetCaps(AuthService auth, CommandCall call)
@@ -240,7 +240,7 @@ internal static class AuthCommands
         var name = Name(call);
         if (name.Type == EntityType.Monitor || auth.FindPending(name) is null)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"entity {name} does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"entity {name} does not exist"));
         }
 
         auth.Remove(name);

@@ -14,7 +14,7 @@ internal static class AuthRequests
     private const int AccessDenied = -13;
 
     /// <summary>Null for a malformed request or an invalid proof. The connection is closed, and the client reauthenticates.</summary>
-    public static MAuthReply? Answer(KeyServer keys, MonitorSession session, MAuth request, UTime now, FillRandom random)
+    public static MAuthReply? Handle(KeyServer keys, MonitorSession session, MAuth request, UTime now, FillRandom random)
     {
         try
         {

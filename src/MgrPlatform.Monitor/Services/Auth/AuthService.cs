@@ -106,14 +106,14 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         Propose();
     }
 
-    public override bool TryAnswer(MonitorOperation operation)
+    public override bool TryReply(MonitorOperation operation)
     {
         if (operation.Message is not MAuth request)
         {
             return false;
         }
 
-        if (AuthRequests.Answer(Keys, operation.Session, request, Monitor.Now, Monitor.Random) is { } reply)
+        if (AuthRequests.Handle(Keys, operation.Session, request, Monitor.Now, Monitor.Random) is { } reply)
         {
             Monitor.Reply(operation, reply);
         }

@@ -47,7 +47,7 @@ internal static class ConfigCommands
         var (section, mask) = ConfigEntry.SplitWho(who);
         if (config.Find(section, mask, name)?.Value == value)
         {
-            return CommandOutcome.Answer(CommandResult.Done); // It holds already: no version of the history is spent on it.
+            return CommandOutcome.Reply(CommandResult.Done); // It holds already: no version of the history is spent on it.
         }
 
         config.Set(who, name, value, Author(call));
@@ -73,7 +73,7 @@ internal static class ConfigCommands
         var (section, mask) = ConfigEntry.SplitWho(who);
         if (config.Find(section, mask, name) is null)
         {
-            return CommandOutcome.Answer(CommandResult.Done);
+            return CommandOutcome.Reply(CommandResult.Done);
         }
 
         config.Set(who, name, null, "");
@@ -112,7 +112,7 @@ internal static class ConfigCommands
             }
         }
 
-        return wanted.Count == 0 ? CommandOutcome.Answer(CommandResult.Done) : CommandOutcome.AfterCommit(CommandResult.Done);
+        return wanted.Count == 0 ? CommandOutcome.Reply(CommandResult.Done) : CommandOutcome.AfterCommit(CommandResult.Done);
     }
 
     // What can be kept here leaves the file; what cannot, or holds here with another value, stays in it.
@@ -158,7 +158,7 @@ internal static class ConfigCommands
         }
 
         var result = CommandResult.Success(ConfigText.Write(rest));
-        return isChanged ? CommandOutcome.AfterCommit(result) : CommandOutcome.Answer(result);
+        return isChanged ? CommandOutcome.AfterCommit(result) : CommandOutcome.Reply(result);
     }
 
     private static string Who(CommandCall call)

@@ -56,7 +56,7 @@ internal static class KvCommands
         var key = call.Arguments.String("key");
         if (kv.Find(key) is null)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus("key deleted")); // As Ceph says it, whether there was one or not.
+            return CommandOutcome.Reply(CommandResult.FromStatus("key deleted")); // As Ceph says it, whether there was one or not.
         }
 
         return Change(kv, call, key, null, "key deleted");

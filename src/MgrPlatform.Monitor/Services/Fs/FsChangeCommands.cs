@@ -57,7 +57,7 @@ internal sealed class FsChangeCommands(FsMapService service)
                 Errno.Invalid,
                 $"filesystem already exists with name '{name}', and other pools");
             return service.Map.Filesystems.Any(filesystem => filesystem.MdsMap.FsName == name)
-                ? CommandOutcome.Answer(CommandResult.FromStatus($"filesystem '{name}' already exists"))
+                ? CommandOutcome.Reply(CommandResult.FromStatus($"filesystem '{name}' already exists"))
                 : CommandOutcome.AfterCommit(CommandResult.FromStatus($"filesystem '{name}' already exists"));
         }
 
@@ -175,7 +175,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         var name = call.Arguments.String("fs_name");
         if (Pending.Find(name) is not { } filesystem)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"filesystem '{name}' does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"filesystem '{name}' does not exist"));
         }
 
         if (filesystem.MdsMap.Up.Count > 0)
@@ -295,7 +295,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         var pool = FindPool(name);
         if (filesystem.MdsMap.DataPools.Contains(pool))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"data pool {pool} is already on fs {filesystem.MdsMap.FsName}"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"data pool {pool} is already on fs {filesystem.MdsMap.FsName}"));
         }
 
         if (UserOf(pool) is { } user)
@@ -320,7 +320,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
         if (!filesystem.MdsMap.DataPools.Contains(pool))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"data pool {pool} is not on fs {filesystem.MdsMap.FsName}"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"data pool {pool} is not on fs {filesystem.MdsMap.FsName}"));
         }
 
         Pending.ChangeFilesystem(filesystem.Id, map => map with { DataPools = [.. map.DataPools.Where(each => each != pool)] });
@@ -346,7 +346,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         if (PendingFsMap.Resolve(Pending.Map, who) is not { } info)
         {
             // Pacific says it twice, without a blank between.
-            return CommandOutcome.Answer(CommandResult.FromStatus(
+            return CommandOutcome.Reply(CommandResult.FromStatus(
                 $"MDS named '{who}' does not exist, or is not up"
                 + $"MDS named '{who}' does not exist, is not up or you lack the permission to see."));
         }
@@ -360,7 +360,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         var gid = (ulong)call.Arguments.Integer("gid");
         if (Pending.FindMds(gid) is not { } info)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"mds gid {gid} does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"mds gid {gid} does not exist"));
         }
 
         if (info.Rank >= 0 && info.State != MdsState.StandbyReplay)
@@ -377,7 +377,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         var (filesystem, rank) = Role(call);
         if (!filesystem.MdsMap.Damaged.Contains(rank))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"nothing to do: rank is not damaged"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"nothing to do: rank is not damaged"));
         }
 
         Pending.ChangeFilesystem(filesystem.Id, map => map with

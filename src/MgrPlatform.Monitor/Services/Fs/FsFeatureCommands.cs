@@ -30,7 +30,7 @@ internal sealed class FsFeatureCommands(FsMapService service)
 
     private static (CompatSet Changed, string Status) Edit(CompatSet set, string operation, CommandArguments arguments)
     {
-        if (operation.Split('_') is not [("add" or "rm") and var verb, ("compat" or "incompat") and var kind])
+        if (operation.Split('_') is not [("add" or "rm") and var subcommand, ("compat" or "incompat") and var kind])
         {
             throw new CommandException(Errno.Invalid, $"subop '{operation}' not recognized");
         }
@@ -41,14 +41,14 @@ internal sealed class FsFeatureCommands(FsMapService service)
         var names = (kind == "compat" ? set.Compatible : set.Incompatible).Names.ToImmutableSortedDictionary();
         var (known, name) = (names.GetValueOrDefault(number), arguments.String("feature_str", ""));
         var said = $"{(known is null ? "already " : "")}removed {kind} feature {number}";
-        if (verb == "add")
+        if (subcommand == "add")
         {
             Refuse.If(name.Length == 0, Errno.Invalid, "adding a feature requires a feature string");
             Refuse.If(known is not null && known != name, Errno.Exists, $"feature with differing name `{known}' exists");
             said = known is null ? $"added {kind} feature F({number}, \"{name}\")" : "feature already exists";
         }
 
-        names = verb == "add" ? names.SetItem(number, name) : names.Remove(number);
+        names = subcommand == "add" ? names.SetItem(number, name) : names.Remove(number);
         var features = new CompatFeatures(names.Keys.Aggregate(0UL, static (mask, bit) => mask | (1UL << (int)bit)), names);
         return (kind == "compat" ? set with { Compatible = features } : set with { Incompatible = features }, said);
     }

@@ -12,7 +12,7 @@ public sealed partial class FsMapService
 {
     private const int RankLimit = 256;
 
-    private bool TryAnswer(MonitorOperation operation, MMDSLoadTargets request)
+    private bool TryReply(MonitorOperation operation, MMDSLoadTargets request)
     {
         if (operation.Session.May("mds", CapPermissions.Execute)
             && (PendingFsMap.Find(Map, request.GlobalId) is not { } info || !info.ExportTargets.SequenceEqual(Ranks(request))))

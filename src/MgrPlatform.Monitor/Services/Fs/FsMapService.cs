@@ -68,11 +68,11 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         ? LoadVersion<FsMap>(epoch)
         : null;
 
-    public override bool TryAnswer(MonitorOperation operation)
+    public override bool TryReply(MonitorOperation operation)
     {
         if (operation.Message is MMDSLoadTargets request)
         {
-            return TryAnswer(operation, request);
+            return TryReply(operation, request);
         }
 
         if (operation.Message is not MMDSBeacon beacon || beacon.Fsid != Monitor.Fsid || operation.Session.Type != EntityType.Mds
@@ -90,7 +90,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         var info = PendingFsMap.Find(Map, beacon.GlobalId);
         if (info is null)
         {
-            return AnswerUnknown(operation, beacon);
+            return ReplyToUnknown(operation, beacon);
         }
 
         if (info.StateSequence > beacon.Sequence)
@@ -225,7 +225,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     protected override ulong TrimTo() =>
         LastCommitted > Monitor.Options.MapVersionsKept ? LastCommitted - Monitor.Options.MapVersionsKept : 0;
 
-    private bool AnswerUnknown(MonitorOperation operation, MMDSBeacon beacon)
+    private bool ReplyToUnknown(MonitorOperation operation, MMDSBeacon beacon)
     {
         if (beacon.State == MdsState.Boot)
         {

@@ -38,6 +38,6 @@ internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long 
             new StoreSpace(told.Integer("store"), told.Integer("disk"), told.Integer("available")),
             new SlowOperations(told.FindInteger("slow") ?? 0, told.FindInteger("oldest") ?? 0),
             told.FindInteger("sync_ms") ?? 0);
-        return CommandOutcome.Answer(CommandResult.Done);
+        return CommandOutcome.Reply(CommandResult.Done);
     }
 }

@@ -47,13 +47,13 @@ internal static class MgrCommands
         var who = call.Arguments.String("who", "");
         if (who.Length == 0 && mgr.Pending.ActiveGid == 0)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus("Currently no active mgr"));
+            return CommandOutcome.Reply(CommandResult.FromStatus("Currently no active mgr"));
         }
 
         return mgr.Fail(who) switch
         {
             true => CommandOutcome.AfterCommit(CommandResult.Done),
-            false => CommandOutcome.Answer(CommandResult.FromStatus($"Daemon not found '{who}', already failed?")),
+            false => CommandOutcome.Reply(CommandResult.FromStatus($"Daemon not found '{who}', already failed?")),
             null => CommandOutcome.Retry,
         };
     }

@@ -42,7 +42,7 @@ internal static class MgrModuleCommands
 
         if (AlwaysOnModules.Current.Contains(name))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"module '{name}' is already enabled (always-on)"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"module '{name}' is already enabled (always-on)"));
         }
 
         if (mgr.Pending.Modules.Contains(name))

@@ -92,7 +92,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             ? StoreReading.Decode(MetadataPrefix, name, bytes, static (ref r) => MetadataCodec.Read(ref r))
             : new Dictionary<string, string>();
 
-    public override bool TryAnswer(MonitorOperation operation)
+    public override bool TryReply(MonitorOperation operation)
     {
         if (operation.Message is MMgrBeacon beacon && beacon.Fsid == Monitor.Fsid
             && operation.Session.May("mgr", CapPermissions.Execute))
@@ -183,7 +183,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     internal CommandOutcome? Fence(ManagerTerm term) =>
         ManagerTerm.Of(_pending) == term ? null
         : ManagerTerm.Of(Map) == term ? CommandOutcome.Retry
-        : CommandOutcome.Answer(ManagerTerm.Ended);
+        : CommandOutcome.Reply(ManagerTerm.Ended);
 
     internal void Change(MgrMap map)
     {

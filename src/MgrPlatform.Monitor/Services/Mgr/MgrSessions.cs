@@ -48,6 +48,6 @@ internal static class MgrSessions
         }
 
         mgr.SessionChanged((ulong)call.Arguments.Integer("gid"), call.Arguments.Flag("open"));
-        return CommandOutcome.Answer(CommandResult.Done);
+        return CommandOutcome.Reply(CommandResult.Done);
     }
 }

@@ -44,7 +44,7 @@ public sealed class MgrStatService(MonitorContext monitor) : PaxosService(monito
         }
     }
 
-    public override bool TryAnswer(MonitorOperation operation)
+    public override bool TryReply(MonitorOperation operation)
     {
         if (operation.Message is MMonMgrReport report && operation.Session.May("mgr", CapPermissions.Execute)
             && (report.Gid == 0 || report.Gid == Monitor.Service<MgrService>().Map.ActiveGid))

@@ -17,7 +17,7 @@ internal static class MonmapChangeCommands
         .Write("mon set-addrs", call => SetAddresses(monmap, call))
         .Write("mon set-weight", call => SetWeight(monmap, call))
         .Write("mon set_location", call => SetLocation(monmap, call))
-        .Write("mon enable-msgr2", call => CommandOutcome.Answer(CommandResult.Done))
+        .Write("mon enable-msgr2", call => CommandOutcome.Reply(CommandResult.Done))
         .Write("mon feature set", call => SetFeature(monmap, call.Arguments.String("feature_name")))
         .Write("mon set", call => Set(monmap, call))
         .Write("auth wipe-rotating-service-keys", call => Wipe(monmap))

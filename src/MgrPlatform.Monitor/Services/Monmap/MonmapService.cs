@@ -102,7 +102,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
         Propose();
     }
 
-    public override bool TryAnswer(MonitorOperation operation)
+    public override bool TryReply(MonitorOperation operation)
     {
         // It comes from monitors, but any client can send it.
         if (operation.Session.May("mon", CapPermissions.Write | CapPermissions.Execute))

@@ -135,7 +135,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
             && service.BlocklistExtensions.ExpiryOf(address, inMap) is var known && known >= until)
         {
             // The caller that requested the longer expiry still relies on it. Use "rm" to unblock the client.
-            return CommandOutcome.Answer(CommandResult.FromStatus($"{address} is already blocklisted until {known}"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"{address} is already blocklisted until {known}"));
         }
 
         added[address] = until;
@@ -155,7 +155,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         }
         else if (!isNew)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"{address} isn't blocklisted"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"{address} isn't blocklisted"));
         }
 
         return CommandOutcome.AfterCommit($"un-blocklisting {address}");

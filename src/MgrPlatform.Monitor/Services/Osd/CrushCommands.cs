@@ -425,7 +425,7 @@ internal sealed class CrushCommands(OsdMapService service)
         if (priorVersion is { } prior && prior != current)
         {
             return prior == current - 1 && WireWriter.Encode(map).AsSpan().SequenceEqual(WireWriter.Encode(Map))
-                ? CommandOutcome.Answer(Version(current)) // It is the change that we made last, asked for again.
+                ? CommandOutcome.Reply(Version(current)) // It is the change that we made last, asked for again.
                 : throw new CommandException(
                     Errno.PermissionDenied,
                     $"prior_version {prior} != crush version {current}: the map has changed. Apply your change again to the map that "
@@ -461,6 +461,6 @@ internal sealed class CrushCommands(OsdMapService service)
     private CommandOutcome Unchanged(string status)
     {
         var said = CommandResult.FromStatus(status);
-        return Pending.NewCrush is null ? CommandOutcome.Answer(said) : CommandOutcome.AfterCommit(said);
+        return Pending.NewCrush is null ? CommandOutcome.Reply(said) : CommandOutcome.AfterCommit(said);
     }
 }

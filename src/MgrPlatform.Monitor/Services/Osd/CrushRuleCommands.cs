@@ -156,7 +156,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     private CommandOutcome Exists(string name)
     {
         var said = CommandResult.FromStatus($"rule {name} already exists");
-        return Pending.NewCrush is null ? CommandOutcome.Answer(said) : CommandOutcome.AfterCommit(said);
+        return Pending.NewCrush is null ? CommandOutcome.Reply(said) : CommandOutcome.AfterCommit(said);
     }
 
     private CommandOutcome Remove(CommandCall call)
@@ -165,7 +165,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         var editor = new CrushEditor(Pending.Crush);
         if (editor.Rules.FindRule(name) is not { } id)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"rule {name} does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"rule {name} does not exist"));
         }
 
         if (Pending.PoolNames().Keys.Any(pool => Pending.FindPool(pool)?.CrushRule == id))
@@ -185,7 +185,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         if (editor.Rules.FindRule(from) is not { } id)
         {
             return editor.Rules.FindRule(to) is not null
-                ? CommandOutcome.Answer(CommandResult.FromStatus($"already renamed to '{to}'"))
+                ? CommandOutcome.Reply(CommandResult.FromStatus($"already renamed to '{to}'"))
                 : throw new CommandException(Errno.NotFound, $"rule '{from}' does not exist");
         }
 
@@ -253,7 +253,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             {
                 return Pending.NewProfiles.ContainsKey(name)
                     ? CommandOutcome.AfterCommit("")
-                    : CommandOutcome.Answer(CommandResult.FromStatus(""));
+                    : CommandOutcome.Reply(CommandResult.FromStatus(""));
             }
 
             RequireReplaceable(name, known, current, profile, isForced);
@@ -298,7 +298,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         var name = call.Arguments.String("name");
         if (Pending.FindProfile(name) is null)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"erasure-code-profile {name} does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"erasure-code-profile {name} does not exist"));
         }
 
         if (PoolsOf(name) is { Length: > 0 } users)

@@ -202,7 +202,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, failure.Epoch + 1));
     }
 
-    public void AnswerReporters()
+    public void ReplyToReporters()
     {
         foreach (var operation in _reporters.Take(target => !Map.IsUp(target)))
         {

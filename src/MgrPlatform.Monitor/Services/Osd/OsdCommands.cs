@@ -50,7 +50,7 @@ internal sealed class OsdCommands(OsdMapService service)
             .SlowRead("osd utilization", call =>
             {
                 var mapper = service.Mapper;
-                return () => OsdUtilization.Answer(call, mapper.OsdMap, mapper);
+                return () => OsdUtilization.Reply(call, mapper.OsdMap, mapper);
             })
             .Commands;
     }

@@ -106,7 +106,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
                 + "and 'ceph auth import' sets one");
         }
 
-        return Pending.NewUuid.ContainsKey(osd) ? CommandOutcome.AfterCommit(Id(call, osd)) : CommandOutcome.Answer(Id(call, osd));
+        return Pending.NewUuid.ContainsKey(osd) ? CommandOutcome.AfterCommit(Id(call, osd)) : CommandOutcome.Reply(Id(call, osd));
     }
 
     // What the disk's tool says counts, and not what the OSD guesses from the kernel when it starts.

@@ -141,7 +141,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         }
 
         // What is so already needs no epoch, unless it became so by a change that is on its way still.
-        return isChanged ? CommandOutcome.AfterCommit(text.ToString()) : CommandOutcome.Answer(CommandResult.FromStatus(text.ToString()));
+        return isChanged ? CommandOutcome.AfterCommit(text.ToString()) : CommandOutcome.Reply(CommandResult.FromStatus(text.ToString()));
     }
 
     private IReadOnlyList<int> Named(CommandCall call, Func<int, bool> isMeantByAll)
@@ -231,7 +231,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         var osd = call.Arguments.Osd();
         if (!Pending.Exists(osd))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"osd.{osd} does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"osd.{osd} does not exist"));
         }
 
         RequireConfirmed(call, "Are you SURE?  Did you verify with 'ceph osd safe-to-destroy'?  This will mean real, permanent data loss, "
@@ -253,7 +253,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         var osd = call.Arguments.Osd();
         if (!Pending.Exists(osd))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"osd.{osd} does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"osd.{osd} does not exist"));
         }
 
         RequireConfirmed(call, "Are you SURE?  Did you verify with 'ceph osd safe-to-destroy'?  This will mean real, permanent data loss, "
@@ -266,7 +266,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         var osd = call.Arguments.Osd();
         if (!Pending.Exists(osd))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"osd.{osd} does not exist."));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"osd.{osd} does not exist."));
         }
 
         return Pending.StateOf(osd).HasFlag(OsdState.New) || Pending.StateOf(osd).HasFlag(OsdState.Destroyed)

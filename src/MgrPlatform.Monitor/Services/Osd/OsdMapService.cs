@@ -119,8 +119,8 @@ public sealed class OsdMapService : PaxosService
     internal bool IsUsedByFilesystem(long pool) => FilesystemUses?.Invoke(pool) == true;
 
     /// <summary>For what librados asks of pools.</summary>
-    public override void AnswerAgain(MonitorOperation operation, CommandResult answer) => Monitor.Reply(
-        operation, new MPoolOpReply(LastCommitted, Monitor.Fsid, answer.Code, Map.Epoch, answer.Output.ToArray()));
+    public override void ReplyAgain(MonitorOperation operation, CommandResult reply) => Monitor.Reply(
+        operation, new MPoolOpReply(LastCommitted, Monitor.Fsid, reply.Code, Map.Epoch, reply.Output.ToArray()));
 
     public override bool Offers(string subscription) => subscription is MapSubscription or CreationSubscription;
 
@@ -140,7 +140,7 @@ public sealed class OsdMapService : PaxosService
         _maps.Deliver(session, subscription);
     }
 
-    public override bool TryAnswer(MonitorOperation operation)
+    public override bool TryReply(MonitorOperation operation)
     {
         if (operation.MapsOwedFrom is { } owed)
         {
@@ -309,7 +309,7 @@ public sealed class OsdMapService : PaxosService
         _pgs.RememberCreationTargets();
         Monitor.UpdateSubscribers(this, what => what == MapSubscription || _pgs.IsCreating);
         _strays.NotifyDownOsds();
-        _liveness.AnswerReporters();
+        _liveness.ReplyToReporters();
         _maps.ShareWithSome();
     }
 

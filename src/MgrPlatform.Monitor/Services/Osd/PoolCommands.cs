@@ -95,7 +95,7 @@ internal sealed class PoolCommands(OsdMapService service)
             }
 
             var said = CommandResult.FromStatus($"pool '{name}' already exists");
-            return service.Map.Client.Pools.ContainsKey(existing) ? CommandOutcome.Answer(said) : CommandOutcome.AfterCommit(said);
+            return service.Map.Client.Pools.ContainsKey(existing) ? CommandOutcome.Reply(said) : CommandOutcome.AfterCommit(said);
         }
 
         var id = PoolCreation.Create(Pending, service.PendingCreations, request, service.Options, service.Context.Now);
@@ -132,7 +132,7 @@ internal sealed class PoolCommands(OsdMapService service)
         var name = call.Arguments.String("pool");
         if (Pending.FindPool(name) is not { } id)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"pool '{name}' does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"pool '{name}' does not exist"));
         }
 
         // Either flag will do, and neither spares anybody the second name.
@@ -203,7 +203,7 @@ internal sealed class PoolCommands(OsdMapService service)
         {
             return target is null
                 ? throw OsdArguments.NoSuchPool(from)
-                : CommandOutcome.Answer(
+                : CommandOutcome.Reply(
                     CommandResult.FromStatus($"pool '{from}' does not exist; pool '{to}' does -- assuming successful rename"));
         }
 
@@ -299,7 +299,7 @@ internal sealed class PoolCommands(OsdMapService service)
 
         if (!pool.Applications.ContainsKey(application))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"application '{application}' is not enabled on pool '{poolName}'"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"application '{application}' is not enabled on pool '{poolName}'"));
         }
 
         Pending.NewPools[id] = With(pool, application, null);
@@ -333,7 +333,7 @@ internal sealed class PoolCommands(OsdMapService service)
 
         if (!metadata.ContainsKey(key))
         {
-            return CommandOutcome.Answer(
+            return CommandOutcome.Reply(
                 CommandResult.FromStatus($"application '{application}' on pool '{poolName}' does not have key '{key}'"));
         }
 
@@ -387,7 +387,7 @@ internal sealed class PoolCommands(OsdMapService service)
         service.Snapshots.CheckNotOfFilesystem(id);
         if (pool.Snaps.Values.Any(known => known.Name == snap))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"pool {poolName} snap {snap} already exists"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"pool {poolName} snap {snap} already exists"));
         }
 
         if ((pool.Flags & PoolFlags.SelfManagedSnaps) != 0)
@@ -405,7 +405,7 @@ internal sealed class PoolCommands(OsdMapService service)
         var (id, pool) = Pending.Pool(poolName);
         if (!pool.Snaps.Values.Any(known => known.Name == snap))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"pool {poolName} snap {snap} does not exist"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"pool {poolName} snap {snap} does not exist"));
         }
 
         PoolSnapshots.Remove(Pending, id, pool, snap);

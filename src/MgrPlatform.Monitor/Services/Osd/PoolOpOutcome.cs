@@ -8,7 +8,7 @@ internal static class PoolOpOutcome
 {
     // Librados sends again what got no answer: what is as it is wanted is no error.
     public static CommandOutcome AlreadySo(bool isCommitted) =>
-        isCommitted ? CommandOutcome.Answer(new CommandResult(0, default, "")) : Changed([]);
+        isCommitted ? CommandOutcome.Reply(new CommandResult(0, default, "")) : Changed([]);
 
-    public static CommandOutcome Changed(byte[] answer) => CommandOutcome.AfterCommit(new CommandResult(0, answer, ""));
+    public static CommandOutcome Changed(byte[] reply) => CommandOutcome.AfterCommit(new CommandResult(0, reply, ""));
 }

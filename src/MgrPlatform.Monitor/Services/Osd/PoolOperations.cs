@@ -34,7 +34,7 @@ internal sealed class PoolOperations(OsdMapService service)
         if (!May(operation.Session, change))
         {
             // Not recorded: who may not write is not to cause commits.
-            service.AnswerAgain(operation, CommandResult.Failure(Errno.PermissionDenied, ""));
+            service.ReplyAgain(operation, CommandResult.Failure(Errno.PermissionDenied, ""));
             return UpdateOutcome.Done;
         }
 
@@ -45,15 +45,15 @@ internal sealed class PoolOperations(OsdMapService service)
         }
         catch (CommandException refusal)
         {
-            outcome = CommandOutcome.Answer(CommandResult.Failure(refusal.Errno, ""));
+            outcome = CommandOutcome.Reply(CommandResult.Failure(refusal.Errno, ""));
         }
 
         switch (outcome)
         {
             case CommandOutcome.Now now:
-                return UpdateOutcome.Unchanged(() => service.AnswerAgain(operation, now.Result), now.Result);
+                return UpdateOutcome.Unchanged(() => service.ReplyAgain(operation, now.Result), now.Result);
             case CommandOutcome.Later later:
-                return UpdateOutcome.AfterCommit(() => service.AnswerAgain(operation, later.Result), later.Result);
+                return UpdateOutcome.AfterCommit(() => service.ReplyAgain(operation, later.Result), later.Result);
             default:
                 return UpdateOutcome.Retry;
         }

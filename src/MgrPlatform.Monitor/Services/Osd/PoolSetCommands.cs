@@ -63,7 +63,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         var changed = Changed(id, pool, variable, value, call.Arguments.Flag("yes_i_really_mean_it"));
         if (changed is null)
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus("")); // It is so, or will be, already.
+            return CommandOutcome.Reply(CommandResult.FromStatus("")); // It is so, or will be, already.
         }
 
         Pending.NewPools[id] = changed;

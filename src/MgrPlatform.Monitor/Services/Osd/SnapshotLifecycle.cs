@@ -122,7 +122,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         var summary = $"snapshot IDs of pool '{name}': {string.Join(' ', ranges)}";
         if (arguments.Flag("dry_run"))
         {
-            return CommandOutcome.Answer(CommandResult.FromStatus($"would remove {summary}"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"would remove {summary}"));
         }
 
         if (removed.Length > 0)

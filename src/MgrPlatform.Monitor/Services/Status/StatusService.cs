@@ -27,7 +27,7 @@ public sealed class StatusService(MonitorContext monitor) : MonitorService(monit
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.Statfs, MessageType.GetPoolStats];
 
-    public override bool TryAnswer(MonitorOperation operation)
+    public override bool TryReply(MonitorOperation operation)
     {
         if (!operation.Session.May("pg", CapPermissions.Read))
         {

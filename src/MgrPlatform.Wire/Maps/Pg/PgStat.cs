@@ -13,15 +13,15 @@ public sealed partial record PgStat : IWireType<PgStat>
     public const byte TentacleVersion = 30;
     private const byte OldestReader = 22;
 
-    private readonly LastingPart _lasting = LastingPart.None;
+    private readonly PgInfo _info = PgInfo.None;
 
     public PgStat()
     {
     }
 
-    public PgStat(LastingPart lasting, in PgCounters counters)
+    public PgStat(PgInfo info, in PgCounters counters)
     {
-        _lasting = lasting;
+        _info = info;
         Stats = ObjectStatSum.From(counters);
         Version = counters.Version;
         LogStart = counters.LogStart;
@@ -42,9 +42,9 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public static int MinimumSize => 6;
 
-    public LastingPart Lasting => _lasting;
+    public PgInfo Info => _info;
 
-    public byte StructVersion { get => _lasting.StructVersion; init => _lasting = _lasting with { StructVersion = value }; }
+    public byte StructVersion { get => _info.StructVersion; init => _info = _info with { StructVersion = value }; }
 
     public EVersion Version { get; init; }
 
@@ -52,23 +52,23 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public uint ReportedEpoch { get; init; }
 
-    public PgState State { get => _lasting.State; init => _lasting = _lasting with { State = value }; }
+    public PgState State { get => _info.State; init => _info = _info with { State = value }; }
 
     public EVersion LogStart { get; init; }
 
     public EVersion OndiskLogStart { get; init; }
 
-    public uint Created { get => _lasting.Created; init => _lasting = _lasting with { Created = value }; }
+    public uint Created { get => _info.Created; init => _info = _info with { Created = value }; }
 
-    public uint LastEpochClean { get => _lasting.LastEpochClean; init => _lasting = _lasting with { LastEpochClean = value }; }
+    public uint LastEpochClean { get => _info.LastEpochClean; init => _info = _info with { LastEpochClean = value }; }
 
-    public PgId Parent { get => _lasting.Parent; init => _lasting = _lasting with { Parent = value }; }
+    public PgId Parent { get => _info.Parent; init => _info = _info with { Parent = value }; }
 
-    public uint ParentSplitBits { get => _lasting.ParentSplitBits; init => _lasting = _lasting with { ParentSplitBits = value }; }
+    public uint ParentSplitBits { get => _info.ParentSplitBits; init => _info = _info with { ParentSplitBits = value }; }
 
-    public EVersion LastScrub { get => _lasting.LastScrub; init => _lasting = _lasting with { LastScrub = value }; }
+    public EVersion LastScrub { get => _info.LastScrub; init => _info = _info with { LastScrub = value }; }
 
-    public UTime LastScrubStamp { get => _lasting.LastScrubStamp; init => _lasting = _lasting with { LastScrubStamp = value }; }
+    public UTime LastScrubStamp { get => _info.LastScrubStamp; init => _info = _info with { LastScrubStamp = value }; }
 
     public ObjectStatSum Stats { get; init; } = ObjectStatSum.Zero;
 
@@ -77,14 +77,14 @@ public sealed partial record PgStat : IWireType<PgStat>
     public long OndiskLogSize { get; init; }
 
     /// <summary>OSDs by CRUSH; 2147483647 stands for none.</summary>
-    public IReadOnlyList<int> Up { get => _lasting.Up; init => _lasting = _lasting with { Up = value }; }
+    public IReadOnlyList<int> Up { get => _info.Up; init => _info = _info with { Up = value }; }
 
     /// <summary>OSDs that serve.</summary>
-    public IReadOnlyList<int> Acting { get => _lasting.Acting; init => _lasting = _lasting with { Acting = value }; }
+    public IReadOnlyList<int> Acting { get => _info.Acting; init => _info = _info with { Acting = value }; }
 
     public UTime LastFresh { get; init; }
 
-    public UTime LastChange { get => _lasting.LastChange; init => _lasting = _lasting with { LastChange = value }; }
+    public UTime LastChange { get => _info.LastChange; init => _info = _info with { LastChange = value }; }
 
     public UTime LastActive { get; init; }
 
@@ -92,33 +92,33 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public UTime LastUnstale { get; init; }
 
-    public uint MappingEpoch { get => _lasting.MappingEpoch; init => _lasting = _lasting with { MappingEpoch = value }; }
+    public uint MappingEpoch { get => _info.MappingEpoch; init => _info = _info with { MappingEpoch = value }; }
 
-    public EVersion LastDeepScrub { get => _lasting.LastDeepScrub; init => _lasting = _lasting with { LastDeepScrub = value }; }
+    public EVersion LastDeepScrub { get => _info.LastDeepScrub; init => _info = _info with { LastDeepScrub = value }; }
 
-    public UTime LastDeepScrubStamp { get => _lasting.LastDeepScrubStamp; init => _lasting = _lasting with { LastDeepScrubStamp = value }; }
+    public UTime LastDeepScrubStamp { get => _info.LastDeepScrubStamp; init => _info = _info with { LastDeepScrubStamp = value }; }
 
-    public bool StatsInvalid { get => _lasting.StatsInvalid; init => _lasting = _lasting with { StatsInvalid = value }; }
+    public bool StatsInvalid { get => _info.StatsInvalid; init => _info = _info with { StatsInvalid = value }; }
 
     public UTime LastCleanScrubStamp
     {
-        get => _lasting.LastCleanScrubStamp;
-        init => _lasting = _lasting with { LastCleanScrubStamp = value };
+        get => _info.LastCleanScrubStamp;
+        init => _info = _info with { LastCleanScrubStamp = value };
     }
 
-    public UTime LastBecameActive { get => _lasting.LastBecameActive; init => _lasting = _lasting with { LastBecameActive = value }; }
+    public UTime LastBecameActive { get => _info.LastBecameActive; init => _info = _info with { LastBecameActive = value }; }
 
-    public bool DirtyStatsInvalid { get => _lasting.DirtyStatsInvalid; init => _lasting = _lasting with { DirtyStatsInvalid = value }; }
+    public bool DirtyStatsInvalid { get => _info.DirtyStatsInvalid; init => _info = _info with { DirtyStatsInvalid = value }; }
 
-    public int UpPrimary { get => _lasting.UpPrimary; init => _lasting = _lasting with { UpPrimary = value }; }
+    public int UpPrimary { get => _info.UpPrimary; init => _info = _info with { UpPrimary = value }; }
 
-    public int ActingPrimary { get => _lasting.ActingPrimary; init => _lasting = _lasting with { ActingPrimary = value }; }
+    public int ActingPrimary { get => _info.ActingPrimary; init => _info = _info with { ActingPrimary = value }; }
 
-    public bool OmapStatsInvalid { get => _lasting.OmapStatsInvalid; init => _lasting = _lasting with { OmapStatsInvalid = value }; }
+    public bool OmapStatsInvalid { get => _info.OmapStatsInvalid; init => _info = _info with { OmapStatsInvalid = value }; }
 
-    public bool HitsetStatsInvalid { get => _lasting.HitsetStatsInvalid; init => _lasting = _lasting with { HitsetStatsInvalid = value }; }
+    public bool HitsetStatsInvalid { get => _info.HitsetStatsInvalid; init => _info = _info with { HitsetStatsInvalid = value }; }
 
-    public IReadOnlyList<int> BlockedBy { get => _lasting.BlockedBy; init => _lasting = _lasting with { BlockedBy = value }; }
+    public IReadOnlyList<int> BlockedBy { get => _info.BlockedBy; init => _info = _info with { BlockedBy = value }; }
 
     public UTime LastUndegraded { get; init; }
 
@@ -126,75 +126,75 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public bool HitsetBytesStatsInvalid
     {
-        get => _lasting.HitsetBytesStatsInvalid;
-        init => _lasting = _lasting with { HitsetBytesStatsInvalid = value };
+        get => _info.HitsetBytesStatsInvalid;
+        init => _info = _info with { HitsetBytesStatsInvalid = value };
     }
 
     public UTime LastPeered { get; init; }
 
-    public UTime LastBecamePeered { get => _lasting.LastBecamePeered; init => _lasting = _lasting with { LastBecamePeered = value }; }
+    public UTime LastBecamePeered { get => _info.LastBecamePeered; init => _info = _info with { LastBecamePeered = value }; }
 
-    public bool PinStatsInvalid { get => _lasting.PinStatsInvalid; init => _lasting = _lasting with { PinStatsInvalid = value }; }
+    public bool PinStatsInvalid { get => _info.PinStatsInvalid; init => _info = _info with { PinStatsInvalid = value }; }
 
     public uint SnapTrimQueueLength
     {
-        get => _lasting.SnapTrimQueueLength;
-        init => _lasting = _lasting with { SnapTrimQueueLength = value };
+        get => _info.SnapTrimQueueLength;
+        init => _info = _info with { SnapTrimQueueLength = value };
     }
 
     public IReadOnlyList<SnapInterval> PurgedSnaps
     {
-        get => _lasting.PurgedSnaps;
-        init => _lasting = _lasting with { PurgedSnaps = value };
+        get => _info.PurgedSnaps;
+        init => _info = _info with { PurgedSnaps = value };
     }
 
     public bool ManifestStatsInvalid
     {
-        get => _lasting.ManifestStatsInvalid;
-        init => _lasting = _lasting with { ManifestStatsInvalid = value };
+        get => _info.ManifestStatsInvalid;
+        init => _info = _info with { ManifestStatsInvalid = value };
     }
 
     public IReadOnlyList<PgShard> AvailableNoMissing
     {
-        get => _lasting.AvailableNoMissing;
-        init => _lasting = _lasting with { AvailableNoMissing = value };
+        get => _info.AvailableNoMissing;
+        init => _info = _info with { AvailableNoMissing = value };
     }
 
     public IReadOnlyList<PgLocation> ObjectLocations
     {
-        get => _lasting.ObjectLocations;
-        init => _lasting = _lasting with { ObjectLocations = value };
+        get => _info.ObjectLocations;
+        init => _info = _info with { ObjectLocations = value };
     }
 
-    public int LastScrubDuration { get => _lasting.LastScrubDuration; init => _lasting = _lasting with { LastScrubDuration = value }; }
+    public int LastScrubDuration { get => _info.LastScrubDuration; init => _info = _info with { LastScrubDuration = value }; }
 
-    public ScrubSchedule Schedule { get => _lasting.Schedule; init => _lasting = _lasting with { Schedule = value }; }
+    public ScrubSchedule Schedule { get => _info.Schedule; init => _info = _info with { Schedule = value }; }
 
-    public long ObjectsScrubbed { get => _lasting.ObjectsScrubbed; init => _lasting = _lasting with { ObjectsScrubbed = value }; }
+    public long ObjectsScrubbed { get => _info.ObjectsScrubbed; init => _info = _info with { ObjectsScrubbed = value }; }
 
-    public double ScrubDuration { get => _lasting.ScrubDuration; init => _lasting = _lasting with { ScrubDuration = value }; }
+    public double ScrubDuration { get => _info.ScrubDuration; init => _info = _info with { ScrubDuration = value }; }
 
-    public long ObjectsTrimmed { get => _lasting.ObjectsTrimmed; init => _lasting = _lasting with { ObjectsTrimmed = value }; }
+    public long ObjectsTrimmed { get => _info.ObjectsTrimmed; init => _info = _info with { ObjectsTrimmed = value }; }
 
-    public double SnapTrimDuration { get => _lasting.SnapTrimDuration; init => _lasting = _lasting with { SnapTrimDuration = value }; }
+    public double SnapTrimDuration { get => _info.SnapTrimDuration; init => _info = _info with { SnapTrimDuration = value }; }
 
     public long LogDupsSize { get; init; }
 
-    public ushort OsdToRespond { get => _lasting.OsdToRespond; init => _lasting = _lasting with { OsdToRespond = value }; }
+    public ushort OsdToRespond { get => _info.OsdToRespond; init => _info = _info with { OsdToRespond = value }; }
 
-    public byte ReservationOrdinal { get => _lasting.ReservationOrdinal; init => _lasting = _lasting with { ReservationOrdinal = value }; }
+    public byte ReservationOrdinal { get => _info.ReservationOrdinal; init => _info = _info with { ReservationOrdinal = value }; }
 
-    public byte ReservationCount { get => _lasting.ReservationCount; init => _lasting = _lasting with { ReservationCount = value }; }
+    public byte ReservationCount { get => _info.ReservationCount; init => _info = _info with { ReservationCount = value }; }
 
     public static PgStat Decode(ref WireReader reader)
     {
-        var lasting = new LastingPart();
+        var info = new PgInfo();
         var counters = default(PgCounters);
-        PgStatDecoder.Read(ref reader, LastingPart.None, lasting, ref counters);
-        return new PgStat(lasting, counters);
+        PgStatDecoder.Read(ref reader, PgInfo.None, info, ref counters);
+        return new PgStat(info, counters);
     }
 
-    /// <summary>Everything that is not in <see cref="Lasting"/>.</summary>
+    /// <summary>Everything that is not in <see cref="Info"/>.</summary>
     public PgCounters ToCounters()
     {
         var counters = new PgCounters

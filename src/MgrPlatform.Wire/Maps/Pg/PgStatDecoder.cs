@@ -6,80 +6,80 @@ namespace MgrPlatform.Wire.Maps.Pg;
 /// <summary>Decodes a <see cref="PgStat"/> into the caller's storage. It allocates only the lists that have changed.</summary>
 internal static class PgStatDecoder
 {
-    /// <summary>Overwrites all of <paramref name="lasting"/> and <paramref name="counters"/>.</summary>
+    /// <summary>Overwrites all of <paramref name="info"/> and <paramref name="counters"/>.</summary>
     /// <param name="known">From the PG's previous report. Its lists are reused if they are equal.</param>
-    public static void Read(ref WireReader reader, LastingPart known, LastingPart lasting, ref PgCounters counters)
+    public static void Read(ref WireReader reader, PgInfo known, PgInfo info, ref PgCounters counters)
     {
         var scope = reader.BeginStruct(PgStat.PacificVersion, PgStat.TentacleVersion);
-        lasting.StructVersion = Math.Min(scope.Version, PgStat.TentacleVersion);
+        info.StructVersion = Math.Min(scope.Version, PgStat.TentacleVersion);
         counters.Version = reader.Read<EVersion>();
         counters.ReportedSequence = reader.ReadUInt64();
         counters.ReportedEpoch = reader.ReadUInt32();
         ulong lowState = reader.ReadUInt32(); // The upper half comes below.
         counters.LogStart = reader.Read<EVersion>();
         counters.OndiskLogStart = reader.Read<EVersion>();
-        lasting.Created = reader.ReadUInt32();
-        lasting.LastEpochClean = reader.ReadUInt32();
-        lasting.Parent = reader.Read<PgId>();
-        lasting.ParentSplitBits = reader.ReadUInt32();
-        lasting.LastScrub = reader.Read<EVersion>();
-        lasting.LastScrubStamp = reader.Read<UTime>();
+        info.Created = reader.ReadUInt32();
+        info.LastEpochClean = reader.ReadUInt32();
+        info.Parent = reader.Read<PgId>();
+        info.ParentSplitBits = reader.ReadUInt32();
+        info.LastScrub = reader.Read<EVersion>();
+        info.LastScrubStamp = reader.Read<UTime>();
         ObjectStatSum.DecodeCollection(ref reader, counters);
         counters.LogSize = reader.ReadInt64();
         counters.OndiskLogSize = reader.ReadInt64();
-        lasting.Up = ReadOsds(ref reader, known.Up);
-        lasting.Acting = TrySkip(ref reader, lasting.Up, Codecs.Int32) ? lasting.Up : ReadOsds(ref reader, known.Acting);
+        info.Up = ReadOsds(ref reader, known.Up);
+        info.Acting = TrySkip(ref reader, info.Up, Codecs.Int32) ? info.Up : ReadOsds(ref reader, known.Acting);
         counters.LastFresh = reader.Read<UTime>();
-        lasting.LastChange = reader.Read<UTime>();
+        info.LastChange = reader.Read<UTime>();
         counters.LastActive = reader.Read<UTime>();
         counters.LastClean = reader.Read<UTime>();
         counters.LastUnstale = reader.Read<UTime>();
-        lasting.MappingEpoch = reader.ReadUInt32();
-        lasting.LastDeepScrub = reader.Read<EVersion>();
-        lasting.LastDeepScrubStamp = reader.Read<UTime>();
-        lasting.StatsInvalid = reader.ReadBool();
-        lasting.LastCleanScrubStamp = reader.Read<UTime>();
-        lasting.LastBecameActive = reader.Read<UTime>();
-        lasting.DirtyStatsInvalid = reader.ReadBool();
-        lasting.UpPrimary = reader.ReadInt32();
-        lasting.ActingPrimary = reader.ReadInt32();
-        lasting.OmapStatsInvalid = reader.ReadBool();
-        lasting.HitsetStatsInvalid = reader.ReadBool();
-        lasting.BlockedBy = ReadOsds(ref reader, known.BlockedBy);
+        info.MappingEpoch = reader.ReadUInt32();
+        info.LastDeepScrub = reader.Read<EVersion>();
+        info.LastDeepScrubStamp = reader.Read<UTime>();
+        info.StatsInvalid = reader.ReadBool();
+        info.LastCleanScrubStamp = reader.Read<UTime>();
+        info.LastBecameActive = reader.Read<UTime>();
+        info.DirtyStatsInvalid = reader.ReadBool();
+        info.UpPrimary = reader.ReadInt32();
+        info.ActingPrimary = reader.ReadInt32();
+        info.OmapStatsInvalid = reader.ReadBool();
+        info.HitsetStatsInvalid = reader.ReadBool();
+        info.BlockedBy = ReadOsds(ref reader, known.BlockedBy);
         counters.LastUndegraded = reader.Read<UTime>();
         counters.LastFullsized = reader.Read<UTime>();
-        lasting.HitsetBytesStatsInvalid = reader.ReadBool();
+        info.HitsetBytesStatsInvalid = reader.ReadBool();
         counters.LastPeered = reader.Read<UTime>();
-        lasting.LastBecamePeered = reader.Read<UTime>();
-        lasting.PinStatsInvalid = reader.ReadBool();
-        lasting.SnapTrimQueueLength = reader.ReadUInt32();
-        lasting.State = (PgState)(lowState | ((ulong)reader.ReadUInt32() << 32));
-        lasting.PurgedSnaps = ReadValues(ref reader, known.PurgedSnaps);
-        lasting.ManifestStatsInvalid = reader.ReadBool();
-        lasting.AvailableNoMissing = ReadValues(ref reader, known.AvailableNoMissing);
-        lasting.ObjectLocations = ReadLocations(ref reader, known.ObjectLocations);
-        ReadNewerFields(ref reader, lasting, ref counters);
+        info.LastBecamePeered = reader.Read<UTime>();
+        info.PinStatsInvalid = reader.ReadBool();
+        info.SnapTrimQueueLength = reader.ReadUInt32();
+        info.State = (PgState)(lowState | ((ulong)reader.ReadUInt32() << 32));
+        info.PurgedSnaps = ReadValues(ref reader, known.PurgedSnaps);
+        info.ManifestStatsInvalid = reader.ReadBool();
+        info.AvailableNoMissing = ReadValues(ref reader, known.AvailableNoMissing);
+        info.ObjectLocations = ReadLocations(ref reader, known.ObjectLocations);
+        ReadNewerFields(ref reader, info, ref counters);
         reader.EndStruct(scope);
     }
 
-    private static void ReadNewerFields(ref WireReader reader, LastingPart lasting, ref PgCounters counters)
+    private static void ReadNewerFields(ref WireReader reader, PgInfo info, ref PgCounters counters)
     {
-        var hasSchedule = lasting.StructVersion >= PgStat.ScrubScheduleVersion;
-        lasting.LastScrubDuration = hasSchedule ? reader.ReadInt32() : 0;
-        lasting.Schedule = hasSchedule ? reader.Read<ScrubSchedule>() : ScrubSchedule.Unknown;
-        lasting.ObjectsScrubbed = hasSchedule ? reader.ReadInt64() : 0;
+        var hasSchedule = info.StructVersion >= PgStat.ScrubScheduleVersion;
+        info.LastScrubDuration = hasSchedule ? reader.ReadInt32() : 0;
+        info.Schedule = hasSchedule ? reader.Read<ScrubSchedule>() : ScrubSchedule.Unknown;
+        info.ObjectsScrubbed = hasSchedule ? reader.ReadInt64() : 0;
 
-        var hasSnapTrim = lasting.StructVersion >= PgStat.SnapTrimVersion;
-        lasting.ScrubDuration = hasSnapTrim ? reader.ReadDouble() : 0;
-        lasting.ObjectsTrimmed = hasSnapTrim ? reader.ReadInt64() : 0;
-        lasting.SnapTrimDuration = hasSnapTrim ? reader.ReadDouble() : 0;
+        var hasSnapTrim = info.StructVersion >= PgStat.SnapTrimVersion;
+        info.ScrubDuration = hasSnapTrim ? reader.ReadDouble() : 0;
+        info.ObjectsTrimmed = hasSnapTrim ? reader.ReadInt64() : 0;
+        info.SnapTrimDuration = hasSnapTrim ? reader.ReadDouble() : 0;
 
-        counters.LogDupsSize = lasting.StructVersion >= PgStat.ReefVersion ? reader.ReadInt64() : 0;
+        counters.LogDupsSize = info.StructVersion >= PgStat.ReefVersion ? reader.ReadInt64() : 0;
 
-        var hasReservations = lasting.StructVersion >= PgStat.TentacleVersion;
-        lasting.OsdToRespond = hasReservations ? reader.ReadUInt16() : default;
-        lasting.ReservationOrdinal = hasReservations ? reader.ReadByte() : default;
-        lasting.ReservationCount = hasReservations ? reader.ReadByte() : default;
+        var hasReservations = info.StructVersion >= PgStat.TentacleVersion;
+        info.OsdToRespond = hasReservations ? reader.ReadUInt16() : default;
+        info.ReservationOrdinal = hasReservations ? reader.ReadByte() : default;
+        info.ReservationCount = hasReservations ? reader.ReadByte() : default;
     }
 
     private static IReadOnlyList<int> ReadOsds(ref WireReader reader, IReadOnlyList<int> known) =>

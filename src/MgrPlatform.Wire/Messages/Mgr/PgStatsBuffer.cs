@@ -6,21 +6,21 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>
-/// Decodes one <see cref="MPGStats"/> after another into the same storage. A PG allocates nothing unless its <see cref="LastingPart"/> has
+/// Decodes one <see cref="MPGStats"/> after another into the same storage. A PG allocates nothing unless its <see cref="PgInfo"/> has
 /// changed. Nothing here refers to the message's bytes. Not thread-safe.
 /// </summary>
 /// <param name="findKnown">Returns the stored part of a PG, or null.</param>
-public sealed class PgStatsBuffer(Func<PgId, LastingPart?> findKnown)
+public sealed class PgStatsBuffer(Func<PgId, PgInfo?> findKnown)
 {
     private const int MaxRetainedEntries = 4096;
 
-    private readonly List<(PgId Id, LastingPart Lasting, PgCounters Counters)> _pgs = [];
+    private readonly List<(PgId Id, PgInfo Info, PgCounters Counters)> _pgs = [];
     private readonly List<(long Pool, StoreStatfs Statfs)> _pools = [];
-    private readonly LastingPart _scratch = new();
+    private readonly PgInfo _scratch = new();
 
     public OsdStat OsdStat { get; private set; } = OsdStat.Zero;
 
-    public ReadOnlySpan<(PgId Id, LastingPart Lasting, PgCounters Counters)> Pgs => CollectionsMarshal.AsSpan(_pgs);
+    public ReadOnlySpan<(PgId Id, PgInfo Info, PgCounters Counters)> Pgs => CollectionsMarshal.AsSpan(_pgs);
 
     public ReadOnlySpan<(long Pool, StoreStatfs Statfs)> Pools => CollectionsMarshal.AsSpan(_pools);
 
@@ -57,8 +57,8 @@ public sealed class PgStatsBuffer(Func<PgId, LastingPart?> findKnown)
         CollectionsMarshal.SetCount(_pgs, _pgs.Count + 1);
         ref var pg = ref CollectionsMarshal.AsSpan(_pgs)[^1];
         pg.Id = PgId.Decode(ref reader);
-        var known = findKnown(pg.Id) ?? LastingPart.None;
+        var known = findKnown(pg.Id) ?? PgInfo.None;
         PgStatDecoder.Read(ref reader, known, _scratch, ref pg.Counters);
-        pg.Lasting = _scratch == known ? known : _scratch with { };
+        pg.Info = _scratch == known ? known : _scratch with { };
     }
 }

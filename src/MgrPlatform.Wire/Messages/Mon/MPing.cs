@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Mon;
 
 /// <summary>Asks a monitor whether it lives; the answer is the same message with a text.</summary>
-/// <param name="Answer">JSON with the keys <c>health</c> and <c>mon_status</c>; absent in the question.</param>
-public sealed record MPing(string? Answer) : Message, IMessage<MPing>
+/// <param name="Reply">JSON with the keys <c>health</c> and <c>mon_status</c>; absent in the question.</param>
+public sealed record MPing(string? Reply) : Message, IMessage<MPing>
 {
     public static MessageKind KindOf => new(MessageType.Ping, 1);
 
@@ -14,9 +14,9 @@ public sealed record MPing(string? Answer) : Message, IMessage<MPing>
 
     public override void EncodeFront(WireWriter writer)
     {
-        if (Answer is not null)
+        if (Reply is not null)
         {
-            writer.WriteString(Answer);
+            writer.WriteString(Reply);
         }
     }
 }

@@ -35,9 +35,9 @@ internal sealed class EtcdWriter(Uri server) : IWriter
         };
         request.Headers.TE.Add(new TransferCodingWithQualityHeaderValue("trailers"));
         using var response = await _client.SendAsync(request, cancellationToken);
-        var answer = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+        var reply = await response.Content.ReadAsByteArrayAsync(cancellationToken);
         var status = response.TrailingHeaders.TryGetValues("grpc-status", out var values) ? values.Single() : "none";
-        if (status != "0" || answer.Length < PrefixLength)
+        if (status != "0" || reply.Length < PrefixLength)
         {
             throw new InvalidOperationException($"etcd answers with the status {status}");
         }

@@ -6,7 +6,7 @@ namespace MgrPlatform.Benchmarks.Modules;
 public sealed class Bench : MgrModule
 {
     [ModuleCommand("bench net", Permission = "r", Description = "Answer at once")]
-    public static string Answer() => "ok";
+    public static string Reply() => "ok";
 
     [ModuleCommand("bench net load", Permission = "r", Description = "Load the placement model or pg_stats")]
     public async Task LoadAsync(bool model, CancellationToken cancellationToken)

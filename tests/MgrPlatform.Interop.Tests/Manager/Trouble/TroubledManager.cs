@@ -113,7 +113,7 @@ internal sealed class TroubledManager : IAsyncDisposable
         _loggers.Dispose();
     }
 
-    private static JsonElement Summary(JsonElement answer) => answer.TryGetProperty("pg_summary", out var inner) ? inner : answer;
+    private static JsonElement Summary(JsonElement reply) => reply.TryGetProperty("pg_summary", out var inner) ? inner : reply;
 
     /// <summary>The low half of an OSD's sequence counts its reports since it started.</summary>
     private async Task<Dictionary<int, ulong>> SequencesAsync(CancellationToken cancellationToken)

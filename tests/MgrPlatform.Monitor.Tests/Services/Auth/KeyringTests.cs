@@ -71,12 +71,12 @@ public sealed class KeyringTests
     {
         var client = new TestCluster(1).Start().Connect("a");
 
-        var answer = client.Run(
+        var reply = client.Run(
             new Dictionary<string, object> { ["prefix"] = "auth import" },
             Encoding.Latin1.GetBytes($"[client.t]\nkey = {Key}\ncaps osd = \"allow r pool='\u00fc'\"\n"));
 
-        Assert.Equal(-22, answer.Code);
-        Assert.StartsWith("error decoding keyring: line 3: ", answer.Status, StringComparison.Ordinal);
+        Assert.Equal(-22, reply.Code);
+        Assert.StartsWith("error decoding keyring: line 3: ", reply.Status, StringComparison.Ordinal);
         Assert.Equal(-2, client.Run("auth get", "entity", "client.t").Code);
     }
 }

@@ -43,11 +43,11 @@ public sealed class ConfigTextTests
     {
         var client = new TestCluster(1).Start().Connect("a");
 
-        var answer = client.Run(
+        var reply = client.Run(
             new Dictionary<string, object> { ["prefix"] = "config assimilate-conf" },
             Encoding.Latin1.GetBytes("[global]\nosd_max_backfills = 3\nosd_crush_location = host=D\u00fcsseldorf\n"));
 
-        Assert.Equal((-22, "parse error: invalid UTF-8 found at line 3"), (answer.Code, answer.Status));
+        Assert.Equal((-22, "parse error: invalid UTF-8 found at line 3"), (reply.Code, reply.Status));
         Assert.Equal("[]", client.Run("config dump", "format", "json").Output.Trim());
     }
 

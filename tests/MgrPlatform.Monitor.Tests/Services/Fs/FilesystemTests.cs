@@ -28,8 +28,8 @@ public sealed class FilesystemTests : MdsScenario
     [Fact]
     public void Every_beacon_is_sent_back()
     {
-        var answer = Assert.IsType<MMDSBeacon>(Assert.Single(Boot(11, "m")));
-        Assert.Equal(1ul, answer.Sequence);
+        var reply = Assert.IsType<MMDSBeacon>(Assert.Single(Boot(11, "m")));
+        Assert.Equal(1ul, reply.Sequence);
 
         Assert.Equal(2ul, Assert.IsType<MMDSBeacon>(Assert.Single(Beacon(11, MdsState.Standby))).Sequence);
     }
@@ -123,9 +123,9 @@ public sealed class FilesystemTests : MdsScenario
         Boot(11, "m");
         Leader.Command("mds fail", ("role_or_gid", "m"));
 
-        var answer = Assert.IsType<MMDSMap>(Assert.Single(Beacon(11, MdsState.Standby)));
+        var reply = Assert.IsType<MMDSMap>(Assert.Single(Beacon(11, MdsState.Standby)));
 
-        Assert.Empty(answer.Map.Daemons);
+        Assert.Empty(reply.Map.Daemons);
     }
 
     [Fact]

@@ -59,12 +59,12 @@ public sealed class FsCommandTests : MdsScenario
         Leader.Command("osd pool rmsnap", ("pool", "snapped"), ("snap", "s"));
         Leader.Command("osd pool application enable", ("pool", "other"), ("app", "rbd"));
 
-        var answer = isNew
+        var reply = isNew
             ? Leader.Command("fs new", ("fs_name", "x"), ("metadata", "meta2"), ("data", pool))
             : Leader.Command("fs add_data_pool", ("fs_name", "cephfs"), ("pool", pool));
 
-        Assert.Equal(code, answer.Code);
-        Assert.Contains(said, answer.Status, StringComparison.Ordinal);
+        Assert.Equal(code, reply.Code);
+        Assert.Contains(said, reply.Status, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -92,9 +92,9 @@ public sealed class FsCommandTests : MdsScenario
     {
         MakeFilesystem();
 
-        var answer = Leader.Command("fs set", ("fs_name", "cephfs"), ("var", variable), ("val", value));
+        var reply = Leader.Command("fs set", ("fs_name", "cephfs"), ("var", variable), ("val", value));
 
-        Assert.Equal((code, said), (answer.Code, answer.Status));
+        Assert.Equal((code, said), (reply.Code, reply.Status));
     }
 
     [Fact]

@@ -68,7 +68,7 @@ public sealed class ErasureCodeProfileTests
             var cells = line.Split('\t');
             var words = JsonSerializer.Deserialize<string[]>(cells[0])!;
             var text = string.Join(' ', words);
-            var (expected, actual) = (Harmful.Contains(text) ? $"{Invalid}" : Expected(cells), Answer(words));
+            var (expected, actual) = (Harmful.Contains(text) ? $"{Invalid}" : Expected(cells), Reply(words));
             if (expected != actual)
             {
                 differences.Add($"{text}\n  Ceph {expected}\n  ours {actual}");
@@ -123,7 +123,7 @@ public sealed class ErasureCodeProfileTests
         : int.TryParse(cells[1], CultureInfo.InvariantCulture, out var errno) && errno < NoErrno ? $"{errno}"
         : $"{Invalid}";
 
-    private string Answer(string[] words)
+    private string Reply(string[] words)
     {
         // Each as if it were the first: nothing is committed.
         _cluster.Service.BeginLeading();

@@ -30,6 +30,6 @@ public sealed class MapDownloadTests
     {
         var transaction = client.Ask(prefix);
         client.Run("fsid"); // Runs the cluster until the earlier reply has arrived.
-        return client.Answer(transaction)!.Data.ToArray();
+        return client.Reply(transaction)!.Data.ToArray();
     }
 }

@@ -22,13 +22,13 @@ public sealed class MergeTests
         BeginMerge();
         var epoch = _cluster.Map.Epoch;
 
-        var answers = Say(isReady: true);
+        var replies = Say(isReady: true);
 
         Assert.Equal((7u, 7u), (Pool.PgCount, Pool.PgCountPending));
         Assert.Equal(
             new PgMergeMeta(new PgId(1, 7), epoch + 1, 20, 21, new EVersion(5, 19), new EVersion(9, 18)), Pool.LastPgMerge);
         Assert.Equal(epoch + 1, Pool.LastForceOpResendPrenautilus);
-        Assert.Contains(answers.OfType<MOSDMap>(), map => map.Newest == epoch + 1);
+        Assert.Contains(replies.OfType<MOSDMap>(), map => map.Newest == epoch + 1);
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class MergeTests
 
     private (int Code, string Status) Set(string variable, string value)
     {
-        var answer = _cluster.Leader.Command("osd pool set", ("pool", "p"), ("var", variable), ("val", value));
-        return (answer.Code, answer.Status);
+        var reply = _cluster.Leader.Command("osd pool set", ("pool", "p"), ("var", variable), ("val", value));
+        return (reply.Code, reply.Status);
     }
 }

@@ -17,9 +17,9 @@ public sealed class OsdLifeTests
         Assert.Equal([0], cluster.Up);
         Assert.Equal([0], cluster.In);
         Assert.Equal("h0", cluster.Service.FindMetadata(0)!["hostname"]);
-        var answer = cluster.Boot(0).OfType<MOSDMap>().First();
-        Assert.Equal(cluster.Map.Epoch, answer.Newest);
-        Assert.Equal(cluster.Map.Epoch, answer.Incrementals.Keys.Max());
+        var reply = cluster.Boot(0).OfType<MOSDMap>().First();
+        Assert.Equal(cluster.Map.Epoch, reply.Newest);
+        Assert.Equal(cluster.Map.Epoch, reply.Incrementals.Keys.Max());
     }
 
     [Fact]
@@ -28,13 +28,13 @@ public sealed class OsdLifeTests
         var cluster = new OsdCluster(1);
         var before = cluster.Map.Epoch;
 
-        var answer = cluster.Boot(0, nonce: 2);
+        var reply = cluster.Boot(0, nonce: 2);
 
         Assert.Equal(before + 2, cluster.Map.Epoch);
         Assert.Equal(before + 1, cluster.Map.Daemons.Infos[0].DownAt);
         Assert.Equal(before + 2, cluster.Map.Daemons.Infos[0].UpFrom);
         Assert.Equal(2u, cluster.Map.Client.ClientAddresses[0].Addresses[0].Nonce);
-        Assert.NotEmpty(answer);
+        Assert.NotEmpty(reply);
     }
 
     [Fact]
@@ -82,10 +82,10 @@ public sealed class OsdLifeTests
     {
         var cluster = new OsdCluster(3);
 
-        var answer = cluster.Report(0, 2, seconds: 0, OsdFailureFlags.Failed | OsdFailureFlags.Immediate);
+        var reply = cluster.Report(0, 2, seconds: 0, OsdFailureFlags.Failed | OsdFailureFlags.Immediate);
 
         Assert.Equal([0, 1], cluster.Up);
-        Assert.Contains(answer, message => message is MOSDMap maps && maps.Newest == cluster.Map.Epoch);
+        Assert.Contains(reply, message => message is MOSDMap maps && maps.Newest == cluster.Map.Epoch);
     }
 
     [Fact]
@@ -156,10 +156,10 @@ public sealed class OsdLifeTests
             RequestAck: true,
             DownAndDead: true);
 
-        var answer = cluster.Leader.Send(cluster.SessionOf(1), message);
+        var reply = cluster.Leader.Send(cluster.SessionOf(1), message);
 
         Assert.Equal([0], cluster.Up);
-        Assert.Same(message, Assert.Single(answer));
+        Assert.Same(message, Assert.Single(reply));
         Assert.NotEqual(0u, cluster.Map.Daemons.ExtraInfos[1].DeadEpoch);
     }
 
@@ -169,8 +169,8 @@ public sealed class OsdLifeTests
         var cluster = new OsdCluster(2);
         var epoch = cluster.Map.Epoch;
 
-        var answer = cluster.Leader.Send(cluster.SessionOf(1), new MOSDAlive(epoch, epoch));
-        Assert.Contains(answer, message => message is MOSDMap maps && maps.Newest == cluster.Map.Epoch);
+        var reply = cluster.Leader.Send(cluster.SessionOf(1), new MOSDAlive(epoch, epoch));
+        Assert.Contains(reply, message => message is MOSDMap maps && maps.Newest == cluster.Map.Epoch);
         Assert.Equal(epoch, cluster.Map.Daemons.Infos[1].UpThru);
 
         cluster.Leader.Send(cluster.SessionOf(1), new MOSDAlive(epoch, epoch));
@@ -183,9 +183,9 @@ public sealed class OsdLifeTests
         var cluster = new OsdCluster(2);
         var newest = cluster.Map.Epoch;
 
-        var answer = cluster.Leader.Send(cluster.SessionOf(1), new MMonGetOSDMap(0, newest - 1, newest + 7, 2, 3));
+        var reply = cluster.Leader.Send(cluster.SessionOf(1), new MMonGetOSDMap(0, newest - 1, newest + 7, 2, 3));
 
-        var maps = Assert.IsType<MOSDMap>(Assert.Single(answer));
+        var maps = Assert.IsType<MOSDMap>(Assert.Single(reply));
         Assert.Equal([newest - 1, newest], maps.Maps.Keys);
         Assert.Equal([2u, 3u], maps.Incrementals.Keys);
         Assert.Equal(newest, maps.Newest);

@@ -28,7 +28,7 @@ public sealed class PoolSettingsTests
         {
             var words = line.Split('\t');
             var (code, pool, variable, value, sure, status) = (int.Parse(words[0]), words[1], words[2], words[3], words[4], words[5]);
-            var answer = cluster.Leader.Command(
+            var reply = cluster.Leader.Command(
                 "osd pool set", ("pool", pool), ("var", variable), ("val", value), ("yes_i_really_mean_it", sure.Length > 0));
             if (TakenByCeph.Contains($"{variable} {value}"))
             {
@@ -37,11 +37,11 @@ public sealed class PoolSettingsTests
             }
 
             // "unset" takes away any option here.
-            var isSame = answer.Code == code || (answer.Code == 0 && value == "unset");
-            var saysSame = code != 0 || answer.Status == status || value == "unset";
-            if (!isSame || !saysSame || (answer.Code != 0 && answer.Status.Length == 0))
+            var isSame = reply.Code == code || (reply.Code == 0 && value == "unset");
+            var saysSame = code != 0 || reply.Status == status || value == "unset";
+            if (!isSame || !saysSame || (reply.Code != 0 && reply.Status.Length == 0))
             {
-                wrong.Add($"{line}\n    here: {answer.Code} {answer.Status}");
+                wrong.Add($"{line}\n    here: {reply.Code} {reply.Status}");
             }
         }
 
@@ -60,8 +60,8 @@ public sealed class PoolSettingsTests
             "osd pool create", ("pool", "ec"), ("pg_num", 8), ("pool_type", "erasure"), ("erasure_code_profile", "k2m1"));
         cluster.Leader.Command("osd pool set", ("pool", "ec"), ("var", "allow_ec_overwrites"), ("val", "true"));
 
-        var answer = cluster.Leader.Command("osd pool set", ("pool", "ec"), ("var", variable), ("val", value));
+        var reply = cluster.Leader.Command("osd pool set", ("pool", "ec"), ("var", variable), ("val", value));
 
-        Assert.Equal((-22, refusal), (answer.Code, answer.Status));
+        Assert.Equal((-22, refusal), (reply.Code, reply.Status));
     }
 }

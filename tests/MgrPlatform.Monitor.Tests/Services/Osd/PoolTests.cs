@@ -97,14 +97,14 @@ public sealed class PoolTests
         cluster.Leader.Command("osd pool create", ("pool", "p"));
         var client = cluster.Leader.Connect("client.admin", "v2:127.0.0.1:9000/3");
 
-        var first = Answer(new MPoolOp(0, LoneLeader.Fsid, 1, 0x21, 0, "", -1));
-        var second = Answer(new MPoolOp(0, LoneLeader.Fsid, 1, 0x21, 0, "", -1));
-        var refused = Answer(new MPoolOp(0, LoneLeader.Fsid, 1, 0x11, 0, "s", -1));
+        var first = Reply(new MPoolOp(0, LoneLeader.Fsid, 1, 0x21, 0, "", -1));
+        var second = Reply(new MPoolOp(0, LoneLeader.Fsid, 1, 0x21, 0, "", -1));
+        var refused = Reply(new MPoolOp(0, LoneLeader.Fsid, 1, 0x11, 0, "s", -1));
 
         Assert.Equal((0, 0, -22), (first.Result, second.Result, refused.Result));
         Assert.True(second.Response![0] > first.Response![0]);
 
-        MPoolOpReply Answer(MPoolOp operation) => Assert.IsType<MPoolOpReply>(Assert.Single(cluster.Leader.Send(client, operation)));
+        MPoolOpReply Reply(MPoolOp operation) => Assert.IsType<MPoolOpReply>(Assert.Single(cluster.Leader.Send(client, operation)));
     }
 
     [Fact]

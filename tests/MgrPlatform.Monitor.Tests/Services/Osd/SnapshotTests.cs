@@ -117,17 +117,17 @@ public sealed class SnapshotTests
             epochs.Add(Map.Epoch);
         }
 
-        var all = Answer(1, Map.Epoch + 1);
+        var all = Reply(1, Map.Epoch + 1);
         Assert.Equal((1u, Map.Epoch), (all.First, all.Last));
         Assert.Equal(epochs, all.PurgedSnaps.Keys);
         Assert.Equal(new SnapInterval(snaps[1], 1), Assert.Single(all.PurgedSnaps[epochs[1]][1]));
-        Assert.Equal([epochs[1]], Answer(epochs[0] + 1, Map.Epoch + 1).PurgedSnaps.Keys);
-        Assert.Empty(Answer(epochs[1] + 1, epochs[1] + 1).PurgedSnaps);
+        Assert.Equal([epochs[1]], Reply(epochs[0] + 1, Map.Epoch + 1).PurgedSnaps.Keys);
+        Assert.Empty(Reply(epochs[1] + 1, epochs[1] + 1).PurgedSnaps);
 
         // A client whose map is newer than the monitor's is not sent back to an older epoch.
-        Assert.Equal(Map.Epoch + 8, Answer(Map.Epoch + 9, Map.Epoch + 10).Last);
+        Assert.Equal(Map.Epoch + 8, Reply(Map.Epoch + 9, Map.Epoch + 10).Last);
 
-        MMonGetPurgedSnapsReply Answer(uint first, uint last) => Assert.IsType<MMonGetPurgedSnapsReply>(
+        MMonGetPurgedSnapsReply Reply(uint first, uint last) => Assert.IsType<MMonGetPurgedSnapsReply>(
             Assert.Single(_cluster.Leader.Send(osd, new MMonGetPurgedSnaps(0, first, last))));
     }
 
@@ -150,7 +150,7 @@ public sealed class SnapshotTests
     [InlineData("a", "allow profile mds", 1)]
     [InlineData("c", "allow profile mds", 1)]
     [InlineData("c", "allow r", 0)]
-    public void A_metadata_server_removes_snapshots_by_its_profile(string monitor, string caps, int answers)
+    public void A_metadata_server_removes_snapshots_by_its_profile(string monitor, string caps, int replies)
     {
         var cluster = new TestCluster(3).Start();
         cluster.Connect("a").Run("osd pool create", "pool", "p");
@@ -159,8 +159,8 @@ public sealed class SnapshotTests
         server.Send(new MRemoveSnaps(0, new SortedDictionary<int, ulong[]> { [1] = [2] }));
         cluster.Pass(TimeSpan.FromSeconds(2));
 
-        Assert.Equal(answers, server.All<MRemoveSnaps>().Count);
-        Assert.Equal(answers, cluster.Leader.Service<OsdMapService>().Map.Daemons.RemovedSnapsQueue.Count);
+        Assert.Equal(replies, server.All<MRemoveSnaps>().Count);
+        Assert.Equal(replies, cluster.Leader.Service<OsdMapService>().Map.Daemons.RemovedSnapsQueue.Count);
     }
 
     [Fact]
@@ -247,8 +247,8 @@ public sealed class SnapshotTests
         var server = _cluster.Leader.Connect("mds.a", "v2:127.0.0.1:9100/1");
         var removal = new MRemoveSnaps(0, new SortedDictionary<int, ulong[]> { [1] = [4, 6], [99] = [2] });
 
-        var answer = Assert.IsType<MRemoveSnaps>(Assert.Single(_cluster.Leader.Send(server, removal)));
-        Assert.Equal([4ul, 6ul], answer.Snaps[1]);
+        var reply = Assert.IsType<MRemoveSnaps>(Assert.Single(_cluster.Leader.Send(server, removal)));
+        Assert.Equal([4ul, 6ul], reply.Snaps[1]);
         Assert.Equal([new SnapInterval(4, 1), new SnapInterval(6, 1)], Map.Client.NewRemovedSnaps[1]);
         Assert.Equal(6ul, Map.Client.Pools[1].SnapSequence);
         Assert.Equal(PoolFlags.SelfManagedSnaps, Map.Client.Pools[1].Flags & PoolFlags.SelfManagedSnaps);

@@ -36,9 +36,9 @@ public sealed class StrayOsdTests
         var old = cluster.Map.Epoch;
         cluster.Leader.Command("osd down", ("ids", new[] { "all" }));
 
-        var answer = cluster.Leader.Send(cluster.SessionOf(1), Say(what, cluster, old));
+        var reply = cluster.Leader.Send(cluster.SessionOf(1), Say(what, cluster, old));
 
-        Assert.Equal(cluster.Map.Epoch, Assert.IsType<MOSDMap>(Assert.Single(answer)).Incrementals.Keys.Max());
+        Assert.Equal(cluster.Map.Epoch, Assert.IsType<MOSDMap>(Assert.Single(reply)).Incrementals.Keys.Max());
     }
 
     [Theory]
@@ -51,9 +51,9 @@ public sealed class StrayOsdTests
         cluster.Boot(1, nonce: 2);
         var epoch = cluster.Map.Epoch;
 
-        var answer = cluster.Leader.Send(former, Say(what, cluster, old));
+        var reply = cluster.Leader.Send(former, Say(what, cluster, old));
 
-        Assert.Equal(epoch, Assert.IsType<MOSDMap>(Assert.Single(answer)).Incrementals.Keys.Max());
+        Assert.Equal(epoch, Assert.IsType<MOSDMap>(Assert.Single(reply)).Incrementals.Keys.Max());
         Assert.Equal(epoch, cluster.Map.Epoch);
     }
 
@@ -65,10 +65,10 @@ public sealed class StrayOsdTests
         cluster.Leader.Command("osd down", ("ids", new[] { "1" }));
         var next = cluster.Leader.Connect("osd.1", "v2:127.0.0.1:6801/2");
 
-        var answer = cluster.Leader.Send(next, new MOSDFull(cluster.Map.Epoch, cluster.Map.Epoch, OsdState.None));
+        var reply = cluster.Leader.Send(next, new MOSDFull(cluster.Map.Epoch, cluster.Map.Epoch, OsdState.None));
 
         Assert.False(cluster.Map.StateOf(1).HasFlag(OsdState.Full));
-        Assert.Contains(answer, message => message is MOSDMap maps && maps.Newest == cluster.Map.Epoch);
+        Assert.Contains(reply, message => message is MOSDMap maps && maps.Newest == cluster.Map.Epoch);
     }
 
     [Fact]

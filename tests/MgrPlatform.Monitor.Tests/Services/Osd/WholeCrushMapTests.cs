@@ -130,7 +130,7 @@ public sealed class WholeCrushMapTests
     {
         var transaction = _client.Ask("osd getcrushmap");
         _client.Run("fsid");
-        return new WireReader(_client.Answer(transaction)!.Data.Span).Read<CrushMap>();
+        return new WireReader(_client.Reply(transaction)!.Data.Span).Read<CrushMap>();
     }
 
     private (int Code, string Status) Set(string prefix, CrushMap? map, int? priorVersion = null)

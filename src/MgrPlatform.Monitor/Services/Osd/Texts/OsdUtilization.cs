@@ -8,7 +8,7 @@ namespace MgrPlatform.Monitor.Services.Osd.Texts;
 /// <summary>How evenly the placement groups lie: <c>osd utilization</c>.</summary>
 internal static class OsdUtilization
 {
-    public static CommandResult Answer(CommandCall call, OsdMap map, PgMapper mapper)
+    public static CommandResult Reply(CommandCall call, OsdMap map, PgMapper mapper)
     {
         var figures = Of(map, mapper);
         return call.IsPlain ? CommandResult.Success(figures?.ToText() ?? "") : call.Json(json =>

@@ -1,0 +1,140 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Replies;
+using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.CephTool.Words;
+using MgrPlatform.Commands;
+using MgrPlatform.Configuration.CommandLines;
+
+namespace MgrPlatform.CephTool;
+
+/// <summary>
+/// <c>mgrp ceph</c>: sends a Ceph CLI command to a cluster. Output goes to stdout and status to stderr; the errno is the exit code.
+/// </summary>
+public static class CephCommand
+{
+    /// <param name="templates">Null where nobody asks for any.</param>
+    public static async Task<int> RunAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReplyAsync(args, templates, cancellationToken);
+        }
+        catch (IOException error)
+        {
+            throw new CommandLineException($"ceph: {error.Message}", ExitCode.Failure); // Behind stdout there may be a disk that is full.
+        }
+    }
+
+    private static async Task<int> ReplyAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken)
+    {
+        var variable = Environment.GetEnvironmentVariable(CephCommandLine.Variable);
+        var arguments = CephArguments.Parse(args, variable) with { Templates = templates };
+        if (arguments.Version)
+        {
+            await Console.Out.WriteLineAsync(Product.VersionLine);
+            return ExitCode.Success;
+        }
+
+        if (arguments.Words is ["daemon", ..]
+            || (arguments.AdminSocket is null && arguments.Directory is null && arguments.Words is ["daemonperf", ..]))
+        {
+            return await DaemonCommand.RunAsync(arguments, cancellationToken);
+        }
+
+        PipedCommands? piped = null;
+        if (arguments.Help && arguments.Words.IsEmpty)
+        {
+            await Console.Out.WriteLineAsync(CephUsage.Text);
+        }
+        else if (arguments.Words.IsEmpty && arguments.Watch is null)
+        {
+            piped = await OpenPipeAsync(arguments, cancellationToken)
+                ?? throw new CommandLineException("ceph: no command given; try 'mgrp ceph status', or see 'mgrp ceph --help'");
+        }
+
+        arguments = arguments.WithFormatFor(isTerminal: !Console.IsOutputRedirected);
+        _ = ReplyFormat.Parse(arguments.Format, arguments.Templates); // What is wrong here is said before anybody is asked.
+        if (ClusterChoice.Find(arguments) is { } connection)
+        {
+            return await ClusterCommand.RunAsync(arguments with { Connection = connection }, piped, cancellationToken);
+        }
+
+        var socket = ClusterConnection.Open(arguments);
+        return piped is null
+            ? await AskSocketAsync(arguments, socket, cancellationToken)
+            : await piped.RunAsync(arguments, line => AskSocketAsync(line, socket, cancellationToken), Console.Error, cancellationToken);
+    }
+
+    private static async Task<PipedCommands?> OpenPipeAsync(CephArguments arguments, CancellationToken cancellationToken)
+    {
+        // Each command would overwrite the file of -o, and "-i -" would consume the commands.
+        var canRead = Console.IsInputRedirected && arguments.OutputFile is null or "-" && arguments.InputFile != "-";
+        return canRead ? await PipedCommands.OpenAsync(new StreamReader(Console.OpenStandardInput()), cancellationToken) : null;
+    }
+
+    /// <summary>Over an admin socket there are only commands: of the dev cluster's manager, or of one daemon.</summary>
+    public static async Task<int> AskSocketAsync(
+        CephArguments arguments, ICommandEndpoint connection, CancellationToken cancellationToken)
+    {
+        if (arguments.Watch is not null)
+        {
+            throw new CommandLineException("ceph: the cluster log is not available on an admin socket; use -c with a ceph.conf");
+        }
+
+        var format = ReplyFormat.Parse(arguments.Format, arguments.Templates);
+        var commands = await connection.DescribeAsync(cancellationToken);
+        if (arguments.Help)
+        {
+            await Console.Out.WriteAsync(TerminalStream.Clean(CommandHelp.Render(commands, arguments.Words, TerminalSize.Columns)));
+            return ExitCode.Success;
+        }
+
+        var binding = ArgumentBinder.Bind(commands, arguments.Trailing.Restore(commands, arguments.Words));
+        if (binding.Command is not { } command)
+        {
+            return await new ReplyPrinter(format, arguments).PrintAsync(binding.Failure, cancellationToken);
+        }
+
+        if (format.Requested is not null)
+        {
+            command["format"] = format.Requested;
+        }
+
+        if (arguments.Verbose)
+        {
+            await Console.Error.WriteLineAsync($"Submitting command: {command.ToJsonString()}");
+        }
+
+        var input = await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
+        var printer = new ReplyPrinter(format, arguments);
+        return binding.Entry is { Declaration.Poll: true }
+            ? await PollAsync(connection, command, input, arguments.Period, printer, cancellationToken)
+            : await printer.PrintAsync(await connection.SendAsync(command, input, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>
+    /// Repeats a command such as <c>iostat</c>, which wants to know the terminal's width and when to print its header again.
+    /// </summary>
+    private static async Task<int> PollAsync(
+        ICommandEndpoint connection,
+        JsonObject command,
+        ReadOnlyMemory<byte> input,
+        TimeSpan period,
+        ReplyPrinter printer,
+        CancellationToken cancellationToken)
+    {
+        var rows = TerminalSize.Rows;
+        command["width"] = TerminalSize.Columns;
+        for (var row = 0; ; row = (row + 1) % rows)
+        {
+            command["print_header"] = row == 0;
+            var code = await printer.PrintAsync(await connection.SendAsync(command, input, cancellationToken), cancellationToken);
+            if (code != ExitCode.Success || period == TimeSpan.Zero)
+            {
+                return code;
+            }
+
+            await Task.Delay(period, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+using System.Text;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.CephTool.Replies;
+
+/// <summary>
+/// Prints answers byte for byte as Ceph's CLI does: the output to stdout or a file, with an empty line before JSON, the status to stderr.
+/// </summary>
+/// <param name="file">
+/// Open already, so that it is known to be writable before a command is sent; null for <paramref name="stdout"/>.
+/// </param>
+internal sealed class CephCliPrinter(ReplyFormat format, Stream? file, Stream stdout, TextWriter stderr, bool isTerminal)
+{
+    // Smaller output is printed with one write. Larger output, such as that of 'pg dump', is not copied.
+    private const int MaxCopySize = 1024 * 1024;
+
+    /// <summary>For a command from stdin, Ceph's CLI prints an empty line after the output instead of one before JSON.</summary>
+    public bool IsPiped { get; init; }
+
+    /// <param name="name">Of the daemon, when several answer; then it stands before its answer.</param>
+    /// <returns>The exit code.</returns>
+    public async Task<int> PrintAsync(CommandResult result, string? name, CancellationToken cancellationToken)
+    {
+        var note = "";
+        var output = result.IsSuccess ? format.Render(result.Output, out note) : result.Output;
+        if (file is not null)
+        {
+            await file.WriteAsync(output, cancellationToken);
+        }
+        else
+        {
+            await WriteAsync(output, name, cancellationToken);
+        }
+
+        if (!result.IsSuccess)
+        {
+            await stderr.WriteLineAsync($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
+            return Math.Abs(result.Code) & 0xff;
+        }
+
+        foreach (var line in new[] { result.Status.Length > 0 && name is not null ? $"{name}: {result.Status}" : result.Status, note })
+        {
+            if (line.Length > 0)
+            {
+                await stderr.WriteLineAsync(line);
+            }
+        }
+
+        return ExitCode.Success;
+    }
+
+    private async Task WriteAsync(ReadOnlyMemory<byte> output, string? name, CancellationToken cancellationToken)
+    {
+        using var text = new MemoryStream();
+        if (format.HasEmptyLine && !IsPiped)
+        {
+            text.WriteByte((byte)'\n'); // Old Ceph had its status there, and scripts skip the first line.
+        }
+
+        if (name is not null)
+        {
+            output = output[..output.Span.TrimEnd(" \t\r\n"u8).Length];
+        }
+
+        if (!output.IsEmpty)
+        {
+            text.Write(Encoding.UTF8.GetBytes(name is null ? "" : $"{name}: "));
+            if (output.Length > MaxCopySize)
+            {
+                await stdout.WriteAsync(text.ToArray(), cancellationToken);
+                await stdout.WriteAsync(output, cancellationToken);
+                text.SetLength(0);
+            }
+            else
+            {
+                text.Write(output.Span);
+            }
+
+            if (name is not null || IsPiped || (isTerminal && output.Span[^1] != '\n'))
+            {
+                text.WriteByte((byte)'\n');
+            }
+        }
+
+        await stdout.WriteAsync(text.GetBuffer().AsMemory(0, (int)text.Length), cancellationToken);
+    }
+}

@@ -1,0 +1,67 @@
+using System.Runtime.InteropServices;
+using MgrPlatform.CephTool.Words;
+using Microsoft.Win32.SafeHandles;
+
+namespace MgrPlatform.CephTool.Replies;
+
+/// <summary>The file that <c>-o</c> names. <c>--setuser</c> and <c>--setgroup</c> set its owner.</summary>
+internal static unsafe partial class OutputFile
+{
+    private const uint Unchanged = uint.MaxValue;
+
+    /// <returns>Null for stdout.</returns>
+    /// <exception cref="CommandLineException">The file cannot be created, or its owner cannot be set.</exception>
+    public static FileStream? Open(CephArguments arguments)
+    {
+        if (arguments.OutputFile is null or "-")
+        {
+            return null;
+        }
+
+        var user = FindId("user", arguments.Connection.Overrides.GetValueOrDefault("setuser"));
+        var group = FindId("group", arguments.Connection.Overrides.GetValueOrDefault("setgroup"));
+        FileStream file;
+        try
+        {
+            file = new FileStream(arguments.OutputFile, FileMode.Create, FileAccess.Write);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CommandLineException($"ceph: cannot write the output file: {error.Message}", ExitCode.Failure);
+        }
+
+        if ((user != Unchanged || group != Unchanged) && ChangeOwner(file.SafeFileHandle, user, group) != 0)
+        {
+            var reason = Marshal.GetLastPInvokeErrorMessage();
+            file.Dispose();
+            throw new CommandLineException($"ceph: cannot change the owner of {arguments.OutputFile}: {reason}", ExitCode.Failure);
+        }
+
+        return file;
+    }
+
+    private static uint FindId(string kind, string? name)
+    {
+        if (string.IsNullOrEmpty(name))
+        {
+            return Unchanged;
+        }
+
+        var account = kind == "user" ? FindUser(name) : FindGroup(name);
+        return account is not null ? account->Id
+            : uint.TryParse(name, out var id) ? id
+            : throw new CommandLineException($"ceph: --set{kind}: there is no {kind} '{name}' on this host", ExitCode.Failure);
+    }
+
+    [LibraryImport("libc", EntryPoint = "getpwnam", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial Account* FindUser(string name);
+
+    [LibraryImport("libc", EntryPoint = "getgrnam", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial Account* FindGroup(string name);
+
+    [LibraryImport("libc", EntryPoint = "fchown", SetLastError = true)]
+    private static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
+
+    /// <summary>The start of both struct passwd and struct group.</summary>
+    private readonly record struct Account(nint Name, nint Password, uint Id);
+}

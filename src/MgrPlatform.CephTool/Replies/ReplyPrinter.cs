@@ -1,0 +1,45 @@
+using MgrPlatform.CephTool.Words;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.CephTool.Replies;
+
+/// <summary>Prints an answer as it was asked for: the output to stdout or a file, the status to stderr.</summary>
+internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments)
+{
+    /// <returns>The exit code: the command's errno, as in Ceph's CLI.</returns>
+    public async Task<int> PrintAsync(CommandResult result, CancellationToken cancellationToken)
+    {
+        if (!result.IsSuccess)
+        {
+            await WriteAsync(result.Output, cancellationToken);
+            await Console.Error.WriteLineAsync($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
+            return Math.Abs(result.Code) & 0xff; // An exit code has no more; errno values stay below.
+        }
+
+        await WriteAsync(format.Render(result.Output, out var note), cancellationToken);
+        foreach (var line in new[] { result.Status, note }.Where(static line => line.Length > 0))
+        {
+            await Console.Error.WriteLineAsync(line);
+        }
+
+        return ExitCode.Success;
+    }
+
+    private async Task WriteAsync(ReadOnlyMemory<byte> output, CancellationToken cancellationToken)
+    {
+        await using var file = OutputFile.Open(arguments);
+        if (file is not null)
+        {
+            await file.WriteAsync(output, cancellationToken);
+        }
+        else if (!output.IsEmpty)
+        {
+            await using var stdout = TerminalStream.OpenStandardOutput();
+            await stdout.WriteAsync(output, cancellationToken);
+            if (output.Span[^1] != '\n' && (arguments.IsPiped || !Console.IsOutputRedirected))
+            {
+                await stdout.WriteAsync("\n"u8.ToArray(), cancellationToken); // So that the prompt begins a line.
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.Dev.Cluster;
+
+namespace MgrPlatform.Cli.Dev;
+
+/// <summary><c>mgrp dev</c>: a cluster here, in the foreground, until Ctrl-C.</summary>
+internal static class DevCommand
+{
+    private const int MaxMonitors = 7;
+
+    public static Command Create()
+    {
+        var directory = new Option<string>("--dir")
+        {
+            Description = "Directory for the cluster's configuration, keys, logs and state",
+            HelpName = "dir",
+            DefaultValueFactory = static _ => ClusterDirectory.DefaultName,
+        };
+        var monitors = new Option<int?>("--mons")
+        {
+            Description = "Number of monitors, 1 to 7 [default: the existing number, or 1]", HelpName = "n",
+        };
+        var managers = new Option<int>("--mgrs")
+        {
+            Description = "Number of managers, 1 to 5", HelpName = "n", DefaultValueFactory = static _ => 2,
+        };
+        var pluginPaths = new Option<string[]>("--plugin-path")
+        {
+            Description = "A plugin, or a directory of plugins; can be repeated",
+            HelpName = "path", DefaultValueFactory = static _ => [],
+        };
+        var options = new RunOptions();
+        var command = new Command("dev", "Run a local dev cluster in the foreground, with simulated OSDs")
+        {
+            directory, monitors, managers, pluginPaths,
+        };
+        var storage = new StorageOptions();
+        storage.AddTo(command);
+        options.AddTo(command);
+        options.AddHold(command);
+        command.SetAction((parsed, cancellationToken) =>
+        {
+            var cluster = new DevOptions(
+                Path.GetFullPath(parsed.GetRequiredValue(directory)),
+                parsed.GetValue(monitors),
+                parsed.GetValue(managers),
+                Osds: null,
+                ExistingFolders(parsed.GetRequiredValue(pluginPaths)),
+                options.PythonOf(parsed),
+                options.NodeOf(parsed),
+                options.LogLevelOf(parsed))
+            {
+                IsHeld = options.IsHeld(parsed),
+            };
+            return RunAsync(storage.Apply(parsed, cluster), cancellationToken);
+        });
+        return command;
+    }
+
+    private static Task<int> RunAsync(DevOptions options, CancellationToken cancellationToken)
+    {
+        Require("--mons", options.Monitors, 1, MaxMonitors);
+        Require("--mgrs", options.Managers, 1, LocalCluster.MaxManagers);
+        return new DevSession(options, new DevTerminal(TimeProvider.System)).RunAsync(cancellationToken);
+    }
+
+    private static void Require(string option, int? value, int min, int max)
+    {
+        if (value < min || value > max)
+        {
+            throw new CommandLineException($"{option} must be {min} to {max}, not {value}");
+        }
+    }
+
+    private static ImmutableArray<string> ExistingFolders(string[] paths) =>
+    [
+        .. paths.Select(path => Directory.Exists(path)
+            ? Path.GetFullPath(path)
+            : throw new CommandLineException($"directory {path} does not exist; --plugin-path takes a plugin or a directory of them")),
+    ];
+}

@@ -1,0 +1,67 @@
+using System.CommandLine;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Cli.Packages;
+
+/// <summary><c>mgrp module pack</c>, <c>sign</c> and <c>index</c>.</summary>
+internal static class PackageSubcommands
+{
+    public static Command Pack() => new PackCommand().Create();
+
+    public static Command Sign()
+    {
+        var path = new Argument<string>("package") { Description = "A .mgrp file from 'mgrp module pack'; it is signed in place" };
+        var pem = new Option<string>("--key") { Description = "Private ECDSA key in PEM format", HelpName = "file", Required = true };
+        return Subcommand(
+            new Command("sign", "Sign a package with a private key") { path, pem },
+            async (parsed, cancellationToken) =>
+            {
+                using var key = PackageSignature.ReadPrivateKey(
+                    await File.ReadAllBytesAsync(parsed.GetRequiredValue(pem), cancellationToken), out var publicKey);
+                PackageWriter.Sign(parsed.GetRequiredValue(path), key);
+                var fingerprint = PackageSignature.Fingerprint(publicKey);
+                return Describe(parsed.GetRequiredValue(path), $"signed with key {fingerprint}");
+            });
+    }
+
+    public static Command Index()
+    {
+        var folder = new Argument<string>("folder") { Description = "Directory that contains .mgrp files" };
+        return Subcommand(
+            new Command("index", "Write the index.json of a package directory, for 'ceph module search'") { folder },
+            async (parsed, cancellationToken) =>
+            {
+                var index = PackageIndex.Of(parsed.GetRequiredValue(folder));
+                var file = Path.GetFullPath(Path.Combine(parsed.GetRequiredValue(folder), PackageIndex.FileName));
+                await File.WriteAllBytesAsync(file + ".new", index.ToJson(), cancellationToken);
+                File.Move(file + ".new", file, overwrite: true); // It may be served meanwhile.
+                return $"Packages in {file}: {index.Modules.Count}\n\n  ceph module index set URL    (or its path on the manager hosts)";
+            });
+    }
+
+    public static string Describe(string package, string what)
+    {
+        var (size, checksum) = (new FileInfo(package).Length, Checksum.OfFile(package));
+        var source = size > PackageContents.MaxStoredBytes
+            ? $"--url URL --sha256 {checksum}    (too large to be stored by the monitors)"
+            : $"-i {package}";
+        return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n  ceph module install {source}";
+    }
+
+    public static Command Subcommand(Command command, Func<ParseResult, CancellationToken, Task<string>> run)
+    {
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            try
+            {
+                await parsed.InvocationConfiguration.Output.WriteLineAsync(await run(parsed, cancellationToken));
+            }
+            catch (Exception error) when (error is CommandException or IOException or UnauthorizedAccessException)
+            {
+                throw new CommandLineException(error.Message, ExitCode.Failure);
+            }
+        });
+        return command;
+    }
+}

@@ -1,0 +1,179 @@
+using System.Collections.Concurrent;
+using System.CommandLine;
+using System.Diagnostics;
+using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.Dev;
+using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes.JavaScript;
+using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.Plugins;
+
+/// <summary>
+/// <c>mgrp module check</c>: finds what is wrong with a plugin before a cluster does, by reading it and by running it for a moment.
+/// </summary>
+internal static class CheckCommand
+{
+    private const double MuchCpuPercent = 25;
+
+    /// <summary>A serve that fails mostly does so at once; on a busy machine that is as long as its start took.</summary>
+    private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxObservationTime = TimeSpan.FromSeconds(5);
+
+    public static Command Create()
+    {
+        var path = new Argument<string>("path") { Description = "The plugin's folder" };
+        var skip = new Option<bool>("--skip-handlers") { Description = "Do not run the module's schedules, routes, pages and commands" };
+        var options = new RunOptions();
+        var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path, skip };
+        options.AddInterpreters(command);
+        command.SetAction((parsed, cancellationToken) =>
+        {
+            var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
+            var (offline, now) = (parsed.GetValue(skip) ? null : new OfflineMode(), DateTimeOffset.UtcNow);
+
+            // The clock stands still, so that no schedule becomes due while the module has the network.
+            var cluster = DevOptions.Alone(options, parsed, plugin) with
+            {
+                AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
+            };
+            return RunAsync(plugin, cluster, parsed.InvocationConfiguration.Output, cancellationToken);
+        });
+        return command;
+    }
+
+    private static async Task<int> RunAsync(Plugin plugin, DevOptions options, TextWriter output, CancellationToken cancellationToken)
+    {
+        var names = ManifestNames.Of(plugin);
+        await names.WarnAsync();
+        var problems = plugin.Problem is null ? names.Errors : FindProblems(plugin, plugin.Problem);
+        if (problems.Count == 0)
+        {
+            await SinglePlugin.WithClusterAsync(
+                plugin,
+                options,
+                static (_, line) => Console.Error.WriteLine($"mgrp: {line}"),
+                async cluster => problems = await TryAsync(cluster, plugin, output, cancellationToken),
+                cancellationToken);
+        }
+
+        foreach (var problem in problems)
+        {
+            await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: {problem}");
+        }
+
+        return problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;
+    }
+
+    /// <summary>What can be seen without running it, every problem by itself.</summary>
+    private static List<string> FindProblems(Plugin plugin, string summary)
+    {
+        var file = Path.Combine(plugin.Folder, PluginManifest.FileName);
+        if (!File.Exists(file))
+        {
+            return [summary];
+        }
+
+        var problems = ManifestReader.ReadFile(file).Problems;
+        return problems.IsEmpty ? [summary] : [.. problems.Select(static problem => $"{PluginManifest.FileName}: {problem}")];
+    }
+
+    /// <summary>Runs it for a moment, and prints what it declares.</summary>
+    /// <returns>Why it does not run, or what the host remarked: commands refused, options that contradict themselves …</returns>
+    private static async Task<List<string>> TryAsync(
+        LocalCluster cluster, Plugin plugin, TextWriter output, CancellationToken cancellationToken)
+    {
+        ConcurrentQueue<string> remarks = new();
+        var remark = ModuleLog.PrefixOf(plugin.Name, ModuleLog.HostSource);
+        cluster.Managers.Echo = (level, _, line) =>
+        {
+            if (level >= LogLevel.Warning && line.StartsWith(remark, StringComparison.Ordinal))
+            {
+                remarks.Enqueue(line[remark.Length..]);
+            }
+        };
+        var watch = Stopwatch.StartNew();
+        var status = await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken);
+        if (status.State == ModuleState.Running)
+        {
+            var moments = watch.Elapsed < MinObservationTime ? MinObservationTime : watch.Elapsed;
+            await Task.Delay(moments < MaxObservationTime ? moments : MaxObservationTime, cancellationToken);
+            await WhenIdleAsync(cluster, plugin, cancellationToken);
+            status = cluster.Managers.Modules.Single(module => module.Name == plugin.Name);
+        }
+
+        // One that has failed may have been started again since.
+        if (status.State != ModuleState.Running || status.RestartReason.Length > 0)
+        {
+            return [status.Reason.Length > 0 ? status.Reason : status.RestartReason];
+        }
+
+        var commands = cluster.Managers.Active!.Commands.Entries.Where(entry => entry.Owner == plugin.Name);
+        Print(plugin, status with { Commands = [.. commands.Select(static entry => entry.Declaration)] }, output);
+        foreach (var warning in JintAdvice.For(plugin, computes: status.CpuPercent > MuchCpuPercent))
+        {
+            await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: {ControlCharacters.Replace(warning)}");
+        }
+
+        List<string> problems = [.. remarks];
+        if (cluster.Managers.Active!.Probe!.Host is { Options.Offline: { } offline } host && problems.Count == 0)
+        {
+            var trial = new HandlerTrial(host, plugin, offline, remarks);
+            await trial.RunAsync(token => WhenIdleAsync(cluster, plugin, token), cancellationToken);
+            trial.Lines.ForEach(output.WriteLine);
+            problems.AddRange(trial.Problems);
+        }
+
+        return problems;
+    }
+
+    /// <summary>On a busy machine, serve may still be waiting for a CPU. A module that keeps computing is not waited for long.</summary>
+    private static async Task WhenIdleAsync(LocalCluster cluster, Plugin plugin, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(MaxObservationTime);
+        try
+        {
+            await cluster.Managers.Active!.Probe!.Host.WhenIdleAsync(plugin.Name, limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // It is busy, and has not failed.
+        }
+    }
+
+    private static void Print(Plugin plugin, ModuleStatus status, TextWriter output)
+    {
+        output.WriteLine($"{plugin.Name} {plugin.Version} ({plugin.Kind}) runs.".Replace("  ", " ", StringComparison.Ordinal));
+        foreach (var command in status.Commands)
+        {
+            output.WriteLine($"  command  {command.Signature}  [{command.Permission}]  {command.Description}");
+        }
+
+        foreach (var option in status.Options)
+        {
+            var value = option.Default is null ? "" : $", default {ControlCharacters.Replace(option.Default.ToString())}";
+            output.WriteLine($"  option   {option.Name} ({option.Type}{value})  {option.Description}");
+        }
+
+        foreach (var (kind, text) in status.Declarations.ListFeatures())
+        {
+            output.WriteLine($"  {kind,-8} {text}");
+        }
+
+        foreach (var type in status.NotifyTypes)
+        {
+            output.WriteLine($"  notify   {type}");
+        }
+
+        foreach (var grant in plugin.Manifest?.Sandbox?.Grants() ?? [])
+        {
+            output.WriteLine($"  sandbox  may {grant}");
+        }
+    }
+}

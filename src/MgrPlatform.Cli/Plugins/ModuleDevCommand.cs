@@ -1,0 +1,136 @@
+using System.CommandLine;
+using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.Dev;
+using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Logs;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.Plugins;
+
+/// <summary>
+/// <c>mgrp module dev</c>: one plugin on a cluster of its own, whether or not a dev cluster runs: what is tried here must not
+/// disturb that one. Its log, reloads and errors come to the terminal; a line that is typed is sent as a command.
+/// </summary>
+internal static class ModuleDevCommand
+{
+    public static Command Create()
+    {
+        var path = new Argument<string>("path") { Description = "The plugin's directory" };
+        var directory = new Option<string>("--dir")
+        {
+            Description = "Keep the cluster in this directory, and resume it from there [default: a temporary directory]", HelpName = "dir",
+        };
+        var options = new RunOptions();
+        var command = new Command("dev", "Run a plugin on its own dev cluster, and reload it whenever a file is saved")
+        {
+            path, directory,
+        };
+        var storage = new StorageOptions();
+        storage.AddTo(command);
+        options.AddTo(command);
+        options.AddHold(command);
+        command.SetAction((parsed, cancellationToken) =>
+        {
+            var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
+            var cluster = DevOptions.Alone(options, parsed, plugin) with
+            {
+                Directory = parsed.GetValue(directory) is { Length: > 0 } kept ? OutsideOf(plugin, kept) : "",
+                Monitors = null,
+                Managers = 2,
+                HasBundledModules = true,
+                BundledModules = ["rest"],
+                LogLevel = options.LogLevelOf(parsed),
+                IsHeld = options.IsHeld(parsed),
+            };
+            return RunAsync(plugin, storage.Apply(parsed, cluster), cancellationToken);
+        });
+        return command;
+    }
+
+    /// <summary>Inside the plugin, each log line would reload the module, and the cluster's keys could end up in its package.</summary>
+    private static string OutsideOf(Plugin plugin, string directory) => SandboxPaths.IsWithin(Path.GetFullPath(directory), plugin.Folder)
+        ? throw new CommandLineException($"--dir {directory} is inside the plugin; choose a directory outside {plugin.Folder}")
+        : Path.GetFullPath(directory);
+
+    private static async Task<int> RunAsync(Plugin plugin, DevOptions options, CancellationToken cancellationToken)
+    {
+        var terminal = new DevTerminal(TimeProvider.System);
+        using var stopping = cancellationToken.Register(() => terminal.Print("Stopping. Press Ctrl-C again to exit without waiting."));
+        try
+        {
+            await using var builds = new BuildOnSave(plugin.Folder, terminal.Print);
+            await builds.StartAsync(cancellationToken);
+            await SinglePlugin.WithClusterAsync(plugin, options, terminal.Print, ServeAsync, cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The usual way to end it.
+        }
+
+        return ExitCode.Success;
+
+        async Task ServeAsync(LocalCluster cluster)
+        {
+            DevConsole.Introduce(cluster, terminal);
+            var news = new StartNews(terminal.CreateProgress());
+            cluster.Managers.Echo = (level, category, line) => Echo(terminal, plugin.Name, level, category, line);
+            cluster.Managers.ModuleChanged += news.Show;
+            await news.RunAsync(async () => news.Show(
+                $"mgr.{cluster.Admin.MgrMap?.ActiveName}", await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
+            await cluster.WhenOptionsAreKnownAsync(cancellationToken);
+            await cluster.WhenCommandsAreKnownAsync(cancellationToken);
+            using var pointer = DevClusterPointer.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
+            if (await DevRest.ReportAsync(cluster, terminal, cancellationToken) is { } rest)
+            {
+                ReportUrls(cluster, plugin, rest, terminal);
+            }
+
+            ReportReady(cluster, plugin, terminal);
+            await new DevConsole(cluster, terminal) { Module = plugin.Name }.RunAsync(cancellationToken);
+        }
+    }
+
+    private static void Echo(DevTerminal terminal, string module, LogLevel level, string category, string line)
+    {
+        // State changes and failed reloads are shown from the module's status, so the host's log lines about them are left out.
+        bool IsFrom(string source) => line.StartsWith(ModuleLog.PrefixOf(module, source), StringComparison.Ordinal);
+        var isModules = category == module && line.StartsWith($"{module}: ", StringComparison.Ordinal) && !IsFrom(ModuleLog.HostSource);
+        if ((isModules || level >= LogLevel.Warning) && !IsFrom(ModuleLog.ReloadSource))
+        {
+            terminal.Print(level, LineLogger.WithCategory(category, line));
+        }
+    }
+
+    private static void ReportUrls(LocalCluster cluster, Plugin plugin, DevRest rest, DevTerminal terminal)
+    {
+        if (plugin.Manifest is { Pages.IsEmpty: false })
+        {
+            terminal.Print($"page: {rest.Address}console/#pages/{plugin.Name}");
+        }
+
+        foreach (var route in cluster.Managers.Active?.Probe is { } manager ? ModuleRoute.All(manager.Host, plugin.Name) : [])
+        {
+            var url = $"{rest.Address}api/v2/module/{plugin.Name}/routes{route.Path}";
+            terminal.Print($"route: curl -k -u {rest.Key ?? "NAME:KEY"} -X {route.Method} {url}");
+        }
+    }
+
+    private static void ReportReady(LocalCluster cluster, Plugin plugin, DevTerminal terminal)
+    {
+        var commands = cluster.Managers.Active?.Commands.Entries.Where(entry => entry.Owner == plugin.Name).ToList() ?? [];
+        terminal.Print("");
+        terminal.Print(commands.Count == 0
+            ? $"Save a change in {plugin.Folder} to reload the module. "
+                + $"Run its commands from another terminal: mgrp ceph --dir {cluster.Directory.FullPath} ..."
+            : $"Save a change in {plugin.Folder} to reload the module. Type a command here, or run it from another terminal:");
+        foreach (var command in commands)
+        {
+            terminal.Print($"  {command.Signature.Usage,-30}  mgrp ceph --dir {cluster.Directory.FullPath} {command.Prefix}");
+        }
+
+        terminal.Print(DevPrompt.HelpFor(cluster));
+        terminal.Print("");
+        terminal.Print("READY");
+    }
+}

@@ -1,0 +1,68 @@
+using System.Text.Json;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace MgrPlatform.Commands;
+
+/// <summary>Prints a JSON answer as YAML that any YAML reader turns back into the same values.</summary>
+public static class YamlReply
+{
+    public static string Render(JsonElement reply)
+    {
+        using var text = new StringWriter { NewLine = "\n" };
+        var emitter = new Emitter(
+            text, new EmitterSettings(bestIndent: 2, bestWidth: int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024));
+        emitter.Emit(new StreamStart());
+        emitter.Emit(new DocumentStart());
+        Emit(emitter, reply);
+        emitter.Emit(new DocumentEnd(isImplicit: true));
+        emitter.Emit(new StreamEnd());
+        return text.ToString();
+    }
+
+    private static void Emit(Emitter emitter, JsonElement value)
+    {
+        switch (value.ValueKind)
+        {
+            case JsonValueKind.Object:
+                emitter.Emit(new MappingStart(AnchorName.Empty, TagName.Empty, isImplicit: true, MappingStyle.Block));
+                foreach (var member in value.EnumerateObject())
+                {
+                    emitter.Emit(Text(member.Name));
+                    Emit(emitter, member.Value);
+                }
+
+                emitter.Emit(new MappingEnd());
+                break;
+            case JsonValueKind.Array:
+                emitter.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, isImplicit: true, SequenceStyle.Block));
+                foreach (var item in value.EnumerateArray())
+                {
+                    Emit(emitter, item);
+                }
+
+                emitter.Emit(new SequenceEnd());
+                break;
+            case JsonValueKind.String:
+                emitter.Emit(Text(value.GetString() ?? ""));
+                break;
+            default:
+                emitter.Emit(new Scalar(value.GetRawText())); // Numbers, true, false and null read the same in both.
+                break;
+        }
+    }
+
+    private static Scalar Text(string text) =>
+        new(AnchorName.Empty, TagName.Empty, text, StyleOf(text), isPlainImplicit: true, isQuotedImplicit: true);
+
+    private static ScalarStyle StyleOf(string text) =>
+        text.Contains('\n', StringComparison.Ordinal) && !text.Contains('\r', StringComparison.Ordinal) ? ScalarStyle.Literal
+        : IsReadAsText(text) ? ScalarStyle.Any
+        : ScalarStyle.DoubleQuoted;
+
+    /// <summary>Whether a reader takes the bare word for text: not for a number, a date, a boolean (YAML 1.1 has many) or null.</summary>
+    private static bool IsReadAsText(string text) =>
+        text.Length > 0
+        && (char.IsAsciiLetter(text[0]) || text[0] is '/' or '_')
+        && text.ToUpperInvariant() is not ("TRUE" or "FALSE" or "YES" or "NO" or "ON" or "OFF" or "Y" or "N" or "NULL");
+}

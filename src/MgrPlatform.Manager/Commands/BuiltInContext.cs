@@ -1,0 +1,40 @@
+using MgrPlatform.Configuration;
+using MgrPlatform.Manager.Pg;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Maps.Service;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Manager.Commands;
+
+/// <summary>What the manager's own commands are answered from. What takes work to collect is a function.</summary>
+public sealed record BuiltInContext(PgMapSnapshot Map, UTime Now)
+{
+    /// <summary>Whose shapes the JSON has.</summary>
+    public Release Release { get; init; } = Release.Pacific;
+
+    /// <summary>The manager's options; null for the defaults.</summary>
+    public ConfigSnapshot? Config { get; init; }
+
+    /// <summary>Absent before the monitors have sent it.</summary>
+    public Func<ServiceMap?> Services { get; init; } = static () => null;
+
+    /// <summary>The status that service daemons reported, by type and name.</summary>
+    public Func<IReadOnlyDictionary<string, IReadOnlyDictionary<string, ServiceDaemonStatus>>> ServiceStatus { get; init; } =
+        static () => new SortedList<string, IReadOnlyDictionary<string, ServiceDaemonStatus>>();
+
+    /// <summary>Returns null for an unknown daemon.</summary>
+    public Func<DaemonKey, DaemonState?> FindDaemon { get; init; } = static _ => null;
+
+    /// <summary>The devices by ID, in order.</summary>
+    internal Func<OrderedDictionary<string, DeviceUse>> Devices { get; init; } = static () => [];
+
+    /// <summary>What the monitors keep of devices, full keys.</summary>
+    public IReadOnlyDictionary<string, string> DeviceRecords { get; init; } = new SortedList<string, string>();
+
+    /// <summary>Whether an OSD has a connection on which a message can be sent.</summary>
+    public Func<int, bool> IsConnected { get; init; } = static _ => true;
+
+    /// <summary>Returns a daemon's options by type and name; null for an unknown daemon.</summary>
+    public Func<string, string, DaemonOptions?> OptionsOf { get; init; } = static (_, _) => null;
+}

@@ -1,0 +1,28 @@
+using System.Text.Json;
+
+namespace MgrPlatform.Modules.Runtimes.Rpc;
+
+/// <summary>
+/// How the result of a request is written: as the members of an object, or as one whole value. The default is an empty object.
+/// </summary>
+public readonly record struct RpcReply(Action<Utf8JsonWriter>? Write, bool IsWhole = false)
+{
+    /// <summary>Another module has chosen its size, so it waits for room in the outbox and never overflows it.</summary>
+    public bool WaitsForRoom { get; init; }
+
+    public static implicit operator RpcReply(Action<Utf8JsonWriter>? write) => new(write);
+
+    /// <summary>Writes the result as the writer's next value.</summary>
+    public void WriteTo(Utf8JsonWriter writer)
+    {
+        if (IsWhole && Write is not null)
+        {
+            Write(writer);
+            return;
+        }
+
+        writer.WriteStartObject();
+        Write?.Invoke(writer);
+        writer.WriteEndObject();
+    }
+}

@@ -1,0 +1,28 @@
+using MgrPlatform.Wire.Encoding;
+
+namespace MgrPlatform.Monitor.Dispatch;
+
+/// <summary>What one commit answers, as it is stored with it.</summary>
+/// <param name="First">The first row that is still kept: what is older was erased by this commit or an earlier one.</param>
+internal sealed record ReplyRow(ulong First, IReadOnlyList<RecordedReply> Replies) : IWireType<ReplyRow>
+{
+    private const byte Version = 1;
+
+    public static int MinimumSize => sizeof(ulong) + sizeof(uint);
+
+    public static ReplyRow Decode(ref WireReader reader)
+    {
+        var scope = reader.BeginStruct(Version);
+        var row = new ReplyRow(reader.ReadUInt64(), reader.ReadList<RecordedReply>());
+        reader.EndStruct(scope);
+        return row;
+    }
+
+    public void Encode(WireWriter writer)
+    {
+        var scope = writer.BeginStruct(Version, Version);
+        writer.WriteUInt64(First);
+        writer.WriteList([.. Replies]);
+        writer.EndStruct(scope);
+    }
+}

@@ -1,0 +1,134 @@
+namespace MgrPlatform.Cli.Tests.Ceph;
+
+/// <summary>The whole program as an operator runs it.</summary>
+public sealed class CephCommandTests
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-").FullName;
+
+    [Fact]
+    public async Task Without_a_cluster_it_says_how_to_start_one()
+    {
+        var run = await RunAsync("ceph", "fs", "status");
+
+        Assert.Equal("mgrp: no cluster is running in .mgrp (.mgrp/mgr.x.asok not found); start one with 'mgrp dev'\n", run.Error);
+        Assert.Equal((1, ""), (run.ExitCode, run.Output));
+    }
+
+    [Fact]
+    public async Task A_socket_that_nobody_listens_on_is_called_left_over()
+    {
+        Directory.CreateDirectory(Path.Combine(_folder, ".mgrp"));
+        await File.WriteAllTextAsync(Path.Combine(_folder, ".mgrp", "mgr.x.asok"), "", TestContext.Current.CancellationToken);
+
+        var run = await RunAsync("ceph", "-s");
+
+        Assert.Equal(
+            "mgrp: the cluster in .mgrp is no longer running (.mgrp/mgr.x.asok is stale); start one with 'mgrp dev'\n", run.Error);
+    }
+
+    [Fact]
+    public async Task The_directory_is_found_upwards()
+    {
+        Directory.CreateDirectory(Path.Combine(_folder, ".mgrp"));
+        var below = Directory.CreateDirectory(Path.Combine(_folder, "a", "b")).FullName;
+
+        var run = await ToolRun.RunMgrpAsync(below, "ceph", "-s");
+
+        Assert.Contains($"no cluster is running in {_folder}/.mgrp ", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("mgrp: unexpected argument 'fly'; see 'mgrp --help'\n", "fly")]
+    [InlineData("mgrp: Option '--lang' is required; see 'mgrp module new --help'\n", "module", "new", "x")]
+    [InlineData(
+        "mgrp: Argument 'js' not recognized. Must be one of: 'python', 'javascript', 'typescript', 'dotnet', 'csharp'; "
+            + "see 'mgrp module new --help'\n",
+        "module", "new", "x", "--lang", "js")]
+    [InlineData("mgrp: ceph: no command given; try 'mgrp ceph status', or see 'mgrp ceph --help'\n", "ceph")]
+    [InlineData(
+        "mgrp: ceph: unknown format 'toml'; use json, json-pretty, yaml, plain, scriban='{{ key }}' or template='{{key}}'\n",
+        "ceph", "-s", "-f", "toml")]
+    public async Task A_mistake_is_one_line_that_says_what_to_do(string line, params string[] arguments)
+    {
+        var run = await RunAsync(arguments);
+
+        Assert.Equal(line, run.Error);
+        Assert.Equal((2, ""), (run.ExitCode, run.Output));
+    }
+
+    [Theory]
+    [InlineData("no/ceph.conf", "mgr", "run", "--id", "y", "-c", "no/ceph.conf")]
+    [InlineData("create one with 'mgrp mon mkfs'", "mon", "run", "--id", "a", "--data", "none")]
+    public async Task A_daemon_that_lacks_what_it_lives_from_says_so_in_one_line(string told, params string[] arguments)
+    {
+        var run = await RunAsync(arguments);
+
+        Assert.Equal((1, ""), (run.ExitCode, run.Output));
+        Assert.Contains(told, Assert.Single(run.Error.TrimEnd('\n').Split('\n')), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_invalid_value_in_ceph_conf_is_reported_with_its_line()
+    {
+        const string Conf = "[global]\nmon_host = ,\nclient_mount_timeout = soon\n";
+        await File.WriteAllTextAsync(Path.Combine(_folder, "ceph.conf"), Conf, TestContext.Current.CancellationToken);
+
+        var run = await RunAsync("ceph", "-c", "ceph.conf", "-s");
+
+        Assert.StartsWith("mgrp: ceph: ceph.conf, line 3: ignoring client_mount_timeout = 'soon'", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_version_is_one_line()
+    {
+        var line = (await RunAsync("--version")).Output;
+
+        Assert.Matches($@"^mgrp {Product.Version} \([0-9a-f]{{12}}\)\n\z", line);
+        Assert.Equal(line, (await RunAsync("ceph", "--version")).Output);
+    }
+
+    [Fact]
+    public async Task Help_ends_with_examples()
+    {
+        Assert.Contains("mgrp module new hello --lang python", (await RunAsync("--help")).Output, StringComparison.Ordinal);
+        Assert.Contains("mgrp ceph fs status", (await RunAsync("ceph", "--help")).Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("mgrp [command]")]
+    [InlineData("mgrp [command]", "help")]
+    [InlineData("mgrp module new <name>", "help", "module", "new")]
+    public async Task Help_needs_no_option_and_names_the_program_mgrp(string usage, params string[] arguments)
+    {
+        var run = await RunAsync(arguments);
+
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+        Assert.Contains($"Usage:\n  {usage}", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_usage_line_does_not_depend_on_the_name_of_the_executable()
+    {
+        using var output = new StringWriter();
+
+        Subcommands.CreateRoot().Parse(["dev", "--help"]).Invoke(new() { Output = output });
+
+        Assert.Contains("Usage:\n  mgrp dev [options]", output.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--id <", "mgr", "run")]
+    [InlineData("--keyring <", "mon", "mkfs")]
+    [InlineData("--mon-host <", "mon", "run")]
+    [InlineData("--lang <", "module", "new")]
+    [InlineData("Examples:\n  mgrp module dev", "module", "dev")]
+    public async Task Help_is_there_before_what_the_verb_requires_is_given(string part, params string[] subcommand)
+    {
+        var run = await RunAsync([.. subcommand, "--help"]);
+
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+        Assert.Contains(part, run.Output, StringComparison.Ordinal);
+    }
+
+    private Task<ToolRun> RunAsync(params string[] arguments) => ToolRun.RunMgrpAsync(_folder, arguments);
+}

@@ -1,0 +1,238 @@
+using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Cli.Scaffold;
+
+namespace MgrPlatform.Cli.Tests.Plugins;
+
+/// <summary>The whole program, on a plugin that <c>module new</c> wrote and somebody then broke.</summary>
+[Trait("tier", "slow")]
+public sealed class CheckCommandTests
+{
+    private readonly string _folder = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "hello");
+
+    public CheckCommandTests() => PluginScaffold.Write(_folder, "python", SdkDirectory.Of("python"));
+
+    [Fact]
+    public async Task A_plugin_that_runs_is_listed_with_what_it_declares()
+    {
+        await File.AppendAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            """
+
+                import mgrp
+                seen = mgrp.Counter("seen_total", "OSDs seen", labels=["host"])
+
+                @mgrp.every("5m")
+                def sweep(self):
+                    "Look around"
+
+                @mgrp.route("GET", "/osds/{id}")
+                def osd(self, request):
+                    "Show an OSD"
+
+            """,
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains("  schedule sweep (every 5m)  Look around\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  route    GET /osds/{id}  [r]  Show an OSD\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  metric   seen_total (counter, by host)  OSDs seen\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("command  hello ", run.Output, StringComparison.Ordinal);
+        Assert.Contains("option   greeting (str, default Hello)", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  ran      schedule sweep\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  ran      command hello\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  skipped  route GET /osds/{id}: it needs arguments\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("notify   osd_map", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_unknown_document_in_the_manifest_is_reported()
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "hello", "language": "python", "capabilities": {"documents": ["osdmap"]}}""",
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("unknown document 'osdmap'; did you mean 'osd_map'?", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_syntax_error_is_told_with_file_and_line()
+    {
+        await File.AppendAllTextAsync(Path.Combine(_folder, "module.py"), "def broken(:\n", TestContext.Current.CancellationToken);
+        var lines = File.ReadLines(Path.Combine(_folder, "module.py")).Count();
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains($"module.py, line {lines}", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task What_the_cluster_would_not_take_is_a_mistake_though_the_module_runs()
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            """
+            from mgr_module import MgrModule, Option
+            class Module(MgrModule):
+                COMMANDS = [{"cmd": "hello name=x,type=CephFoo"}, {"cmd": "osd tree"}, {"cmd": "module ls"}, {"cmd": "good"}]
+                MODULE_OPTIONS = [Option("size", type="int", default="abc")]
+                NOTIFY_TYPES = ["osdmap"]
+            """,
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("is 'CephFoo'", run.Error, StringComparison.Ordinal);
+        Assert.Contains("'osd tree' is a built-in cluster command", run.Error, StringComparison.Ordinal);
+        Assert.Contains("'module ls' is already provided by the manager itself", run.Error, StringComparison.Ordinal);
+        Assert.Contains("option 'size' has the default 'abc'", run.Error, StringComparison.Ordinal);
+        Assert.Contains("unknown notify type 'osdmap'", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("CephFoo", run.Output, StringComparison.Ordinal);
+        Assert.Contains("command  good", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_serve_that_fails_at_once_is_a_mistake()
+    {
+        await File.AppendAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            "\n    def serve(self):\n        self.nonsense()\n",
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains(
+            "serve failed: AttributeError: 'Module' object has no attribute 'nonsense'", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_serve_that_is_still_running_its_first_lines_is_waited_for()
+    {
+        await File.AppendAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            """
+
+                def serve(self):
+                    import time
+                    end = time.monotonic() + 3
+                    while time.monotonic() < end:
+                        pass
+                    self.nonsense()
+
+            """,
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("serve failed: AttributeError", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_plugin_is_sandboxed_and_a_denied_operation_names_the_line_to_add()
+    {
+        var (manifest, token) = (Path.Combine(_folder, "plugin.json"), TestContext.Current.CancellationToken);
+        await File.AppendAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            "\n    def serve(self):\n        import subprocess\n        subprocess.run(['/bin/true'])\n",
+            token);
+
+        var denied = await CheckAsync();
+        var text = await File.ReadAllTextAsync(manifest, token);
+        await File.WriteAllTextAsync(manifest, text.Replace("{}", """{"programs": true}""", StringComparison.Ordinal), token);
+        var granted = await CheckAsync();
+
+        Assert.Equal(1, denied.ExitCode);
+        Assert.Contains("add \"programs\": true to \"sandbox\" in plugin.json", denied.Error, StringComparison.Ordinal);
+        Assert.True(granted.ExitCode == 0, granted.Everything);
+        Assert.Contains("sandbox  may start programs", granted.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Every_problem_of_a_manifest_is_a_line_of_its_own()
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "hello", "language": "perl", "colour": 1}""",
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("colour: unknown field; valid fields are name", run.Error, StringComparison.Ordinal);
+        Assert.Contains("language: 'perl' is not one of python, javascript, dotnet", run.Error, StringComparison.Ordinal);
+        Assert.Equal(2, run.Error.TrimEnd().Split('\n').Length);
+    }
+
+    [Fact]
+    public async Task A_folder_that_anybody_may_write_to_is_refused()
+    {
+        File.SetUnixFileMode(Path.Combine(_folder, "module.py"), UnixFileMode.UserRead | UnixFileMode.OtherRead | UnixFileMode.OtherWrite);
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("'chmod go-w' it", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task What_a_module_asks_of_the_host_while_it_starts_is_answered()
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "hello", "language": "python", "capabilities": {"documents": ["*"], "commands": ["*"], "store": ["*"]}}""",
+            TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            """
+            import time
+            from mgr_module import MgrModule
+            class Module(MgrModule):
+                def __init__(self, *args, **kwargs):
+                    super().__init__(*args, **kwargs)
+                    assert len(self.get("osd_map")["osds"]) == 3
+                    assert self.get("pg_summary")["all"].keys() == {"active+clean"}
+                    assert "root default" in self.check_mon_command({"prefix": "osd tree"}).stdout
+                    assert self.render_template("{{ a + 1 }}", {"a": 1}) == "2"
+                    self.set_store("key", "value")
+                    query = {"key_descriptor": [{"type": "pool_id", "regex": "^(.*)$"}], "performance_counter_descriptors": ["ops"]}
+                    assert self.get_osd_perf_counters(self.add_osd_perf_query(query)) is not None
+                    while not (osds := [group for group in self.get_counter_table()[0] if group["type"] == "osd"]):
+                        time.sleep(0.1)
+                    assert "osd.op_r" in [counter["path"] for counter in osds[0]["counters"]]
+            """,
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+    }
+
+    [Fact]
+    public async Task A_plugin_with_host_isolation_is_checked()
+    {
+        Directory.Delete(_folder, recursive: true);
+        PluginScaffold.Write(_folder, "javascript", SdkDirectory.Of("javascript"));
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "hello", "language": "javascript", "isolation": "host", "capabilities": {"documents": ["osd_map"]}}""",
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains("(javascript (in host)) runs.", run.Output, StringComparison.Ordinal);
+    }
+
+    private Task<ToolRun> CheckAsync() =>
+        ToolRun.RunMgrpAsync(_folder, "module", "check", _folder);
+}
