@@ -46,7 +46,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         }
         else
         {
-            address = address with { Type = EntityAddressType.Any }; // Whatever protocol the client speaks.
+            address = address with { Type = EntityAddressType.Any }; // OSDs look up a client's address without its protocol.
         }
 
         if (call.Arguments.String(operationName) == "add")
@@ -96,12 +96,12 @@ internal sealed class BlocklistCommands(OsdMapService service)
     private static int MaxPrefixLength(EntityAddress address) =>
         address.EndPoint!.AddressFamily == AddressFamily.InterNetwork ? MaxIPv4Prefix : MaxIPv6Prefix;
 
-    // 10.0.0.0/24: without a port what follows the slash can hardly be the number of a client's start.
+    // Recognizes text such as 10.0.0.0/24. Without a port, a small number after the slash is a prefix length and not a nonce.
     private static bool IsNetwork(string text, EntityAddress address) =>
         address.Nonce > 0 && address.Nonce <= MaxPrefixLength(address)
         && text.Split('/') is [var host, _] && IPAddress.TryParse(host, out _) && !host.Contains("]:", StringComparison.Ordinal);
 
-    // Those that do not would let the whole network write.
+    // An OSD without the feature ignores range entries, so it would still accept writes from that network.
     private void RequireOsdsThatKnowRanges()
     {
         for (var osd = 0; osd < Pending.MaxOsd; osd++)

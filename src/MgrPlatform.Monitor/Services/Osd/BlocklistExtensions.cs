@@ -6,16 +6,18 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// New expiry times of blocklist entries that were added again. An increment cannot change an entry: OSDs keep the old time and reject the
-/// CRC of a map that has the new one. Removing and adding it would unblock the client for an epoch. Only monitors act on the time, so the
-/// new one is stored outside the map. Earlier releases ignore the key and use the time in the map.
+/// The new expiry times of blocklist entries that were added again.
+/// <para>An incremental cannot change an existing entry: OSDs keep the old time and then reject the CRC of a map that has the new
+/// one. Removing the entry and adding it again would unblock the client for one epoch. Only monitors act on the time, so the new
+/// one is stored outside the map. Earlier mgrp releases ignore this key and use the time in the map.</para>
 /// </summary>
 internal sealed class BlocklistExtensions(IMonitorStore store, string prefix)
 {
     private const string Key = "blocklist_extensions";
     private const byte Format = 1;
 
-    // The time in the map identifies the entry: a leader of an earlier release may have removed and added it since.
+    // An extension applies only while the map still has the time InMap, because a leader of an earlier release may have removed
+    // the entry and added it again.
     private static readonly Codec<(UTime InMap, UTime Extended)> Times = Codecs.Pair(Codecs.Of<UTime>(), Codecs.Of<UTime>());
 
     private IReadOnlyDictionary<EntityAddress, (UTime InMap, UTime Extended)> _committed = new Dictionary<EntityAddress, (UTime, UTime)>();
@@ -28,7 +30,10 @@ internal sealed class BlocklistExtensions(IMonitorStore store, string prefix)
         ? StoreReading.Decode(prefix, Key, bytes, Decode)
         : [];
 
-    /// <summary>Moves the entries that the map already has out of the pending increment and into the transaction.</summary>
+    /// <summary>
+    /// Stores the extensions in the transaction. A pending entry whose address is already in the committed map is removed from
+    /// the incremental and becomes an extension.
+    /// </summary>
     public void Encode(MonitorTransaction transaction, PendingOsdMap pending)
     {
         var next = new SortedDictionary<EntityAddress, (UTime InMap, UTime Extended)>(EntityAddressOrder.Instance);

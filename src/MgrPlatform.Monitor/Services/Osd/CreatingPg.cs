@@ -8,8 +8,9 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// A group that no OSD has reported yet, as of one epoch. The OSD that is to make it wants to know who may have made it, and written to it,
-/// before: <see cref="PgHistory"/> and <see cref="PastIntervals"/> are what an OSD itself would have noted down. Pure.
+/// The peering history, as of one epoch, of a PG that no OSD has reported as created. The primary that creates the PG must know
+/// which OSDs may already have created it and accepted writes. <see cref="PgHistory"/> and <see cref="PastIntervals"/> therefore
+/// hold what an OSD would have recorded itself. Pure.
 /// </summary>
 internal sealed record CreatingPg(PgCreation Order, PgPlacement Placement, PgHistory History, PastIntervals PastIntervals)
     : IWireType<CreatingPg>
@@ -21,8 +22,8 @@ internal sealed record CreatingPg(PgCreation Order, PgPlacement Placement, PgHis
     public static CreatingPg Begin(PgCreation order, PgPlacement placement) =>
         new(order, placement, PgHistory.OfNew(order.Epoch, order.Stamp), PastIntervals.None);
 
-    /// <summary>The group in the epoch after <paramref name="last"/>.</summary>
-    /// <param name="placement">Where it lies then.</param>
+    /// <summary>Returns the PG's state in <paramref name="next"/>, the map that follows <paramref name="last"/>.</summary>
+    /// <param name="placement">The PG's mapping in <paramref name="next"/>.</param>
     public CreatingPg Follow(PgId group, OsdMap last, OsdMap next, PgPlacement placement)
     {
         if (!last.Client.Pools.TryGetValue(group.Pool, out var before) || !next.Client.Pools.TryGetValue(group.Pool, out var after)
@@ -73,7 +74,8 @@ internal sealed record CreatingPg(PgCreation Order, PgPlacement Placement, PgHis
         writer.EndStruct(scope);
     }
 
-    // PGs that split or merge also start a new interval. There is no need to find out which: an extra interval is harmless.
+    // A split or merge starts a new interval. Any change of pg_num counts for all PGs of the pool, because an extra interval is
+    // harmless.
     private bool IsNewInterval(PgPool before, PgPool after, OsdMapFlags changedFlags, PgPlacement placement) =>
         Placement.ActingPrimary != placement.ActingPrimary || Placement.UpPrimary != placement.UpPrimary
         || !Placement.Acting.SequenceEqual(placement.Acting) || !Placement.Up.SequenceEqual(placement.Up)
@@ -82,7 +84,8 @@ internal sealed record CreatingPg(PgCreation Order, PgPlacement Placement, PgHis
         || before.PeeringCrush != after.PeeringCrush
         || (changedFlags & (OsdMapFlags.SortBitwise | OsdMapFlags.RecoveryDeletes)) != OsdMapFlags.None;
 
-    // Only a primary that the map knew to be alive in that interval can have served it.
+    // Ceph's maybe_went_rw: an interval can have accepted writes only if it had min_size OSDs and the primary's up_thru reached
+    // it.
     private bool MayHaveWritten(OsdMap last, uint first, int minSize)
     {
         var primary = Placement.ActingPrimary;

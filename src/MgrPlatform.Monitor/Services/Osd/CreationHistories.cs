@@ -4,21 +4,22 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Follows the groups that are being made from epoch to epoch. Every monitor does so by itself, for what it finds depends on nothing but
-/// the maps that all have; what it knows is stored only so that nobody has to begin at a group's first epoch again.
+/// Tracks the history of the PGs that are being created, epoch by epoch. The result depends only on committed maps, so every
+/// monitor computes it independently. It is stored only so that a restarted monitor need not replay all epochs since a PG's
+/// creation.
 /// </summary>
-/// <param name="find">The whole map of an epoch; null for one that is no longer kept.</param>
-/// <param name="changes">What made an epoch; null likewise.</param>
+/// <param name="find">Returns the full map of an epoch, or null if it has been trimmed.</param>
+/// <param name="changes">Returns the incremental of an epoch, or null if it has been trimmed.</param>
 internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, OsdMapIncremental?> changes)
 {
     private static readonly Dictionary<PgId, CreatingPg> NoPgs = [];
 
     private OsdMap? _map;
 
-    /// <summary>The groups as of the last map that was followed.</summary>
+    /// <summary>The PGs' states as of the last map that was passed to <see cref="Follow"/>.</summary>
     public IReadOnlyDictionary<PgId, CreatingPg> Pgs { get; private set; } = NoPgs;
 
-    /// <summary>Goes on to a new map, with the groups that are ordered there.</summary>
+    /// <summary>Advances the histories to a new map. PGs that have no creation order in it are dropped.</summary>
     public void Follow(PgMapper mapper, OsdMap map, PgCreations ordered)
     {
         if (ordered.Pgs.Count == 0)
@@ -46,7 +47,7 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
         (_map, Pgs) = (map, known);
     }
 
-    // After a start: from where the store's knowledge ends, or from the first order when it has none.
+    // Returns the map from which to replay after a start: that of the stored histories or, without any, that of the oldest order.
     private OsdMap Begin(OsdMap map, PgCreations ordered)
     {
         Pgs = ordered.Histories;
@@ -60,7 +61,8 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
         var epoch = last.Epoch + 1;
         if (changes(epoch) is not { } change)
         {
-            // Not kept, which must not be while groups are made. What lies between is one change.
+            // Maps are not trimmed while PGs are being created, so this should not happen. Treat all remaining epochs as one
+            // change.
             Move(known, last, newest, newestMapper);
             Add(known, ordered, newest, newestMapper);
             return newest;
@@ -96,7 +98,7 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
         }
     }
 
-    // Most epochs only say which OSDs live, and that groups were made.
+    // Most epochs only update up_thru or record created PGs, and cannot change a mapping.
     private static bool MayMove(OsdMapIncremental change)
     {
         var client = change.Client;

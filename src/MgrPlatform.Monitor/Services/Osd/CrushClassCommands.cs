@@ -4,7 +4,10 @@ using MgrPlatform.Monitor.Services.Osd.Crush;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Device classes themselves. One that has no device and no rule lasts until the tree next changes, as in Ceph.</summary>
+/// <summary>
+/// The <c>osd crush class</c> commands that create, remove and rename device classes. As in Ceph, a class that no device or rule
+/// uses is dropped at the next change of the tree.
+/// </summary>
 internal static class CrushClassCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service) => new CommandHandlers()

@@ -11,7 +11,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Commands about the CRUSH tree: where devices are, what they weigh, of which class they are.</summary>
+/// <summary>The commands that show and edit the CRUSH tree: the locations, weights and classes of devices and buckets.</summary>
 internal sealed class CrushCommands(OsdMapService service)
 {
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
@@ -53,7 +53,7 @@ internal sealed class CrushCommands(OsdMapService service)
 
     private CommandResult Tree(CommandCall call)
     {
-        var hasShadows = call.Arguments.Flag("show_shadow") || call.Arguments.Has("shadow"); // The latter is its name in 16.2.
+        var hasShadows = call.Arguments.Flag("show_shadow") || call.Arguments.Has("shadow"); // Ceph 16.2 names the argument "shadow".
         var tree = new OsdTree(service.Map, []) { IsCrushOnly = true, HasShadows = hasShadows };
         return call.IsPlain ? CommandResult.Success(tree.ToText()) : call.Json(json => tree.Write(json));
     }
@@ -171,7 +171,7 @@ internal sealed class CrushCommands(OsdMapService service)
             $"item id {osd} name 'osd.{osd}' weight {NumberFormat.Number(weight)} at location {OsdArguments.Text(location)} to crush map";
         if (word == "add" && !editor.IsAt(osd, location))
         {
-            editor.Insert(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location); // It stays where it is, too.
+            editor.Insert(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location); // Unlike 'set', 'add' keeps the existing links.
             return Changed(editor, $"add {shown}");
         }
 
@@ -339,7 +339,7 @@ internal sealed class CrushCommands(OsdMapService service)
             return Unchanged($"device '{name}' does not appear in the crush map");
         }
 
-        // Also when the bucket stays below another parent: only 'unlink' may move the data of a whole bucket.
+        // This applies even if the bucket has another parent, because only 'unlink' may move the data of a whole bucket.
         Refuse.If(!isUnlink && editor.BucketOf(id) is { Items.Count: > 0 }, Errno.NotEmpty, "(39) Directory not empty");
         if (!isUnlink && editor.WeightOf(id) is null)
         {
@@ -404,7 +404,7 @@ internal sealed class CrushCommands(OsdMapService service)
     {
         if (Pending.NewCrush is not null)
         {
-            return CommandOutcome.Retry; // It would be lost.
+            return CommandOutcome.Retry; // The new map would overwrite the pending CRUSH changes.
         }
 
         var current = service.Map.Client.CrushVersion;
@@ -425,7 +425,7 @@ internal sealed class CrushCommands(OsdMapService service)
         if (priorVersion is { } prior && prior != current)
         {
             return prior == current - 1 && WireWriter.Encode(map).AsSpan().SequenceEqual(WireWriter.Encode(Map))
-                ? CommandOutcome.Reply(Version(current)) // It is the change that we made last, asked for again.
+                ? CommandOutcome.Reply(Version(current)) // The client is retrying the change that was committed last.
                 : throw new CommandException(
                     Errno.PermissionDenied,
                     $"prior_version {prior} != crush version {current}: the map has changed. Apply your change again to the map that "
@@ -457,7 +457,7 @@ internal sealed class CrushCommands(OsdMapService service)
         return CommandOutcome.AfterCommit(CommandResult.FromStatus(status));
     }
 
-    // What an earlier command of this epoch did is not committed yet.
+    // The command may be a no-op only because of a pending change. The reply must then wait until that change is committed.
     private CommandOutcome Unchanged(string status)
     {
         var said = CommandResult.FromStatus(status);

@@ -6,20 +6,20 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Whether a whole CRUSH map may take the place of the one in force. OSDs and clients believe it at once: a rule that is not there any more
-/// leaves the groups of its pools without OSDs, and their clients hang. Pure.
+/// Checks whether a CRUSH map can safely replace the current one. OSDs and clients use a new map immediately: if a pool's rule is
+/// missing, for example, its PGs map to no OSD and its clients hang. Pure.
 /// </summary>
 internal static class CrushMapCheck
 {
-    // Of each pool so many groups are placed for a try. A rule that is wrong is so for all of them.
+    // The number of PGs per pool that the smoke test maps. A sample is enough, because a broken rule fails for all PGs.
     private const uint Tried = 64;
 
-    /// <summary>Why not, as a sentence; null when it may.</summary>
+    /// <summary>Returns the error message, or null if the map is acceptable.</summary>
     public static string? FindFault(PendingOsdMap pending, CrushMap map)
     {
         try
         {
-            _ = new CrushMapper(map); // Buckets in a circle would hang every daemon.
+            _ = new CrushMapper(map); // Rejects a cycle of buckets, which would hang every daemon.
         }
         catch (WireFormatException error)
         {
@@ -46,7 +46,8 @@ internal static class CrushMapCheck
                 + "'ceph features' lists the connected clients";
     }
 
-    // One that was in the map before may be on its way out.
+    // Rejects devices that are not in the OSD map, except those that the current CRUSH map has too: their removal may be in
+    // progress.
     private static string? FindStranger(OsdMap next, CrushMap map)
     {
         var known = Devices(next.Client.Crush ?? new CrushMap()).ToHashSet();
@@ -104,7 +105,8 @@ internal static class CrushMapCheck
         return null;
     }
 
-    // Very uneven weights also make CRUSH give up, but they are the operator's choice: Ceph and 'osd crush reweight' accept them.
+    // The smoke test ignores failures that equal weights would fix. Very uneven weights also make CRUSH give up, but they are the
+    // operator's choice: Ceph and 'osd crush reweight' accept them.
     private static CrushMap WithEqualWeights(CrushMap map)
     {
         const uint UnitWeight = 0x10000;

@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Commands about CRUSH rules, tunables, and the profiles of erasure codes from which rules are made.</summary>
+/// <summary>The commands for CRUSH rules, CRUSH tunables and erasure code profiles.</summary>
 internal sealed class CrushRuleCommands(OsdMapService service)
 {
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
@@ -264,7 +264,8 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         return CommandOutcome.AfterCommit("");
     }
 
-    // OSDs read a pool's objects with the profile as it is now: under another code all of them would be lost. Force is no way to that.
+    // OSDs decode a pool's objects with the current profile, so a different code would make them all unreadable. Even --force
+    // cannot change the code of a profile that is in use.
     private void RequireReplaceable(
         string name, OrderedDictionary<string, string> known, ErasureCodeProfile? current, ErasureCodeProfile next, bool isForced)
     {

@@ -9,7 +9,7 @@ using MgrPlatform.Wire.Messages.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Which OSDs live, by their beacons and by what their peers report. Marks the others down, and later out.</summary>
+/// <summary>Detects failed OSDs from missing beacons and from their peers' failure reports. Marks them down, and later out.</summary>
 internal sealed class FailureDetector(OsdMapService service, MapDistributor maps)
 {
     private readonly OsdFailures _failures = new(() => service.Options);
@@ -44,17 +44,19 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         _failures.Clear();
         foreach (var operation in _reporters.Take(static _ => true).Where(static operation => operation.Route is null))
         {
-            Monitor.TakeAgain?.Invoke(operation); // An OSD says it once. Monitors that forwarded reports send them again by themselves.
+            // An OSD sends a report only once, so process it again. Forwarded reports are resent by the monitor that forwarded
+            // them.
+            Monitor.TakeAgain?.Invoke(operation);
         }
 
         _downSince.Clear();
-        _beacons.Clear(); // A new leader gives every OSD its whole time again.
+        _beacons.Clear(); // After an election, every OSD gets the full beacon timeout again.
     }
 
     /// <returns>Whether the pending map has changed.</returns>
     public bool Tick()
     {
-        // A monitor that was itself stalled must not fail daemons for the beacons it missed.
+        // A monitor that was stalled must not mark OSDs down for the beacons that it missed.
         var silence = Monitor.Elapsed - (_lastTick ?? Monitor.Elapsed);
         _lastTick = Monitor.Elapsed;
         if (!service.IsWriteable || service.LastCommitted == 0)
@@ -77,7 +79,10 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         _beacons[osd] = new OsdBeaconSeen(Monitor.Elapsed, cleanThrough);
     }
 
-    /// <summary>An OSD that was away must find every epoch from its last clean one on; 0 while one has not said which that is.</summary>
+    /// <summary>
+    /// Returns the oldest epoch that must not be trimmed, at most <paramref name="keepFrom"/>. Peering needs every epoch since a
+    /// PG was last clean. Returns 0 while the last clean epoch of any up OSD is unknown.
+    /// </summary>
     public ulong OldestNeeded(ulong keepFrom)
     {
         for (var osd = 0; osd < Map.Client.MaxOsd; osd++)
@@ -117,7 +122,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return new CleanEpochs(OldestNeeded(Map.Epoch), byPool, byOsd);
     }
 
-    // True when it says nothing that the map has to know.
+    // Records a beacon. Returns false if it also needs a map change, which PrepareBeacon then makes.
     public bool TakeBeacon(MonitorOperation operation, MOSDBeacon beacon)
     {
         if (operation.Session.Osd is not { } osd || !Map.IsUp(osd))
@@ -163,7 +168,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         if (!Map.IsUp(target) || !Map.Client.ClientAddresses[target].Equals(failure.TargetAddresses)
             || Map.Daemons.Infos[target].UpFrom > failure.Epoch)
         {
-            maps.ReplyMaps(operation, failure.Epoch + 1); // Of a start that is over: the reporter's map is old.
+            maps.ReplyMaps(operation, failure.Epoch + 1); // The reporter's map is outdated: the target is down or has restarted.
             return UpdateOutcome.Done;
         }
 
@@ -186,7 +191,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         var goesDown = wasUp && (isImmediate || _failures.IsFailed(Pending, target, Monitor.Elapsed)) && TryMarkDown(target, ref counts);
         if (isImmediate && !Pending.IsUp(target) && Pending.Exists(target))
         {
-            // Its process is gone: nobody need wait until its read leases end.
+            // The target's process is known to be dead, so peering need not wait for its read leases to expire.
             Pending.NewExtraInfo[target] = Pending.ExtraInfoOf(target) with { DeadEpoch = Pending.Epoch };
         }
 
@@ -266,13 +271,14 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
                 continue;
             }
 
-            // A whole bucket that is away is the network, or the power: when it returns, each of its OSDs has all its time to start.
+            // If a whole subtree is down, the cause is probably the network or the power. Its OSDs are not marked out, and each
+            // gets the full interval to start when the first one returns.
             if (!_downSince.TryGetValue(osd, out var since) || IsSubtreeDown(osd, subtrees))
             {
                 _downSince[osd] = since = Monitor.Elapsed;
             }
 
-            // A new OSD that never was up is left alone.
+            // An OSD that has never been up is not marked out.
             if (Monitor.Elapsed - since >= Options.DownOutInterval
                 && !Map.StateOf(osd).HasFlag(OsdState.New)
                 && !Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut)
@@ -289,7 +295,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return any;
     }
 
-    // Of the type of the limit or a larger one, whichever is the nearest above the OSD.
+    // Whether all OSDs are down below the nearest ancestor whose type is mon_osd_down_out_subtree_limit or higher.
     private bool IsSubtreeDown(int osd, SortedDictionary<int, bool> known)
     {
         var crush = Pending.Crush;
@@ -315,8 +321,10 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         }
     }
 
-    /// <summary>Marks an OSD that is up in the pending map down, unless a flag or <c>mon_osd_min_up_ratio</c> forbids it.</summary>
-    /// <param name="counts">Null at first. A caller that marks many OSDs passes it on, so that they are counted only once.</param>
+    /// <summary>Marks an up OSD down in the pending map, unless <c>nodown</c> or <c>mon_osd_min_up_ratio</c> forbids it.</summary>
+    /// <param name="counts">
+    /// A cache, initially null. A caller that marks many OSDs reuses it, so that they are counted only once.
+    /// </param>
     private bool TryMarkDown(int osd, ref OsdCounts? counts)
     {
         if (Pending.Forbids(osd, OsdMapFlags.NoDown, OsdState.NoDown) || !(counts ??= Pending.CountOsds()).HasUpRatio(Options.MinUpRatio))

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>The OSD map of a new cluster, as Ceph's monitors make it: no OSDs, no pools, one empty root and one rule.</summary>
+/// <summary>Creates the first OSD map of a cluster, as ceph-mon does: no OSDs, no pools, one empty root and one rule.</summary>
 internal static class FirstOsdMap
 {
     private const int FirstEpoch = 1;

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>The settings of a pool that wait for <c>require_osd_release</c>.</summary>
+/// <summary>The pool settings that need a minimum <c>require_osd_release</c>.</summary>
 internal static class LaterPoolSettings
 {
     private static readonly Dictionary<string, Release> Releases = new(StringComparer.Ordinal)
@@ -14,7 +14,9 @@ internal static class LaterPoolSettings
 
     public static Release Since(string variable) => Releases.GetValueOrDefault(variable);
 
-    /// <summary>A command as clients are told of it: without the choices that the cluster would refuse.</summary>
+    /// <summary>
+    /// Returns a command's declaration for clients, without the settings that the cluster's release does not allow yet.
+    /// </summary>
     public static CommandDeclaration Offer(CommandDeclaration command, Release required) =>
         command.Signature.StartsWith("osd pool ", StringComparison.Ordinal)
             ? command with

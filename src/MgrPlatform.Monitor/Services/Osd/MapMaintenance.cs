@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What time brings to the map besides failures: locks expire, quotas are reached, exceptions turn out wrong.</summary>
+/// <summary>Periodic changes to the OSD map: expires blocklist entries, enforces pool quotas and removes invalid upmaps.</summary>
 internal sealed class MapMaintenance(OsdMapService service)
 {
     private bool _areUpmapsChecked;
@@ -19,7 +19,8 @@ internal sealed class MapMaintenance(OsdMapService service)
 
     public void OnRestart() => _areUpmapsChecked = false;
 
-    // Later epochs keep right what they touch; what an older release left in the map is looked through once.
+    // Each epoch checks only the upmaps that it affects. An older release may have left invalid ones, so all are checked once
+    // after each election.
     public bool CheckUpmapsOnce()
     {
         var isFirst = !_areUpmapsChecked;
@@ -36,7 +37,8 @@ internal sealed class MapMaintenance(OsdMapService service)
         return addresses.Count > 0 || ranges.Count > 0;
     }
 
-    // Clients are stopped, and let go on, by the pool's flags; PoolFullness makes them agree with each other.
+    // Sets or clears each pool's full_quota flag. PoolFullness then derives the full flag, which makes clients pause their
+    // writes.
     public bool EnforceQuotas()
     {
         if (service.Digest() is not { } digest)
@@ -73,7 +75,7 @@ internal sealed class MapMaintenance(OsdMapService service)
         return any;
     }
 
-    // What is removed is so although the same epoch gives it more time.
+    // Skips entries that the pending epoch renews, because a removal in the same epoch would override the renewal.
     private List<EntityAddress> Expired(IReadOnlyDictionary<EntityAddress, UTime> locks, SortedDictionary<EntityAddress, UTime> renewed) =>
     [
         .. from entry in locks

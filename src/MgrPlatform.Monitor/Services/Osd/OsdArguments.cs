@@ -5,12 +5,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Reads the arguments that commands about OSDs have in common, and refuses in Ceph's words what is none.</summary>
+/// <summary>Parses the arguments that OSD commands have in common. Invalid values fail with Ceph's error messages.</summary>
 internal static class OsdArguments
 {
     public static bool IsAll(IReadOnlyList<string> ids) => ids.Count > 0 && ids[0] is "all" or "any" or "*";
 
-    /// <summary>The OSDs that are named: <c>0</c>, <c>osd.0</c>.</summary>
+    /// <summary>Parses OSD IDs of the form <c>0</c> or <c>osd.0</c>.</summary>
     public static IReadOnlyList<int> Ids(IReadOnlyList<string> words) => [.. words.Select(Id)];
 
     public static int Id(string word) => TryId(word, out var id)
@@ -20,7 +20,7 @@ internal static class OsdArguments
     public static bool TryId(string word, out int id) =>
         int.TryParse(Digits(word), NumberStyles.None, CultureInfo.InvariantCulture, out id);
 
-    /// <summary>A field <c>id</c>, which clients send as a number.</summary>
+    /// <summary>Parses an argument that holds one OSD ID, as a number or as <c>osd.N</c>.</summary>
     public static int Osd(this CommandArguments arguments, string name = "id")
     {
         var text = arguments.Find(name);
@@ -36,14 +36,14 @@ internal static class OsdArguments
         return PgId.TryParse(text, out var pg) ? pg : throw new CommandException(Errno.Invalid, $"invalid pgid '{text}'");
     }
 
-    /// <summary>The argument <c>pgid</c>, of a group that exists.</summary>
+    /// <summary>Parses the argument <c>pgid</c>. Throws ENOENT if the PG does not exist in the pending map.</summary>
     public static PgId Pg(this PendingOsdMap map, CommandArguments arguments)
     {
         var pg = arguments.Pg();
         return pg.Seed < map.FindPool(pg.Pool)?.PgCount ? pg : throw new CommandException(Errno.NotFound, $"pgid '{pg}' does not exist");
     }
 
-    /// <summary>Words like <c>host=vm</c>, as type to name.</summary>
+    /// <summary>Parses a CRUSH location such as <c>host=vm root=default</c> into bucket names by type.</summary>
     public static SortedDictionary<string, string> Location(this CommandArguments arguments)
     {
         var location = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -61,12 +61,12 @@ internal static class OsdArguments
         return location;
     }
 
-    /// <summary><c>{host=vm,root=default}</c>.</summary>
+    /// <summary>Formats a CRUSH location as Ceph does: <c>{host=vm,root=default}</c>.</summary>
     public static string Text(IReadOnlyDictionary<string, string> location) =>
         "{" + string.Join(',', location.Select(static pair => $"{pair.Key}={pair.Value}")) + "}";
 
-    /// <summary>A size with or without a unit: <c>10M</c>, <c>4096</c>, <c>1Gi</c>.</summary>
-    /// <param name="binary">Whether k is 1024.</param>
+    /// <summary>Parses a size with an optional unit, such as <c>10M</c>, <c>4096</c> or <c>1Gi</c>.</summary>
+    /// <param name="binary">Whether K means 1024 instead of 1000. Ki always means 1024.</param>
     public static long Size(string text, bool binary)
     {
         var digits = 0;
@@ -108,12 +108,11 @@ internal static class OsdArguments
         return number;
     }
 
-    /// <summary>What an OSD that must exist is told when it does not.</summary>
     public static CommandException NoSuchOsd(int osd) => new(Errno.NotFound, $"osd.{osd} does not exist");
 
     public static CommandException NoSuchPool(string name) => new(Errno.NotFound, $"unrecognized pool '{name}'");
 
-    /// <summary>The pool that a command names, by name or by id.</summary>
+    /// <summary>Looks up a pool by name. Throws ENOENT if it does not exist.</summary>
     public static (long Id, PgPool Pool) Pool(this PendingOsdMap map, string name)
     {
         var id = map.FindPool(name) ?? throw NoSuchPool(name);

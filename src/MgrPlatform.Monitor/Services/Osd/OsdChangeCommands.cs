@@ -9,7 +9,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Commands that change the map as a whole: flags, ratios, releases, temporary placements.</summary>
+/// <summary>The commands that change cluster-wide settings of the OSD map (flags, ratios, releases) and temporary mappings.</summary>
 internal sealed class OsdChangeCommands(OsdMapService service)
 {
     private const string Unset = "unset";
@@ -98,7 +98,8 @@ internal sealed class OsdChangeCommands(OsdMapService service)
 
             if (Pending.Changes(osd))
             {
-                return CommandOutcome.Retry; // No epoch can remove an OSD whose number it does not have.
+                // An incremental cannot change an OSD at or above its own max_osd, so commit that change first.
+                return CommandOutcome.Retry;
             }
         }
 
@@ -119,7 +120,8 @@ internal sealed class OsdChangeCommands(OsdMapService service)
                 + $"cannot set require_min_compat_client below that to {name}");
         }
 
-        // They would send to the wrong primary, and wait for ever. Only this monitor's sessions are known, and 17.2 looks like 18.2.
+        // Older clients ignore pg_upmap_primary, so they would send requests to the wrong primary and hang. This check is
+        // incomplete: it sees only this monitor's sessions, and 17.2 clients have the same features as 18.2 clients.
         var old = service.Context.Sessions.Count(session => session.Type == EntityType.Client
             && session.GlobalId != call.Session.GlobalId && !session.Features.HasFlag(Features.ServerQuincy));
         Refuse.If(
@@ -145,7 +147,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
                     : $"num of osds ({osds.Length}) > pool size ({pool.Size})");
         }
 
-        // OSDs abort on any other length.
+        // In a pool with allow_ec_optimizations, OSDs abort on a pg_temp that does not list every shard.
         Refuse.If(
             pool.NonPrimaryShards != 0 && osds.Length > 0 && osds.Length < pool.Size,
             Errno.Invalid,

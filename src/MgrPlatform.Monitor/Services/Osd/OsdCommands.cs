@@ -55,7 +55,7 @@ internal sealed class OsdCommands(OsdMapService service)
             .Commands;
     }
 
-    /// <summary>The map of the epoch that a command asks for; the newest without one.</summary>
+    /// <summary>Returns the map of the command's <c>epoch</c> argument, by default the newest.</summary>
     private OsdMap MapOf(CommandCall call)
     {
         if (call.Arguments.FindInteger("epoch") is not { } epoch || (ulong)epoch == service.Map.Epoch || epoch == 0)
@@ -155,7 +155,7 @@ internal sealed class OsdCommands(OsdMapService service)
 
     private CommandResult GetMap(CommandCall call)
     {
-        // As stored: the file is for osdmaptool, so the features of the client that fetches it do not matter.
+        // Return the stored bytes. The output is a file for osdmaptool, so the features of the requesting client do not matter.
         var epoch = MapOf(call).Epoch;
         return new CommandResult(0, service.ReadFull(epoch), $"got osdmap epoch {epoch}");
     }

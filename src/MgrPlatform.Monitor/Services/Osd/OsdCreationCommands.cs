@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Commands that create an OSD: an ID for its disk's UUID, its keys, and its class. Provisioning tools retry, so the same UUID always gets
-/// the same ID.
+/// The commands that create an OSD: they allocate an ID for its UUID, and store its keys and device class. Provisioning tools
+/// retry these commands, so the same UUID always gets the same ID.
 /// </summary>
 internal sealed class OsdCreationCommands(OsdMapService service)
 {
@@ -29,7 +29,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
     {
         if (service.Keys?.IsWriteable == false)
         {
-            return CommandOutcome.Retry; // Keys and map change in one proposal.
+            return CommandOutcome.Retry; // The keys and the map must change in the same proposal.
         }
 
         var uuid = Guid.Empty;
@@ -39,7 +39,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         }
 
         int? wanted = call.Arguments.Has("id") ? call.Arguments.Osd() : null;
-        var limit = service.Context.Config.Get(MonitorKeys.MaxOsds); // The map has lists as long as the highest ID.
+        var limit = service.Context.Config.Get(MonitorKeys.MaxOsds); // The map's per-OSD arrays grow to the highest ID.
         if (wanted < 0 || wanted >= limit)
         {
             throw new CommandException(Errno.Invalid, $"invalid osd id {wanted}: it must be from 0 to {limit - 1}");
@@ -66,7 +66,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         service.Keys?.Make(id, uuid, secrets);
         if (secrets.Cephx is not null)
         {
-            service.Propose(immediately: true); // With the keys, which do not wait.
+            service.Propose(immediately: true); // The keys are proposed immediately, and the map must go with them.
         }
 
         if (Pending.Exists(id))
@@ -75,7 +75,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         }
         else
         {
-            // A weight makes it exist.
+            // A nonzero weight sets the OSD's 'exists' bit.
             Pending.SetBits(id, OsdState.New);
             Pending.NewWeight[id] = FullWeight;
         }
@@ -90,7 +90,8 @@ internal sealed class OsdCreationCommands(OsdMapService service)
 
     private static int Taken(CommandCall call) => call.Arguments.Prefix == "osd create" ? Errno.Invalid : Errno.Exists;
 
-    // An OSD that is there keeps its keys, or has none because somebody took them away: only who may change keys gives it others.
+    // Handles a retry for an existing OSD, which never stores keys. The OSD's keys may have been removed on purpose, and only a
+    // client with auth caps may give it new ones.
     private CommandOutcome Again(CommandCall call, int osd, int? wanted, Guid uuid, OsdSecrets secrets)
     {
         if (wanted is { } other && other != osd)
@@ -109,7 +110,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         return Pending.NewUuid.ContainsKey(osd) ? CommandOutcome.AfterCommit(Id(call, osd)) : CommandOutcome.Reply(Id(call, osd));
     }
 
-    // What the disk's tool says counts, and not what the OSD guesses from the kernel when it starts.
+    // The class from the provisioning tool takes precedence over the class that the OSD detects when it starts.
     private void SetClass(int osd, string? className)
     {
         if (string.IsNullOrEmpty(className))

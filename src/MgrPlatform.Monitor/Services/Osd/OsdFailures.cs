@@ -4,15 +4,18 @@ using MgrPlatform.Monitor.Services.Osd.Crush;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Who says of which OSD that it does not answer, and when that is enough to mark it down. Known by the leader only.</summary>
+/// <summary>
+/// Tracks the OSDs' failure reports about their peers, and decides when they justify marking an OSD down. Only the leader has
+/// them.
+/// </summary>
 internal sealed class OsdFailures(Func<OsdMapOptions> current)
 {
     private readonly SortedDictionary<int, Dictionary<int, TimeSpan>> _reports = [];
 
-    /// <summary>The OSDs of which someone reports a failure.</summary>
+    /// <summary>The OSDs that have at least one failure report.</summary>
     public IReadOnlyCollection<int> Suspects => _reports.Keys;
 
-    /// <param name="since">When the target was last heard, on the monitor's steady clock.</param>
+    /// <param name="since">When the reporter last heard from the target, on the monitor's monotonic clock.</param>
     public void Report(int target, int reporter, TimeSpan since)
     {
         if (!_reports.TryGetValue(target, out var reports))
@@ -23,7 +26,7 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
         reports.TryAdd(reporter, since);
     }
 
-    /// <summary>The reporter has heard it again.</summary>
+    /// <summary>Cancels a report, because the reporter has heard from the target again.</summary>
     public void Withdraw(int target, int reporter)
     {
         if (_reports.TryGetValue(target, out var reports) && reports.Remove(reporter) && reports.Count == 0)
@@ -36,7 +39,7 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
 
     public void Clear() => _reports.Clear();
 
-    /// <summary>What reporters said that are no longer up does not count.</summary>
+    /// <summary>Discards the reports of reporters that are no longer up.</summary>
     public void ForgetReporters(Func<int, bool> isUp)
     {
         foreach (var target in _reports.Keys.ToList())
@@ -48,7 +51,10 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
         }
     }
 
-    /// <summary>Whether reporters from enough places say so for long enough. The youngest report counts.</summary>
+    /// <summary>
+    /// Whether reporters in enough different subtrees have reported the target, and the grace period has passed since any of them
+    /// last heard from it.
+    /// </summary>
     public bool IsFailed(PendingOsdMap map, int target, TimeSpan now)
     {
         if (!_reports.TryGetValue(target, out var reports))
@@ -72,7 +78,8 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
         return place?.Id ?? osd;
     }
 
-    // An OSD that was marked down before and came back soon was only slow: it gets longer. So does one that slow OSDs accuse.
+    // The grace period grows with the laggy history of the target and of its reporters. An OSD is laggy if it was marked down
+    // earlier although it was only slow.
     private static TimeSpan GraceOf(
         PendingOsdMap map, int target, TimeSpan failedFor, Dictionary<int, TimeSpan>.KeyCollection reporters, OsdMapOptions options)
     {

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What the monitors themselves find wrong with an OSD map, in Ceph's words. Pure.</summary>
+/// <summary>The health checks that the monitors derive from an OSD map, with Ceph's codes and messages. Pure.</summary>
 internal static class OsdHealth
 {
     private const OsdMapFlags Warned =
@@ -16,7 +16,7 @@ internal static class OsdHealth
         | OsdMapFlags.NoDeepScrub | OsdMapFlags.NoTierAgent | OsdMapFlags.NoRebalance | OsdMapFlags.NoSnapTrim;
 
     private const OsdState Restrictions = OsdState.NoUp | OsdState.NoDown | OsdState.NoIn | OsdState.NoOut;
-    private const float FailsafeFullRatio = 0.97f; // Ceph's default; OSDs do not say what theirs is.
+    private const float FailsafeFullRatio = 0.97f; // Ceph's default. OSDs do not report their own value.
 
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map) =>
     [
@@ -32,7 +32,8 @@ internal static class OsdHealth
     {
         var crush = map.Client.Crush ?? new CrushMap();
         var inside = Enumerable.Range(0, map.Client.MaxOsd).Where(map.IsIn).ToList();
-        var down = inside.Where(osd => !map.IsUp(osd) && !map.StateOf(osd).HasFlag(OsdState.New)).ToList(); // A new one was never up.
+        // An OSD that has never been up does not count as down.
+        var down = inside.Where(osd => !map.IsUp(osd) && !map.StateOf(osd).HasFlag(OsdState.New)).ToList();
         if (down.Count == 0)
         {
             yield break;
@@ -97,7 +98,7 @@ internal static class OsdHealth
         }
     }
 
-    // In the order in which OSDs raise what is too low, so that it is clear what holds.
+    // OSDs raise each ratio to at least the one before it. Doing the same here makes the details show the effective values.
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckRatios(OsdMap map)
     {
         (string Name, float Ratio)[] ratios =
@@ -197,7 +198,7 @@ internal static class OsdHealth
                 single.Count);
         }
 
-        // Their groups are not of one size.
+        // If pg_num is not a power of two, the pool's PGs differ in size.
         var uneven = map.Client.Pools.Where(static pair => !BitOperations.IsPow2(pair.Value.PgCountTarget)).ToList();
         if (uneven.Count > 0)
         {
@@ -216,7 +217,7 @@ internal static class OsdHealth
 
     private static string Names(OsdState bits) => string.Join(',', OsdFlagNames.ToStateNames((uint)bits));
 
-    // From the root down.
+    // Formats an item's CRUSH location, starting at the root.
     private static string Place(CrushMap crush, int item) => string.Join(',', crush.AncestorsOf(item).Reverse()
         .Select(bucket => $"{crush.TypeNames.GetValueOrDefault(bucket.Type)}={crush.ItemNames.GetValueOrDefault(bucket.Id)}"));
 

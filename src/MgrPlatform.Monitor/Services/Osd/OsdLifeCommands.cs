@@ -10,7 +10,7 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Commands about single OSDs: they come, go in and out, up and down, and away.</summary>
+/// <summary>The commands that change individual OSDs: their state, weights and flags, and their removal.</summary>
 internal sealed class OsdLifeCommands(OsdMapService service)
 {
     private const int UnitWeight = 0x10000;
@@ -47,7 +47,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
     private PendingOsdMap Pending => service.Pending;
 
-    // Keys and map change in one proposal.
+    // The keys and the map must change in the same proposal.
     private bool CanChangeKeys => service.Keys?.IsWriteable ?? true;
 
     private Guid UuidOf(int osd) => osd < Pending.Current.Daemons.Uuids.Count ? Pending.Current.Daemons.Uuids[osd] : Guid.Empty;
@@ -96,7 +96,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         });
     }
 
-    // One that is down may run: it would come back.
+    // An OSD that is marked down may still be running and would boot again, so it also gets the stop flag.
     private CommandOutcome Stop(CommandCall call) => ForEach(call, osd => !Pending.StateOf(osd).HasFlag(OsdState.Stop), osd =>
     {
         if (Pending.StateOf(osd).HasFlag(OsdState.Stop))
@@ -140,7 +140,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             text.Append(Pending.Exists(osd) ? change(osd) : $"osd.{osd} does not exist. ");
         }
 
-        // What is so already needs no epoch, unless it became so by a change that is on its way still.
+        // A no-op needs no new epoch. But if it is a no-op only because of a pending change, the reply must wait for that commit.
         return isChanged ? CommandOutcome.AfterCommit(text.ToString()) : CommandOutcome.Reply(CommandResult.FromStatus(text.ToString()));
     }
 
@@ -193,7 +193,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         var units = (uint)(weight * UnitWeight);
         Pending.NewPrimaryAffinity[osd] = units;
 
-        return CommandOutcome.AfterCommit( // Pacific prints the names of its stream's number bases as numbers: an 8 and a 2.
+        return CommandOutcome.AfterCommit( // The 8 and the 2 match Ceph 16.2, which prints the stream flags for hex and dec as numbers.
             $"set osd.{osd} primary-affinity to {NumberFormat.Number(weight)} (8{units}2)");
     }
 
@@ -297,7 +297,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
     private void RemoveKeys(int osd)
     {
         service.Keys?.Remove(osd, UuidOf(osd));
-        service.Propose(immediately: true); // With the keys, which do not wait.
+        service.Propose(immediately: true); // The keys are proposed immediately, and the map must go with them.
     }
 
     private void Forget(int osd)

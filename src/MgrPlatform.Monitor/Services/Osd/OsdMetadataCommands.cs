@@ -49,7 +49,7 @@ internal static class OsdMetadataCommands
         return () => call.Json(json => DaemonMetadata.WriteCounts(json, DaemonMetadata.Counts(osds, property)), prettyByDefault: true);
     }
 
-    /// <summary>Every OSD that exists, for any thread to enumerate.</summary>
+    /// <summary>Returns every existing OSD with its metadata. The result can be enumerated on any thread.</summary>
     private static IEnumerable<(int Osd, IReadOnlyDictionary<string, string> Metadata)> Snapshot(OsdMapService service)
     {
         var (map, stored) = (service.Map, service.SnapshotDaemonMetadata());

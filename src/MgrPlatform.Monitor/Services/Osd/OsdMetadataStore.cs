@@ -11,10 +11,10 @@ internal sealed class OsdMetadataStore(IMonitorStore store)
 {
     public const string Prefix = "osd_metadata";
 
-    // Null removes an OSD's entry.
+    // A null value removes the OSD's entry.
     private readonly SortedDictionary<int, IReadOnlyDictionary<string, string>?> _pending = [];
 
-    // A health check wants the release of every OSD in every epoch.
+    // Cached, because a health check may read the release of every OSD in every epoch.
     private readonly Dictionary<int, Release?> _releases = [];
 
     /// <summary>The committed metadata of all OSDs, ordered by ID. It is read now and decoded when it is enumerated.</summary>
@@ -28,7 +28,7 @@ internal sealed class OsdMetadataStore(IMonitorStore store)
     /// <summary>The committed metadata; null if the OSD never booted.</summary>
     public IReadOnlyDictionary<string, string>? Find(int osd) => store.Get(Prefix, Key(osd)) is { } bytes ? Decode(Key(osd), bytes) : null;
 
-    /// <summary>As of the next epoch.</summary>
+    /// <summary>Returns an OSD's release, including pending metadata, or null if it is unknown.</summary>
     public Release? ReleaseOf(int osd)
     {
         if (_pending.GetValueOrDefault(osd) is { } pending)
@@ -50,7 +50,7 @@ internal sealed class OsdMetadataStore(IMonitorStore store)
 
     public void CreatePending() => _pending.Clear();
 
-    /// <param name="keys">Those that a commit changed; null if any may have changed.</param>
+    /// <param name="keys">The keys that the commit changed; null if any key may have changed.</param>
     public void OnCommitted(IEnumerable<string>? keys)
     {
         if (keys is null)

@@ -9,11 +9,12 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// <c>require_osd_release</c>, with which an upgrade ends. An OSD's release is read from its metadata: 17.2 and 18.2 say the same features.
+/// Handles <c>require_osd_release</c>, which completes an upgrade. An OSD's release is read from its metadata, because 17.2 and
+/// 18.2 advertise the same features.
 /// </summary>
 internal static class OsdReleases
 {
-    // Those on which the encoding of a map depends; Ceph stores no others with an epoch.
+    // The features that affect the encoding of a map. Ceph stores only these in an incremental's encode_features.
     private const Features SignificantInPacific = (Features)0x0f00088010212a04;
 
     private static readonly Dictionary<string, Release> ByName = Enumerable.Range(1, (int)ReleaseTraits.NewestKnown)
@@ -21,10 +22,10 @@ internal static class OsdReleases
 
     public static Release? Find(string? name) => name is not null && ByName.TryGetValue(name, out var release) ? release : null;
 
-    /// <returns>Null for one that is newer than all that we know, or does not say.</returns>
+    /// <returns>Null if the metadata has no release, or one that is newer than all known releases.</returns>
     public static Release? Of(IReadOnlyDictionary<string, string>? metadata) => Find(metadata?.GetValueOrDefault("ceph_release"));
 
-    /// <summary>What maps are written for once this release is required.</summary>
+    /// <summary>Returns the features with which maps are encoded once this release is required.</summary>
     public static Features Encoding(Release release) => SignificantInPacific
         | (release >= Release.Reef ? Features.ServerReef : Features.None)
         | (release >= Release.Tentacle ? Features.ServerTentacle : Features.None);
@@ -58,7 +59,7 @@ internal static class OsdReleases
 
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMapService service)
     {
-        // The first OSD that is not ahead ends the search: nearly always the very first.
+        // This is cheap: All stops at the first OSD that is not newer than the required release, which is usually the very first.
         var releases = Up(service.Pending).Select(service.ReleaseOf);
         if (releases.All(release => release > service.Pending.OsdRelease) && releases.Min()?.ToName() is { } name)
         {

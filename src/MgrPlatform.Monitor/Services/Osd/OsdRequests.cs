@@ -9,7 +9,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What OSDs ask to have in the map of themselves: that they start, live, stop, are full, want groups elsewhere.</summary>
+/// <summary>
+/// Handles the map changes that OSDs request for themselves: boot, <c>up_thru</c>, mark-me-down, mark-me-dead, fullness and
+/// <c>pg_temp</c>.
+/// </summary>
 internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, FailureDetector liveness, StrayOsds strays)
 {
     private MonitorContext Monitor => service.Context;
@@ -20,7 +23,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
 
     private OsdMapOptions Options => service.Options;
 
-    // What need not be committed: a boot that has been heard already, or that cannot be granted.
+    // Handles a boot message that needs no commit, because it is a duplicate or must be rejected. Returns false for any other.
     public bool IsKnown(MonitorOperation operation, MOSDBoot boot)
     {
         var osd = boot.Superblock.WhoAmI;
@@ -47,8 +50,9 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             return true;
         }
 
-        // Another disk with this number; or it is up already, or was since it said this. The next start of an OSD has other addresses, and
-        // may well come before the OSD has heard of the epoch in which the last one was up.
+        // Only send maps if another disk has this ID, or if this process is already up or has been up since it sent the message.
+        // The address identifies the process: a restarted OSD has a new one, and may boot before it has seen the epoch in which
+        // its previous process was marked up.
         var known = Map.Daemons.Uuids[osd];
         var isSameStart = Map.Client.ClientAddresses[osd].Equals(operation.Session.Addresses);
         if ((known != Guid.Empty && known != boot.Superblock.OsdFsid)
@@ -67,19 +71,19 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
         var osd = boot.Superblock.WhoAmI;
         if (Pending.Forbids(osd, OsdMapFlags.NoUp, OsdState.NoUp))
         {
-            return maps.ReplyUnchanged(operation, boot.Superblock.CurrentEpoch); // The OSD boots again when it sees the ban lifted.
+            return maps.ReplyUnchanged(operation, boot.Superblock.CurrentEpoch); // The OSD boots again when noup is cleared.
         }
 
         if (Map.IsUp(osd))
         {
-            // An epoch without it lies between one start and the next.
+            // The OSD must be down for at least one epoch between two boots.
             Pending.MarkDown(osd);
             return UpdateOutcome.Retry;
         }
 
         if (Pending.NewUpClient.ContainsKey(osd))
         {
-            return UpdateOutcome.Retry; // Twice in one epoch: the second is answered when the first is committed.
+            return UpdateOutcome.Retry; // A duplicate in the same epoch gets its reply after the first boot is committed.
         }
 
         OsdBoot.Apply(Pending, boot, operation.Session.Addresses, Options, Monitor.Now);
@@ -96,7 +100,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             return Monitor.Ignore(operation);
         }
 
-        // Its newest map, so that it need not ask again at once.
+        // Raise up_thru to the OSD's newest epoch, so that it need not ask again right away.
         Pending.NewUpThru[osd] = Math.Max(alive.Want, (uint)Math.Min(alive.PaxosVersion, Map.Epoch));
         return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, alive.PaxosVersion + 1));
     }
@@ -123,7 +127,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
         if (!Map.IsUp(down.Target) || !Map.Client.ClientAddresses[down.Target].Equals(down.Addresses)
             || Pending.Forbids(down.Target, OsdMapFlags.NoDown, OsdState.NoDown))
         {
-            Acknowledge(); // Nothing to wait for.
+            Acknowledge(); // The map will not change, so the OSD has no commit to wait for.
             return UpdateOutcome.Done;
         }
 
@@ -181,14 +185,14 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
 
         if (Map.Daemons.Infos[osd].UpFrom > temporary.Epoch)
         {
-            return maps.ReplyUnchanged(operation, temporary.Epoch); // Of a start that is over: it asked by an old map.
+            return maps.ReplyUnchanged(operation, temporary.Epoch); // The request predates the OSD's latest boot.
         }
 
         foreach (var (group, osds) in temporary.Pgs)
         {
             if (Pending.FindPool(group.Pool) is not { } pool || group.Seed >= pool.PgCount)
             {
-                continue; // The pool was removed meanwhile.
+                continue; // The pool was removed, or the PG was merged, after the request was sent.
             }
 
             var current = Map.Client.PgTemp.TryGetValue(group, out var assigned) ? assigned : [];

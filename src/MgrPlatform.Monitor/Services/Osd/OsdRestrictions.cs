@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What operators have forbidden: for the cluster, a bucket, a device class or a single OSD.</summary>
+/// <summary>Resolves the flags, such as <c>noout</c>, that are set on an OSD, on its CRUSH ancestors or on its device class.</summary>
 internal static class OsdRestrictions
 {
-    /// <summary>The bits that hold for an OSD, wherever they were set.</summary>
+    /// <summary>Returns the OSD's own state bits, combined with the flags of its ancestors and its device class.</summary>
     public static OsdState FlagsOf(this OsdMap map, int osd)
     {
         var flags = map.StateOf(osd);

@@ -3,15 +3,15 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What comes with <c>osd new -i</c>: the secrets of an OSD and of its encrypted disk, and the disk's class.</summary>
-/// <param name="Cephx">The key by which the OSD logs in.</param>
-/// <param name="Lockbox">The key by which its host fetches <paramref name="Dmcrypt"/>.</param>
-/// <param name="Dmcrypt">What unlocks the disk.</param>
+/// <summary>The input of <c>osd new -i</c>: an OSD's cephx key, the secrets of its encrypted disk, and its device class.</summary>
+/// <param name="Cephx">The key with which the OSD authenticates.</param>
+/// <param name="Lockbox">The cephx key with which the OSD's host fetches <paramref name="Dmcrypt"/>.</param>
+/// <param name="Dmcrypt">The key that unlocks the disk.</param>
 internal sealed record OsdSecrets(string? Cephx, string? Lockbox, string? Dmcrypt, string? DeviceClass)
 {
     private static readonly OsdSecrets None = new(null, null, null, null);
 
-    /// <param name="input">Empty for none. No message repeats any of it.</param>
+    /// <param name="input">A JSON object, or empty for no secrets. Error messages never quote it.</param>
     public static OsdSecrets Read(ReadOnlyMemory<byte> input)
     {
         if (input.IsEmpty)
@@ -35,7 +35,8 @@ internal sealed record OsdSecrets(string? Cephx, string? Lockbox, string? Dmcryp
                 Find(document, "dmcrypt_key"),
                 Find(document, "crush_device_class"));
         }
-        catch (Exception error) when (error is JsonException or InvalidOperationException) // The latter: a string that is no text.
+        // InvalidOperationException means that a string is not valid Unicode.
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             var line = error is JsonException { LineNumber: { } number } ? $"; syntax error in line {number + 1}" : "";
             throw new CommandException(Errno.Invalid, $"invalid secrets: expected a JSON object{line}");

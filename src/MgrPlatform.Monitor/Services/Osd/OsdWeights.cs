@@ -3,10 +3,13 @@ using System.Text.Json;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Weights of several OSDs, as <c>osd reweightn</c> is given them.</summary>
+/// <summary>Parses the argument of <c>osd reweightn</c>.</summary>
 internal static class OsdWeights
 {
-    /// <summary>An object of ids and weights, each in 65536ths and a number or a text; null when it is none.</summary>
+    /// <summary>
+    /// Parses a JSON object that maps OSD IDs to 16.16 fixed-point weights, given as numbers or strings. Returns null if it is
+    /// malformed.
+    /// </summary>
     public static SortedDictionary<int, uint>? Read(string text)
     {
         try

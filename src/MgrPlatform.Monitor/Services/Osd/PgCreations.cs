@@ -7,36 +7,37 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// The PGs that no OSD has reported as created yet. A PG is first <em>queued</em>, and <em>ordered</em> from its primary when fewer than
-/// <c>mon_osd_max_creating_pgs</c> others are. Stored beside the map.
+/// The PGs that no OSD has reported as created yet, stored outside the OSD map. A new PG is first <em>queued</em>. It becomes
+/// <em>ordered</em>, which means that its primary is asked to create it, when fewer than <c>mon_osd_max_creating_pgs</c> PGs are
+/// ordered.
 /// </summary>
 internal sealed class PgCreations
 {
     private const byte HistoryVersion = 2;
 
-    // Who reads version 1 alone leaves out the histories, and can lead a quorum that others have joined already.
+    // A monitor that knows only version 1 skips the histories, so it can still lead a quorum with newer monitors.
     private const byte OldestReader = 1;
 
-    // A pool's queue is stored as an order of its first queued PG for this epoch. Releases without a queue keep such an order but never
-    // send it, so the pool stays in the state 'creating' until a newer monitor leads.
+    // A pool's queue is stored as an order for its first queued PG, with this value as the epoch. Releases without queues keep
+    // such an order but never send it, so the pool stays in the state 'creating' until a newer monitor leads.
     private const uint QueuedEpoch = uint.MaxValue;
 
     private SortedDictionary<PgId, PgCreation> _pgs = [];
     private Dictionary<long, int> _ordersByPool = [];
 
-    // By pool, its first PG that is not ordered yet. All later ones are queued too, because pg_num is fixed while a pool is created.
+    // The first queued PG of each pool. All later PGs are queued too, because pg_num cannot change while a pool is being created.
     private SortedDictionary<long, uint> _queues = [];
 
-    /// <summary>By group the epoch and time of its order.</summary>
+    /// <summary>The ordered PGs, each with the epoch and time of its order.</summary>
     public IReadOnlyDictionary<PgId, PgCreation> Pgs => _pgs;
 
-    /// <summary>The groups whose OSDs have changed since they were ordered; of all others the order says enough.</summary>
+    /// <summary>The histories of the PGs that have past intervals. Any other PG's history can be derived from its order.</summary>
     public IReadOnlyDictionary<PgId, CreatingPg> Histories { get; private set; } = ReadOnlyDictionary<PgId, CreatingPg>.Empty;
 
-    /// <summary>The epoch that <see cref="Histories"/> reach to; 0 when a release wrote this that kept none.</summary>
+    /// <summary>The epoch up to which <see cref="Histories"/> is complete; 0 if the store has no histories.</summary>
     public uint HistoryEpoch { get; private set; }
 
-    /// <summary>Asked before groups are ordered, by <see cref="PgLimits"/>: how many an OSD may have, as configured now.</summary>
+    /// <summary>Returns the current <c>mon_max_pg_per_osd</c>, for <see cref="PgLimits"/>.</summary>
     public Func<uint> MaxPerOsd { get; set; } = static () => MonitorKeys.MaxPgPerOsd.Default;
 
     public bool HasQueued => _queues.Count > 0;
@@ -85,7 +86,7 @@ internal sealed class PgCreations
         _ordersByPool[pool] = CountOrders(pool) + _pgs.Count - before;
     }
 
-    /// <summary>False when it was not waited for.</summary>
+    /// <summary>Removes the order of a PG that an OSD has created. Returns false if the PG had no order.</summary>
     public bool Created(PgId group)
     {
         if (!_pgs.Remove(group))
@@ -107,7 +108,7 @@ internal sealed class PgCreations
         }
     }
 
-    /// <summary>What is known of the groups by now, for the next time that this is stored.</summary>
+    /// <summary>Records the PGs' histories as of an epoch, so that the next <see cref="Encode"/> includes them.</summary>
     public void Note(uint epoch, IReadOnlyDictionary<PgId, CreatingPg> groups)
     {
         HistoryEpoch = epoch;
@@ -162,7 +163,7 @@ internal sealed class PgCreations
 
         writer.WriteMap(orders, Codecs.Of<PgId>(), Codecs.Of<PgCreation>());
 
-        // Without groups the same bytes each time: nothing is to be stored then.
+        // Without orders, write a constant epoch. The bytes then stay the same, and the key need not be rewritten in every epoch.
         writer.WriteUInt32(_pgs.Count > 0 ? HistoryEpoch : 0);
         var histories = _pgs.Keys.Where(Histories.ContainsKey).ToDictionary(static group => group, group => Histories[group]);
         writer.WriteMap(histories, Codecs.Of<PgId>(), Codecs.Of<CreatingPg>());

@@ -12,13 +12,15 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Placement groups that come and go: which OSD is to create which, and when two become one.</summary>
+/// <summary>
+/// Drives the creation and merging of PGs: asks primaries to create new PGs, and commits a merge when its PGs are ready.
+/// </summary>
 internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 {
     private const string CreatingPrefix = "osd_pg_creating";
     private const string CreatingKey = "creating";
 
-    // Reached only with a raised mon_osd_max_creating_pgs, or in the store of a release that ordered a whole pool at once.
+    // This many orders occur only if mon_osd_max_creating_pgs was raised, or if an older release ordered a whole pool at once.
     private const int ManyOrders = 4096;
 
     private static readonly Comparer<ShardedPgId> ByPg = Comparer<ShardedPgId>.Create(
@@ -32,7 +34,10 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
     public bool IsCreating => _creations.Pgs.Count > 0;
 
-    /// <summary>Queued PGs could be ordered, but no epoch is coming: the limit was raised, or an older release was leading.</summary>
+    /// <summary>
+    /// Whether queued PGs could be ordered now, which needs a new epoch. This happens after the limit was raised, or after an
+    /// older release was the leader.
+    /// </summary>
     public bool IsQueueStalled => _creations.HasQueued && _creations.Pgs.Count < Options.MaxCreatingPgs;
 
     private MonitorContext Monitor => service.Context;
@@ -43,7 +48,8 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
     private OsdMapOptions Options => service.Options;
 
-    // What OSDs are told of the groups that they are to make must be as of the very map that it is told with.
+    // Brings the histories up to the committed map. A create message must describe its PGs as of exactly the epoch that it
+    // carries.
     public void RememberCreationTargets()
     {
         _histories ??= new CreationHistories(
@@ -53,7 +59,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
                 : null);
         foreach (var pool in Map.Client.Pools.Keys.Where(pool => _creations.CountOrders(pool) >= ManyOrders))
         {
-            service.Mapper.Compute(pool); // Later epochs then run CRUSH only for the PGs that they can move.
+            service.Mapper.Compute(pool); // Later epochs then run CRUSH only for the PGs whose mapping can change.
         }
 
         _histories.Follow(service.Mapper, Map, _creations);
@@ -82,7 +88,8 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
         var histories = new SortedDictionary<ShardedPgId, (PgHistory History, PastIntervals PastIntervals)>(ByPg);
         foreach (var (group, state) in _byPrimary[osd])
         {
-            // When a PG's primary changes, the new primary is asked to create it. Older releases made pools whose PGs crash OSDs.
+            // When a PG's primary changes, the new primary is asked to create it. Pools whose PGs would crash the OSD are
+            // skipped; older releases allowed such pools.
             if ((isNew || state.History.SamePrimarySince >= subscription.Next) && !ErasureCodeHealth.EndsOsds(Map, group.Pool))
             {
                 var shard = new ShardedPgId(group, ShardOf(group, state.Placement));
@@ -98,7 +105,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
         }
     }
 
-    // Pools are whole when their last group was reported.
+    // Runs before each proposal. Orders queued PGs, and clears the 'creating' flag of each pool whose PGs have all been created.
     public void FinishCreations()
     {
         foreach (var id in Pending.OldPools)
@@ -139,11 +146,12 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             return Monitor.Ignore(operation);
         }
 
-        // An OSD does not repeat this after an election, so the monitors keep the message until it is committed.
+        // An OSD does not resend this message after an election, so the monitors keep it until the change is committed.
         return UpdateOutcome.AfterCommit(() => Monitor.NoReply(operation));
     }
 
-    // Two groups become one when both are at rest, which their primaries say: until then, and no longer, they take no writes.
+    // Completes or cancels a pending merge, depending on whether the primary reports both PGs as ready. The PGs accept no writes
+    // while the merge is pending, so a merge that is not ready is cancelled instead of left waiting.
     public UpdateOutcome PrepareReadyToMerge(MonitorOperation operation, MOSDPGReadyToMerge group)
     {
         var (id, seed) = (group.Pg.Pool, group.Pg.Seed);
@@ -152,7 +160,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             || committed.PgCount != seed + 1
             || committed.PgCountPending > seed)
         {
-            return Monitor.Ignore(operation); // Of a merge that is done, or was given up.
+            return Monitor.Ignore(operation); // The merge has already been completed or cancelled.
         }
 
         if (Pending.FindPool(id) is not { } pool)
@@ -162,10 +170,10 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
         if (pool.PgCount != committed.PgCount || pool.PgCountPending != committed.PgCountPending)
         {
-            return UpdateOutcome.NotNow; // The next epoch changes the number already.
+            return UpdateOutcome.NotNow; // The pending epoch already changes pg_num or pg_num_pending.
         }
 
-        // PGs on different OSDs must not merge. Only one mgrp release allowed pg_num to fall below pgp_num.
+        // Both PGs must be on the same OSDs, so pgp_num must already be lower. One mgrp release let pg_num fall below pgp_num.
         if (group.Ready && pool.PgpCount < pool.PgCount)
         {
             Pending.NewPools[id] = pool with

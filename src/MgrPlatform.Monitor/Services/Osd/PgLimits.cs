@@ -4,23 +4,22 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// How many PG replicas the OSDs can hold: Ceph's <c>mon_max_pg_per_osd</c>. OSDs hold back PGs beyond three times that number, and the
-/// pool would wait for them for ever. Before creating a pool or adding PGs or replicas, call:
-/// <code>PgLimits.Check(map, creations, pgCount, size);</code> where <c>creations</c> are the service's
-/// <see cref="OsdMapService.PendingCreations"/>, which know what the operator has configured.
+/// Enforces <c>mon_max_pg_per_osd</c>. An OSD refuses to create PGs beyond three times that number, which would leave a pool
+/// inactive indefinitely. Call <see cref="Check"/> with <see cref="OsdMapService.PendingCreations"/> before creating a pool or
+/// adding PGs or replicas.
 /// </summary>
 internal static class PgLimits
 {
     public const string OptionName = "mon_max_pg_per_osd";
 
-    // A smaller cluster is thought to grow to this.
+    // A smaller cluster is assumed to grow to this many OSDs.
     private const int MinOsds = 3;
     private const int OutOfRange = 34;
 
-    /// <param name="count">The groups that the pool is to have.</param>
-    /// <param name="size">The copies, or shards, of each.</param>
-    /// <param name="pool">The pool that is to have them; null for a new one, which is not in the map yet.</param>
-    /// <exception cref="CommandException">ERANGE: there would be too many. It says how many there may be.</exception>
+    /// <param name="count">The pool's intended <c>pg_num</c>.</param>
+    /// <param name="size">The number of replicas or shards of each PG.</param>
+    /// <param name="pool">The pool's ID; null for a new pool that is not in the map yet.</param>
+    /// <exception cref="CommandException">ERANGE if the limit would be exceeded. The message includes the limit.</exception>
     public static void Check(PendingOsdMap map, PgCreations creations, uint count, int size, long? pool = null)
     {
         var perOsd = creations.MaxPerOsd();

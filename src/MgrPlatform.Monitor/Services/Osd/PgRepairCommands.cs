@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>The last steps for a group that is stuck, or lost.</summary>
+/// <summary>The commands for a stuck or lost PG: <c>pg repeer</c> and <c>osd force-create-pg</c>.</summary>
 internal static class PgRepairCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service) => new CommandHandlers()
@@ -15,7 +15,9 @@ internal static class PgRepairCommands
         .Write("osd force-create-pg", call => Create(service, call))
         .Commands;
 
-    /// <summary>Any other acting set makes the primary peer, and then ask for the right one.</summary>
+    /// <summary>
+    /// Forces peering by setting a <c>pg_temp</c> that differs from the acting set. The primary then requests the right one.
+    /// </summary>
     private static CommandOutcome Repeer(PendingOsdMap map, PgId pg)
     {
         var place = new PgMapper(map.Preview()).Map(pg);
@@ -23,7 +25,7 @@ internal static class PgRepairCommands
         Refuse.If(primary < 0, Errno.TryAgain, "pg currently has no primary");
         var pool = map.FindPool(pg.Pool)!;
         int[] other = pool.Type == PoolType.Erasure
-            ? [.. place.Acting.Select(osd => osd == primary ? osd : CrushMapper.NoDevice)] // There a position is a shard.
+            ? [.. place.Acting.Select(osd => osd == primary ? osd : CrushMapper.NoDevice)] // Each shard must keep its position.
             : place.Acting.Count > 1 ? [primary]
             : [primary, .. Enumerable.Range(0, map.MaxOsd).Where(osd => osd != primary && map.IsUp(osd)).Take(1)];
         Refuse.If(other.SequenceEqual(place.Acting), Errno.TryAgain, "not enough up OSDs in the cluster to force repeer");

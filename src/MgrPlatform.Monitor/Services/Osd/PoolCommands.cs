@@ -9,7 +9,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Commands about pools as a whole: make, rename, remove, list, quotas, applications, snapshots.</summary>
+/// <summary>The commands that create, rename, remove and list pools, and manage their quotas, applications and snapshots.</summary>
 internal sealed class PoolCommands(OsdMapService service)
 {
     private const int MaxApplicationNameLength = 128;
@@ -135,7 +135,7 @@ internal sealed class PoolCommands(OsdMapService service)
             return CommandOutcome.Reply(CommandResult.FromStatus($"pool '{name}' does not exist"));
         }
 
-        // Either flag will do, and neither spares anybody the second name.
+        // Either confirmation flag is accepted, but the pool's name must always be given twice.
         if (call.Arguments.Find("pool2") != name
             || !(call.Arguments.Flag("yes_i_really_really_mean_it") || call.Arguments.Flag("yes_i_really_really_mean_it_not_faking")))
         {
@@ -157,7 +157,7 @@ internal sealed class PoolCommands(OsdMapService service)
         service.PendingCreations.Forget(id);
         if (!service.Map.Client.Pools.ContainsKey(id))
         {
-            return CommandOutcome.Retry; // Made in this very epoch: it must be there before it can go.
+            return CommandOutcome.Retry; // The pool existed only in the pending map. The retry will report that it does not exist.
         }
 
         Pending.OldPools.Add(id);

@@ -11,10 +11,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Makes a pool in the pending map. What cannot be made is refused in Ceph's words.</summary>
+/// <summary>Creates a pool in the pending map. An invalid request throws before the map is changed.</summary>
 internal static class PoolCreation
 {
-    /// <summary>What is asked for; null for what the cluster's defaults decide.</summary>
+    /// <summary>The parameters of a new pool. A null value selects the cluster's default.</summary>
     public sealed record CreateRequest(string Name)
     {
         public uint? PgCount { get; init; }
@@ -34,8 +34,9 @@ internal static class PoolCreation
         public PgAutoscaleMode? AutoscaleMode { get; init; }
 
         /// <summary>
-        /// What <c>osd pool create</c> asks for. Typed without names, the words after a replicated pool's type are its rule and the number
-        /// of objects to expect, and arrive under the names that they have for an erasure-coded one.
+        /// Reads the arguments of <c>osd pool create</c>. For a replicated pool, the positional arguments after the type are the
+        /// rule and the expected number of objects. They arrive as <c>erasure_code_profile</c> and <c>rule</c>, because the
+        /// command's signature is that of an erasure-coded pool.
         /// </summary>
         public static CreateRequest Read(CommandArguments arguments, OsdMapOptions options)
         {
@@ -96,7 +97,7 @@ internal static class PoolCreation
                 Errno.OutOfRange, $"'pgp_num' must be greater than 0 and lower or equal than 'pg_num', which in this case is {pgCount}");
         }
 
-        // Whatever is refused must be so before anything is changed.
+        // All checks must come before the first change to the pending map, because a failed command is not rolled back.
         var (crush, rule) = FindRule(map.Crush, request, profileName, profile, options.Config);
         CheckRule(crush.Rules[rule]!, rule, request.IsErasure ? PoolType.Erasure : PoolType.Replicated, size);
         PgLimits.Check(map, creations, pgCount, size);
@@ -107,12 +108,12 @@ internal static class PoolCreation
 
         if (profile is not null && map.FindProfile(profileName) is null)
         {
-            // Somebody has removed the default one, and wants it again.
+            // The default profile was removed and is needed again, so recreate it.
             map.OldProfiles.Remove(profileName);
             map.NewProfiles[profileName] = profile.Parameters;
         }
 
-        // The manager splits the PGs of a larger pool until it reaches its target.
+        // A large pool starts with fewer PGs. The manager then splits them until the pool reaches its target.
         var initialCount = options.MaxInitialPgs > 0 ? Math.Min(pgCount, options.MaxInitialPgs) : pgCount;
         var id = Math.Max(map.NewPoolMax ?? 0, map.Current.Client.PoolMax) + 1;
         map.NewPoolMax = id;
@@ -145,7 +146,7 @@ internal static class PoolCreation
     public static void CheckName(string name) =>
         Refuse.If(name.Length == 0 || name.Contains('\0', StringComparison.Ordinal), Errno.Invalid, "pool names must not be empty");
 
-    /// <summary>Outside its rule's range, a pool's PGs map to no OSD.</summary>
+    /// <summary>Rejects a pool size outside the rule's range, because the pool's PGs would map to no OSD.</summary>
     public static void CheckRuleSize(CrushRule rule, int id, long size) => Refuse.If(
         size < rule.MinSize || size > rule.MaxSize,
         Errno.Invalid,
@@ -162,7 +163,7 @@ internal static class PoolCreation
         }
     }
 
-    /// <exception cref="CommandException">There is none, or one of an older release that OSDs would abort on.</exception>
+    /// <exception cref="CommandException">The profile does not exist, or an older release stored one that OSDs cannot use.</exception>
     public static ErasureCodeProfile FindProfile(PendingOsdMap map, string name, OsdMapOptions options)
     {
         var stored = map.FindProfile(name);
@@ -216,7 +217,8 @@ internal static class PoolCreation
                     ?? throw new CommandException(Errno.NotFound, "no suitable CRUSH rule exists"));
         }
 
-        // An erasure-coded pool gets a rule of its own, unless it shares the one of the default profile.
+        // An erasure-coded pool gets a rule with its own name, except that pools with the default profile share the rule
+        // "erasure-code".
         var ruleName = request.Rule is { Length: > 0 } given && given != request.Name
             ? throw new CommandException(Errno.NotFound, $"specified rule {given} doesn't exist")
             : request.Rule is null && profileName == ErasureCodeProfile.Default ? "erasure-code"

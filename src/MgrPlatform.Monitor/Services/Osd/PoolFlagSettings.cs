@@ -33,7 +33,7 @@ internal static class PoolFlagSettings
             case "allow_ec_overwrites":
                 Refuse.If(pool.Type != PoolType.Erasure, Errno.Invalid, "ec overwrites can only be enabled for an erasure coded pool");
 
-                // Whatever was overwritten since could not be read any more.
+                // Objects that have already been overwritten would become unreadable.
                 Refuse.If(!isOn, Errno.Invalid, "ec overwrites cannot be disabled once enabled");
                 RequireBlueStore(service, pool);
                 break;
@@ -52,7 +52,9 @@ internal static class PoolFlagSettings
         return pool with { Flags = isOn ? pool.Flags | Bits[name] : pool.Flags & ~Bits[name] };
     }
 
-    /// <summary>Gives a new pool the flags that <c>osd_pool_default_flag_…</c> ask for, as far as it can have them.</summary>
+    /// <summary>
+    /// Applies the <c>osd_pool_default_flag_*</c> options to a new pool, except for flags that the pool does not support.
+    /// </summary>
     public static void SetDefaults(OsdMapService service, long id)
     {
         var map = service.Pending;
@@ -69,7 +71,7 @@ internal static class PoolFlagSettings
         bool IsDefault(string name) => service.Context.Config.Find($"osd_pool_default_flag_{name}") == "true";
     }
 
-    // Overwritten shards have no checksum of their own: only BlueStore's would find damage.
+    // An overwritten shard has no checksum of its own, so only BlueStore's checksums can detect corruption.
     private static void RequireBlueStore(OsdMapService service, PgPool pool) => Refuse.If(
         !service.Context.Config.Get(MonitorKeys.SkipsBlueStoreCheck)
         && PoolFullness.DevicesOf(service.Pending.Crush, pool)
@@ -90,7 +92,10 @@ internal static class PoolFlagSettings
             : pool.StripeWidth / code.DataChunks % 4096 != 0 ? "a stripe_unit that is a multiple of 4096" : null;
     }
 
-    /// <summary>Only the first data shard and the parity shards see every write, so only they can lead the group.</summary>
+    /// <summary>
+    /// Enables <c>allow_ec_optimizations</c>. Only the first data shard and the parity shards then see every write, so only they
+    /// can be the primary. Existing <c>pg_temp</c> entries are converted to the new order.
+    /// </summary>
     private static PgPool Optimize(PendingOsdMap map, long id)
     {
         var pool = map.FindPool(id)!;

@@ -7,7 +7,8 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// A pool is as full as the fullest OSD on which its rule may place data: clients hold their writes by the pool's flags. Pure.
+/// Maintains the fullness flags of pools, by which clients pause their writes. A pool is as full as the fullest OSD on which its
+/// rule can place data. Pure.
 /// </summary>
 internal static class PoolFullness
 {
@@ -47,13 +48,13 @@ internal static class PoolFullness
 
     public static bool IsFullByQuota(PgPool pool) => (pool.Flags & PoolFlags.FullQuota) != 0;
 
-    /// <summary>Which quota the contents have reached, in words; null for none.</summary>
+    /// <summary>Describes the quota that the pool has reached, for the cluster log. Returns null if it has reached none.</summary>
     public static string? QuotaReached(PgPool pool, ObjectStatSum contents) =>
         IsReached(pool.QuotaMaxBytes, contents[ObjectStat.Bytes]) ? $"max_bytes: {Sizes.Bytes(pool.QuotaMaxBytes)}"
         : IsReached(pool.QuotaMaxObjects, contents[ObjectStat.Objects]) ? $"max_objects: {pool.QuotaMaxObjects}"
         : null;
 
-    /// <summary>Stops the pool's clients, or lets them go on: the other flags follow in <see cref="Apply"/>.</summary>
+    /// <summary>Sets or clears <c>full_quota</c>. <see cref="Apply"/> then updates the <c>full</c> flag.</summary>
     public static PgPool WithQuotaReached(PgPool pool, bool isReached) =>
         pool with { Flags = isReached ? pool.Flags | PoolFlags.FullQuota : pool.Flags & ~PoolFlags.FullQuota };
 

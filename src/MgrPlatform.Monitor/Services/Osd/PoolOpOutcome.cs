@@ -3,10 +3,10 @@ using MgrPlatform.Monitor.Commands;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What becomes of a request of librados.</summary>
+/// <summary>Creates the outcomes of librados pool operations.</summary>
 internal static class PoolOpOutcome
 {
-    // Librados sends again what got no answer: what is as it is wanted is no error.
+    // librados resends a request that got no reply, so a request that has already taken effect must succeed.
     public static CommandOutcome AlreadySo(bool isCommitted) =>
         isCommitted ? CommandOutcome.Reply(new CommandResult(0, default, "")) : Changed([]);
 

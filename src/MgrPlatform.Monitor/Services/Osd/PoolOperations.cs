@@ -11,7 +11,7 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What librados asks of pools with a message of its own: to make and remove them, and their snapshots.</summary>
+/// <summary>Handles <see cref="MPoolOp"/>, with which librados creates and deletes pools and snapshots.</summary>
 internal sealed class PoolOperations(OsdMapService service)
 {
     private const uint CreatePool = 1;
@@ -33,7 +33,7 @@ internal sealed class PoolOperations(OsdMapService service)
     {
         if (!May(operation.Session, change))
         {
-            // Not recorded: who may not write is not to cause commits.
+            // The result is not recorded for retries, because a client without write permission must not cause commits.
             service.ReplyAgain(operation, CommandResult.Failure(Errno.PermissionDenied, ""));
             return UpdateOutcome.Done;
         }
@@ -59,7 +59,8 @@ internal sealed class PoolOperations(OsdMapService service)
         }
     }
 
-    // A client that may write to a pool may also create snapshots in it, as RBD clients do with read-only monitor caps.
+    // A client that may write to a pool may also manage self-managed snapshots in it. RBD clients do so with read-only monitor
+    // caps.
     private bool May(MonitorSession session, MPoolOp change)
     {
         if (change.Operation is not (CreateSelfManagedSnap or DeleteSelfManagedSnap))
@@ -136,7 +137,7 @@ internal sealed class PoolOperations(OsdMapService service)
 
         if (!Map.Client.Pools.ContainsKey(id))
         {
-            return CommandOutcome.Retry; // Made in this very epoch: it must be there before it can go.
+            return CommandOutcome.Retry; // The pool exists only in the pending map. It must be committed before it can be deleted.
         }
 
         if (FakePoolDeletion.TryRename(service, id))

@@ -5,19 +5,19 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// The options that a pool may have, and what they may hold. OSDs believe what stands in the map, and some abort on a word that they do not
-/// know: it must be right before it is stored. Pure.
+/// Lists the pool options and validates their values. OSDs trust the values in the map, and some abort on an unknown one, so a
+/// value must be checked before it is stored. Pure.
 /// </summary>
 internal static class PoolOptionValues
 {
     public const int PgCountMin = 15;
     public const int PgCountMax = 23;
 
-    // An OSD that died may have answered reads for so long: nobody takes over before.
+    // In seconds. After a primary fails, its successor must wait until the read lease has expired.
     private const double MaxLease = 3600;
     private const string Unset = "unset";
 
-    /// <summary>By their numbers, and what they hold.</summary>
+    /// <summary>Each option's name, its key in the encoded map, and its type.</summary>
     public static IReadOnlyList<(string Name, int Number, PoolOptionKind Kind)> Known { get; } =
     [
         ("scrub_min_interval", 0, PoolOptionKind.Real), ("scrub_max_interval", 1, PoolOptionKind.Real),
@@ -35,19 +35,19 @@ internal static class PoolOptionValues
         ("read_ratio", 24, PoolOptionKind.Integer), ("pct_update_delay", 25, PoolOptionKind.Integer),
     ];
 
-    // Numbered from 1.
+    // Ceph numbers these checksum types from 1.
     private static readonly string[] Checksums = ["none", "xxhash32", "xxhash64", "crc32c", "crc32c_16", "crc32c_8"];
 
     public static object Shown(string option, long number) =>
         option == "csum_type" && Checksums.ElementAtOrDefault((int)number - 1) is { } name ? name : number;
 
-    /// <summary>The number of an option that is set; 0 for one that is not.</summary>
+    /// <summary>Returns the value of an integer option, or 0 if it is not set.</summary>
     public static long Number(PgPool pool, int option) => pool.Options.Values.TryGetValue(option, out var value) ? value.Integer : 0;
 
-    /// <summary>Reads a value for a pool.</summary>
-    /// <param name="findPool">The id of a pool by its name.</param>
-    /// <returns>Null when the option is to be taken away.</returns>
-    /// <exception cref="CommandException">It is none that the option may hold.</exception>
+    /// <summary>Parses and validates an option's value for a pool.</summary>
+    /// <param name="findPool">Returns a pool's ID by its name.</param>
+    /// <returns>Null if the option is to be unset.</returns>
+    /// <exception cref="CommandException">The value is not valid for this option.</exception>
     public static PoolOption? Read(
         (string Name, int Number, PoolOptionKind Kind) option, string value, PgPool pool, Func<string, long?> findPool)
     {
@@ -77,7 +77,7 @@ internal static class PoolOptionValues
         }
     }
 
-    /// <summary>A whole number, with or without a sign.</summary>
+    /// <summary>Parses an integer with an optional sign.</summary>
     public static long Whole(string value) =>
         long.TryParse(value, NumberStyles.AllowLeadingWhite | NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? number

@@ -15,7 +15,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>The settings of a pool: <c>osd pool set</c>, <c>osd pool get</c>.</summary>
 internal sealed class PoolSetCommands(OsdMapService service)
 {
-    // What "all" shows, in Ceph's order.
+    // The variables that 'osd pool get POOL all' shows, in Ceph's order.
     private static readonly string[] Shown =
     [
         "size", "min_size", "pg_num", "pgp_num", "crush_rule", "hashpspool", "allow_ec_overwrites", "nodelete", "nopgchange",
@@ -63,7 +63,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         var changed = Changed(id, pool, variable, value, call.Arguments.Flag("yes_i_really_mean_it"));
         if (changed is null)
         {
-            return CommandOutcome.Reply(CommandResult.FromStatus("")); // It is so, or will be, already.
+            return CommandOutcome.Reply(CommandResult.FromStatus("")); // The committed or pending map already has this value.
         }
 
         Pending.NewPools[id] = changed;
@@ -142,14 +142,14 @@ internal sealed class PoolSetCommands(OsdMapService service)
             PgLimits.Check(Pending, service.PendingCreations, Math.Max(pool.PgCount, pool.PgCountTarget), (int)size, id);
         }
 
-        // The least that may serve follows the size, unless it was chosen otherwise and still fits.
+        // Changing the size resets min_size to its default for the new size.
         var minSize = service.Options.PoolDefaultMinSize > 0
             ? Math.Min(service.Options.PoolDefaultMinSize, size)
             : size - (size / 2);
         return pool with { Size = (byte)size, MinSize = (byte)minSize };
     }
 
-    // With fewer shards than hold the data a group would be served that nobody can read.
+    // An erasure-coded pool's min_size must be at least k, because a PG with fewer shards cannot be read.
     private PgPool SetMinSize(PgPool pool, string value)
     {
         CheckSizeChange(pool, "min size");
@@ -178,7 +178,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         }
     }
 
-    // Only the goal: the manager moves the number step by step.
+    // Sets only pg_num_target. The manager then changes pg_num step by step.
     private PgPool? SetPgCount(long id, PgPool pool, long wanted, bool isConfirmed)
     {
         CheckPgChange(pool, "pg_num");
@@ -235,7 +235,8 @@ internal sealed class PoolSetCommands(OsdMapService service)
         var count = PgCount(wanted);
         if (count > pool.PgCount)
         {
-            // Groups that split need no order: their OSDs make them. This also gives up a merge that was begun.
+            // A split needs no creation orders, because the OSDs create the child PGs themselves. It also cancels a pending
+            // merge.
             return pool with
             {
                 PgCount = count,
@@ -250,7 +251,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
             throw new CommandException(Errno.Invalid, $"specified pg_num {count} < pgp_num {pool.PgpCount}");
         }
 
-        // The OSDs of the group which goes, and of the one that takes it in, must be ready first; they tell with a message of their own.
+        // A merge only sets pg_num_pending. pg_num falls when the primary sends MOSDPGReadyToMerge for the source and target PGs.
         return count == pool.PgCount - 1
             ? pool with
             {

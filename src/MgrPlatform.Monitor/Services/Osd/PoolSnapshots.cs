@@ -7,18 +7,18 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Snapshots of pools, and the numbers of those that clients manage by themselves. A pool is for one kind or the other, for good: where its
-/// flags say that it has snapshots of its own, OSDs keep nothing for those of clients.
+/// Adds and removes pool snapshots, and allocates the IDs of self-managed snapshots. A pool permanently uses only one of the two
+/// kinds: in a pool with the <c>pool_snaps</c> flag, OSDs keep no clones for self-managed snapshots.
 /// </summary>
 internal static class PoolSnapshots
 {
-    /// <summary>The first number that a client gets. Ceph leaves 1 out, by which old clients knew the mode.</summary>
+    /// <summary>The first self-managed snapshot ID. Ceph skips 1, which old clients used to detect the snapshot mode.</summary>
     public const ulong FirstSelfManaged = 2;
 
-    /// <summary>Ceph's last number of a snapshot; those above have other meanings.</summary>
+    /// <summary>The highest snapshot ID. Ceph reserves the two higher values for the head and the snapdir.</summary>
     public const ulong LastId = ulong.MaxValue - 2;
 
-    // No pool ever gets there by counting.
+    // No pool's snap_seq gets this high by counting, so Repair ignores removed IDs from here on.
     private const ulong OutOfReach = 1ul << 62;
 
     public static PgPool Add(PgPool pool, string name, uint epoch, UTime now)
@@ -44,7 +44,7 @@ internal static class PoolSnapshots
         Add(map.NewRemovedSnaps, poolId, id);
     }
 
-    /// <summary>The next number for a snapshot that a client manages.</summary>
+    /// <summary>Allocates the next self-managed snapshot ID.</summary>
     public static ulong AddSelfManaged(PendingOsdMap map, long poolId, PgPool pool)
     {
         RequireNoTier(pool);
@@ -53,7 +53,10 @@ internal static class PoolSnapshots
         return id;
     }
 
-    /// <param name="isOfFilesystem">Metadata servers number their snapshots themselves, and may come to the number used up here.</param>
+    /// <param name="isOfFilesystem">
+    /// Whether CephFS uses the pool. A removal advances <c>snap_seq</c>, and the skipped ID is normally recorded as spent. An MDS
+    /// allocates its own IDs and may still use that one.
+    /// </param>
     public static void RemoveSelfManaged(PendingOsdMap map, long poolId, PgPool pool, ulong id, bool isOfFilesystem)
     {
         RequireNoTier(pool);
@@ -65,7 +68,7 @@ internal static class PoolSnapshots
         }
     }
 
-    /// <summary>A metadata server has deleted snapshots that it had numbered itself.</summary>
+    /// <summary>Queues the removal of a CephFS snapshot, whose ID an MDS has allocated.</summary>
     public static void RemoveOfFilesystem(PendingOsdMap map, long poolId, PgPool pool, ulong id)
     {
         map.NewPools[poolId] = pool with
@@ -78,11 +81,12 @@ internal static class PoolSnapshots
     }
 
     /// <summary>
-    /// Puts right what earlier releases let happen: pools for both kinds, in which clients' snapshots stayed empty; pools for neither,
-    /// which OSDs take for pools with snapshots of their own; and removed snapshots with numbers that are still to be given out.
+    /// Repairs three faults that earlier releases allowed. A pool could have both snapshot modes, which left its self-managed
+    /// snapshots empty. It could have neither mode, which OSDs treat as pool snapshots. And it could have removed IDs above
+    /// <c>snap_seq</c>, which would be allocated again.
     /// </summary>
-    /// <param name="removed">What was removed from it and is not purged yet.</param>
-    /// <returns>Null when all is well.</returns>
+    /// <param name="removed">The pool's snapshots that are removed but not yet purged.</param>
+    /// <returns>The repaired pool, or null if it needs no repair.</returns>
     public static PgPool? Repair(PgPool pool, IReadOnlyList<SnapInterval> removed, bool isOfFilesystem)
     {
         var flags = pool.Flags;

@@ -7,9 +7,10 @@ using MgrPlatform.Wire.Maps.Pg;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// The snapshots whose data is gone from all OSDs. They have left the map, but must never be removed again, and OSDs that were away ask
-/// after them. Keys and values are those of Ceph's prefix <c>osd_snap</c>; they lie under the OSD map's own, for that is what members of
-/// every release copy from each other.
+/// Stores the IDs of snapshots that all OSDs have trimmed. They are no longer in the map, but they must never be removed a second
+/// time, and OSDs that were down ask for them.
+/// <para>Keys and values have the format of Ceph's prefix <c>osd_snap</c>. They are stored under the OSD map's prefix, because
+/// monitors of every mgrp release copy that prefix when they synchronize.</para>
 /// </summary>
 internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
 {
@@ -21,7 +22,7 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
 
     public bool Contains(long pool, ulong snap) => From(pool, snap).Take(1).Any(run => run.Start <= snap);
 
-    /// <summary>What was purged in some epochs, as far as it fits into one message.</summary>
+    /// <summary>Returns the snapshots that were purged in a range of epochs, limited to what fits into one message.</summary>
     /// <returns>The last epoch that is covered, and the sets by epoch and pool.</returns>
     public (uint Last, IReadOnlyDictionary<uint, OrderedDictionary<long, SnapInterval[]>> Purged) Between(uint first, uint last)
     {
@@ -46,7 +47,7 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
         return (last, purged);
     }
 
-    /// <summary>Writes down what leaves the map with the next epoch.</summary>
+    /// <summary>Records the snapshots that the pending epoch purges, and erases the intervals of deleted pools.</summary>
     public void Add(MonitorTransaction transaction, PendingOsdMap map)
     {
         var purged = map.NewPurgedSnaps;
@@ -59,7 +60,7 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
 
         foreach (var pool in purged.Keys.Union(map.SpentSnaps.Keys).Where(pool => map.FindPool(pool) is not null).Order())
         {
-            // With the numbers that nobody has, the runs grow together instead of in number.
+            // Spent IDs fill the gaps between purged snapshots, so that the intervals merge and the number of keys stays small.
             Join(
                 transaction, map.Epoch, pool,
                 SnapIntervals.Union(purged.GetValueOrDefault(pool, []), map.SpentSnaps.GetValueOrDefault(pool, [])));
@@ -69,7 +70,7 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
         {
             foreach (var run in From(pool, 0))
             {
-                transaction.Erase(prefix, SnapKey(pool, run)); // No other pool gets its number.
+                transaction.Erase(prefix, SnapKey(pool, run)); // Pool IDs are never reused.
             }
         }
     }
@@ -97,7 +98,7 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
         }
     }
 
-    /// <summary>The runs that end with this snapshot or after it.</summary>
+    /// <summary>Returns a pool's purged intervals whose last snapshot is this one or a later one, in order.</summary>
     public IEnumerable<SnapInterval> From(long pool, ulong snap)
     {
         foreach (var (key, value) in store.Read(prefix, SnapKey(pool, new SnapInterval(snap, 1))))
@@ -117,7 +118,8 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
 
     private static string PoolPrefix(long pool) => string.Create(CultureInfo.InvariantCulture, $"{SnapPrefix}{pool}_");
 
-    // By its last snapshot, so that the run that holds a number is the first one from there on.
+    // The key has the interval's last snapshot ID. A seek to any ID therefore first finds the interval that contains it, if there
+    // is one.
     private static string SnapKey(long pool, SnapInterval run) =>
         string.Create(CultureInfo.InvariantCulture, $"{PoolPrefix(pool)}{SnapIntervals.EndOf(run) - 1:x16}");
 

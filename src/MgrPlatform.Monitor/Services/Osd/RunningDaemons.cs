@@ -1,9 +1,11 @@
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Selects the daemons whose versions count. An OSD keeps its metadata while it is down.</summary>
+/// <summary>
+/// Selects the daemons that count in version reports. OSDs that are down are left out, although their metadata is still stored.
+/// </summary>
 internal static class RunningDaemons
 {
-    /// <summary>Returns their metadata by name, for any thread to enumerate.</summary>
+    /// <summary>Returns the daemons' metadata by name. The result can be enumerated on any thread.</summary>
     public static IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> Snapshot(PaxosService service)
     {
         var daemons = service.SnapshotDaemonMetadata();

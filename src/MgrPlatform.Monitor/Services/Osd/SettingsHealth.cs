@@ -7,7 +7,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>Settings of the OSD map that are easily forgotten, and do harm in time.</summary>
+/// <summary>
+/// Health checks for OSD map settings that are easily forgotten: legacy tunables, missing hit sets and disabled scrubbing.
+/// </summary>
 internal static class SettingsHealth
 {
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map, ConfigSnapshot config)

@@ -14,14 +14,15 @@ using MgrPlatform.Wire.Messages.Osd;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Snapshots, and the life of removed ones: they wait in the map until all OSDs have freed their space, and are remembered after that,
-/// for OSDs that were away and for clients that remove them again.
+/// Handles the creation and removal of snapshots. A removed snapshot stays in the map's queue until all OSDs have trimmed it. It
+/// then moves to <see cref="PurgedSnaps"/>, for OSDs that were down and for clients that remove it again.
 /// </summary>
 internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purgedSnaps)
 {
     private const string RemoveSnapshots = "osd pool rmsnap";
 
-    // Each OSD works through them for each of its groups before it goes on with the next epoch.
+    // Limits the intervals per epoch, because an OSD processes all of them for each of its PGs before it advances to the next
+    // epoch.
     private const int PurgedRunsAnEpoch = 100;
 
     private MonitorContext Monitor => service.Context;
@@ -99,7 +100,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
         if (change.SnapId < PoolSnapshots.FirstSelfManaged || change.SnapId > pool.SnapSequence)
         {
-            throw new CommandException(Errno.NotFound, ""); // Nobody made it, and somebody may make it yet.
+            throw new CommandException(Errno.NotFound, ""); // This ID has not been allocated, and a future snapshot may get it.
         }
 
         PoolSnapshots.RemoveSelfManaged(Pending, change.Pool, pool, change.SnapId, service.IsUsedByFilesystem(change.Pool));
@@ -134,7 +135,8 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         return CommandOutcome.AfterCommit($"removed {summary}");
     }
 
-    // Metadata servers number the snapshots of file systems themselves, and OSDs keep nothing for them once their pool has its own.
+    // An MDS allocates the snapshot IDs of a CephFS pool, so other IDs would collide with them. With pool snapshots, OSDs would
+    // also stop keeping clones for CephFS snapshots.
     public void CheckNotOfFilesystem(long pool)
     {
         if (service.IsUsedByFilesystem(pool))
@@ -145,10 +147,12 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         }
     }
 
-    /// <summary>An OSD that lacks epochs which are no longer kept boots when it knows what was purged in them.</summary>
+    /// <summary>
+    /// Replies to an OSD that has missed trimmed epochs. It cannot boot until it knows which snapshots were purged in them.
+    /// </summary>
     public void ReplyPurgedSnaps(MonitorOperation operation, MMonGetPurgedSnaps wanted)
     {
-        // It asks for one epoch more than it has. Only up to its newest map does it go on by itself afterwards.
+        // The OSD asks for one epoch more than it has. It resumes booting only if the reply does not go beyond its newest map.
         var (last, purged) = purgedSnaps.Between(wanted.First, (uint)Math.Min(wanted.Last, service.LastCommitted));
         var known = Math.Max(wanted.First, 1) - 1;
         Monitor.Reply(operation, new MMonGetPurgedSnapsReply(service.LastCommitted, wanted.First, Math.Max(last, known), purged));
@@ -178,7 +182,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             }
         }
 
-        // The server asks again, for ever, until it is told that they are removed.
+        // The MDS resends the request until it is acknowledged.
         void Acknowledge() => Monitor.Reply(operation, new MRemoveSnaps(service.LastCommitted, removed.Snaps));
         if (isPending)
         {
@@ -189,7 +193,10 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         return UpdateOutcome.Done;
     }
 
-    /// <summary>Takes snapshots out of the map whose data all groups of their pool have freed, as the manager says.</summary>
+    /// <summary>
+    /// Removes snapshots from the map's queue once the manager reports that all PGs of their pool have trimmed them. Returns
+    /// whether the pending map has changed.
+    /// </summary>
     public bool ForgetPurgedSnaps()
     {
         var any = RepairPools();
@@ -202,7 +209,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         var left = PurgedRunsAnEpoch;
         foreach (var (pool, queue) in Map.Daemons.RemovedSnapsQueue)
         {
-            var purged = !Map.Client.Pools.ContainsKey(pool) ? queue // No group is left that could report any.
+            var purged = !Map.Client.Pools.ContainsKey(pool) ? queue // A deleted pool has no PGs that could report anything.
                 : SnapIntervals.Intersect(queue, reported?.GetValueOrDefault(pool) ?? []);
             if (purged.Length > 0 && left > 0)
             {

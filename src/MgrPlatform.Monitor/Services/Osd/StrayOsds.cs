@@ -8,8 +8,9 @@ using MgrPlatform.Wire.Messages.Osd;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// OSDs that live, and that the map has as down or at another address. They come back as soon as they learn it. Others tell them with their
-/// heartbeats; but when all are down at once (a fault of the network, <c>osd down all</c>) only the monitors can.
+/// Notifies running OSDs that the map lists as down or at another address, so that they boot again. An OSD normally learns this
+/// from its peers' heartbeats. When all OSDs are down at once, after a network failure or <c>osd down all</c>, only the monitors
+/// can notify it.
 /// </summary>
 internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
 {
@@ -21,8 +22,10 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
     private OsdMap Map => service.Map;
 
     /// <summary>
-    /// Answers the messages that only an OSD sends that takes itself for up, with the maps that it lacks. False when it is up, or when this
-    /// monitor's own map is the older one. How full it is an OSD says before it boots, too, and boots only when the map agrees.
+    /// If an OSD sends a message that only an up OSD would send, but the map does not have it up at that address, replies with
+    /// the maps that it lacks and returns true. Returns false if this monitor's map is older than the sender's.
+    /// <para><see cref="MOSDFull"/> from a down OSD is processed normally, because an OSD reports its fullness before it boots
+    /// and waits until the map agrees.</para>
     /// </summary>
     public bool NotifyStray(MonitorOperation operation)
     {
@@ -34,7 +37,7 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
 
         if (epoch == 0 && !Monitor.IsLeader)
         {
-            return false; // It may be up since an epoch that has not reached us; the leader has them all.
+            return false; // The OSD may be up in an epoch that this peon has not seen, so the leader decides.
         }
 
         maps.ReplyMaps(operation, epoch == 0 ? service.LastCommitted : epoch + 1);
@@ -42,8 +45,8 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
     }
 
     /// <summary>
-    /// Tells our own OSDs of the epoch that has them as down, for their next message may be minutes away. Those that wanted it are answered
-    /// anyway.
+    /// Sends the new map to the OSDs that are connected to this monitor and have just been marked down, because their next
+    /// message may be minutes away. OSDs that asked to be marked down are skipped.
     /// </summary>
     public void NotifyDownOsds()
     {
@@ -67,13 +70,14 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
         _stopping.Clear();
     }
 
-    /// <summary>It has asked to be marked down.</summary>
+    /// <summary>Records that an OSD has asked to be marked down.</summary>
     public void OnStopping(int osd) => _stopping.Add(osd);
 
     public void OnRestart() => _stopping.Clear();
 
     /// <summary>
-    /// The newest map that a message speaks of; 0 when it does not say, null when an OSD that is down may well send it.
+    /// Returns the map epoch that a message carries, or 0 if the sender left it unset. Returns null for the message types that a
+    /// down OSD may also send.
     /// </summary>
     private static ulong? EpochOf(Message message) => message switch
     {
@@ -87,7 +91,7 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
         _ => null,
     };
 
-    // Another start of it may be up: what this one says is not true of that one.
+    // The address must match too: if a newer process of this OSD is up, messages from the old one do not apply to it.
     private bool IsUpAt(int osd, MonitorSession session) =>
         Map.IsUp(osd) && Map.Client.ClientAddresses[osd].Equals(session.Addresses);
 }

@@ -6,11 +6,13 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Removes the upmaps that the next epoch makes invalid. It checks only the PGs that the epoch's changes can affect.</summary>
 internal static class UpmapCleanup
 {
-    // A few milliseconds of work. More PGs are checked on all cores, so that the monitor's loop does not stall.
+    // One batch takes a few milliseconds. Several batches run in parallel, so that the monitor's loop does not stall.
     private const int BatchSize = 2048;
 
     /// <summary>Removes upmaps that break their pool's rule, name an OSD that is out or gone, or have no effect.</summary>
-    /// <param name="all">Also checks those that this epoch does not affect, which an older release may have left.</param>
+    /// <param name="all">
+    /// Also checks the upmaps that this epoch does not affect, because an older release may have left invalid ones.
+    /// </param>
     /// <returns>Whether anything changed.</returns>
     public static bool DropWrongUpmaps(this PendingOsdMap pending, bool all = false)
     {
@@ -87,7 +89,7 @@ internal static class UpmapCleanup
         return pgs.Zip(verdicts);
     }
 
-    /// <summary>Those of the PGs whose CRUSH mapping, or whose OSDs' weights, this epoch may change.</summary>
+    /// <summary>Selects the PGs whose CRUSH mapping, or whose OSDs' weights, the pending epoch may change.</summary>
     private static HashSet<PgId> Affected(PendingOsdMap pending, IEnumerable<PgId> pgs, bool all)
     {
         if (all || pending.NewCrush is not null || pending.NewWeight.Count > 0
@@ -108,7 +110,7 @@ internal static class UpmapCleanup
         return pools.Count == 0 ? [] : [.. pgs.Where(pg => pools.Contains(pg.Pool))];
     }
 
-    // Most changes to a pool are snapshots, which move nothing.
+    // Most changes to a pool are snapshots, which do not affect its placement.
     private static bool PlaceAlike(PgPool old, PgPool next) =>
         (old.Type, old.Size, old.CrushRule, old.Flags) == (next.Type, next.Size, next.CrushRule, next.Flags)
         && (old.PgCount, old.PgpCount, old.PgCountPending) == (next.PgCount, next.PgpCount, next.PgCountPending);

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Commands that place single groups elsewhere than CRUSH would. What would be removed again at once, because it breaks the pool's rule, is
-/// refused with the reason.
+/// The <c>pg-upmap</c> commands, which override the CRUSH mapping of single PGs. An upmap that the cleanup would remove at once,
+/// for example because it breaks the pool's rule, is rejected with the reason.
 /// </summary>
 internal sealed class UpmapCommands(OsdMapService service)
 {

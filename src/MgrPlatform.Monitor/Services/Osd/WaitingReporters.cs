@@ -23,7 +23,7 @@ internal sealed class WaitingReporters
     public MonitorOperation? Remove(int target, int reporter) =>
         _byTarget.TryGetValue(target, out var reports) && reports.Remove(reporter, out var operation) ? operation : null;
 
-    /// <summary>Removes and returns the reports about some targets.</summary>
+    /// <summary>Removes and returns the reports whose target matches the predicate.</summary>
     public List<MonitorOperation> Take(Func<int, bool> isTarget)
     {
         List<MonitorOperation> taken = [];

@@ -8,7 +8,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary><c>osd crush weight-set</c>. The one for all pools, "compat", is what the balancer's mode crush-compat works with.</summary>
+/// <summary>
+/// The <c>osd crush weight-set</c> commands. The "compat" set applies to all pools, and the balancer's <c>crush-compat</c> mode
+/// uses it.
+/// </summary>
 internal sealed class WeightSetCommands(OsdMapService service)
 {
     private const string CommandPrefix = "osd crush weight-set";

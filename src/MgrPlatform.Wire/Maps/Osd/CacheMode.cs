@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What a cache tier does with requests, by Ceph's numbers.</summary>
+/// <summary>The mode of a cache tier. The numeric values are Ceph's.</summary>
 public enum CacheMode : byte
 {
     None,

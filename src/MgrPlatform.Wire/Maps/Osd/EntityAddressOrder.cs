@@ -4,7 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// The order of addresses in Ceph's maps: that of the bytes in memory. So the low byte of a nonce counts before its high one.
+/// Orders addresses as Ceph's maps do, by comparing their bytes in memory. The nonce is little-endian, so its low byte is
+/// compared first.
 /// </summary>
 public sealed class EntityAddressOrder : IComparer<EntityAddress>
 {

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What a hit set is made of.</summary>
+/// <summary>How a cache tier's hit set records the objects that were accessed.</summary>
 public enum HitSetKind : byte
 {
     None = 0,

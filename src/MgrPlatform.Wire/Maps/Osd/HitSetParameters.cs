@@ -3,8 +3,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>How a cache pool remembers what was used.</summary>
-/// <param name="FalsePositiveMicro">Of a Bloom filter, as are the next two.</param>
+/// <summary>The type and parameters of a cache tier's hit sets.</summary>
+/// <param name="FalsePositiveMicro">
+/// The false positive rate in millionths. It, the target size and the seed apply only to Bloom filters.
+/// </param>
 public readonly record struct HitSetParameters(HitSetKind Kind, uint FalsePositiveMicro, ulong TargetSize, ulong Seed)
     : IWireType<HitSetParameters>
 {

@@ -2,14 +2,14 @@ using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>The hash of an object's name, rjenkins, which decides about its placement group.</summary>
+/// <summary>The rjenkins hash of an object's name, which determines the object's PG.</summary>
 public static class ObjectHash
 {
     private const uint Golden = 0x9e3779b9;
     private const int Block = 12;
     private const char Separator = '\u001f';
 
-    /// <param name="space">The object's name space; empty for none.</param>
+    /// <param name="space">The object's namespace; empty for the default namespace.</param>
     public static uint Of(string space, string name) =>
         Of(System.Text.Encoding.UTF8.GetBytes(space.Length > 0 ? $"{space}{Separator}{name}" : name));
 
@@ -28,12 +28,12 @@ public static class ObjectHash
 
         a += Word(text);
         b += text.Length > 4 ? Word(text[4..]) : 0;
-        c += length + (text.Length > 8 ? Word(text[8..]) << 8 : 0); // The lowest byte is the length's.
+        c += length + (text.Length > 8 ? Word(text[8..]) << 8 : 0); // The lowest byte of c is reserved for the length.
         CrushHash.Mix(ref a, ref b, ref c);
         return c;
     }
 
-    // What is missing of four bytes counts as zero.
+    // Reads a little-endian 32-bit word. Missing bytes count as zero.
     private static uint Word(ReadOnlySpan<byte> text)
     {
         var word = 0u;

@@ -3,11 +3,11 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>More of an OSD's history.</summary>
+/// <summary>Ceph's <c>osd_xinfo_t</c>: an OSD's laggy history, features and other details that only daemons use.</summary>
 /// <param name="LaggyProbability">
-/// A fraction of 2^32. Ceph's daemons keep it as a number of 32 bits with a fraction, of which 24 count: see <see cref="Keep"/>.
+/// The probability in units of 2^-32. Ceph holds it in a float, so only 24 bits are significant; see <see cref="Keep"/>.
 /// </param>
-/// <param name="OldWeight">What it weighed before it was marked out by itself.</param>
+/// <param name="OldWeight">The reweight that the OSD had before it was marked out. It is restored when the OSD is marked in.</param>
 public sealed record OsdExtraInfo(
     UTime DownStamp,
     uint LaggyProbability,
@@ -27,7 +27,7 @@ public sealed record OsdExtraInfo(
 
     public static int MinimumSize => 6;
 
-    /// <summary>How often this OSD was only slow when it was marked down, from 0 to 1.</summary>
+    /// <summary>The probability, from 0 to 1, that this OSD is only slow when it appears to have failed.</summary>
     public float LaggyShare() => LaggyProbability / Whole;
 
     /// <inheritdoc cref="LaggyShare"/>
@@ -49,7 +49,7 @@ public sealed record OsdExtraInfo(
 
     public void Encode(WireWriter writer)
     {
-        // Monitors encode a map for require_osd_release, and its checksum depends on the version.
+        // Monitors encode a map with the features of require_osd_release, and the map's CRC depends on this version.
         var version = writer.Features.HasFlag(Features.ServerOctopus) ? Version : NautilusVersion;
         var scope = writer.BeginStruct(version, OldestReader);
         writer.Write(DownStamp);
@@ -67,8 +67,9 @@ public sealed record OsdExtraInfo(
     }
 
     /// <summary>
-    /// What an OSD writes again when it has read this fraction. Every daemon must write the same map, or its checksum is refused; maps that
-    /// hold another number are of monitors that did not know. What rounds up to the whole comes out as nothing.
+    /// Returns the value that an OSD encodes after it has decoded this one into a float. All daemons must encode the same bytes,
+    /// or the map's CRC does not match. Earlier monitors stored values that do not survive this round trip. A value that rounds
+    /// up to 2^32 becomes 0.
     /// </summary>
     private static uint Keep(uint fraction) => (float)fraction is var kept and < Whole ? (uint)kept : 0;
 }

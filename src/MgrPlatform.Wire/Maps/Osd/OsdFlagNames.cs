@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>Ceph's words for flags of OSD maps, of OSDs and of pools.</summary>
+/// <summary>Ceph's names for the flags of OSD maps, OSDs and pools.</summary>
 public static class OsdFlagNames
 {
-    // In the order in which Ceph joins them.
+    // In the order in which Ceph prints them.
     private static readonly (OsdMapFlags Flag, string Name)[] MapFlags =
     [
         (OsdMapFlags.NearFull, "nearfull"),
@@ -34,13 +34,13 @@ public static class OsdFlagNames
         (OsdMapFlags.NoAutoscale, "noautoscale"),
     ];
 
-    // By bit.
+    // Indexed by bit number.
     private static readonly string[] States =
     [
         "exists", "up", "autoout", "new", "full", "nearfull", "backfillfull", "destroyed", "noup", "nodown", "noin", "noout", "stop",
     ];
 
-    // By bit.
+    // Indexed by bit number.
     private static readonly string[] Pools =
     [
         "hashpspool", "full", "ec_overwrites", "incomplete_clones", "nodelete", "nopgchange", "nosizechange", "write_fadvise_dontneed",
@@ -48,7 +48,8 @@ public static class OsdFlagNames
         "crimson", "ec_optimizations", "split_reads", "supports_omap", "crimson_allow_pg_merge",
     ];
 
-    // Thousands of OSDs share a few states. The key has only known bits, which bounds the size.
+    // Cached, because thousands of OSDs share a few states. Unknown bits are masked out of the key, which bounds the cache's
+    // size.
     private static readonly ConcurrentDictionary<uint, IReadOnlyList<string>> NamesByState = [];
 
     public static IReadOnlyList<string> ToNames(this OsdMapFlags flags) =>

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What changed of what clients read.</summary>
+/// <summary>The part of an OSD map incremental that both clients and daemons decode.</summary>
 public sealed record OsdIncrementalClientPart : IWireType<OsdIncrementalClientPart>
 {
     public const byte PacificVersion = 8;
@@ -28,7 +28,7 @@ public sealed record OsdIncrementalClientPart : IWireType<OsdIncrementalClientPa
 
     public int NewFlags { get; init; } = Unchanged;
 
-    /// <summary>A whole map in place of changes; empty as a rule.</summary>
+    /// <summary>An encoded full map that replaces the current one. It is normally empty.</summary>
     public byte[] FullMap { get; init; } = [];
 
     public CrushMap? Crush { get; init; }
@@ -43,15 +43,15 @@ public sealed record OsdIncrementalClientPart : IWireType<OsdIncrementalClientPa
 
     public IReadOnlyDictionary<int, EntityAddressVector> NewUpClient { get; init; } = ReadOnlyDictionary<int, EntityAddressVector>.Empty;
 
-    /// <summary>Bits of <see cref="OsdState"/> to flip; none at all stands for up.</summary>
+    /// <summary>The <see cref="OsdState"/> bits to toggle for each OSD. The value 0 toggles <see cref="OsdState.Up"/>.</summary>
     public IReadOnlyDictionary<int, uint> NewState { get; init; } = ReadOnlyDictionary<int, uint>.Empty;
 
     public IReadOnlyDictionary<int, uint> NewWeight { get; init; } = ReadOnlyDictionary<int, uint>.Empty;
 
-    /// <summary>An empty list takes the entry away.</summary>
+    /// <summary>An empty list removes the PG's <c>pg_temp</c>.</summary>
     public IReadOnlyDictionary<PgId, int[]> NewPgTemp { get; init; } = ReadOnlyDictionary<PgId, int[]>.Empty;
 
-    /// <summary>-1 takes the entry away.</summary>
+    /// <summary>The value -1 removes the PG's <c>primary_temp</c>.</summary>
     public IReadOnlyDictionary<PgId, int> NewPrimaryTemp { get; init; } = ReadOnlyDictionary<PgId, int>.Empty;
 
     public IReadOnlyDictionary<int, uint> NewPrimaryAffinity { get; init; } = ReadOnlyDictionary<int, uint>.Empty;
@@ -74,7 +74,7 @@ public sealed record OsdIncrementalClientPart : IWireType<OsdIncrementalClientPa
 
     public IReadOnlyDictionary<long, SnapInterval[]> NewPurgedSnaps { get; init; } = ReadOnlyDictionary<long, SnapInterval[]>.Empty;
 
-    /// <summary>Zero for unchanged, as is the next.</summary>
+    /// <summary>Zero means unchanged, here and in <see cref="NewLastInChange"/>.</summary>
     public UTime NewLastUpChange { get; init; }
 
     public UTime NewLastInChange { get; init; }

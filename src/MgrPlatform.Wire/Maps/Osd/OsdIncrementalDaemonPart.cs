@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What changed of what only daemons read.</summary>
+/// <summary>The part of an OSD map incremental that only daemons use.</summary>
 public sealed record OsdIncrementalDaemonPart : IWireType<OsdIncrementalDaemonPart>
 {
     public const byte PacificVersion = 9;
@@ -43,10 +43,10 @@ public sealed record OsdIncrementalDaemonPart : IWireType<OsdIncrementalDaemonPa
     public IReadOnlyDictionary<int, EntityAddressVector> NewHeartbeatFrontUp { get; init; } =
         ReadOnlyDictionary<int, EntityAddressVector>.Empty;
 
-    /// <summary>The features with which the resulting map must be written for its checksum to be right.</summary>
+    /// <summary>The features with which the resulting full map must be encoded to match the incremental's full CRC.</summary>
     public Features EncodeFeatures { get; init; }
 
-    /// <summary>-1 for unchanged, as the next two.</summary>
+    /// <summary>The value -1 means unchanged, here and in the other two ratios.</summary>
     public float NewNearFullRatio { get; init; } = -1;
 
     public float NewFullRatio { get; init; } = -1;
@@ -57,7 +57,7 @@ public sealed record OsdIncrementalDaemonPart : IWireType<OsdIncrementalDaemonPa
 
     public Release NewRequireOsdRelease { get; init; } = UnchangedRelease;
 
-    /// <summary>Zero takes the entry away, as in the next.</summary>
+    /// <summary>Zero removes the entry, here and in <see cref="NewDeviceClassFlags"/>.</summary>
     public IReadOnlyDictionary<int, uint> NewCrushNodeFlags { get; init; } = ReadOnlyDictionary<int, uint>.Empty;
 
     public IReadOnlyDictionary<int, uint> NewDeviceClassFlags { get; init; } = ReadOnlyDictionary<int, uint>.Empty;
@@ -68,7 +68,7 @@ public sealed record OsdIncrementalDaemonPart : IWireType<OsdIncrementalDaemonPa
 
     public IReadOnlyList<EntityAddress> OldRangeBlocklist { get; init; } = [];
 
-    /// <summary>1 to allow it; there is no way back.</summary>
+    /// <summary>The value 1 sets <c>allow_crimson</c>, which no command can unset.</summary>
     public byte MutateAllowCrimson { get; init; }
 
     public static OsdIncrementalDaemonPart Decode(ref WireReader reader)

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>An OSD's history, in epochs.</summary>
+/// <summary>Ceph's <c>osd_info_t</c>: the epochs in which an OSD was last clean, up, down and lost.</summary>
 public readonly record struct OsdInfo(uint LastCleanBegin, uint LastCleanEnd, uint UpFrom, uint UpThru, uint DownAt, uint LostAt)
     : IWireType<OsdInfo>
 {

@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>The lists of a map that have one element for each OSD, copied so that they can be changed together.</summary>
+/// <summary>Mutable copies of an OSD map's per-OSD arrays, to which an incremental is applied.</summary>
 internal sealed class OsdLists
 {
-    // No cluster comes near it; a number beyond would only cost memory.
+    // Far above any real cluster. The limit prevents a corrupt max_osd from causing huge allocations.
     private const int MaxOsds = 1_000_000;
     private const uint FullAffinity = 0x10000;
 
@@ -52,7 +52,10 @@ internal sealed class OsdLists
 
     public Guid[] Uuids { get; }
 
-    /// <summary>The order matters: an OSD that is recreated in one epoch is cleared first and then filled.</summary>
+    /// <summary>
+    /// Applies the per-OSD changes. The order matters: an OSD that is recreated within one epoch is cleared first and then
+    /// filled.
+    /// </summary>
     public void Apply(OsdMapIncremental incremental)
     {
         foreach (var (osd, weight) in incremental.Client.NewWeight)
@@ -98,8 +101,8 @@ internal sealed class OsdLists
         Check(osd);
         if (PrimaryAffinity.Length == 0)
         {
-            // Ceph has the list from the first time that anything is set, be it what holds anyway:
-            // without it the map's checksum is another.
+            // Ceph allocates the array when any affinity is first set, even to the default. The array is encoded, so the CRC
+            // depends on it.
             PrimaryAffinity = Resize([], FullAffinity);
         }
 

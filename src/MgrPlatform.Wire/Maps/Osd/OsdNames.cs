@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>The keys that stand in a dump once for each OSD, encoded once for all.</summary>
+/// <summary>The JSON property names that a dump repeats for every OSD, encoded in advance.</summary>
 internal static class OsdNames
 {
     public static readonly JsonEncodedText Osd = JsonEncodedText.Encode("osd");

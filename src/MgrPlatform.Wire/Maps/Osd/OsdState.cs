@@ -1,6 +1,9 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What an OSD is. The same bits, set on a CRUSH node or a device class, hold for all OSDs there.</summary>
+/// <summary>
+/// The state bits of an OSD. Flags such as <see cref="NoOut"/> can also be set on a CRUSH node or a device class, and then apply
+/// to all its OSDs.
+/// </summary>
 [Flags]
 public enum OsdState : uint
 {

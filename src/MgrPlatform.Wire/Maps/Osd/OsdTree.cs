@@ -6,7 +6,8 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// The CRUSH tree with the state of each OSD: <c>osd tree</c> and the document <c>osd_map_tree</c>; without states, <c>osd crush tree</c>.
+/// Formats the CRUSH tree with the state of each OSD, for <c>osd tree</c> and the document <c>osd_map_tree</c>. With
+/// <see cref="IsCrushOnly"/>, it omits the states, for <c>osd crush tree</c>.
 /// </summary>
 /// <param name="states">Only OSDs in one of these states: up, down, in, out, destroyed. Empty for all OSDs.</param>
 /// <param name="from">Only the tree of this bucket; null for all trees.</param>
@@ -18,13 +19,15 @@ public sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? fr
 
     public bool IsCrushOnly { get; init; }
 
-    /// <summary>Includes the trees of device classes.</summary>
+    /// <summary>Whether to include the shadow trees of device classes.</summary>
     public bool HasShadows { get; init; }
 
     public static string StatusOf(OsdMap map, int osd) =>
         map.IsUp(osd) ? "up" : map.StateOf(osd).HasFlag(OsdState.Destroyed) ? "destroyed" : "down";
 
-    /// <summary>The members with which a node begins in the JSON of <c>osd tree</c>, <c>osd crush tree</c> and <c>osd df</c>.</summary>
+    /// <summary>
+    /// Writes the leading JSON properties of a node, which <c>osd tree</c>, <c>osd crush tree</c> and <c>osd df</c> share.
+    /// </summary>
     public static void WritePlace(Utf8JsonWriter json, OsdMap map, CrushTreeNode node)
     {
         var crush = CrushIndex.Of(map.Client.Crush);
@@ -109,7 +112,7 @@ public sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? fr
     {
         var tops = from is not null && _crush.Find(from) is { } id && _crush.BucketOf(id) is { } top ? [top] : _crush.Roots(HasShadows);
 
-        // With a filter, buckets without a wanted OSD are left out.
+        // With a state filter, buckets that contain no matching OSD are left out.
         return tops.SelectMany(_crush.Walk).Where(node => states.Count == 0 || _crush.DevicesBelow(node.Id).Any(IsWanted));
     }
 

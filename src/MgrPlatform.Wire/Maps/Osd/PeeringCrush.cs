@@ -2,8 +2,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>How many sites must take part before a group of a pool that spans sites may serve.</summary>
-/// <param name="MandatoryMember">A CRUSH id; 2147483647 for none.</param>
+/// <summary>
+/// A stretch pool's peering constraints: how many sites must be in a PG's acting set before the PG can become active.
+/// </summary>
+/// <param name="MandatoryMember">The CRUSH ID of a site that must be in the acting set; <c>int.MaxValue</c> for none.</param>
 public readonly record struct PeeringCrush(uint BucketCount, uint BucketTarget, uint BucketBarrier, int MandatoryMember)
     : IWireType<PeeringCrush>
 {

@@ -25,7 +25,7 @@ public sealed class PgCursor
     private int _upPrimary = -1;
     private int _actingPrimary = -1;
 
-    // Many readers need only the upmapped OSDs, so the up and acting sets of this PG are computed when they are first read.
+    // Many callers need only the upmapped OSDs, so the up and acting sets of this PG are computed when they are first read.
     private PgId? _unresolved;
 
     internal PgCursor(OsdMap map, PgPool pool, PoolCrushInput input, PoolCrushTable? table, CrushRuleRunner? runner = null)
@@ -40,7 +40,7 @@ public sealed class PgCursor
     /// <summary>The pool's <c>pg_num</c>.</summary>
     public uint Count => _pool.PgCount;
 
-    /// <summary>The OSDs that CRUSH chose, up or not.</summary>
+    /// <summary>The OSDs that CRUSH chose, whether they are up or not.</summary>
     public ReadOnlySpan<int> Crush => CollectionsMarshal.AsSpan(_crush);
 
     /// <summary><see cref="Crush"/> with the map's upmaps applied.</summary>
@@ -51,10 +51,10 @@ public sealed class PgCursor
 
     public ReadOnlySpan<int> Acting => CollectionsMarshal.AsSpan(Resolved()._temporary.Count > 0 ? _temporary : _up);
 
-    /// <summary>-1 for none.</summary>
+    /// <summary>The up primary, or -1 if there is none.</summary>
     public int UpPrimary => Resolved()._upPrimary;
 
-    /// <summary>-1 for none.</summary>
+    /// <summary>The acting primary, or -1 if there is none.</summary>
     public int ActingPrimary => Resolved()._actingPrimary;
 
     /// <exception cref="ArgumentOutOfRangeException">The pool has no such PG.</exception>
@@ -89,7 +89,8 @@ public sealed class PgCursor
         return this;
     }
 
-    // In a replicated pool the others move up. In an erasure-coded one, each position is a shard.
+    // Copies the OSDs that have the required state. A replicated pool closes the gaps. An erasure-coded pool fills them with
+    // NoOsd, because each position is a shard.
     private void Keep(ReadOnlySpan<int> osds, OsdState required, List<int> kept)
     {
         kept.Clear();
@@ -118,7 +119,7 @@ public sealed class PgCursor
         else if (IsAnyOut(upmap))
         {
             _upmapped.AddRange(Crush);
-            return; // It would keep data on an OSD that is to be emptied.
+            return; // An upmap to an out OSD is ignored, together with the PG's other upmaps.
         }
         else
         {

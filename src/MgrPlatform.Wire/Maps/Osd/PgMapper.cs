@@ -8,7 +8,7 @@ namespace MgrPlatform.Wire.Maps.Osd;
 /// The PG mapping of one OSD map, the same as in Ceph's daemons: CRUSH, then upmaps, primary affinity and temporary mappings. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A PG is mapped when it is asked for. Before reading most of a pool, call <see cref="Compute"/>. That changes no result, only the cost.
+/// PGs are mapped on demand. Call <see cref="Compute"/> before reading most of a pool; it is faster and gives the same results.
 /// </remarks>
 public sealed class PgMapper
 {
@@ -20,7 +20,8 @@ public sealed class PgMapper
     private long _computedPgs;
 
     /// <param name="previous">
-    /// The mapper of another epoch or of a draft. <see cref="Compute"/> then runs CRUSH only for the PGs that the difference can move.
+    /// The mapper of another epoch or of a draft map. <see cref="Compute"/> then runs CRUSH only for the PGs whose mapping can
+    /// differ.
     /// </param>
     /// <inheritdoc cref="CrushMapper(CrushMap)"/>
     public PgMapper(OsdMap map, PgMapper? previous = null)
@@ -37,7 +38,7 @@ public sealed class PgMapper
 
     public OsdMap OsdMap { get; }
 
-    /// <summary>For how many PGs <see cref="Compute"/> had to run CRUSH.</summary>
+    /// <summary>The number of PGs for which <see cref="Compute"/> had to run CRUSH.</summary>
     public long ComputedPgs => Interlocked.Read(ref _computedPgs);
 
     /// <summary>Runs CRUSH for a whole pool, on all cores, and keeps the results. Other threads can go on reading meanwhile.</summary>
@@ -53,7 +54,7 @@ public sealed class PgMapper
                 return;
             }
 
-            // PGs above pgp_num share the placement of one below it.
+            // A PG whose seed is pgp_num or higher shares the placement of a lower one, so it needs no row.
             var rows = checked((int)Math.Min(pool.PgCount, Math.Max(pool.PgpCount, 1)));
             var table = PoolCrushTable.Compute(InputOf(poolId, pool), rows, known?.Table);
             _tables = _tables.SetItem(poolId, new KnownTable(table, IsCurrent: true));
@@ -70,7 +71,7 @@ public sealed class PgMapper
         }
     }
 
-    /// <summary>A reader of one pool's mappings that allocates nothing per PG.</summary>
+    /// <summary>Returns a cursor over one pool's mappings, which allocates nothing per PG.</summary>
     /// <exception cref="KeyNotFoundException">The map has no such pool.</exception>
     public PgCursor OpenPool(long poolId)
     {
@@ -80,8 +81,8 @@ public sealed class PgMapper
     }
 
     /// <summary>
-    /// A reader that maps with other reweights, which the caller may change between reads. Reading one PG several times in a row is
-    /// cheap, because reweights do not affect the draws in the buckets.
+    /// Returns a cursor that maps with the given reweights, which the caller may change between reads. Reading one PG several
+    /// times in a row is cheap, because reweights do not affect the draws in the buckets.
     /// </summary>
     /// <exception cref="KeyNotFoundException">The map has no such pool.</exception>
     public PgCursor OpenPool(long poolId, IReadOnlyList<uint> reweights)
@@ -103,14 +104,19 @@ public sealed class PgMapper
     /// <summary>The mapping of a PG; <see cref="PgPlacement.None"/> if the map has no such PG.</summary>
     public PgPlacement Map(PgId pg) => Find(pg)?.ToPlacement() ?? PgPlacement.None;
 
-    /// <summary>The OSDs of a PG, up or not: by CRUSH alone, and with the map's upmaps. None if the map has no such PG.</summary>
+    /// <summary>
+    /// Returns a PG's OSDs, whether they are up or not, before and after upmaps. Both lists are empty if the map has no such PG.
+    /// </summary>
     public (IReadOnlyList<int> Crush, IReadOnlyList<int> Upmapped) MapRaw(PgId pg) =>
         Find(pg) is { } found ? (found.Crush.ToArray(), found.Upmapped.ToArray()) : ([], []);
 
-    /// <summary>The group of an object by the hash of its name.</summary>
+    /// <summary>Returns the PG of an object, given the hash of its name.</summary>
     public static PgId PgOf(long poolId, PgPool pool, uint nameHash) => new(poolId, StableModulo(nameHash, pool.PgCount));
 
-    /// <summary>The number of a group among <paramref name="count"/>: when the count grows, groups split and never mix.</summary>
+    /// <summary>
+    /// Ceph's <c>ceph_stable_mod</c>: maps a number to one of <paramref name="count"/> PGs. When the count grows, each new PG
+    /// takes objects from only one existing PG.
+    /// </summary>
     public static uint StableModulo(uint number, uint count)
     {
         if (count == 0)
@@ -143,6 +149,8 @@ public sealed class PgMapper
     }
 
     /// <summary>The newest CRUSH results that are known for a pool.</summary>
-    /// <param name="IsCurrent">Whether they are of this mapper's map. Otherwise they only serve to compute those.</param>
+    /// <param name="IsCurrent">
+    /// Whether the results belong to this mapper's map. Older results are only reused to compute the current ones.
+    /// </param>
     private sealed record KnownTable(PoolCrushTable Table, bool IsCurrent);
 }

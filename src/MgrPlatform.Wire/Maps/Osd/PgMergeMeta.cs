@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>The last time that two groups of a pool were made one.</summary>
+/// <summary>Describes a pool's most recent PG merge.</summary>
 public sealed record PgMergeMeta(
     PgId Source, uint ReadyEpoch, uint LastEpochStarted, uint LastEpochClean, EVersion SourceVersion, EVersion TargetVersion)
     : IWireType<PgMergeMeta>

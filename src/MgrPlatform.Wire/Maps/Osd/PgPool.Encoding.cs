@@ -11,7 +11,7 @@ public sealed partial record PgPool
         var scope = reader.BeginStruct(PacificVersion, TentacleVersion);
         var pool = DecodeHead(ref reader, Math.Min(scope.Version, TentacleVersion));
         pool = DecodeTargets(ref reader, pool);
-        reader.Skip(2 * sizeof(uint)); // Two dead numbers.
+        reader.Skip(2 * sizeof(uint)); // Two obsolete epoch fields.
         pool = pool with
         {
             LastForceOpResend = reader.ReadUInt32(),
@@ -69,7 +69,7 @@ public sealed partial record PgPool
             PgCount = reader.ReadUInt32(),
             PgpCount = reader.ReadUInt32(),
         };
-        reader.Skip(2 * sizeof(uint)); // Groups that were bound to an OSD, long gone.
+        reader.Skip(2 * sizeof(uint)); // The obsolete counts of localized PGs.
         pool = pool with
         {
             LastChange = reader.ReadUInt32(),
@@ -80,7 +80,7 @@ public sealed partial record PgPool
             Auid = reader.ReadUInt64(),
             Flags = (PoolFlags)reader.ReadUInt64(),
         };
-        reader.Skip(sizeof(uint)); // Dead: how crashes were replayed.
+        reader.Skip(sizeof(uint)); // The obsolete crash_replay_interval.
         return pool with
         {
             MinSize = reader.ReadByte(),

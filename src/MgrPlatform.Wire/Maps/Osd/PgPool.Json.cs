@@ -6,13 +6,14 @@ namespace MgrPlatform.Wire.Maps.Osd;
 
 public sealed partial record PgPool
 {
-    // A pool that claims more hit sets than any has is not listed to its end.
+    // Limits the length of grade_table, so that a corrupt hit_set_count cannot cause a huge dump.
     private const uint DumpedGrades = 10_000;
 
     /// <summary>
-    /// As an element of <c>pools</c> in <c>ceph osd dump</c>, but for <c>read_balance</c>, which Reef computes from the placement.
+    /// Writes the pool as an element of <c>pools</c> in <c>ceph osd dump</c>. It omits <c>read_balance</c>, which Reef computes
+    /// from the PG mappings.
     /// </summary>
-    /// <param name="label">What the id is called: <c>osd pool ls detail</c> has a word of its own.</param>
+    /// <param name="label">The property name of the pool's ID. <c>osd pool ls detail</c> uses <c>pool_id</c>.</param>
     public void Dump(Utf8JsonWriter json, long id, string name, Release release, string label = "pool")
     {
         json.WriteStartObject();

@@ -16,7 +16,10 @@ public sealed partial record PgPool : IWireType<PgPool>
 
     public static int MinimumSize => 6;
 
-    /// <summary>The version that it was read in. It is written in an older one to peers that lack Tentacle's features.</summary>
+    /// <summary>
+    /// The encoding version in which the pool was decoded. It is encoded in the same version, or in an older one for peers
+    /// without Tentacle's features.
+    /// </summary>
     public byte StructVersion { get; init; } = PacificVersion;
 
     public PoolType Type { get; init; } = PoolType.Replicated;
@@ -124,10 +127,10 @@ public sealed partial record PgPool : IWireType<PgPool>
 
     public PgMergeMeta LastPgMerge { get; init; } = PgMergeMeta.None;
 
-    /// <summary>Absent in a pool that does not span sites.</summary>
+    /// <summary>Null unless this is a stretch pool.</summary>
     public PeeringCrush? PeeringCrush { get; init; }
 
-    /// <summary>A set of shards that never lead, by bit.</summary>
+    /// <summary>A bit set of the shards that can never be the primary.</summary>
     public UInt128 NonPrimaryShards { get; init; }
 
     private byte VersionFor(Features features) =>

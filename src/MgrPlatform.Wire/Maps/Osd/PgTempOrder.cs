@@ -1,8 +1,8 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// The order of a <c>pg_temp</c>. Clients take its first OSD for the primary; so with <c>allow_ec_optimizations</c>, where not every shard
-/// can be one, those that can stand first.
+/// Converts between shard order and the stored order of a <c>pg_temp</c>. Clients treat its first OSD as the primary. With
+/// <c>allow_ec_optimizations</c>, not every shard can be the primary, so those that can are stored first.
 /// </summary>
 public static class PgTempOrder
 {

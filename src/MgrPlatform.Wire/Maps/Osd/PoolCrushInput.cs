@@ -8,7 +8,7 @@ internal sealed record PoolCrushInput(CompiledCrushMap Crush, IReadOnlyList<uint
 {
     public CrushRuleRunner CreateRunner(bool remembersDraws = false) => new(Crush, Rule, Size, Weights, PoolId, remembersDraws);
 
-    /// <summary>The number that CRUSH places, for a PG's seed modulo <c>pgp_num</c>.</summary>
+    /// <summary>Returns the input value for CRUSH (Ceph's <c>pps</c>), given a PG's seed modulo <c>pgp_num</c>.</summary>
     public uint InputOf(uint placementSeed) => HashesPool ? CrushHash.Of(placementSeed, (uint)PoolId) : placementSeed + (uint)PoolId;
 
     public bool EqualsExceptForWeights(PoolCrushInput other) =>

@@ -1,12 +1,12 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// What CRUSH gives for each placement seed of a pool, in flat arrays. Immutable. Upmaps, OSD states and temporary mappings are cheap and
-/// are applied on reading, so most epochs share the arrays of the epoch before.
+/// The CRUSH result for each placement seed of a pool, in immutable flat arrays. Upmaps, OSD states and temporary mappings are
+/// cheap and are applied on reading, so most epochs share the arrays of the previous epoch.
 /// </summary>
 internal sealed class PoolCrushTable
 {
-    // A few milliseconds of work. A pool of this size or less is mapped on the caller's thread.
+    // One batch takes a few milliseconds. A pool that fits into one batch is mapped on the caller's thread.
     private const int RowsPerBatch = 2048;
 
     private readonly PoolCrushInput _input;
@@ -15,12 +15,12 @@ internal sealed class PoolCrushTable
 
     private PoolCrushTable(PoolCrushInput input, int[] devices, Row[] rows) => (_input, _devices, _rows) = (input, devices, rows);
 
-    /// <summary>For how many rows CRUSH ran to make this table.</summary>
+    /// <summary>The number of rows for which CRUSH had to run, as opposed to rows that were reused.</summary>
     public int ComputedRows { get; private set; }
 
     public ReadOnlySpan<int> this[uint placementSeed] => _devices.AsSpan((int)placementSeed * _input.Size, _rows[placementSeed].Length);
 
-    /// <param name="earlier">The table of any other epoch. Its rows are kept where the difference cannot have changed them.</param>
+    /// <param name="earlier">The table of any other epoch. Rows that cannot have changed are copied from it.</param>
     public static PoolCrushTable Compute(PoolCrushInput input, int rows, PoolCrushTable? earlier)
     {
         earlier = earlier is not null && earlier._input.EqualsExceptForWeights(input) ? earlier : null;

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>A value of a pool's option: one of the three, as its kind says.</summary>
+/// <summary>The value of a pool option. The kind selects which of the other three fields is valid.</summary>
 public readonly record struct PoolOption(PoolOptionKind Kind, string? Text, long Integer, double Real) : IWireType<PoolOption>
 {
     public static int MinimumSize => 8;

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What a pool's option holds.</summary>
+/// <summary>The type of a pool option's value.</summary>
 public enum PoolOptionKind
 {
     Text = 0,

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>The settings of a pool that few pools have.</summary>
+/// <summary>Ceph's <c>pool_opts_t</c>: the optional settings of a pool, keyed by option number.</summary>
 public sealed record PoolOptions(IReadOnlyDictionary<int, PoolOption> Values) : IWireType<PoolOptions>
 {
     private const byte Version = 2;
@@ -13,7 +13,7 @@ public sealed record PoolOptions(IReadOnlyDictionary<int, PoolOption> Values) : 
 
     public static readonly PoolOptions None = new(ReadOnlyDictionary<int, PoolOption>.Empty);
 
-    // By number.
+    // Indexed by option number.
     private static readonly string[] Names =
     [
         "scrub_min_interval", "scrub_max_interval", "deep_scrub_interval", "recovery_priority", "recovery_op_priority", "scrub_priority",

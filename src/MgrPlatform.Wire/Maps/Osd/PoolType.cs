@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>How a pool protects its objects. A CRUSH rule that is not an MSR rule has the same number as its type.</summary>
+/// <summary>How a pool protects its objects. A CRUSH rule's type uses the same numbers, except in MSR rules.</summary>
 public enum PoolType : byte
 {
     Replicated = 1,

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>Sets of snapshot ids as sorted runs that do not touch.</summary>
+/// <summary>Operations on sets of snapshot IDs. A set is a sorted list of intervals that neither overlap nor touch.</summary>
 public static class SnapIntervals
 {
     public static bool Contains(IReadOnlyList<SnapInterval> set, ulong id) =>
@@ -83,7 +83,8 @@ public static class SnapIntervals
         return [.. common];
     }
 
-    /// <summary>The id after the last one of a run.</summary>
+    /// <summary>Returns the exclusive end of an interval.</summary>
     public static ulong EndOf(SnapInterval interval) =>
-        interval.Length > ulong.MaxValue - interval.Start ? ulong.MaxValue : interval.Start + interval.Length; // A peer may say anything.
+        // Saturate, because the interval may come from an untrusted peer.
+        interval.Length > ulong.MaxValue - interval.Start ? ulong.MaxValue : interval.Start + interval.Length;
 }

@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>Whether the cluster spans two sites, and how it fares.</summary>
-/// <param name="Degraded">How many sites are missing.</param>
+/// <summary>The cluster's stretch mode: whether it is enabled, and whether it is degraded or recovering.</summary>
+/// <param name="Degraded">Nonzero while the cluster is in degraded stretch mode.</param>
 /// <param name="Bucket">The CRUSH type of a site.</param>
 public readonly record struct StretchMode(bool Enabled, uint BucketCount, uint Degraded, uint Recovering, int Bucket)
     : IWireType<StretchMode>

@@ -2,8 +2,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What an incremental changes of the stretch mode. Known from sources only, its order included.</summary>
-/// <param name="Changed">Whether the rest counts.</param>
+/// <summary>
+/// The stretch mode fields of an incremental. Their layout and order come from Ceph's source, and have not been checked against
+/// captured data.
+/// </summary>
+/// <param name="Changed">Whether the incremental changes the stretch mode. If not, the other fields are ignored.</param>
 public readonly record struct StretchModeChange(
     bool Changed, uint BucketCount, uint Degraded, uint Recovering, int Bucket, bool Enabled) : IWireType<StretchModeChange>
 {

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>Ceph's words for the settings of a cache tier.</summary>
+/// <summary>Ceph's names for the cache modes and hit set types.</summary>
 public static class TierNames
 {
     public static string ToName(this CacheMode mode) => Enum.IsDefined(mode) ? mode.ToString().ToLowerInvariant() : "unknown";

@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// Checks the upmaps of a map. Nothing else verifies that a PG's copies are still apart when a disk moves to another host or a pool gets
-/// another rule. Each thread needs its own instance.
+/// Validates the upmaps of a map. No other check ensures that a PG's replicas stay in separate failure domains after a disk moves
+/// to another host or a pool changes its rule. Each thread needs its own instance.
 /// </summary>
 public sealed class UpmapCheck(PgMapper mapper)
 {
@@ -98,7 +98,7 @@ public sealed class UpmapCheck(PgMapper mapper)
         return null;
     }
 
-    /// <summary>A PG's pairs without those that no longer have an effect; null when all of them have one.</summary>
+    /// <summary>Returns a PG's <c>pg_upmap_items</c> without the pairs that have no effect, or null if there is no such pair.</summary>
     private (int From, int To)[]? FindUseful(PgId pg, ReadOnlySpan<int> chosen)
     {
         if (!_map.Client.PgUpmapItems.TryGetValue(pg, out var items))
@@ -119,7 +119,7 @@ public sealed class UpmapCheck(PgMapper mapper)
         return useful?.ToArray();
     }
 
-    /// <summary>Whether a PG is the source or the target of a pending merge, which must be on the same OSDs.</summary>
+    /// <summary>Whether a PG is the source or the target of a pending merge. Both must stay on the same OSDs.</summary>
     public static bool IsMerging(PgPool pool, uint seed)
     {
         if (pool.PgCountPending == 0 || pool.PgCountPending >= pool.PgCount)

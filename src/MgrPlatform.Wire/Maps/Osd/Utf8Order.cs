@@ -1,8 +1,8 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// The order of names in Ceph's maps: that of their UTF-8 bytes. <see cref="StringComparer.Ordinal"/> differs for characters above U+FFFF,
-/// and another order gives an OSD map another CRC.
+/// Orders names as Ceph's maps do, by their UTF-8 bytes. <see cref="StringComparer.Ordinal"/> differs for characters above
+/// U+FFFF, and a different order would change the CRC of an OSD map.
 /// </summary>
 public sealed class Utf8Order : IComparer<string>
 {

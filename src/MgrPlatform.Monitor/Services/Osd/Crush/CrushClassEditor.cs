@@ -3,7 +3,9 @@ using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
-/// <summary>Device classes, and for each of them the shadow of every tree that holds only its devices.</summary>
+/// <summary>
+/// Edits device classes and their shadow trees. A shadow tree is a copy of a tree with only the devices of one class.
+/// </summary>
 internal sealed class CrushClassEditor(
     CrushEditor tree, CrushMap map, List<EditedBucket?> buckets, SortedDictionary<int, string> itemNames)
 {
@@ -11,7 +13,10 @@ internal sealed class CrushClassEditor(
     private readonly SortedDictionary<int, string> _classNames = CrushEditor.Sorted(map.ClassNames);
     private SortedDictionary<int, OrderedDictionary<int, int>> _classBuckets = CrushEditor.Sorted(map.ClassBuckets);
 
-    /// <summary>Devices have changed their class since the shadows were built. One command can change thousands.</summary>
+    /// <summary>
+    /// Whether a device's class has changed since the shadow trees were built. The rebuild is deferred, because one command can
+    /// change thousands of devices.
+    /// </summary>
     public bool AreShadowsStale { get; private set; }
 
     public CrushMap Into(CrushMap built) =>
@@ -21,10 +26,12 @@ internal sealed class CrushClassEditor(
 
     public void Forget(int item) => _itemClasses.Remove(item);
 
-    /// <summary>Null for a device without one.</summary>
+    /// <summary>Returns a device's class, or null if it has none.</summary>
     public string? ClassOf(int device) => _itemClasses.TryGetValue(device, out var id) ? _classNames.GetValueOrDefault(id) : null;
 
-    /// <summary>Gives a device a class that it does not have; false when it is its class already.</summary>
+    /// <summary>
+    /// Sets a device's class. Returns false if the device already has this class, and throws EBUSY if it has another.
+    /// </summary>
     public bool SetClass(int device, string name, string className)
     {
         if (ClassOf(device) is { } old)
@@ -43,7 +50,7 @@ internal sealed class CrushClassEditor(
         return true;
     }
 
-    /// <summary>False when it had none.</summary>
+    /// <summary>Removes a device's class. Returns false if it had none.</summary>
     public bool RemoveClass(int device)
     {
         if (!_itemClasses.Remove(device))
@@ -64,7 +71,7 @@ internal sealed class CrushClassEditor(
         }
     }
 
-    /// <summary>Its devices are left without a class.</summary>
+    /// <summary>Deletes a class. Its devices are left without a class.</summary>
     public void Delete(int classId)
     {
         _itemClasses.Where(pair => pair.Key >= 0 && pair.Value == classId).ToList().ForEach(pair => Forget(pair.Key));
@@ -75,14 +82,14 @@ internal sealed class CrushClassEditor(
         }
     }
 
-    /// <summary>Whether a rule begins at this bucket, for any class.</summary>
+    /// <summary>Whether a rule has a <c>take</c> step for one of this bucket's shadow buckets.</summary>
     public bool IsTaken(int bucketId) => _classBuckets.GetValueOrDefault(bucketId)?.Values.Any(tree.Rules.IsTaken) == true;
 
-    /// <summary>A bucket's shadow for a class; null when there is none.</summary>
+    /// <summary>Returns the ID of a bucket's shadow bucket for a class, or null if there is none.</summary>
     public int? ShadowOf(int bucketId, int classId) =>
         _classBuckets.TryGetValue(bucketId, out var shadows) && shadows.TryGetValue(classId, out var shadow) ? shadow : null;
 
-    // Shadows keep their ids, for rules name them.
+    // Shadow buckets keep their IDs, because rules refer to them.
     public void RebuildShadows()
     {
         AreShadowsStale = false;
@@ -206,7 +213,7 @@ internal sealed class CrushClassEditor(
         }
     }
 
-    /// <summary>Buckets that no other holds, shadows left out, in the order of their ids.</summary>
+    /// <summary>Returns the buckets that have no parent, except shadow buckets, ordered by ID.</summary>
     private List<int> Roots()
     {
         var held = buckets.OfType<EditedBucket>().SelectMany(static bucket => bucket.Items).ToHashSet();

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Maps.Crush;
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
 /// <summary>
-/// Changes a CRUSH map as Ceph's monitors do: the same commands give the same map, ids of new buckets included. What an operator may not do
-/// throws <see cref="CommandException"/>; the editor is thrown away then.
+/// Edits a CRUSH map as ceph-mon does: the same commands produce the same map, including the IDs of new buckets. An invalid edit
+/// throws <see cref="CommandException"/> and may leave the editor half changed, so the caller must then discard it.
 /// </summary>
 internal sealed class CrushEditor
 {
@@ -32,7 +32,7 @@ internal sealed class CrushEditor
 
     public CrushClassEditor Classes { get; }
 
-    /// <summary>The changed map.</summary>
+    /// <summary>Returns the edited map.</summary>
     /// <param name="updatesWeightSets">Ceph's osd_crush_update_weight_set.</param>
     public CrushMap Build(bool updatesWeightSets = true)
     {
@@ -47,7 +47,7 @@ internal sealed class CrushEditor
 
     public bool Exists(string name) => FindItem(name) is not null;
 
-    /// <summary>A device's or bucket's id; null for an unknown name.</summary>
+    /// <summary>Returns the ID of a device or bucket, or null if the name is unknown.</summary>
     public int? FindItem(string name)
     {
         foreach (var (id, known) in _itemNames)
@@ -74,7 +74,7 @@ internal sealed class CrushEditor
         return null;
     }
 
-    /// <summary>A 16.16 weight.</summary>
+    /// <summary>Converts a weight to CRUSH's 16.16 fixed-point format.</summary>
     public static uint ToWeight(double weight) => weight switch
     {
         < 0 => throw new CommandException(Errno.Invalid, "a weight cannot be negative"),
@@ -82,7 +82,7 @@ internal sealed class CrushEditor
         _ => (uint)(int)((float)weight * UnitWeight),
     };
 
-    /// <summary>Puts an empty bucket into the map, under nothing.</summary>
+    /// <summary>Adds an empty bucket without a parent, and returns its ID.</summary>
     public int AddBucket(string name, int type)
     {
         RequireName(name);
@@ -99,8 +99,8 @@ internal sealed class CrushEditor
     }
 
     /// <summary>
-    /// Sees to it that an item is where <paramref name="location"/> (type to name) says, with the buckets on the way. An item that was
-    /// elsewhere moves and keeps its weight. False when it was there already.
+    /// Ensures that an item is at <paramref name="location"/> (bucket names by type), and creates the missing buckets. An item
+    /// that is elsewhere is moved and keeps its weight. Returns false if the item was already there.
     /// </summary>
     public bool CreateOrMove(int item, uint weight, string name, IReadOnlyDictionary<string, string> location)
     {
@@ -119,7 +119,9 @@ internal sealed class CrushEditor
         return true;
     }
 
-    /// <summary>As <see cref="CreateOrMove"/>, and gives it this weight wherever it was. False when nothing changed.</summary>
+    /// <summary>
+    /// Like <see cref="CreateOrMove"/>, but also sets the weight of an existing item. Returns false if nothing changed.
+    /// </summary>
     public bool Update(int item, uint weight, string name, IReadOnlyDictionary<string, string> location)
     {
         if (IsAt(item, location))
@@ -141,7 +143,7 @@ internal sealed class CrushEditor
         return true;
     }
 
-    /// <summary>Moves a bucket with all that is in it.</summary>
+    /// <summary>Moves a device, or a bucket with its subtree, to a location.</summary>
     public void Move(string name, IReadOnlyDictionary<string, string> location)
     {
         var id = FindItem(name) ?? throw new CommandException(Errno.NotFound, $"item {name} does not exist");
@@ -150,14 +152,14 @@ internal sealed class CrushEditor
         Insert(id, weight, name, location);
     }
 
-    /// <summary>Puts a bucket at one more place.</summary>
+    /// <summary>Adds an item at a location, and keeps its existing links.</summary>
     public void Link(string name, IReadOnlyDictionary<string, string> location)
     {
         var id = FindItem(name) ?? throw new CommandException(Errno.NotFound, $"item {name} does not exist");
         Insert(id, id < 0 ? BucketOf(id)!.Weight : WeightOf(id) ?? 0, name, location);
     }
 
-    /// <summary>Takes an item out of the map. A bucket must be empty.</summary>
+    /// <summary>Removes an item from the map. A bucket must be empty.</summary>
     public void Remove(int item)
     {
         if (BucketOf(item) is { Items.Count: > 0 })
@@ -176,7 +178,7 @@ internal sealed class CrushEditor
         Classes.RebuildShadows();
     }
 
-    /// <summary>Takes an item out of the buckets that hold it; it stays in the map.</summary>
+    /// <summary>Removes an item from all its parent buckets. The item stays in the map.</summary>
     public void Unlink(int item)
     {
         foreach (var bucket in Holders(item).ToList())
@@ -187,8 +189,8 @@ internal sealed class CrushEditor
         }
     }
 
-    /// <summary>Takes an item out of one ancestor, or out of all; it stays in the map.</summary>
-    /// <returns>False when it was not there.</returns>
+    /// <summary>Unlinks an item from its parents at or below an ancestor, or from all parents. The item stays in the map.</summary>
+    /// <returns>False if the item had no such parent.</returns>
     public bool Detach(int item, int? ancestor)
     {
         var holders = Holders(item).Where(bucket => ancestor is not { } above || IsBelow(bucket.Id, above)).ToList();
@@ -203,7 +205,7 @@ internal sealed class CrushEditor
         return holders.Count > 0;
     }
 
-    /// <summary>Gives an item this weight wherever it is.</summary>
+    /// <summary>Sets an item's weight in all its parent buckets.</summary>
     public void Reweight(int item, uint weight)
     {
         _weighed.Add(item);
@@ -215,7 +217,7 @@ internal sealed class CrushEditor
         Classes.RebuildShadows();
     }
 
-    /// <summary>Gives all devices below a bucket this weight.</summary>
+    /// <summary>Sets the weight of every device below a bucket.</summary>
     public void ReweightSubtree(int bucketId, uint weight)
     {
         var devices = DevicesBelow(bucketId).ToHashSet();
@@ -246,7 +248,10 @@ internal sealed class CrushEditor
         Classes.RebuildShadows();
     }
 
-    /// <summary>Each takes the other's place and number, by which data is placed: none moves between other buckets.</summary>
+    /// <summary>
+    /// Swaps the contents and names of two buckets. The IDs stay at their positions in the tree. CRUSH hashes those IDs, so the
+    /// swap itself moves no data between other buckets.
+    /// </summary>
     public void Swap(int first, int second)
     {
         if (BucketOf(first) is not { IsFixed: false } one || BucketOf(second) is not { IsFixed: false } other
@@ -263,14 +268,14 @@ internal sealed class CrushEditor
         Classes.RebuildShadows();
     }
 
-    /// <summary>For a map that was edited by hand.</summary>
+    /// <summary>Recomputes each bucket's weight from its items, which may be necessary after a map was edited by hand.</summary>
     public void SumAll()
     {
         _buckets.OfType<EditedBucket>().ToList().ForEach(Propagate);
         Classes.RebuildShadows();
     }
 
-    /// <summary>Devices at or below an item, each once.</summary>
+    /// <summary>Returns the distinct devices at or below an item.</summary>
     public IReadOnlyList<int> DevicesBelow(int item)
     {
         if (item >= 0)
@@ -281,7 +286,7 @@ internal sealed class CrushEditor
         return [.. (BucketOf(item)?.Items ?? []).SelectMany(DevicesBelow).Distinct()];
     }
 
-    // Others would be taken for a class's shadow (host~ssd), or not be read again by crushtool.
+    // A name with other characters could be mistaken for a shadow bucket (host~ssd), or crushtool could not compile it.
     private static void RequireName(string name)
     {
         if (name.Length == 0 || name.Any(static letter => !char.IsAsciiLetterOrDigit(letter) && letter is not ('-' or '_' or '.')))
@@ -366,7 +371,7 @@ internal sealed class CrushEditor
         Propagate(bucket);
     }
 
-    // A bucket's weight is its weight in whatever holds it.
+    // A parent lists each child bucket with that bucket's total weight, so a change must be carried up to the roots.
     private void Propagate(EditedBucket bucket)
     {
         foreach (var holder in Holders(bucket.Id).ToList())
@@ -375,7 +380,7 @@ internal sealed class CrushEditor
         }
     }
 
-    /// <summary>Whether the nearest bucket that a location names holds the item.</summary>
+    /// <summary>Whether the item is a direct child of the bucket with the lowest type in the location.</summary>
     public bool IsAt(int item, IReadOnlyDictionary<string, string> location)
     {
         foreach (var (type, typeName) in _map.TypeNames)
@@ -406,7 +411,7 @@ internal sealed class CrushEditor
         var slot = -1 - bucket.Id;
         while (slot >= _buckets.Count)
         {
-            // The slots grow as in Ceph, so that the map is the same to the byte.
+            // Grow the bucket array as Ceph does, because its length is part of the encoded map.
             _buckets.AddRange(Enumerable.Repeat<EditedBucket?>(null, Math.Max(FirstBuckets - _buckets.Count, _buckets.Count)));
         }
 

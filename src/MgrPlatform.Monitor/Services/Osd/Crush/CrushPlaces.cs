@@ -2,16 +2,16 @@ using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
-/// <summary>Where items lie in the trees of a CRUSH map; the shadows of device classes are left out.</summary>
+/// <summary>Looks up items and their locations in a CRUSH map. Parents and ancestors never include shadow buckets.</summary>
 internal static class CrushPlaces
 {
-    /// <summary>The bucket that holds an item; null for a root, and for what is nowhere.</summary>
+    /// <summary>Returns an item's parent bucket, or null for a root or an unlinked item.</summary>
     public static CrushBucket? ParentOf(this CrushMap map, int item) => CrushIndex.Of(map).ParentOf(item);
 
-    /// <summary>The buckets above an item, the nearest first.</summary>
+    /// <summary>Returns an item's ancestors, starting with its parent.</summary>
     public static IEnumerable<CrushBucket> AncestorsOf(this CrushMap map, int item) => CrushIndex.Of(map).AncestorsOf(item);
 
-    /// <summary>Type names and names of the buckets above an item, in the order of the types' names.</summary>
+    /// <summary>Returns the names of an item's ancestors by type name, sorted by type name.</summary>
     public static SortedDictionary<string, string> LocationOf(this CrushMap map, int item)
     {
         var location = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -23,7 +23,7 @@ internal static class CrushPlaces
         return location;
     }
 
-    /// <summary>Whether the nearest bucket that a location (type to name) names holds the item.</summary>
+    /// <summary>Whether the item is a direct child of the bucket with the lowest type in the location (bucket names by type).</summary>
     public static bool IsAt(this CrushMap map, int item, IReadOnlyDictionary<string, string> location)
     {
         foreach (var (type, typeName) in map.TypeNames)
@@ -39,7 +39,7 @@ internal static class CrushPlaces
         return false;
     }
 
-    /// <summary>The devices below an item, each once.</summary>
+    /// <summary>Returns the distinct devices below an item.</summary>
     public static IReadOnlyList<int> DevicesBelow(this CrushMap map, int item) => [.. CrushIndex.Of(map).DevicesBelow(item)];
 
     public static int? FindItem(this CrushMap map, string name) => Find(map.ItemNames, name);
@@ -50,7 +50,7 @@ internal static class CrushPlaces
 
     public static int? FindClass(this CrushMap map, string name) => Find(map.ClassNames, name);
 
-    /// <summary>Null for a device without one.</summary>
+    /// <summary>Returns a device's class, or null if it has none.</summary>
     public static string? ClassOf(this CrushMap map, int device) =>
         map.ItemClasses.TryGetValue(device, out var id) ? map.ClassNames.GetValueOrDefault(id) : null;
 

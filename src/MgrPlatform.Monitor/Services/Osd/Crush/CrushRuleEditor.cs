@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
-/// <summary>Rules by which data is placed.</summary>
+/// <summary>Edits the rules of a CRUSH map.</summary>
 internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
 {
     private const byte MinPoolSize = 1;
@@ -18,7 +18,7 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
     private readonly List<CrushRule?> _rules = [.. map.Rules];
     private readonly SortedDictionary<int, string> _ruleNames = CrushEditor.Sorted(map.RuleNames);
 
-    /// <summary>Null for an unknown name.</summary>
+    /// <summary>Returns a rule's ID, or null if the name is unknown.</summary>
     public int? FindRule(string name)
     {
         foreach (var (id, known) in _ruleNames)
@@ -32,10 +32,14 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
         return null;
     }
 
-    /// <summary>A rule that spreads over the buckets of one type below a root. The first free id is its.</summary>
-    /// <param name="className">Only devices of this class; null for all.</param>
-    /// <param name="independent">For erasure-coded pools, where each place means something.</param>
-    /// <param name="size">Of the pools, for an erasure-coded rule; 0 when unknown.</param>
+    /// <summary>
+    /// Adds a rule that spreads a PG across the failure domains below a root. Returns its ID, which is the lowest free one.
+    /// </summary>
+    /// <param name="className">Restricts the rule to devices of this class; null for all devices.</param>
+    /// <param name="independent">
+    /// Uses <c>indep</c> instead of <c>firstn</c>, as erasure-coded pools need: each position is a shard.
+    /// </param>
+    /// <param name="size">The pool size, which becomes an erasure rule's <c>max_size</c>; 0 if unknown.</param>
     public int AddSimpleRule(
         string name, string root, string failureDomain, string? className, bool independent, PoolType type, int size = 0)
     {
@@ -86,7 +90,7 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
 
     public CrushMap Into(CrushMap built) => built with { Rules = [.. _rules], RuleNames = _ruleNames };
 
-    /// <summary>Whether a rule starts there.</summary>
+    /// <summary>Whether a rule has a <c>take</c> step for this bucket.</summary>
     public bool IsTaken(int bucketId) =>
         _rules.Any(rule => rule is not null && rule.Steps.Any(step => step.Operation == CrushOperation.Take && step.First == bucketId));
 

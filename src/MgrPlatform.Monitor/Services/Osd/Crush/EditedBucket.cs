@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
-/// <summary>A bucket while it is changed. Only straw2 buckets can be; others, from old clusters, stay as they are.</summary>
+/// <summary>A mutable copy of a bucket. Only straw2 buckets can be edited; the legacy kinds are passed through unchanged.</summary>
 internal sealed class EditedBucket
 {
     private readonly CrushBucket? _untouched;
@@ -38,7 +38,7 @@ internal sealed class EditedBucket
     public static uint Total(IEnumerable<uint> weights) =>
         weights.Sum(static weight => (long)weight) is var sum and <= uint.MaxValue ? (uint)sum : throw TooHeavy();
 
-    /// <summary>For weights that would come out as others: data would go where nobody meant it to.</summary>
+    /// <summary>The error for a weight that would overflow the 16.16 format, and so place data by a different weight.</summary>
     public static CommandException TooHeavy() => new(
         75, "(75) Value too large for defined data type: a device's weight must be below 32768, and a bucket's below 65536. "
             + "The weight of a device is its size in TiB");

@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Maps.Crush;
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
 /// <summary>
-/// Other weights than the tree's, for one pool or for all: Ceph's choose args. Only devices' weights are chosen; a bucket's is the sum of
-/// its items, so the sets are rebuilt from those whenever the tree changes.
+/// Edits weight sets (Ceph's <c>choose_args</c>), which override the tree's weights for one pool or for all pools. Only the
+/// weights of devices can be set. A bucket's weight is the sum of its items, so the sets are rebuilt whenever the tree changes.
 /// </summary>
 internal static class WeightSets
 {
@@ -18,9 +18,12 @@ internal static class WeightSets
     public static CrushMap Reweight(CrushMap map, long set, int device, uint[] weights) =>
         With(map, set, Carry(map, map, set, (item, kept) => item == device ? weights : kept));
 
-    /// <summary>A device takes its weights along when it moves.</summary>
-    /// <param name="weighed">Devices that were given a weight in the tree.</param>
-    /// <param name="followsTree">These get it in the sets too; else they keep theirs, and a new one begins with none.</param>
+    /// <summary>Rebuilds the weight sets after the tree has changed. A device that has moved keeps its weights.</summary>
+    /// <param name="weighed">The devices whose weight in the tree was set by this change.</param>
+    /// <param name="followsTree">
+    /// If true, reweighted and new devices get their tree weight in every set. If false, reweighted devices keep their weights in
+    /// the sets, and new devices start at 0.
+    /// </param>
     public static CrushMap Follow(CrushMap before, CrushMap after, IReadOnlySet<int> weighed, bool followsTree) =>
         before.ChooseArgs.Keys.Aggregate(after, (map, set) => With(map, set, Carry(before, after, set, (item, kept) =>
             followsTree ? (weighed.Contains(item) ? null : kept) : kept ?? (before.ParentOf(item) is null ? [0] : null))));
@@ -33,7 +36,7 @@ internal static class WeightSets
             choose(item, In(before.BucketOf(bucket), item) ?? In(before.ParentOf(item), item)));
         return [.. summed.Select(arg => arg with { Ids = IdsOf(-1 - (int)arg.BucketIndex) })];
 
-        // Numbers by which items are drawn in the place of their own; only crushtool sets them.
+        // Preserves the substitute IDs that CRUSH hashes instead of the items' own IDs. Only crushtool sets them.
         int[] IdsOf(int bucket)
         {
             var known = (before.BucketOf(bucket)?.Items ?? []).Zip(args.GetValueOrDefault(bucket)?.Ids ?? []).ToList();

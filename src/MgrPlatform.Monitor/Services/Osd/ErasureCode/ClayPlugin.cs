@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
-/// <summary><c>clay</c>: chunks of many small ones, over another plugin's code, so that less is read to restore one.</summary>
+/// <summary>
+/// The <c>clay</c> plugin. It splits the chunks of another plugin's code into sub-chunks, so that recovery reads less data.
+/// </summary>
 internal sealed class ClayPlugin : ErasureCodePlugin
 {
     private const int MaxNodes = 254;
@@ -22,7 +24,7 @@ internal sealed class ClayPlugin : ErasureCodePlugin
             throw ErasureCodeParameters.Refused($"d={d} must be from k={k} to k+m-1={k + m - 1}");
         }
 
-        // The nodes stand in rows of q; those that are missing in the last are thought of as full of zeroes.
+        // Clay arranges the chunks in rows of q, and pads the last row with virtual chunks of zeros.
         var q = d - k + 1;
         var missing = (q - ((k + m) % q)) % q;
         if (k + m + missing > MaxNodes)
@@ -40,7 +42,7 @@ internal sealed class ClayPlugin : ErasureCodePlugin
         return ErasureCode.Of(k, m, alignment);
     }
 
-    /// <summary>The code below, by its own plugin's rules.</summary>
+    /// <summary>Validates the inner code (<c>scalar_mds</c>) by the rules of its own plugin.</summary>
     private static ErasureCode Inner(ErasureCodeParameters parameters, int k, int m)
     {
         var plugin = parameters.Find("scalar_mds") ?? "jerasure";
@@ -67,7 +69,7 @@ internal sealed class ClayPlugin : ErasureCodePlugin
         };
         if (plugin == "shec")
         {
-            // Its parities cover all chunks only when there are as many as it is told here: with more, clay restores other data.
+            // Clay passes c=2 to shec. With m above 2, each parity then covers only some chunks, and clay recovers wrong data.
             inner["c"] = m == 2 ? "2" : throw ErasureCodeParameters.Refused($"m={m} must be 2 for plugin=clay with scalar_mds=shec");
         }
 

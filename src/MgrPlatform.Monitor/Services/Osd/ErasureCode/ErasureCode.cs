@@ -2,31 +2,31 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
-/// <summary>What OSDs make of an object in an erasure-coded pool, as far as the pool must agree with it.</summary>
-/// <param name="Alignment">A chunk is a multiple of so many bytes.</param>
+/// <summary>The layout of an erasure code, as far as a pool's size, stripe width and CRUSH rule must match it.</summary>
+/// <param name="Alignment">The size of a chunk must be a multiple of this many bytes.</param>
 internal sealed record ErasureCode(int DataChunks, int CodingChunks, long Alignment)
 {
-    /// <summary>OSDs number the chunks of a group with a signed byte.</summary>
+    /// <summary>The limit exists because OSDs store a shard's ID in a signed byte.</summary>
     public const int MaxChunks = 127;
 
-    /// <summary><c>osd_max_object_size</c>: no object could hold a longer stripe.</summary>
+    /// <summary>The default <c>osd_max_object_size</c>. A longer stripe would not fit into any object.</summary>
     public const long MaxStripeSize = 128 << 20;
 
     public int Chunks => DataChunks + CodingChunks;
 
-    /// <summary>OSDs abort when they are to cut a stripe into smaller chunks than this.</summary>
+    /// <summary>OSDs abort if they have to split a stripe into smaller chunks than this.</summary>
     public long MinChunkSize { get; init; } = 1;
 
-    /// <summary>Over which buckets a rule spreads the chunks; null for one place in each failure domain.</summary>
+    /// <summary>The <c>choose</c> steps of the code's CRUSH rule; null for one shard per failure domain.</summary>
     public IReadOnlyList<PlacementStep>? Placement { get; init; }
 
-    /// <summary>From how many chunks on a group serves clients: one more than it needs, where there are two to lose.</summary>
+    /// <summary>The pool's default <c>min_size</c>: k+1, or k if there is only one coding chunk.</summary>
     public int MinSize => DataChunks + Math.Min(1, CodingChunks - 1);
 
-    /// <summary>The bytes in a chunk for which <paramref name="stripeUnit"/> bytes are wished.</summary>
+    /// <summary>Returns the chunk size in bytes: <paramref name="stripeUnit"/>, rounded up to the alignment.</summary>
     public long ChunkSize(long stripeUnit) => (stripeUnit + Alignment - 1) / Alignment * Alignment;
 
-    /// <summary>Refuses what an OSD could not number, and what a group could not tell apart.</summary>
+    /// <summary>Creates a code. Throws EINVAL if it has more than <see cref="MaxChunks"/> chunks or an impossible alignment.</summary>
     public static ErasureCode Of(int dataChunks, int codingChunks, long alignment) =>
         dataChunks + codingChunks > MaxChunks
             ? throw new CommandException(
@@ -37,6 +37,6 @@ internal sealed record ErasureCode(int DataChunks, int CodingChunks, long Alignm
                 : new ErasureCode(dataChunks, codingChunks, alignment);
 }
 
-/// <summary>A step of a rule for erasure-coded pools: so many buckets of a type, or one device in each.</summary>
-/// <param name="Count">0 for as many as the pool has places.</param>
+/// <summary>A <c>choose</c> or <c>chooseleaf</c> step in the CRUSH rule of an erasure-coded pool.</summary>
+/// <param name="Count">The number of buckets to choose; 0 means the pool's size.</param>
 internal sealed record PlacementStep(bool ToLeaf, string Type, int Count);

@@ -4,14 +4,15 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
 /// <summary>
-/// Profiles that were stored before they were checked, and pools made from them. OSDs abort when they are told to make a group of such a
-/// pool, and again after each start; or they cannot restore what is lost. Pure.
+/// Raises a health check for invalid erasure code profiles, and for the pools that use them. Such profiles were stored by a
+/// release that did not validate them. OSDs either abort on the PGs of these pools, again after every restart, or cannot recover
+/// them. Pure.
 /// </summary>
 internal static class ErasureCodeHealth
 {
     private const string Code = "ERASURE_CODE_UNUSABLE";
 
-    /// <summary>Whether an OSD that is told to make a group of this pool aborts.</summary>
+    /// <summary>Whether an OSD may abort if it is asked to create a PG of this pool.</summary>
     public static bool EndsOsds(OsdMap map, long pool) =>
         map.Client.Pools.TryGetValue(pool, out var known) && Fault(map, known) is not null;
 

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
 /// <summary>
-/// A profile's parameters while a plugin reads them. The plugin's defaults are filled in and stored with the rest, as Ceph's plugins do: an
-/// OSD of another release must not choose different ones.
+/// A profile's parameters while a plugin reads them. As in Ceph, the plugin's defaults are filled in and stored with the profile,
+/// so that an OSD of another release cannot choose different defaults.
 /// </summary>
 internal sealed class ErasureCodeParameters
 {
@@ -24,10 +24,10 @@ internal sealed class ErasureCodeParameters
 
     public bool Has(string name) => _values.ContainsKey(name);
 
-    /// <summary>Null for what is not there, or empty.</summary>
+    /// <summary>Returns a parameter's value, or null if it is missing or empty.</summary>
     public string? Find(string name) => _values.TryGetValue(name, out var value) && value.Length > 0 ? value : null;
 
-    /// <summary>The value, or the plugin's own where there is none or an empty one.</summary>
+    /// <summary>Returns a parameter's value. If it is missing or empty, the fallback is stored and returned.</summary>
     public string Text(string name, string fallback)
     {
         if (Find(name) is { } value)
@@ -42,7 +42,9 @@ internal sealed class ErasureCodeParameters
     /// <inheritdoc cref="Text"/>
     public int Number(string name, int fallback) => ToNumber(name, Text(name, fallback.ToString(CultureInfo.InvariantCulture)));
 
-    /// <summary>The technique: one that is given but empty is none, as in Ceph.</summary>
+    /// <summary>
+    /// Returns the technique, which must be a known one. As in Ceph, the fallback replaces a missing value but not an empty one.
+    /// </summary>
     public string Technique(string fallback, params ReadOnlySpan<string> known)
     {
         if (!_values.TryGetValue("technique", out var technique))
@@ -55,14 +57,16 @@ internal sealed class ErasureCodeParameters
             : throw new CommandException(Errno.NotFound, $"unknown technique={technique}; choose one of {string.Join(", ", known)}");
     }
 
-    /// <summary>How many data and coding chunks there shall be.</summary>
+    /// <summary>Returns k and m, the numbers of data and coding chunks. The arguments are the plugin's defaults.</summary>
     public (int Data, int Coding) Counts(int data, int coding)
     {
         var (k, m) = (Number("k", data), Number("m", coding));
         return k < 2 ? throw Refused($"k={k} must be >= 2") : m < 1 ? throw Refused($"m={m} must be at least 1") : (k, m);
     }
 
-    /// <summary>Only <c>lrc</c> knows what to do with a mapping; Ceph 16.2 refuses it for the other plugins.</summary>
+    /// <summary>
+    /// Rejects the parameter <c>mapping</c>. Only <c>lrc</c> supports it, and Ceph 16.2 rejects it for the other plugins.
+    /// </summary>
     public void RefuseMapping()
     {
         if (Find("mapping") is { } mapping)

@@ -8,7 +8,7 @@ namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 /// </summary>
 internal abstract class ErasureCodePlugin
 {
-    private const int InputOutput = 5; // EIO: Ceph's monitors cannot load the plugin's library.
+    private const int InputOutput = 5; // EIO, which ceph-mon returns when it cannot load a plugin's library.
 
     private static readonly SortedDictionary<string, ErasureCodePlugin> Plugins = new(StringComparer.Ordinal)
     {
@@ -25,7 +25,7 @@ internal abstract class ErasureCodePlugin
         : throw new CommandException(
             InputOutput, $"unknown erasure-code plugin '{name}'; choose one of {string.Join(", ", Plugins.Keys)}");
 
-    /// <summary>Fills in the plugin's defaults.</summary>
+    /// <summary>Validates the parameters, fills in the plugin's defaults, and returns the resulting code.</summary>
     /// <exception cref="CommandException">The plugin would refuse the parameters, abort, or lose data with them.</exception>
     public abstract ErasureCode Read(ErasureCodeParameters parameters);
 }

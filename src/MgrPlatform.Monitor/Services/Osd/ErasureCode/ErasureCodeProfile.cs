@@ -5,22 +5,27 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
-/// <summary>A profile that OSDs can work with: all its parameters, and what a pool must be like that uses it. Pure.</summary>
+/// <summary>
+/// A validated erasure code profile: its complete parameters, and the code and chunk size of the pools that use it. Pure.
+/// </summary>
 internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDictionary<string, string> Parameters, long Chunk)
 {
     public const string Default = "default";
     private const int BestUnit = 4096;
 
-    /// <summary>The bytes of an object that lie in one row of chunks.</summary>
+    /// <summary>The number of data bytes in one stripe: k times the chunk size.</summary>
     public uint StripeWidth => (uint)(Chunk * Code.DataChunks);
 
-    /// <summary>The root, type and device class of a rule for pools of this profile.</summary>
+    /// <summary>The root, failure domain and device class of the CRUSH rule for pools with this profile.</summary>
     public (string Root, string Domain, string? Class) Place => (
         Parameters["crush-root"],
         Parameters["crush-failure-domain"],
         Parameters["crush-device-class"] is { Length: > 0 } name ? name : null);
 
-    /// <summary>What an operator typed, on top of the usual profile, unless it names another plugin.</summary>
+    /// <summary>
+    /// Parses <c>key=value</c> arguments. Missing parameters come from the default profile, unless the arguments select another
+    /// plugin.
+    /// </summary>
     public static SortedDictionary<string, string> Parse(IReadOnlyList<string> words, OsdMapOptions options)
     {
         var (typed, usual) = (Pairs(words), Usual(options));
@@ -48,12 +53,15 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         return typed;
     }
 
-    /// <summary>From words, or from a flat object of JSON. Checked only when it is used.</summary>
+    /// <summary>
+    /// Parses <c>osd_pool_default_erasure_code_profile</c>, which holds <c>key=value</c> pairs or a flat JSON object. The
+    /// parameters are validated only when the profile is used.
+    /// </summary>
     public static SortedDictionary<string, string> Usual(OsdMapOptions options) => Pairs(
         Pair().Matches(options.DefaultErasureCodeProfile).Select(static pair => $"{pair.Groups[1]}={pair.Groups[2]}"));
 
     /// <param name="usualUnit">The stripe unit if the profile has none. It is rounded up to the code's alignment.</param>
-    /// <exception cref="CommandException">OSDs could not work with it.</exception>
+    /// <exception cref="CommandException">OSDs could not use the profile.</exception>
     public static ErasureCodeProfile Read(IEnumerable<KeyValuePair<string, string>> given, long usualUnit = StripeUnit.Default)
     {
         var parameters = new ErasureCodeParameters(given);
@@ -83,7 +91,10 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
                 + "choose a smaller stripe_unit or packetsize");
     }
 
-    /// <summary>A stripe unit that disks like less: taken when the operator insists.</summary>
+    /// <summary>
+    /// Rejects an explicit stripe unit that is not a multiple of 4 KiB, because it performs badly. <c>--force</c> skips this
+    /// check.
+    /// </summary>
     public void RequireWholeBlocks()
     {
         if (Parameters.ContainsKey("stripe_unit") && Chunk % BestUnit != 0)
@@ -93,10 +104,10 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         }
     }
 
-    /// <summary>Whether objects written with one can be read with the other.</summary>
+    /// <summary>Whether objects that were written with one profile can be read with the other.</summary>
     public bool IsSameCode(ErasureCodeProfile other) => Content(this).SequenceEqual(Content(other));
 
-    /// <summary>Null for a stored profile that can be used.</summary>
+    /// <summary>Returns the reason why OSDs cannot use a stored profile, or null if they can.</summary>
     public static string? WhyUnusable(IReadOnlyDictionary<string, string> stored)
     {
         try
@@ -110,7 +121,7 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         }
     }
 
-    // A pool keeps the places and the stripes with which it was made.
+    // Leaves out stripe_unit and crush-*, because a pool keeps the stripe width and the CRUSH rule with which it was created.
     private static IEnumerable<KeyValuePair<string, string>> Content(ErasureCodeProfile profile) =>
         profile.Parameters.Where(static pair => pair.Key != "stripe_unit" && !pair.Key.StartsWith("crush-", StringComparison.Ordinal));
 
@@ -125,7 +136,7 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         return pairs;
     }
 
-    // A name is tried from its beginning only, which keeps the time linear.
+    // The lookbehind lets a match start only at the beginning of a name, which keeps the matching time linear.
     [GeneratedRegex("""(?<![\w-])(?>([\w-]+))(?:=|"\s*:\s*"?)([^\s",}]*)""")]
     private static partial Regex Pair();
 }

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
-/// <summary>The rule that places the chunks of a profile.</summary>
+/// <summary>Creates the CRUSH rule for an erasure code profile.</summary>
 internal static class ErasureRule
 {
     /// <returns>The map with the rule, and the rule's id.</returns>
@@ -42,7 +42,7 @@ internal static class ErasureRule
         return (made with { Rules = [.. made.Rules.Select((known, at) => at == id ? rule with { Steps = steps } : known)] }, id);
     }
 
-    /// <summary>Ceph says EINVAL to a class that no device has, though the root of a rule that is missing is ENOENT.</summary>
+    /// <summary>Throws EINVAL for an unknown device class, as Ceph does, although an unknown root is ENOENT.</summary>
     public static void RequireClass(CrushMap map, string? className)
     {
         if (className is not null && !map.ClassNames.Values.Contains(className))

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
-/// <summary><c>isa</c>: Reed-Solomon codes by Intel's library.</summary>
+/// <summary>The <c>isa</c> plugin: Reed-Solomon codes from Intel's ISA-L library.</summary>
 internal sealed class IsaPlugin : ErasureCodePlugin
 {
     private const int Vector = 32;
@@ -11,7 +11,7 @@ internal sealed class IsaPlugin : ErasureCodePlugin
         var technique = parameters.Technique("reed_sol_van", "reed_sol_van", "cauchy");
         var (k, m) = parameters.Counts(7, 3);
 
-        // Beyond these a Vandermonde matrix does not restore every loss of m chunks.
+        // Beyond these limits, a Vandermonde matrix cannot recover from every combination of m lost chunks.
         if (technique == "reed_sol_van" && (m > 4 || k > (m == 4 ? 21 : 32)))
         {
             throw ErasureCodeParameters.Refused(

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
-/// <summary><c>jerasure</c>: Reed-Solomon codes, and codes of XORs over packets.</summary>
+/// <summary>The <c>jerasure</c> plugin: Reed-Solomon codes, and bit-matrix codes that XOR packets.</summary>
 internal sealed class JerasurePlugin : ErasureCodePlugin
 {
     private const int Vector = 16;
@@ -53,7 +53,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
             return ErasureCode.Of(k, m, Aligned(packets));
         }
 
-        // The plugin would round the chunk up, and then write past its end: what remains of it is no whole number of packets.
+        // Otherwise the plugin pads the chunk to a size that is not a whole number of packets, and then writes past its end.
         return packets % Vector == 0
             ? PerChunk(k, m, packets)
             : throw ErasureCodeParameters.Refused(
@@ -74,7 +74,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
     {
         var (k, m) = parameters.Counts(2, 2);
 
-        // Ceph takes w=7 as well, the default of 16.2. With it some pairs of lost chunks come back as other data.
+        // Ceph also accepts w=7, the default in 16.2, but some pairs of lost chunks are then recovered with wrong data.
         var w = parameters.Number("w", 6);
         return w > 2 && IsPrime(w + 1L)
             ? Packets(parameters, k, m, w, "blaum_roth")
@@ -96,7 +96,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
     {
         if (m > 2)
         {
-            // Ceph takes it; its OSDs then crash, or store parity that restores nothing.
+            // Ceph accepts this, but its OSDs then crash or store parity that cannot recover anything.
             throw ErasureCodeParameters.Refused(
                 $"m={m} must be 1 or 2 for technique={technique}; technique=reed_sol_van supports larger values");
         }

@@ -3,7 +3,8 @@ using System.Text.Json;
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
 /// <summary>
-/// The lists of lists in which <c>lrc</c> is told its layers and steps. Ceph's parser takes a comma too many, and its examples have one.
+/// Parses the JSON lists of lists in the <c>lrc</c> parameters <c>layers</c> and <c>crush-steps</c>. Trailing commas are allowed,
+/// because Ceph's parser accepts them and its examples have them.
 /// </summary>
 internal static class LrcJson
 {
@@ -24,7 +25,7 @@ internal static class LrcJson
             ? list[place].GetString()!
             : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a string");
 
-    /// <summary>0 when it is not there.</summary>
+    /// <summary>Reads a count from a list. Returns 0 if the list is too short to have one.</summary>
     public static int Count(IReadOnlyList<JsonElement> list, int place, string name) =>
         place >= list.Count ? 0
         : list[place].ValueKind == JsonValueKind.Number
@@ -32,7 +33,7 @@ internal static class LrcJson
             ? count
             : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a whole number; 0 means all chunks");
 
-    /// <summary>Null for what is no JSON.</summary>
+    /// <summary>Returns null if the text is not valid JSON.</summary>
     public static JsonElement? Parse(string text)
     {
         try

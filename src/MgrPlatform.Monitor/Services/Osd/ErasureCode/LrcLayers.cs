@@ -4,9 +4,9 @@ using System.Text.Json;
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
 /// <summary>
-/// An <c>lrc</c> profile that says each layer itself: <c>mapping=__DD__DD</c> and <c>layers=[["_cDD_cDD",""], …]</c>. A letter is a
-/// chunk: D is read by a layer, c is computed. Ceph's plugin believes what it is told; when it does not fit together an OSD aborts, or
-/// cannot restore a chunk.
+/// Validates an <c>lrc</c> profile with explicit layers, such as <c>mapping=__DD__DD</c> and <c>layers=[["_cDD_cDD",""], …]</c>.
+/// Each character is a chunk: a layer reads the chunks marked D and computes those marked c. Ceph's plugin does not check that
+/// the layers are consistent. If they are not, an OSD aborts or cannot recover a chunk.
 /// </summary>
 internal static class LrcLayers
 {
@@ -53,7 +53,7 @@ internal static class LrcLayers
         };
     }
 
-    /// <summary>The code of a layer that says nothing else.</summary>
+    /// <summary>Returns the default parameters of a layer.</summary>
     public static Dictionary<string, string> Usual(int data, int coding) => new()
     {
         ["k"] = data.ToString(CultureInfo.InvariantCulture),
@@ -62,7 +62,8 @@ internal static class LrcLayers
         ["technique"] = "reed_sol_van",
     };
 
-    // A layer reads what is known, and makes known what it computes. The first must read all data: it decides how long chunks are.
+    // Checks that a layer reads only chunks that are already known, and marks the chunks that it computes as known. The first
+    // layer must read all data chunks, because it determines the chunk size.
     private static void Follow(string map, bool[] known, bool isFirst)
     {
         if (map.Length != known.Length)
@@ -108,7 +109,9 @@ internal static class LrcLayers
             : throw ErasureCodeParameters.Refused($"layer {map} has {data} D and {coding} c; leave its k and m out");
     }
 
-    /// <summary>An object, or a text: JSON again, or words like <c>technique=cauchy_good</c>.</summary>
+    /// <summary>
+    /// Parses a layer's options: a JSON object, or a string that holds JSON or pairs such as <c>technique=cauchy_good</c>.
+    /// </summary>
     private static IEnumerable<KeyValuePair<string, string>> Options(JsonElement options)
     {
         if (options.ValueKind == JsonValueKind.Undefined)

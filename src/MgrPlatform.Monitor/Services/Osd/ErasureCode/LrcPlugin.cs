@@ -1,8 +1,8 @@
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
 /// <summary>
-/// <c>lrc</c>: layers of other codes, so that what is lost in one place is restored from its neighbours. Given by k, m and l, or layer by
-/// layer.
+/// The <c>lrc</c> plugin. It layers other codes, so that a lost chunk can be recovered from nearby chunks. A profile gives either
+/// k, m and l, or explicit layers.
 /// </summary>
 internal sealed class LrcPlugin : ErasureCodePlugin
 {
@@ -40,7 +40,7 @@ internal sealed class LrcPlugin : ErasureCodePlugin
                     + "try k=4 m=2 l=3");
         }
 
-        // Over all chunks lies jerasure's usual code, and each group has one parity of its own.
+        // The global layer uses jerasure's default code, and each locality group adds one parity chunk.
         var whole = Find("jerasure").Read(new ErasureCodeParameters(LrcLayers.Usual(k, m)));
         var domain = parameters.Find("crush-failure-domain") ?? DefaultDomain;
         return ErasureCode.Of(k, m + groups, whole.Alignment) with
@@ -70,7 +70,7 @@ internal sealed class LrcPlugin : ErasureCodePlugin
             steps.Add(new PlacementStep(isLeaf, LrcJson.Text(step, 1, "crush-steps"), LrcJson.Count(step, 2, "crush-steps")));
         }
 
-        // A rule that ends at racks or hosts gives a group no OSDs at all.
+        // A rule whose last step chooses buckets, such as racks or hosts, would map a PG to no OSD.
         return steps.Count > 0 && (steps[^1].ToLeaf || steps[^1].Type == "osd")
             ? steps
             : throw ErasureCodeParameters.Refused("crush-steps must end with chooseleaf, or with choose over osd");

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
-/// <summary><c>shec</c>: parities that each cover some of the chunks only, so that less is read to restore one.</summary>
+/// <summary>The <c>shec</c> plugin. Each parity covers only some of the data chunks, so that recovery reads less data.</summary>
 internal sealed class ShecPlugin : ErasureCodePlugin
 {
     private const int Word = sizeof(int);
@@ -13,7 +13,7 @@ internal sealed class ShecPlugin : ErasureCodePlugin
         var (k, m, c) = Counts(parameters);
         if (parameters.Find("w") is { } w && w != "8")
         {
-            // Ceph takes 16 and 32, and its OSDs crash when they are to restore a chunk. Any other it leaves aside without a word.
+            // Ceph accepts 16 and 32, but its OSDs then crash when they recover a chunk. It silently ignores other values.
             throw ErasureCodeParameters.Refused($"w={w} must be {Width} for plugin=shec; leave it out");
         }
 

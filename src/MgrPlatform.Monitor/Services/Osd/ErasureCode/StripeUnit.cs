@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
-/// <summary>How many bytes of an object go to one chunk before the next has its turn.</summary>
+/// <summary>The stripe unit: the number of bytes that each data chunk holds per stripe.</summary>
 internal static class StripeUnit
 {
-    /// <summary>Profiles are checked with this unit. A new pool gets <c>osd_pool_erasure_code_stripe_unit</c>.</summary>
+    /// <summary>The unit with which profiles are validated. A new pool uses <c>osd_pool_erasure_code_stripe_unit</c> instead.</summary>
     public const long Default = 4096;
 
-    /// <summary>Null when the profile says none.</summary>
+    /// <summary>Returns the profile's <c>stripe_unit</c> in bytes, or null if it has none.</summary>
     public static long? Read(ErasureCodeParameters parameters)
     {
         if (!parameters.Values.TryGetValue("stripe_unit", out var text))

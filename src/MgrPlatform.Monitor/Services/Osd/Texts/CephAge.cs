@@ -2,10 +2,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd.Texts;
 
-/// <summary>Spans of time as Ceph says them for people: the largest units that matter.</summary>
+/// <summary>Formats a duration as Ceph's status output does, as a whole number of one unit.</summary>
 internal static class CephAge
 {
-    /// <summary><c>5m</c>, <c>83s</c>, <c>3h</c>, <c>2d</c>, <c>4w</c>.</summary>
+    /// <summary>Returns text such as <c>83s</c>, <c>5m</c>, <c>3h</c>, <c>2d</c> or <c>4w</c>.</summary>
     public static string Of(TimeSpan age)
     {
         var seconds = (long)Math.Max(0, age.TotalSeconds);

@@ -4,12 +4,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd.Texts;
 
-/// <summary>How many OSDs there are, up and in, and since when: the line of <c>osd stat</c> and of <c>status</c>.</summary>
+/// <summary>The OSD summary of <c>osd stat</c> and <c>status</c>: how many OSDs exist, are up and are in, and since when.</summary>
 internal sealed class OsdSummary(OsdMap map, UTime now)
 {
     private readonly OsdCounts _counts = OsdCounts.Of(map);
 
-    // Groups that others serve than CRUSH chose.
+    // A PG counts as remapped if it has a pg_temp.
     private readonly int _remapped = map.Client.PgTemp.Count;
 
     public string ToLine(bool withEpoch)

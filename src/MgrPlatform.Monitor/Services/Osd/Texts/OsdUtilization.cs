@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd.Texts;
 
-/// <summary>How evenly the placement groups lie: <c>osd utilization</c>.</summary>
+/// <summary>Implements <c>osd utilization</c>, which shows how evenly the PGs are distributed.</summary>
 internal static class OsdUtilization
 {
     public static CommandResult Reply(CommandCall call, OsdMap map, PgMapper mapper)
@@ -19,7 +19,7 @@ internal static class OsdUtilization
         });
     }
 
-    /// <summary>Null when no OSD is up and in.</summary>
+    /// <summary>Returns null if no OSD is both up and in.</summary>
     internal static Statistics? Of(OsdMap map, PgMapper mapper)
     {
         var counts = new OrderedDictionary<int, int>();
@@ -55,7 +55,7 @@ internal static class OsdUtilization
             return null;
         }
 
-        // The mean that is wished for: with too few OSDs the groups do not even lie on those that there are.
+        // This is the target mean, from the pools' sizes. The actual mean is lower if there are too few OSDs for all replicas.
         var mean = (float)copies / counts.Count;
         var deviation = MathF.Sqrt(counts.Values.Sum(count => (count - mean) * (count - mean)) / counts.Count);
         var expected = MathF.Sqrt(mean * (1f - (1f / counts.Count)));

@@ -7,7 +7,10 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Monitor.Services.Osd.Tiers;
 
-/// <summary><c>osd tier</c>: a pool as the cache of another. As its overlay it gets the other's requests.</summary>
+/// <summary>
+/// The <c>osd tier</c> commands, which make one pool the cache tier of a base pool. A tier that is also the overlay receives the
+/// clients' requests for the base pool.
+/// </summary>
 internal sealed class TierCommands(OsdMapService service)
 {
     private const string IsNow = "is now (or already was)";
@@ -79,7 +82,7 @@ internal sealed class TierCommands(OsdMapService service)
             && !isForced, Errno.NotEmpty, $"tier pool {fast} is not empty; --force-nonempty to force");
         Refuse.If(fast.Pool.Type == PoolType.Erasure, Errno.NotSupported, $"tier pool {fast} is an ec pool, which cannot be a tier");
 
-        // Its own numbers of snapshots would come to mean the other pool's.
+        // A tier shares the snapshot IDs of its base pool, and its own IDs would collide with them.
         Refuse.If(
             fast.Pool.Snaps.Count > 0 || fast.Pool.SnapSequence > slow.Pool.SnapSequence,
             Errno.NotEmpty,
@@ -127,7 +130,7 @@ internal sealed class TierCommands(OsdMapService service)
             Errno.PermissionDenied,
             $"'{name}' is not a well-supported cache mode and may corrupt your data.  pass --yes-i-really-mean-it to force.");
 
-        // These two never write back what the cache alone holds.
+        // The modes none and readonly never flush, so dirty objects would not reach the base pool.
         if (mode is CacheMode.None or CacheMode.ReadOnly && fast.Mode is not (CacheMode.None or CacheMode.ReadOnly))
         {
             var unable = $"unable to set cache-mode '{name}' on";
@@ -173,7 +176,7 @@ internal sealed class TierCommands(OsdMapService service)
         Errno.Busy,
         $"pool {slow} does not allow EC overwrites and is in use by CephFS via its tier");
 
-    /// <summary>Clients send again what is on its way to either pool.</summary>
+    /// <summary>Sets the base pool's overlay (-1 for none), and makes clients resend their in-flight requests to both pools.</summary>
     private void Redirect(long slow, long fast, long overlay)
     {
         PgPool Resent(long id) => Pending.FindPool(id)! with

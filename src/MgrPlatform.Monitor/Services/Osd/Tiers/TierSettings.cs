@@ -12,7 +12,7 @@ internal static class TierSettings
     private const double Micro = 1_000_000;
     private const uint UsualFalsePositives = 50_000;
 
-    // OSDs make a table of this length when they read the map.
+    // Every OSD allocates a table with hit_set_count entries when it decodes the map.
     private const uint MaxHitSets = 10_000;
 
     private static readonly OrderedDictionary<string, (Func<PgPool, object?> Get, Func<PgPool, string, PgPool> Set)> Variables = new()
@@ -69,7 +69,7 @@ internal static class TierSettings
         HitSet = default, HitSetPeriod = 0, HitSetCount = 0, HitSetGradeDecayRate = 0, HitSetSearchLast = 0,
     };
 
-    /// <summary>Its part of a pool's line in <c>osd dump</c>.</summary>
+    /// <summary>Returns the hit set and recency fields of a pool's line in <c>osd dump</c>.</summary>
     public static string Describe(PgPool pool)
     {
         var bloom = Get(pool, "hit_set_fpp") is double share
