@@ -1,24 +1,24 @@
 namespace MgrPlatform.Consensus;
 
-/// <summary>Why a message was dropped; the machine counts them.</summary>
+/// <summary>Why a message was dropped. The machine keeps a counter for each reason.</summary>
 public enum DropReason
 {
     UnknownOperation,
     WrongCluster,
     NotInMap,
 
-    /// <summary>Of an election that is over, or that has not begun here.</summary>
+    /// <summary>The message belongs to an election epoch other than the one that this member expects.</summary>
     WrongEpoch,
 
-    /// <summary>Not what this member's role takes.</summary>
+    /// <summary>This member does not handle the message in its current role.</summary>
     WrongRole,
 
-    /// <summary>Not from whom it may come.</summary>
+    /// <summary>The sender is not allowed to send this message, such as a Paxos message from outside the quorum.</summary>
     WrongSender,
 
-    /// <summary>A proposal number that a newer one has overtaken.</summary>
+    /// <summary>The message belongs to a Paxos proposal number or version that has been superseded.</summary>
     StalePn,
 
-    /// <summary>Contents that contradict themselves or cannot be decoded.</summary>
+    /// <summary>The message is inconsistent or cannot be decoded.</summary>
     Malformed,
 }

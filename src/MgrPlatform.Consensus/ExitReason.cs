@@ -1,20 +1,20 @@
 namespace MgrPlatform.Consensus;
 
-/// <summary>Why a member leaves.</summary>
+/// <summary>Why a monitor stops.</summary>
 public enum ExitReason
 {
-    /// <summary>It was asked to.</summary>
+    /// <summary>The driver requested the stop.</summary>
     Stopped,
 
-    /// <summary>The monmap does not name it any more.</summary>
+    /// <summary>The monitor was removed from the monmap.</summary>
     Removed,
 
-    /// <summary>Its store takes no writes, or holds what cannot be read.</summary>
+    /// <summary>A write to the store failed, or the store's content is invalid.</summary>
     StoreFailed,
 
-    /// <summary>The quorum needs features that it has not.</summary>
+    /// <summary>The monitor lacks features that the quorum requires.</summary>
     Incompatible,
 
-    /// <summary>Its address in the monmap is another: begin again with that one.</summary>
+    /// <summary>The monitor's address changed in the monmap. It must restart with the new address.</summary>
     AddressChanged,
 }

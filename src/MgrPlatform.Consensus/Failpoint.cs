@@ -7,70 +7,70 @@ public enum Failpoint
 {
     None = 0,
 
-    /// <summary>The leader chose a pn and has not asked.</summary>
+    /// <summary>The leader has chosen a proposal number but has not sent the collect.</summary>
     Paxos1CollectChosen = 1,
 
-    /// <summary>The peon has promised, on disk, and not answered.</summary>
+    /// <summary>The peon has stored its promise on disk but has not replied to the collect.</summary>
     Paxos2LastPromised = 2,
 
-    /// <summary>The leader wrote the value and has not sent it.</summary>
+    /// <summary>The leader has written the value but has not sent the begin.</summary>
     Paxos3BeginWritten = 3,
 
     /// <summary>The leader has sent the value.</summary>
     Paxos4BeginSent = 4,
 
-    /// <summary>The peon took the value to its disk and has not said so.</summary>
+    /// <summary>The peon has stored the value on disk but has not sent the accept.</summary>
     Paxos5BeginAccepted = 5,
 
-    /// <summary>All have accepted, and nothing is done yet.</summary>
+    /// <summary>Enough members have accepted the value, but the leader has not committed it.</summary>
     Paxos6AllAccepted = 6,
 
-    /// <summary>The leader committed, in its store, and told nobody.</summary>
+    /// <summary>The leader has written the commit to its store but has not sent it to the peons.</summary>
     Paxos7CommitWritten = 7,
 
-    /// <summary>The leader told the peons and not its own services.</summary>
+    /// <summary>The leader has sent the commit to the peons.</summary>
     Paxos8CommitSent = 8,
 
-    /// <summary>The peon stores what was committed, and its services have not seen it.</summary>
+    /// <summary>The peon has stored the commit but has not notified its services.</summary>
     Paxos9CommitStored = 9,
 
     /// <summary>The leader has granted leases.</summary>
     Paxos10LeaseSent = 10,
 
-    /// <summary>A sync was decided, nothing written.</summary>
+    /// <summary>The requester has decided to sync but has not sent or written anything.</summary>
     SyncRequester1Start = 101,
 
-    /// <summary>The cookie was asked for.</summary>
+    /// <summary>The requester has requested a cookie.</summary>
     SyncRequester2CookieAsked = 102,
 
-    /// <summary>The cookie came.</summary>
+    /// <summary>The requester has received the cookie.</summary>
     SyncRequester3CookieGot = 103,
 
-    /// <summary>The flag, the floor and the monmap are written; nothing is cleared.</summary>
+    /// <summary>The requester has written the sync flag, the version floor and the monmap, but has not cleared its store.</summary>
     SyncRequester4Flagged = 104,
 
-    /// <summary>The store is cleared.</summary>
+    /// <summary>The requester has cleared its store.</summary>
     SyncRequester5Cleared = 105,
 
-    /// <summary>A chunk came and is not applied.</summary>
+    /// <summary>The requester has received a chunk but has not applied it.</summary>
     SyncRequester6ChunkGot = 106,
 
-    /// <summary>A chunk is applied and the next not asked for.</summary>
+    /// <summary>The requester has applied a chunk but has not requested the next one.</summary>
     SyncRequester7ChunkApplied = 107,
 
-    /// <summary>The last chunk came.</summary>
+    /// <summary>The requester has received the last chunk.</summary>
     SyncRequester8LastGot = 108,
 
-    /// <summary>The versions are applied, the flag still stands.</summary>
+    /// <summary>The requester has applied the Paxos versions, but the sync flag is still set.</summary>
     SyncRequester9VersionsApplied = 109,
 
-    /// <summary>The flag is gone.</summary>
+    /// <summary>The sync is complete, and the sync flag is not set.</summary>
     SyncRequester10Done = 110,
 
-    /// <summary>The provider was asked for a cookie.</summary>
+    /// <summary>The provider has received a cookie request.</summary>
     SyncProvider1CookieAsked = 201,
 
-    /// <summary>The provider was asked for a chunk.</summary>
+    /// <summary>The provider has received a chunk request.</summary>
     SyncProvider2ChunkAsked = 202,
 
     /// <summary>The provider is about to send the last chunk.</summary>

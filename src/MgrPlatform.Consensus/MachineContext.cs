@@ -7,7 +7,8 @@ using MgrPlatform.Consensus.Timing;
 namespace MgrPlatform.Consensus;
 
 /// <summary>
-/// What the parts of the machine share: the step under way, the monmap, the timers, the writes that are not on the disk yet.
+/// The state that all parts of <see cref="QuorumMachine"/> share: the current step's time and effects, the monmap, the timers, and
+/// the callbacks that wait for durable writes.
 /// </summary>
 internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions options, IQuorumStore store, IQuorumCodec codec)
 {
@@ -40,7 +41,7 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
 
     public Transition Wanted { get; private set; }
 
-    /// <summary>Of the last transition; for people.</summary>
+    /// <summary>The reason for the most recently requested transition, for logs and status output.</summary>
     public string WantedReason { get; private set; } = "";
 
     public void BeginStep(TimeSpan now, ICollection<QuorumEffect> effects)
@@ -52,7 +53,7 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
 
     public void Emit(QuorumEffect effect) => _effects.Add(effect);
 
-    /// <summary>For people: <c>mon.a</c>, or the address of who is not in the monmap.</summary>
+    /// <summary>Returns a name for log messages, such as <c>mon.a</c>, or the address if it is not in the monmap.</summary>
     public string NameOf(string address) =>
         Map.RankOf(address) is var rank && rank != QuorumMap.NoRank ? $"mon.{Map.Members[rank].Name}" : address;
 
@@ -71,7 +72,9 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         Emit(new QuorumEffect.Write(++_writes, transaction, Durable: false));
     }
 
-    /// <summary>Writes, and goes on when it is on the disk, unless <see cref="Forget"/> comes between.</summary>
+    /// <summary>
+    /// Writes the transaction and calls <paramref name="then"/> once it is on disk, unless <see cref="Forget"/> is called first.
+    /// </summary>
     public void WriteDurably(StoreTransaction transaction, Action then) => _waiting.Enqueue((WriteDurably(transaction), then));
 
     /// <summary>Returns the write's number, to compare with <see cref="LastStored"/>.</summary>
@@ -92,7 +95,10 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         }
     }
 
-    /// <summary>The role that wanted to go on when its writes are on the disk is over. The writes themselves stay.</summary>
+    /// <summary>
+    /// Cancels the callbacks that wait for durable writes, because the role that registered them has ended. The writes still
+    /// complete.
+    /// </summary>
     public void Forget() => _waiting.Clear();
 
     public void SetTimer(QuorumTimer timer, TimeSpan wait)
@@ -101,18 +107,23 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         Emit(new QuorumEffect.SetTimer(timer, Now + wait));
     }
 
-    /// <summary>A timer after which others are given up on.</summary>
+    /// <summary>
+    /// Sets a timeout for a response from other members, scaled by the load factor or the backoff, whichever is larger.
+    /// </summary>
     public void AwaitOthers(QuorumTimer timer, TimeSpan wait, int steps = RoundTimeouts.MaxSteps) =>
         BeginRound(timer, wait * Math.Max(Peers.TimeoutFactor, Rounds.Backoff(timer)), steps);
 
-    /// <summary>Sets a timer that slow hardware extends by the time of this many syncs or round trips.</summary>
+    /// <summary>
+    /// Sets a timer whose deadline is extended on slow hardware by the latency of <paramref name="steps"/> disk syncs or round
+    /// trips.
+    /// </summary>
     public void BeginRound(QuorumTimer timer, TimeSpan wait, int steps)
     {
         Rounds.Begin(timer, Now + wait, steps);
         SetTimer(timer, wait);
     }
 
-    /// <summary>Starts over, with a longer timeout for the next round of this kind.</summary>
+    /// <summary>Requests a bootstrap, and increases the timeout for the next round that uses this timer.</summary>
     public void FailRound(QuorumTimer timer, string reason)
     {
         Rounds.BackOff(timer);
@@ -137,7 +148,10 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         }
     }
 
-    /// <summary>Whether this wait is really over, and by how much; a driver's late or repeated news is not.</summary>
+    /// <summary>
+    /// Returns true if the timer has expired, with the time since its deadline in <paramref name="late"/>. Returns false if it was
+    /// cancelled, is not due, or has been extended because of latency.
+    /// </summary>
     public bool TryExpire(QuorumTimer timer, out TimeSpan late)
     {
         late = TimeSpan.Zero;
@@ -149,7 +163,7 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         var extension = Rounds.Deadline(timer, Peers.QuorumLatency) - Now;
         if (extension > TimeSpan.Zero)
         {
-            SetTimer(timer, Durations.Min(extension, Options.PingInterval)); // The latency may fall again.
+            SetTimer(timer, Durations.Min(extension, Options.PingInterval)); // Check again soon, because the latency may fall.
             return false;
         }
 
@@ -158,7 +172,9 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         return true;
     }
 
-    /// <summary>The role changes when the step is done: never in the middle of it.</summary>
+    /// <summary>
+    /// Requests a role change. It is applied at the end of the step, so that a handler never sees the role change under it.
+    /// </summary>
     public void Want(Transition transition, string reason)
     {
         if (transition > Wanted)

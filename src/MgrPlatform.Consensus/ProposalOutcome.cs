@@ -1,19 +1,20 @@
 namespace MgrPlatform.Consensus;
 
-/// <summary>What became of a proposal.</summary>
+/// <summary>The result of a proposal.</summary>
 public enum ProposalOutcome
 {
-    /// <summary>A majority has it on disk, and this member's services have seen it.</summary>
+    /// <summary>A majority has the value on disk, and this member's services have been notified of it.</summary>
     Committed,
 
     /// <summary>
-    /// It was never started: this member does not lead, or an election intervened, or too much waits (EAGAIN). Nothing changed.
+    /// The proposal was never started, so it is safe to retry (EAGAIN). This member is not the leader, lost its quorum while the
+    /// proposal was queued, or has a full queue.
     /// </summary>
     Again,
 
     /// <summary>
-    /// An election intervened while it was under way: the next leader may or may not commit it. Who repeats it must expect that it was
-    /// done.
+    /// This member lost its quorum while the proposal was in flight. The next leader may or may not commit it, so a retry must
+    /// allow for the change having been applied.
     /// </summary>
     Unknown,
 }

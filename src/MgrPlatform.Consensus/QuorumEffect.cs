@@ -5,8 +5,9 @@ using MgrPlatform.Consensus.Store;
 namespace MgrPlatform.Consensus;
 
 /// <summary>
-/// What the driver must do, in this order, before the next input. What may only happen when a write is on the disk is not in the list until
-/// <see cref="QuorumInput.Stored"/> says so: a driver cannot send too early.
+/// An action for the driver. The driver must perform the effects of a step in order, before it delivers the next input. An effect
+/// that depends on a durable write is emitted only after <see cref="QuorumInput.Stored"/> confirms that write, so a driver cannot
+/// send a message too early.
 /// </summary>
 public abstract record QuorumEffect
 {
@@ -14,19 +15,26 @@ public abstract record QuorumEffect
     {
     }
 
-    /// <summary>Hand over to the peer's outbox. It may be lost; order to one peer is kept.</summary>
+    /// <summary>Queues a message for a peer. Messages may be lost, but messages to one peer must not be reordered.</summary>
     public sealed record Send(string Address, QuorumMessage Message) : QuorumEffect;
 
     /// <summary>
-    /// Write to the store, whole or not at all and after all writes before; visible to reads at once.
-    /// A durable one is synced, with all before it, and then reported by <see cref="QuorumInput.Stored"/>; do not wait for that, go on with
-    /// the effects. If it fails at once none of the effects that follow may be carried out: end with <see cref="QuorumInput.StoreFailed"/>.
-    /// A lazy one may reach the disk with the next durable one; give it a second or so of its own when none comes.
+    /// Applies a transaction to the store atomically, after all earlier writes. It must be visible to reads immediately.
+    /// <para>
+    /// For a durable write, the driver syncs it and all earlier writes to disk and then reports <see cref="QuorumInput.Stored"/>.
+    /// It continues with the following effects without waiting for the sync. A non-durable write may reach the disk with the next
+    /// durable one; the driver should sync it after about a second if none follows.
+    /// </para>
+    /// <para>
+    /// If the write fails immediately, the driver must skip the remaining effects and report <see cref="QuorumInput.StoreFailed"/>.
+    /// </para>
     /// </summary>
-    /// <param name="Number">Counts up from 1.</param>
+    /// <param name="Number">The write's sequence number, starting at 1.</param>
     public sealed record Write(long Number, StoreTransaction Transaction, bool Durable) : QuorumEffect;
 
-    /// <summary>At this monotonic time report <see cref="QuorumInput.TimerFired"/>; replaces an earlier wait of the same name.</summary>
+    /// <summary>
+    /// Requests <see cref="QuorumInput.TimerFired"/> at this monotonic time. Replaces any earlier deadline of the same timer.
+    /// </summary>
     public sealed record SetTimer(QuorumTimer Timer, TimeSpan Due) : QuorumEffect;
 
     public sealed record CancelTimer(QuorumTimer Timer) : QuorumEffect;
@@ -35,12 +43,12 @@ public abstract record QuorumEffect
     /// This member's role, quorum or epoch changed. Requests waiting for a quorum are retried or abandoned, and forwarded requests are
     /// resent.
     /// </summary>
-    /// <param name="Quorum">Ranks; empty outside a quorum.</param>
-    /// <param name="Leader">A rank; -1 for none.</param>
-    /// <param name="Traits">What all of the quorum have in common.</param>
-    /// <param name="Metadata">Leader only: what each member of the quorum says of itself, by rank.</param>
-    /// <param name="LeaderCommands">Opaque; what the leader's victory brought.</param>
-    /// <param name="Reason">For people: why it is in no quorum, or in another; empty when there is nothing to explain.</param>
+    /// <param name="Quorum">The ranks in the quorum, or empty if this member is not in one.</param>
+    /// <param name="Leader">The leader's rank, or -1 if there is none.</param>
+    /// <param name="Traits">The features that all quorum members support, and their oldest release.</param>
+    /// <param name="Metadata">The traits that each quorum member reported in the election, by rank. Empty except on the leader.</param>
+    /// <param name="LeaderCommands">The encoded command descriptions from the leader's victory message.</param>
+    /// <param name="Reason">Why the role changed, for logs and status output. May be empty.</param>
     public sealed record RoleChanged(
         QuorumRole Role,
         uint Epoch,
@@ -51,38 +59,39 @@ public abstract record QuorumEffect
         byte[] LeaderCommands,
         string Reason) : QuorumEffect;
 
-    /// <summary>The store now has this version: services look whether their keys are among its operations.</summary>
+    /// <summary>This Paxos version has been applied to the store. Each service checks whether the transaction changed its keys.</summary>
     public sealed record Committed(ulong Version, StoreTransaction Value) : QuorumEffect;
 
     /// <summary>A sync has replaced the whole store, so every service reloads its state.</summary>
     public sealed record Reloaded(ulong Version) : QuorumEffect;
 
-    /// <summary>
-    /// A full sync begins: what is read from the store now is not a state of the cluster. Ends with <see cref="Reloaded"/>.
-    /// </summary>
+    /// <summary>A full sync has started. The store does not hold a valid cluster state until <see cref="Reloaded"/> is emitted.</summary>
     public sealed record Cleared : QuorumEffect;
 
-    /// <param name="Version">That it was committed with; 0 unless it was.</param>
+    /// <param name="Version">The Paxos version that contains the proposal, or 0 if the outcome is not a commit.</param>
     public sealed record ProposalFinished(long Ticket, ProposalOutcome Outcome, ulong Version) : QuorumEffect;
 
     /// <summary>
-    /// Ask <see cref="QuorumMachine.IsReadable"/> and <see cref="QuorumMachine.IsWriteable"/> again: who waits for either may go on, or
-    /// must wait.
+    /// The result of <see cref="QuorumMachine.IsReadable"/> or <see cref="QuorumMachine.IsWriteable"/> may have changed, so the
+    /// driver should check its waiting requests again.
     /// </summary>
     public sealed record ReadinessChanged : QuorumEffect;
 
     /// <summary>
-    /// The member goes on with this map, which another member told it. It is in the store already; the service's own copy comes with the
-    /// log.
+    /// This member now uses a monmap that it received from a peer. The map is already in the store. The monmap service gets its own
+    /// copy later, through Paxos or a sync.
     /// </summary>
     public sealed record MapAdopted(QuorumMap Map) : QuorumEffect;
 
-    /// <summary>Close every session with other monitors: this member's rank is another.</summary>
+    /// <summary>Closes all sessions with other monitors, because this member's rank has changed.</summary>
     public sealed record DropConnections : QuorumEffect;
 
-    /// <summary>End the process; the machine takes no further input.</summary>
+    /// <summary>The process must exit. The machine accepts no further input.</summary>
     public sealed record Exit(ExitReason Reason, string Text) : QuorumEffect;
 
-    /// <summary>Only with <see cref="QuorumOptions.EmitFailpoints"/>: here a test may kill the member.</summary>
+    /// <summary>
+    /// The machine passed a point at which a test may kill the member. Emitted only with
+    /// <see cref="QuorumOptions.EmitFailpoints"/>.
+    /// </summary>
     public sealed record Passed(Failpoint Failpoint) : QuorumEffect;
 }

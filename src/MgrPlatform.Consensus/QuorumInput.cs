@@ -4,54 +4,59 @@ using MgrPlatform.Consensus.Store;
 
 namespace MgrPlatform.Consensus;
 
-/// <summary>What the machine is told.</summary>
+/// <summary>An event that the driver delivers to <see cref="QuorumMachine"/>.</summary>
 public abstract record QuorumInput
 {
     private QuorumInput()
     {
     }
 
-    /// <summary>The first input, once: read the store and begin.</summary>
+    /// <summary>Loads the state from the store and starts probing. It must be the first input and is delivered once.</summary>
     /// <param name="Hints">Addresses to probe besides those of the monmap.</param>
     public sealed record Started(IReadOnlyList<string> Hints) : QuorumInput;
 
-    /// <summary>A message of another monitor; the connection has proved that it is one.</summary>
-    /// <param name="Address">The sender's, in the monmap's form.</param>
+    /// <summary>A message arrived. The driver must have authenticated the sender as a monitor.</summary>
+    /// <param name="Address">The sender's address, in the same form as <see cref="QuorumMember.Address"/>.</param>
     public sealed record Received(string Address, QuorumMessage Message) : QuorumInput;
 
-    /// <summary>The session with a peer is over (what was under way may be lost), or its process is gone.</summary>
+    /// <summary>The session with a peer was reset, or the peer's process has exited. Messages in flight may have been lost.</summary>
     public sealed record ConnectionReset(string Address) : QuorumInput;
 
     /// <summary>A timer expired. One that was cancelled or reset is detected and ignored.</summary>
     public sealed record TimerFired(QuorumTimer Timer) : QuorumInput;
 
-    /// <summary>The write of this number, and with it each one before it, is on the disk.</summary>
-    /// <param name="Number">0 after a sync of only lazy writes.</param>
+    /// <summary>The write with this number and all earlier writes are on disk.</summary>
+    /// <param name="Number">The number of the write, or 0 if the sync covered only non-durable writes.</param>
     /// <param name="Blocked">How long the sync kept the driver from delivering inputs.</param>
     public sealed record Stored(long Number, TimeSpan Blocked = default) : QuorumInput;
 
-    /// <summary>A write failed. The member leaves: what it would promise from now on it could not keep.</summary>
+    /// <summary>A write failed. The member exits, because it can no longer persist its promises.</summary>
     public sealed record StoreFailed(string Reason) : QuorumInput;
 
     /// <summary>
-    /// The machine is so busy that all takes so many times as long, and a silent member is more likely late than dead. No lease changes.
+    /// The host is overloaded, so a silent peer is more likely slow than down. Timeouts for peers are multiplied by the factor.
+    /// Lease lengths do not change.
     /// </summary>
     public sealed record Slowed(double Factor) : QuorumInput;
 
     /// <summary>
-    /// Somebody wants this committed. Everything that waits while a round runs goes into the next one together, in order.
-    /// Prepare it from the store only while <see cref="QuorumMachine.IsRecovered"/>: a leader that has just won may lack what others
-    /// committed. Answered once, by <see cref="QuorumEffect.ProposalFinished"/>.
+    /// Requests that a transaction be committed. All proposals that are queued during one Paxos round are committed together in the
+    /// next, in order. Each gets exactly one <see cref="QuorumEffect.ProposalFinished"/>.
+    /// <para>
+    /// Prepare a transaction from the store only while <see cref="QuorumMachine.IsRecovered"/> is true, because a newly elected
+    /// leader may lack values that an earlier leader committed.
+    /// </para>
     /// </summary>
-    /// <param name="Ticket">The driver's own number for it.</param>
+    /// <param name="Ticket">An ID chosen by the driver, which is returned with the outcome.</param>
     public sealed record Proposed(long Ticket, StoreTransaction Transaction) : QuorumInput;
 
     /// <summary>
-    /// The monmap service has read a newer map out of the store. Given while the effects of the commit are carried out or right after.
+    /// The monmap service has read a newer map from the store. The driver delivers this while it performs the effects of that
+    /// commit, or immediately afterwards.
     /// </summary>
     public sealed record MapChanged(QuorumMap Map) : QuorumInput;
 
-    /// <summary>Leave the quorum, and replace the store with a copy of the one that the others form.</summary>
+    /// <summary>Leaves the quorum, and replaces the store with a full copy from the quorum that the other members form.</summary>
     public sealed record SyncForced : QuorumInput;
 
     /// <summary>
@@ -59,6 +64,6 @@ public abstract record QuorumInput
     /// </summary>
     public sealed record StepDownRequested : QuorumInput;
 
-    /// <summary>Leave in good order: tell the others, so that they need not wait for a timeout.</summary>
+    /// <summary>Shuts down cleanly. The member notifies the quorum, so that the others need not wait for a timeout.</summary>
     public sealed record StopRequested : QuorumInput;
 }

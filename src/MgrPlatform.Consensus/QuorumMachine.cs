@@ -9,9 +9,12 @@ using MgrPlatform.Consensus.Sync;
 namespace MgrPlatform.Consensus;
 
 /// <summary>
-/// One member of the quorum: probing, synchronizing, electing, leader or peon, in one machine. Single-threaded; owns no clock, timer,
-/// socket or file. The driver carries out the effects of a step in order, then gives the next input. Time is a monotonic clock, also while
-/// the process sleeps; it never goes back. The wall's clock has no part in it. No input from a peer makes it throw.
+/// The state machine of one monitor: probing, synchronizing, electing, and Paxos as leader or peon. It is single-threaded and has
+/// no clock, timer, socket or file. The driver performs the effects of a step in order and then delivers the next input.
+/// <para>
+/// All times come from a monotonic clock that must keep advancing while the process is suspended. The wall clock is never used. No
+/// message from a peer makes the machine throw.
+/// </para>
 /// </summary>
 public sealed class QuorumMachine
 {
@@ -61,16 +64,16 @@ public sealed class QuorumMachine
 
     public QuorumRole Role { get; private set; } = QuorumRole.Probing;
 
-    /// <summary>Of the election: odd while one is under way.</summary>
+    /// <summary>The election epoch. It is odd while an election is in progress.</summary>
     public uint Epoch => _elector.Epoch;
 
-    /// <summary>Ranks; empty outside a quorum.</summary>
+    /// <summary>The ranks in the quorum, or empty if this member is not in one.</summary>
     public IReadOnlyList<int> Quorum => IsInQuorum ? _elector.Quorum : [];
 
     /// <summary>The leader's rank; -1 outside a quorum.</summary>
     public int Leader { get; private set; } = QuorumMap.NoRank;
 
-    /// <summary>-1 when the monmap does not name us.</summary>
+    /// <summary>This member's rank, or -1 if it is not in the monmap.</summary>
     public int Rank => _context.Rank;
 
     public QuorumMap Map => _context.Map;
@@ -81,15 +84,17 @@ public sealed class QuorumMachine
 
     public ulong LastCommitted => _log.Last;
 
-    /// <summary>The number that this member has promised last; it never decreases.</summary>
+    /// <summary>The highest proposal number that this member has promised. It never decreases.</summary>
     public ulong AcceptedPn => _log.AcceptedPn;
 
     public bool IsInQuorum => Role is QuorumRole.Leader or QuorumRole.Peon;
 
-    /// <summary>It was a member, and the monmap does not name it any more; it leaves as soon as the others do without it.</summary>
+    /// <summary>
+    /// Whether this former member has been removed from the monmap. It exits once a majority of the new monmap has that map.
+    /// </summary>
     public bool IsRemoved => Role == QuorumRole.Probing && _context.Rank == QuorumMap.NoRank && HasJoined;
 
-    /// <summary>Members of which nothing is heard now.</summary>
+    /// <summary>The other members that are currently unreachable.</summary>
     public IEnumerable<QuorumMember> Silent => _context.Map.Members.Where(
         member => member.Address != _context.Identity.Address && !_context.Peers.IsReachable(member.Address, _context.Now));
 
@@ -98,15 +103,15 @@ public sealed class QuorumMachine
 
     internal bool IsTrusted => _membership.IsTrusted;
 
-    /// <summary>Until when reads may be answered, by the monotonic clock.</summary>
+    /// <summary>The monotonic time at which this member's read lease expires.</summary>
     public TimeSpan LeaseEnd => _lease.End;
 
     /// <summary>How many messages were dropped for this reason.</summary>
     public long Dropped(DropReason reason) => _context.Drops(reason);
 
     /// <summary>
-    /// Whether this version of Paxos (or a newer one) may be read here now: nothing that was acknowledged anywhere is missing, and nothing
-    /// newer can have been acknowledged. Ask with the time of the moment of reading.
+    /// Whether this member can serve a linearizable read now and has at least this Paxos version. If true, its store contains every
+    /// write that any monitor has acknowledged. Pass the time at which the read is performed.
     /// </summary>
     public bool IsReadable(ulong version, TimeSpan now)
     {
@@ -120,8 +125,8 @@ public sealed class QuorumMachine
     }
 
     /// <summary>
-    /// Whether this member leads and has everything that any leader before it committed. Only then may a proposal be prepared from what the
-    /// store says; while a round is under way it stays true, and what is prepared meanwhile goes into the next one.
+    /// Whether this member is the leader and has every value that earlier leaders committed. Only then may a proposal be prepared
+    /// from the store. It stays true during a Paxos round; proposals made meanwhile go into the next round.
     /// </summary>
     public bool IsRecovered => Role == QuorumRole.Leader && _leader.Phase is PaxosPhase.Active or PaxosPhase.Updating;
 
@@ -129,7 +134,9 @@ public sealed class QuorumMachine
     public bool IsWriteable(TimeSpan now) =>
         Role == QuorumRole.Leader && _leader.Phase == PaxosPhase.Active && now >= _leader.OldLeaseEnd && _lease.IsValid(now);
 
-    /// <summary>Takes one input at this monotonic time and says what to do.</summary>
+    /// <summary>
+    /// Processes one input at the given monotonic time, and appends the resulting actions to <paramref name="effects"/>.
+    /// </summary>
     public void Step(QuorumInput input, TimeSpan now, ICollection<QuorumEffect> effects)
     {
         if (Role == QuorumRole.Stopped)
@@ -184,13 +191,13 @@ public sealed class QuorumMachine
                 Exit(ExitReason.Stopped, "stopped");
                 break;
             default:
-                break; // News that is no news.
+                break; // A stale timer or monmap needs no action.
         }
 
         ApplyRequests();
     }
 
-    /// <summary>Declares what the elector decided.</summary>
+    /// <summary>Takes the leader role after winning an election: sends the victory to the peons and starts Paxos recovery.</summary>
     internal void BecomeLeader()
     {
         EnterQuorum(QuorumRole.Leader, _context.Rank);
@@ -228,7 +235,7 @@ public sealed class QuorumMachine
         _peon.Start(Epoch, leader);
     }
 
-    /// <summary>Leaves whatever role it had, for an election.</summary>
+    /// <summary>Leaves the current role to take part in an election.</summary>
     internal void BecomeElecting()
     {
         LeaveRole();
@@ -243,7 +250,7 @@ public sealed class QuorumMachine
         _requester.Start(provider, isFull, known);
     }
 
-    /// <summary>What a member with an older map is told.</summary>
+    /// <summary>Builds the probe reply that is sent to a member with an older monmap.</summary>
     internal ProbeMessage Describe() => _probes.Message(ProbeOperation.Reply);
 
     internal void Announce(string reason = "") =>
@@ -319,7 +326,7 @@ public sealed class QuorumMachine
                 _watch.OnPing(from, ping);
                 break;
             default:
-                break; // Joining is the monmap service's business.
+                break; // The monmap service handles join requests.
         }
 
         if (isBack && Role == QuorumRole.Probing)
@@ -414,7 +421,7 @@ public sealed class QuorumMachine
             _membership.Join();
         }
 
-        // Each wish may raise another (a lone member wins at once); a handful is far more than there can be.
+        // A transition may request another one. The limit of 8 is far above the longest possible chain.
         for (var round = 0; _context.Wanted != Transition.None && round < 8 && Role != QuorumRole.Stopped; round++)
         {
             var wanted = _context.Wanted;
@@ -431,7 +438,9 @@ public sealed class QuorumMachine
         }
     }
 
-    /// <summary>Starts over: the only way out of every trouble.</summary>
+    /// <summary>
+    /// Leaves the current role and starts probing again. This is the common recovery path for timeouts and protocol errors.
+    /// </summary>
     private void Bootstrap()
     {
         LeaveRole();

@@ -16,7 +16,7 @@ public sealed record QuorumOptions
         SyncPrefixes = syncPrefixes,
     };
 
-    /// <summary><c>mon_lease</c>: for how long a member may answer reads without hearing from the leader. Ceph: 5 s.</summary>
+    /// <summary><c>mon_lease</c>: how long a member may serve reads without hearing from the leader. Ceph: 5 s.</summary>
     public TimeSpan Lease { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary><c>mon_lease_renew_interval_factor</c>, below 1.</summary>
@@ -40,10 +40,10 @@ public sealed record QuorumOptions
     /// <summary>mgrp only: the allowed clock drift as a fraction of the lease. A new leader waits that much longer.</summary>
     public double LeaseMargin { get; init; } = 0.02;
 
-    /// <summary><c>mon_election_timeout</c>: an election without a majority begins again. Ceph: 5 s.</summary>
+    /// <summary><c>mon_election_timeout</c>: how long an election may take to reach a majority before it is retried. Ceph: 5 s.</summary>
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary><c>mon_probe_timeout</c>: asks again. Ceph: 2 s.</summary>
+    /// <summary><c>mon_probe_timeout</c>: how long a member waits for probe replies before it probes again. Ceph: 2 s.</summary>
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>mgrp only: how often a member pings each peer to which it has sent no other message.</summary>
@@ -52,10 +52,16 @@ public sealed record QuorumOptions
     /// <summary>mgrp only: a peer that is silent for this long is considered down. Longer than two ping intervals.</summary>
     public TimeSpan PingGrace { get; init; } = TimeSpan.FromMilliseconds(700);
 
-    /// <summary>mgrp only: the time a candidate waits for reachable members beyond a majority, or a voter for a better one.</summary>
+    /// <summary>
+    /// mgrp only: how long a candidate with a majority waits for the votes of the other reachable members. A voter waits half as
+    /// long for a better candidate.
+    /// </summary>
     public TimeSpan SettleTime { get; init; } = TimeSpan.FromMilliseconds(400);
 
-    /// <summary><c>mon_sync_timeout</c>; a provider forgets a copying after twice this. Ceph: 60 s.</summary>
+    /// <summary>
+    /// <c>mon_sync_timeout</c>: how long a requester waits for the provider. A provider drops a sync session that is idle for twice
+    /// as long. Ceph: 60 s.
+    /// </summary>
     public TimeSpan SyncTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary><c>mon_sync_max_payload_size</c>, bytes.</summary>
@@ -64,16 +70,16 @@ public sealed record QuorumOptions
     /// <summary><c>mon_sync_max_payload_keys</c>.</summary>
     public int SyncMaxPayloadKeys { get; init; } = 2000;
 
-    /// <summary><c>paxos_max_join_drift</c>: who is further behind copies before it joins.</summary>
+    /// <summary><c>paxos_max_join_drift</c>: a member that is more than this many versions behind must sync before it joins.</summary>
     public ulong PaxosMaxJoinDrift { get; init; } = 10;
 
-    /// <summary><c>paxos_min</c>: so many versions are always kept.</summary>
+    /// <summary><c>paxos_min</c>: the minimum number of Paxos versions to keep.</summary>
     public ulong PaxosMin { get; init; } = 500;
 
-    /// <summary><c>paxos_trim_min</c>: fewer are not worth the work.</summary>
+    /// <summary><c>paxos_trim_min</c>: trimming starts when more than this many versions can be removed.</summary>
     public ulong PaxosTrimMin { get; init; } = 250;
 
-    /// <summary><c>paxos_trim_max</c>: no more at once.</summary>
+    /// <summary><c>paxos_trim_max</c>: the maximum number of versions that one commit trims.</summary>
     public ulong PaxosTrimMax { get; init; } = 500;
 
     /// <summary>mgrp only: the maximum number of queued proposals. Further ones get a "try again" result.</summary>
@@ -82,21 +88,25 @@ public sealed record QuorumOptions
     /// <summary>mgrp only: a peon asks the leader not to repeat a value of at least this many bytes in the commit message.</summary>
     public int LargeValueSize { get; init; } = 16 * 1024;
 
-    /// <summary>Prefixes of the store that a sync copies: the services'. Never <c>paxos</c>, <c>monitor</c> or <c>mon_sync</c>.</summary>
+    /// <summary>
+    /// The store prefixes of the services, which a full sync copies. Must not include <c>paxos</c>, <c>monitor</c> or
+    /// <c>mon_sync</c>.
+    /// </summary>
     public required IReadOnlyList<string> SyncPrefixes { get; init; }
 
     /// <summary>
-    /// Who lacks one of these features of a connection is told so when it probes; the driver knows them at the handshake.
+    /// The connection features that peers must have. The machine only reports them in probe messages; the driver learns a peer's
+    /// features in the handshake.
     /// </summary>
     public ulong RequiredFeatures { get; init; }
 
-    /// <summary>Who lacks one of these features of a monitor may not take part in an election.</summary>
+    /// <summary>The monitor features that a member must have to take part in an election.</summary>
     public ulong RequiredMonFeatures { get; init; }
 
     /// <summary>Members of an older release may not join.</summary>
     public byte MinRelease { get; init; }
 
-    /// <summary>Tests only: say where a kill would be of interest. Costs a comparison when it is off.</summary>
+    /// <summary>Tests only: whether to emit <see cref="QuorumEffect.Passed"/> at each <see cref="Failpoint"/>.</summary>
     public bool EmitFailpoints { get; init; }
 
     internal TimeSpan LeaseRenewInterval => Lease * LeaseRenewIntervalFactor;
@@ -105,13 +115,18 @@ public sealed record QuorumOptions
 
     internal TimeSpan AcceptTimeout => Lease * AcceptTimeoutFactor;
 
-    /// <summary>A planted bug sets it to nothing.</summary>
+    /// <summary>Scales a new leader's wait for old leases. Tests set it to 0 to check that the simulation detects the bug.</summary>
     internal double OldLeaseFactor { get; init; } = 1;
 
-    /// <summary>An injected bug clears it.</summary>
+    /// <summary>
+    /// Whether members enforce their promises of long leases. Tests clear it to check that the simulation detects the bug.
+    /// </summary>
     internal bool EnforcesLongLeases { get; init; } = true;
 
-    /// <summary>In a map of so many members each is in every majority. A planted bug sets it higher.</summary>
+    /// <summary>
+    /// The largest monmap in which every majority contains every member; see <see cref="Witness"/>. Tests raise it to check that
+    /// the simulation detects the bug.
+    /// </summary>
     internal int WitnessedMembers { get; init; } = 2;
 
     internal TimeSpan OldLeaseWait => Lease * (1 + LeaseMargin) * OldLeaseFactor;

@@ -1,17 +1,17 @@
 namespace MgrPlatform.Consensus;
 
-/// <summary>What a member is at the moment; Ceph's words.</summary>
+/// <summary>The state of a monitor, with Ceph's names.</summary>
 public enum QuorumRole
 {
-    /// <summary>It asks the others what they know.</summary>
+    /// <summary>The member is discovering the other monitors and their state.</summary>
     Probing,
 
-    /// <summary>It copies another's store, for its own is too old.</summary>
+    /// <summary>The member is copying from another member's store, because its own is out of date.</summary>
     Synchronizing,
     Electing,
     Leader,
     Peon,
 
-    /// <summary>It left, and steps no more.</summary>
+    /// <summary>The member has exited and ignores all further input.</summary>
     Stopped,
 }

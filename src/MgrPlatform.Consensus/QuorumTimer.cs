@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus;
 
-/// <summary>The waits of the machine; at most one of each runs.</summary>
+/// <summary>The machine's timers. Each has at most one pending deadline.</summary>
 public enum QuorumTimer
 {
     Probe,
@@ -11,13 +11,13 @@ public enum QuorumTimer
     Ping,
     LeaseRenew,
 
-    /// <summary>The commits pause: those who were not granted a lease with them are now.</summary>
+    /// <summary>A burst of commits has paused, so the leader grants the leases that it withheld during the burst.</summary>
     LeaseGrant,
     LeaseTimeout,
     LeaseAckTimeout,
     AcceptTimeout,
 
-    /// <summary>A new leader waits until no lease of the quorum before can be valid.</summary>
+    /// <summary>A new leader waits until every lease of the previous quorum has expired.</summary>
     OldLease,
     Sync,
     ProviderSweep,

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus;
 
-/// <summary>Where a part of the machine wants to go when the step is done; the later one wins.</summary>
+/// <summary>A role change that is applied at the end of a step. If several are requested, the highest value wins.</summary>
 internal enum Transition
 {
     None,

@@ -1,8 +1,9 @@
 namespace MgrPlatform.Consensus.Election;
 
 /// <summary>
-/// Who should lead: who is allowed to, then who hears more members, then the lower rank. What a member hears is fixed for an epoch and
-/// travels with its proposal, so any two candidates agree on which is better. Safety does not depend on it: that is the one vote's.
+/// Orders the candidates of an election: allowed leaders first, then those that reach more members, then the lowest rank. A
+/// member's reachability is fixed for an epoch and is sent with its proposal, so any two candidates agree on which is better.
+/// Safety does not depend on this order; it follows from each member voting once per epoch.
 /// </summary>
 internal sealed class CandidateOrder(MachineContext context)
 {
@@ -30,7 +31,9 @@ internal sealed class CandidateOrder(MachineContext context)
 
     private bool IsReachable(int rank) => context.Peers.IsReachable(context.Map.Members[rank].Address, context.Now);
 
-    /// <summary>A member that has not proposed yet may be able to reach all others.</summary>
+    /// <summary>
+    /// Returns the sort key of a candidate. A member that has not proposed in this epoch is assumed to reach all others.
+    /// </summary>
     private (bool IsDisallowed, int Silent, int Rank) Place(int rank) => (
         context.Map.Members.ElementAtOrDefault(rank) is not { } member || context.Map.DisallowedLeaders.Contains(member.Name),
         _reported.TryGetValue(rank, out var told) && told.Epoch == _epoch ? told.Silent : 0,

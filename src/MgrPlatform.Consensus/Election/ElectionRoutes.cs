@@ -5,7 +5,10 @@ using MgrPlatform.Consensus.Probing;
 
 namespace MgrPlatform.Consensus.Election;
 
-/// <summary>Which message of an election means what in which role; the elector itself knows only the election under way.</summary>
+/// <summary>
+/// Validates election messages and dispatches them according to the member's role. <see cref="Elector"/> handles only the election
+/// in progress.
+/// </summary>
 internal sealed class ElectionRoutes(
     MachineContext context,
     Elector elector,
@@ -21,7 +24,10 @@ internal sealed class ElectionRoutes(
         WinIf(elector.TryWin());
     }
 
-    /// <summary>The caller must leave its role in the same step: the others take this as the end of its lease.</summary>
+    /// <summary>
+    /// Notifies the quorum that this member is leaving. The caller must leave its role in the same step, because the others assume
+    /// that its lease has ended.
+    /// </summary>
     public void AnnounceStepDown()
     {
         var message = elector.Message(ElectionOperation.StepDown);
@@ -48,8 +54,8 @@ internal sealed class ElectionRoutes(
         }
         else
         {
-            // Ceph begins the next election at once. Probing first costs a round trip and keeps a member that nobody answers from raising
-            // its epoch for ever.
+            // Ceph starts the next election immediately. Probing first costs a round trip, but it keeps an isolated member from
+            // raising its epoch without limit.
             context.FailRound(timer, "the election timed out");
         }
     }
@@ -144,7 +150,8 @@ internal sealed class ElectionRoutes(
 
         if (!membership.IsTrusted && !prober.IsKnownNew(address))
         {
-            // We may have lost what we promised; a new cluster's members know each other as new.
+            // An empty member may have lost its store and its promises with it. It may vote only for a candidate that is also known
+            // to be new, as in a new cluster.
             context.Drop(DropReason.WrongRole);
             return;
         }
@@ -213,7 +220,8 @@ internal sealed class ElectionRoutes(
 
     private void OnStepDown(string address, int from, ElectionMessage stepDown)
     {
-        // Another member may have heard it first and begun the election that we are in: it is as true then.
+        // Record the released lease in any role. Another member may have received the step-down first and already started an
+        // election.
         holders.Released(address, stepDown.Epoch);
         if (machine.Role == QuorumRole.Electing && stepDown.Epoch + 1 == elector.Epoch)
         {

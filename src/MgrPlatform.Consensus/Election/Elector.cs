@@ -6,18 +6,19 @@ using MgrPlatform.Consensus.Timing;
 namespace MgrPlatform.Consensus.Election;
 
 /// <summary>
-/// Elects the first of <see cref="Order"/> that a majority can hear. An odd epoch is an election under way, an even one a settled
-/// quorum. Unlike Ceph's a member votes once in an epoch, so an even epoch has one leader; in return it gives a better candidate a short
-/// time to appear.
+/// Elects the best candidate in <see cref="Order"/> that a majority can reach. The epoch is odd during an election and even for an
+/// established quorum. Unlike in Ceph, a member votes only once per epoch, so an even epoch has at most one leader. Because it
+/// cannot change its vote, a member first waits briefly for a better candidate.
 /// </summary>
 internal sealed class Elector(MachineContext context)
 {
-    // On slow hardware too, a voter decides before the candidate stops waiting for it, and that before the election times out.
+    // These keep the timeouts in order on slow hardware: a voter decides before the candidate stops waiting for votes, and the
+    // candidate stops waiting before the election times out.
     private const int VoterSettleSteps = RoundTimeouts.MaxSteps / 2;
     private const int CandidateSettleSteps = RoundTimeouts.MaxSteps - 1;
 
-    private readonly SortedDictionary<int, MemberTraits> _acks = []; // Not empty only while we stand.
-    private readonly SortedDictionary<int, uint> _early = [];        // Proposals that came while we were probing.
+    private readonly SortedDictionary<int, MemberTraits> _acks = []; // Empty unless this member is a candidate.
+    private readonly SortedDictionary<int, uint> _early = [];        // By rank, the epochs proposed while this member was probing.
     private int? _vote;
     private int? _held;
     private bool _isVoteStored;
@@ -29,7 +30,7 @@ internal sealed class Elector(MachineContext context)
     /// <summary>The quorum that this member belongs to, or that it is about to declare.</summary>
     public IReadOnlyList<int> Quorum { get; private set; } = [];
 
-    /// <summary>What the members of the quorum said of themselves; empty unless we lead.</summary>
+    /// <summary>The traits that each quorum member reported, by rank. Empty unless this member is the leader.</summary>
     public IReadOnlyDictionary<int, MemberTraits> Metadata { get; private set; } = new Dictionary<int, MemberTraits>();
 
     private bool IsElecting => Epoch % 2 == 1;
@@ -38,7 +39,7 @@ internal sealed class Elector(MachineContext context)
 
     public void Load() => Epoch = (uint)context.Store.GetNumber(StoreKeys.Monitor, StoreKeys.ElectionEpoch);
 
-    /// <summary>No role of the election is left; proposals that came early are kept for the next one.</summary>
+    /// <summary>Clears the state of the current election. Proposals that arrived during probing are kept for the next one.</summary>
     public void Reset()
     {
         _acks.Clear();
@@ -49,7 +50,7 @@ internal sealed class Elector(MachineContext context)
         Metadata = new Dictionary<int, MemberTraits>();
     }
 
-    /// <summary>A proposal while we cannot take part yet. Ceph drops it, and then both wait for their timeouts.</summary>
+    /// <summary>Saves a proposal that arrived during probing. Ceph drops it, and both members then wait for a timeout.</summary>
     public void Remember(int from, uint epoch)
     {
         if (epoch % 2 == 1)
@@ -60,7 +61,7 @@ internal sealed class Elector(MachineContext context)
 
     public void ForgetEarly() => _early.Clear();
 
-    /// <summary>Begins a new election, or joins one that began while we were probing.</summary>
+    /// <summary>Starts a new election, or joins one that started while this member was probing.</summary>
     public void Start()
     {
         Reset();
@@ -81,7 +82,7 @@ internal sealed class Elector(MachineContext context)
         Consider(best);
     }
 
-    /// <summary>The only member of the map needs nobody's vote.</summary>
+    /// <summary>Wins without an election. Used when this is the only member of the monmap.</summary>
     public void WinAlone()
     {
         Reset();
@@ -91,7 +92,7 @@ internal sealed class Elector(MachineContext context)
         context.Write(EpochWrite());
     }
 
-    /// <summary>Follows others into their election. The machine has left its quorum.</summary>
+    /// <summary>Joins an election that another member started. The machine must already have left its quorum.</summary>
     public void MoveTo(uint epoch)
     {
         Reset();
@@ -100,14 +101,14 @@ internal sealed class Elector(MachineContext context)
         context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
     }
 
-    /// <summary>A proposal of the epoch under way.</summary>
+    /// <summary>Handles another member's proposal for the current epoch.</summary>
     public void OnProposed(int from)
     {
         if (_vote is { } vote && vote != context.Rank)
         {
             if (vote == from && _isVoteStored)
             {
-                SendAck(from, Epoch); // It asks again, so it has not heard us.
+                SendAck(from, Epoch); // The candidate proposed again, so it has not received the vote.
             }
 
             return;
@@ -130,7 +131,7 @@ internal sealed class Elector(MachineContext context)
         Consider(from);
     }
 
-    /// <summary>True when the election is won: the caller makes us leader.</summary>
+    /// <summary>Records a vote. Returns true if it wins the election; the caller must then take the leader role.</summary>
     public bool OnAcked(int from, MemberTraits traits)
     {
         if (!IsStanding || !IsElecting)
@@ -143,7 +144,9 @@ internal sealed class Elector(MachineContext context)
         return TryWin();
     }
 
-    /// <summary>True when a victory of this epoch is one that we voted for.</summary>
+    /// <summary>
+    /// Accepts a victory and returns true if it comes from the candidate that this member voted for in the current election.
+    /// </summary>
     public bool OnVictory(int from, uint epoch, IReadOnlyList<int> quorum)
     {
         if (!IsElecting || epoch != Epoch + 1 || _vote != from || !quorum.Contains(context.Rank))
@@ -158,7 +161,10 @@ internal sealed class Elector(MachineContext context)
         return true;
     }
 
-    /// <summary>Called when the settle timeout expires or reachability changes. Returns true when the election is won.</summary>
+    /// <summary>
+    /// Called when the settle timeout expires. Wins if a majority has voted, or else casts a deferred vote. Returns true if the
+    /// election is won.
+    /// </summary>
     public bool OnSettled()
     {
         if (!IsElecting)
@@ -180,10 +186,10 @@ internal sealed class Elector(MachineContext context)
         return false;
     }
 
-    /// <summary>True when the time is over and we have a majority all the same.</summary>
+    /// <summary>Called when the election times out. Wins and returns true if a majority has voted for this member.</summary>
     public bool OnTimeout() => IsElecting && IsStanding && _acks.Count >= context.Map.Majority && Win();
 
-    /// <summary>Victory as soon as a majority acked and nobody else can be reached. True when won.</summary>
+    /// <summary>Wins and returns true if a majority, including every reachable member, has voted for this member.</summary>
     public bool TryWin()
     {
         if (!IsElecting || !IsStanding || _acks.Count < context.Map.Majority)
@@ -202,10 +208,12 @@ internal sealed class Elector(MachineContext context)
         return Win();
     }
 
-    /// <summary>Whether the candidate that we voted for is this one.</summary>
+    /// <summary>Whether this member voted for the given rank in the current election.</summary>
     public bool HasVotedFor(int rank) => IsElecting && _vote == rank;
 
-    /// <summary>A better candidate that we waited for is gone.</summary>
+    /// <summary>
+    /// Re-evaluates a deferred vote, because the better candidate that this member was waiting for may have become unreachable.
+    /// </summary>
     public void Reconsider()
     {
         if (IsElecting && _held is { } held)
@@ -214,7 +222,10 @@ internal sealed class Elector(MachineContext context)
         }
     }
 
-    /// <summary>Somebody proposes an older epoch: if we stand, it has not heard us.</summary>
+    /// <summary>
+    /// Handles a proposal for an older epoch. If this member is a candidate, the sender has missed its proposal, so it is sent
+    /// again.
+    /// </summary>
     public void ReplyLate(int from)
     {
         if (IsElecting && IsStanding && _isVoteStored && !_acks.ContainsKey(from))
@@ -252,7 +263,7 @@ internal sealed class Elector(MachineContext context)
     {
         if (!IsStanding)
         {
-            return; // We gave way to a better one while the disk worked.
+            return; // This member voted for a better candidate while the write was in progress.
         }
 
         _isVoteStored = true;
@@ -266,7 +277,10 @@ internal sealed class Elector(MachineContext context)
         }
     }
 
-    /// <summary>A better one asks for our vote; there is one vote, so we wait a little if a still better one is likely to ask.</summary>
+    /// <summary>
+    /// Handles the proposal of a better candidate. A vote cannot be changed, so it is deferred briefly if an even better candidate
+    /// is reachable.
+    /// </summary>
     private void Consider(int from)
     {
         if (_vote is { } vote && vote != context.Rank)
@@ -289,7 +303,8 @@ internal sealed class Elector(MachineContext context)
 
     private void Vote(int candidate)
     {
-        // Withdrawing our own candidacy is safe, for nobody else counts our vote for ourselves. Changing a vote that was sent is not.
+        // A member can safely withdraw its vote for itself, because no other member counts it. A vote that was sent must never
+        // change.
         _acks.Clear();
         _held = null;
         _vote = candidate;
@@ -318,11 +333,11 @@ internal sealed class Elector(MachineContext context)
         _held = null;
         Epoch++;
 
-        // Not waited for: nobody else can win this epoch, and after a crash we would begin above it.
+        // This write need not be durable: no other member can win this epoch, and after a crash the next election starts above it.
         context.Write(EpochWrite());
     }
 
-    /// <summary>Always written, even if it is the same: a member that cannot write must not stand or vote.</summary>
+    /// <summary>The epoch is written even if it is unchanged, so that a member whose store fails cannot propose or vote.</summary>
     private StoreTransaction EpochWrite() =>
         new([new StoreOperation(StoreOperationKind.Put, StoreKeys.Monitor, StoreKeys.ElectionEpoch, context.Number(Epoch))]);
 }

@@ -4,26 +4,26 @@ using MgrPlatform.Consensus.Store;
 
 namespace MgrPlatform.Consensus.Members;
 
-/// <summary>Which monmap this member goes by, and whether its word counts.</summary>
+/// <summary>Tracks which monmap this member uses, and whether its store can be trusted for voting.</summary>
 internal sealed class Membership(MachineContext context, PaxosLog log, Elector elector)
 {
     private bool _isInFullSync;
     private bool _hasCaughtUp;
 
-    /// <summary>It has been in a quorum.</summary>
+    /// <summary>Whether this member has ever been in a quorum.</summary>
     public bool HasJoined { get; private set; }
 
-    /// <summary>It holds something of the cluster's past: what it says of it to others (<c>has_ever_joined</c>).</summary>
+    /// <summary>Whether the store holds any of the cluster's history. Probe messages report this as <c>has_ever_joined</c>.</summary>
     public bool HasPast => !_isInFullSync && (HasJoined || _hasCaughtUp || log.Last > 0 || log.Pending is not null);
 
     /// <summary>
-    /// Whether its vote counts in a cluster that has a past. One that never voted and holds nothing may be a member whose store was lost;
-    /// it must not make a majority with others who lack what it forgot. (That it voted is enough: whatever it accepted since is on its
-    /// disk.)
+    /// Whether this member may vote in an existing cluster. A member with an empty store that has never voted may have lost its
+    /// store. It must not form a majority with members that lack the values it has lost. A stored election epoch is enough for
+    /// trust, because everything that the member accepted after that election is on its disk.
     /// </summary>
     public bool IsTrusted => !_isInFullSync && (HasPast || elector.Epoch > 0);
 
-    /// <summary>Reads what the store says. False when there is no map to begin with.</summary>
+    /// <summary>Loads the membership state and the monmap from the store. Returns false if the store has no monmap.</summary>
     public bool Load(bool isInFullSync)
     {
         HasJoined = context.Store.Get(StoreKeys.Monitor, StoreKeys.Joined) is not null;
@@ -38,7 +38,7 @@ internal sealed class Membership(MachineContext context, PaxosLog log, Elector e
         return true;
     }
 
-    /// <summary>What was stored since may have changed it.</summary>
+    /// <summary>Refreshes the inputs of <see cref="HasPast"/> and <see cref="IsTrusted"/>, which a sync may have changed.</summary>
     public void Judge(bool isInFullSync)
     {
         _isInFullSync = isInFullSync;
@@ -46,7 +46,7 @@ internal sealed class Membership(MachineContext context, PaxosLog log, Elector e
     }
 
     /// <summary>
-    /// Goes by a newer map from now on; it is on the disk before anything that is said under it, for writes keep their order.
+    /// Switches to a newer monmap. Writes are ordered, so the map is on disk before any vote or promise that is made under it.
     /// </summary>
     public void Adopt(QuorumMap map)
     {

@@ -1,7 +1,10 @@
 namespace MgrPlatform.Consensus.Members;
 
 /// <summary>
-/// Who this member is. The name and the address are looked up in the monmap; either may find the rank before the other is known there.
+/// The identity of this member. Its rank is found by looking up the address in the monmap; the name detects that its address has
+/// changed.
 /// </summary>
-/// <param name="Commands">Opaque: the commands that this member answers as the leader; sent with its victory.</param>
+/// <param name="Commands">
+/// The encoded descriptions of the commands that this member supports. They are sent with its victory message.
+/// </param>
 public sealed record QuorumIdentity(Guid Fsid, string Name, string Address, MemberTraits Traits, byte[] Commands);

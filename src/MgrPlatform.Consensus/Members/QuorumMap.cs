@@ -1,20 +1,20 @@
 namespace MgrPlatform.Consensus.Members;
 
-/// <summary>The monmap, as far as the quorum needs it. A member's place in the list is its rank.</summary>
-/// <param name="Epoch">0 in a map that no quorum has committed.</param>
-/// <param name="Encoded">The whole map, with all features.</param>
+/// <summary>The parts of the monmap that consensus needs. A member's index in the list is its rank.</summary>
+/// <param name="Epoch">The monmap epoch, or 0 for a map that no quorum has committed.</param>
+/// <param name="Encoded">The complete monmap, encoded with all features.</param>
 public sealed record QuorumMap(uint Epoch, IReadOnlyList<QuorumMember> Members, byte[] Encoded)
 {
-    /// <summary>No rank: not in the map.</summary>
+    /// <summary>The rank of a monitor that is not in the map.</summary>
     public const int NoRank = -1;
 
-    /// <summary>Who lacks one of them is refused when it stands for election.</summary>
+    /// <summary>The monitor features that a member must have to take part in an election.</summary>
     public ulong RequiredMonFeatures { get; init; }
 
     /// <summary>Names of members that come last in every election.</summary>
     public IReadOnlyList<string> DisallowedLeaders { get; init; } = [];
 
-    /// <summary>Whether who hears more members comes before who has a lower rank.</summary>
+    /// <summary>Whether elections prefer the candidate that reaches the most members over the one with the lowest rank.</summary>
     public bool PrefersConnected { get; init; }
 
     public int Majority => (Members.Count / 2) + 1;

@@ -9,21 +9,24 @@ public sealed record ElectionMessage : QuorumMessage
 
     public required Guid Fsid { get; init; }
 
-    /// <summary>Odd while an election is under way.</summary>
+    /// <summary>The election epoch. It is odd while an election is in progress.</summary>
     public required uint Epoch { get; init; }
 
-    /// <summary>The sender's.</summary>
+    /// <summary>The sender's monmap.</summary>
     public QuorumMap? Map { get; init; }
 
-    /// <summary>Ranks; only in a victory.</summary>
+    /// <summary>The ranks in the new quorum. Set only in a victory.</summary>
     public IReadOnlyList<int> Quorum { get; init; } = [];
 
-    /// <summary>The sender's own; in a victory what all have in common (the metadata stays the leader's).</summary>
+    /// <summary>The sender's traits. In a victory, the features and release common to the quorum, with the leader's metadata.</summary>
     public MemberTraits Traits { get; init; } = MemberTraits.None;
 
-    /// <summary>Opaque; only in a victory: the commands that the leader answers.</summary>
+    /// <summary>The leader's encoded command descriptions. Set only in a victory.</summary>
     public byte[] Commands { get; init; } = [];
 
-    /// <summary>Ranks of which the sender heard nothing when this election began; only where the map prefers the connected.</summary>
+    /// <summary>
+    /// The ranks that the sender could not reach when this election started. Set only if <see cref="QuorumMap.PrefersConnected"/>
+    /// is true.
+    /// </summary>
     public IReadOnlyList<int> Silent { get; init; } = [];
 }

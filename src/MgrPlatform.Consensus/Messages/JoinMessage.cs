@@ -1,7 +1,7 @@
 namespace MgrPlatform.Consensus.Messages;
 
 /// <summary>
-/// MMonJoin: the sender asks the leader to put it into the monmap. Sent by the machine; when it is received it is the monmap service's
-/// business, so the machine ignores it.
+/// MMonJoin: asks the leader to add the sender to the monmap. The machine sends this message but ignores it on receipt, because the
+/// monmap service handles it.
 /// </summary>
 public sealed record JoinMessage(Guid Fsid, string Name, string Address) : QuorumMessage;

@@ -3,13 +3,16 @@ using System.Collections.ObjectModel;
 namespace MgrPlatform.Consensus.Messages;
 
 /// <summary>
-/// MMonPaxos. Both times are monotonic clocks and never the wall's, so that no change of a clock can stretch a lease:
-/// <see cref="Sent"/> is the sender's; <see cref="Lease"/> is the receiver's, from the leader the end of the lease that it grants (zero:
-/// none), from a peon the leader's <see cref="Sent"/> that it answers.
+/// MMonPaxos. Its times come from monotonic clocks, so that setting a wall clock cannot extend a lease.
+/// <para>
+/// <see cref="Sent"/> is on the sender's clock, and <see cref="Lease"/> is on the receiver's. In a message from the leader,
+/// <see cref="Lease"/> is the end of the granted lease, or zero for none. In a peon's reply, it echoes the <see cref="Sent"/> of
+/// the leader's request.
+/// </para>
 /// </summary>
 public sealed record PaxosMessage : QuorumMessage
 {
-    /// <summary>Of the election.</summary>
+    /// <summary>The election epoch.</summary>
     public required uint Epoch { get; init; }
 
     public required PaxosOperation Operation { get; init; }
@@ -30,11 +33,14 @@ public sealed record PaxosMessage : QuorumMessage
 
     public TimeSpan Lease { get; init; }
 
-    /// <summary>In a peon's reply, the length of its promise. Zero, which older releases always send, means <c>mon_lease</c>.</summary>
+    /// <summary>
+    /// In a peon's reply, the length of the lease that it promises to honor. Zero, which older releases always send, means
+    /// <c>mon_lease</c>.
+    /// </summary>
     public TimeSpan LeaseLength { get; init; }
 
     public TimeSpan Sent { get; init; }
 
-    /// <summary>By version, encoded transactions.</summary>
+    /// <summary>Encoded transactions, by Paxos version.</summary>
     public IReadOnlyDictionary<ulong, byte[]> Values { get; init; } = ReadOnlyDictionary<ulong, byte[]>.Empty;
 }

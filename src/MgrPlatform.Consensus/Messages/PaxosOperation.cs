@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus.Messages;
 
-/// <summary>Ceph's numbers.</summary>
+/// <summary>Ceph's operation codes for MMonPaxos.</summary>
 public enum PaxosOperation
 {
     Collect = 1,

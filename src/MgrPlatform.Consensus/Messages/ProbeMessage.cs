@@ -2,7 +2,7 @@ using MgrPlatform.Consensus.Members;
 
 namespace MgrPlatform.Consensus.Messages;
 
-/// <summary>MMonProbe: who is there, and what does it know.</summary>
+/// <summary>MMonProbe: discovers other monitors and exchanges their monmap, quorum and range of Paxos versions.</summary>
 public sealed record ProbeMessage : QuorumMessage
 {
     public required ProbeOperation Operation { get; init; }
@@ -11,13 +11,13 @@ public sealed record ProbeMessage : QuorumMessage
 
     public required string Name { get; init; }
 
-    /// <summary>Ranks; empty when the sender is in none.</summary>
+    /// <summary>The ranks in the sender's quorum, or empty if it is not in one.</summary>
     public IReadOnlyList<int> Quorum { get; init; } = [];
 
-    /// <summary>A rank, -1 for none.</summary>
+    /// <summary>The leader's rank, or -1 if there is none.</summary>
     public int Leader { get; init; } = QuorumMap.NoRank;
 
-    /// <summary>Absent in a question.</summary>
+    /// <summary>The sender's monmap. Set only in a reply.</summary>
     public QuorumMap? Map { get; init; }
 
     public bool HasEverJoined { get; init; }

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus.Messages;
 
-/// <summary>Ceph's numbers; 3 to 5 are dead.</summary>
+/// <summary>Ceph's operation codes for MMonProbe. Codes 3 to 5 are obsolete.</summary>
 public enum ProbeOperation
 {
     Probe = 1,

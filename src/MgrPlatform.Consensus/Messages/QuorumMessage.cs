@@ -1,8 +1,8 @@
 namespace MgrPlatform.Consensus.Messages;
 
 /// <summary>
-/// What members tell each other. The driver translates to and from Ceph's messages; numbers that it does not know are passed on as they
-/// came, for the machine drops and counts them.
+/// A message between monitors. The driver translates these to and from Ceph's messages. It passes unknown operation codes through,
+/// so that the machine can drop and count them.
 /// </summary>
 public abstract record QuorumMessage
 {

@@ -5,7 +5,7 @@ public sealed record SyncMessage : QuorumMessage
 {
     public required SyncOperation Operation { get; init; }
 
-    /// <summary>Names the copying; from the provider.</summary>
+    /// <summary>The ID of the sync session, assigned by the provider.</summary>
     public ulong Cookie { get; init; }
 
     public ulong LastCommitted { get; init; }

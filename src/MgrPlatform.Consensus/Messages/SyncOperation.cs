@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus.Messages;
 
-/// <summary>Ceph's numbers.</summary>
+/// <summary>Ceph's operation codes for MMonSync.</summary>
 public enum SyncOperation
 {
     GetCookieFull = 1,

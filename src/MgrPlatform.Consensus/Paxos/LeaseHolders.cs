@@ -1,18 +1,20 @@
 namespace MgrPlatform.Consensus.Paxos;
 
 /// <summary>
-/// Who may still answer reads under a lease of the quorum before. A new leader that leaves one of them out must wait until the lease is
-/// over before it commits anything. What is known of an epoch counts only for the very next one: between them there may have been a quorum
-/// that we know nothing of.
+/// Tracks which members may still serve reads under a lease of the previous quorum. If a new quorum excludes one of them, its
+/// leader must wait for that lease to expire before it commits anything. What is recorded for an epoch applies only to the quorum
+/// that directly follows it, because after a gap there may have been a quorum that this member never saw.
 /// </summary>
 internal sealed class LeaseHolders(MachineContext context)
 {
-    private const uint NextQuorum = 2; // Even epochs are quorums.
+    private const uint NextQuorum = 2; // Quorums have even epochs.
     private readonly HashSet<string> _released = [];
     private HashSet<string>? _holders;
     private uint _epoch;
 
-    /// <summary>Our quorum began; who is not in it may hold a lease until we know that this was waited for.</summary>
+    /// <summary>
+    /// Records the start of a quorum. Until <see cref="WaitedOut"/> is called, any member outside it may still hold a lease.
+    /// </summary>
     public void Began(uint epoch)
     {
         _epoch = epoch;
@@ -20,7 +22,7 @@ internal sealed class LeaseHolders(MachineContext context)
         _released.Clear();
     }
 
-    /// <summary>In our quorum something is being committed, so the wait is over: nobody outside holds a lease.</summary>
+    /// <summary>Records that all older leases have expired, so only members of this quorum can hold one.</summary>
     public void WaitedOut(uint epoch, IReadOnlyList<int> quorum)
     {
         if (epoch == _epoch && _holders is null)
@@ -29,7 +31,7 @@ internal sealed class LeaseHolders(MachineContext context)
         }
     }
 
-    /// <summary>A member of our quorum said that it gave its lease up and leaves.</summary>
+    /// <summary>Records that a member of this epoch's quorum has stepped down and given up its lease.</summary>
     public void Released(string address, uint epoch)
     {
         if (epoch == _epoch)
@@ -38,7 +40,7 @@ internal sealed class LeaseHolders(MachineContext context)
         }
     }
 
-    /// <summary>Whether somebody who is not in the new quorum may hold a lease.</summary>
+    /// <summary>Whether a member outside the new quorum may still hold a lease.</summary>
     public bool MayRemain(uint epoch, IReadOnlyList<int> quorum)
     {
         var isNext = _epoch > 0 && epoch == _epoch + NextQuorum;

@@ -3,19 +3,22 @@ using MgrPlatform.Consensus.Timing;
 namespace MgrPlatform.Consensus.Paxos;
 
 /// <summary>
-/// Until when reads may be answered here. A peon that answers the leader promises to be in no other quorum's commit for the length of a
-/// lease, counted from the leader's question; the leader's own lease is the oldest of these promises, and what it grants to a peon is what
-/// is left of it, counted from the peon's last word. So every lease ends, by any clock, before the promises that it rests on; and clocks
-/// that are set have no part in it.
+/// Tracks the lease during which this member may serve reads.
+/// <para>
+/// With each reply, a peon promises that it will not help another quorum commit for one lease length, measured from the time at
+/// which the leader sent the request. The leader's lease ends with the earliest of these promises. The leader grants a peon the
+/// remainder of that lease, added to the timestamp of the peon's latest reply. Every lease therefore ends before the promises that
+/// it depends on, without synchronized clocks.
+/// </para>
 /// </summary>
 internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
 {
-    private readonly Dictionary<int, TimeSpan> _promisedUntil = []; // Our clock.
-    private readonly Dictionary<int, TimeSpan> _lastWord = [];      // The peon's clock.
+    private readonly Dictionary<int, TimeSpan> _promisedUntil = []; // By peon, on the leader's clock.
+    private readonly Dictionary<int, TimeSpan> _lastWord = [];      // When each peon sent its latest reply, on that peon's clock.
     private IReadOnlyList<int> _peons = [];
     private bool _isLeader;
 
-    /// <summary>The end of our lease by our clock; zero: none.</summary>
+    /// <summary>When this member's lease expires, on its own clock. Zero if it has none.</summary>
     public TimeSpan End { get; private set; }
 
     public bool IsValid(TimeSpan now) => now < End;
@@ -40,7 +43,7 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
         End = TimeSpan.Zero;
     }
 
-    /// <summary>The leader gives up its lease and with it all that it could grant, until all have promised again.</summary>
+    /// <summary>Gives up the leader's lease. The leader can neither read nor grant leases until every peon has promised again.</summary>
     public void Renounce()
     {
         if (_peons.Count > 0)
@@ -50,11 +53,12 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
         }
     }
 
-    /// <summary>The leader granted a lease (until this time of our clock), or cancels it (zero).</summary>
+    /// <summary>Sets a peon's lease to the end time that the leader granted, on this member's clock. Zero revokes the lease.</summary>
     public void Grant(TimeSpan end) => End = end;
 
     /// <summary>
-    /// A peon answers what we asked at <paramref name="asked"/> (our clock); it said so at <paramref name="said"/> (its own).
+    /// Records a peon's promise. The leader sent the request at <paramref name="asked"/> on its own clock, and the peon replied at
+    /// <paramref name="said"/> on the peon's clock. Returns false if the times are invalid or this member is not the leader.
     /// </summary>
     public bool Promised(int peon, TimeSpan asked, TimeSpan said, TimeSpan length)
     {
@@ -63,7 +67,7 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
             return false;
         }
 
-        // The leader promises as much itself, because it may be the only member that this quorum shares with the next.
+        // The leader makes the same promise itself, because it may be the only member that this quorum shares with the next.
         var until = asked + Durations.Max(promise.Make(length), context.Options.Lease);
         _promisedUntil[peon] = Durations.Max(until, _promisedUntil.GetValueOrDefault(peon));
 
@@ -80,7 +84,7 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
         return true;
     }
 
-    /// <summary>What to grant to a peon, by its clock; zero: nothing.</summary>
+    /// <summary>Returns the lease end to grant to a peon, on the peon's clock, or zero if no lease can be granted.</summary>
     public TimeSpan GrantFor(int peon)
     {
         var left = End - context.Now;

@@ -4,13 +4,17 @@ using MgrPlatform.Consensus.Timing;
 namespace MgrPlatform.Consensus.Paxos;
 
 /// <summary>
-/// This member's promises for leases longer than <c>mon_lease</c>, which on slow hardware would expire before it is granted. A new leader
-/// waits only for <c>mon_lease</c>, so each member enforces a longer promise itself: it holds up the recovery of a quorum that lacks a
-/// possible lease holder. An upper bound of the length is on disk before the promise is made, so that a restart does not break it.
+/// Tracks this member's promises for leases longer than <c>mon_lease</c>. Slow hardware needs them, because a normal lease would
+/// expire before its grant arrives.
+/// <para>
+/// A new leader waits only for <c>mon_lease</c>, so each member enforces a longer promise itself: it delays the Paxos recovery of
+/// any quorum that excludes a possible lease holder. An upper bound of the length is on disk before the promise is made, so that
+/// the promise survives a restart.
+/// </para>
 /// </summary>
 internal sealed class LeasePromise(MachineContext context)
 {
-    // A grant arrives up to one sync and two round trips after the request that it counts from.
+    // A lease is measured from the leader's request, and its grant arrives up to one disk sync and two round trips later.
     private const int LatenciesPerLease = 4;
 
     // The stored bound leaves room to grow, because raising it costs a sync.
@@ -25,7 +29,7 @@ internal sealed class LeasePromise(MachineContext context)
     private TimeSpan _heldUntil;
     private Action? _held;
 
-    /// <summary>How much longer this member holds up its quorum's recovery. Not positive if it does not.</summary>
+    /// <summary>How much longer this member delays its quorum's recovery. Zero or negative if it does not.</summary>
     public TimeSpan RemainingHold => _heldUntil - context.Now;
 
     public TimeSpan WantedLength => Durations.Min(context.Peers.QuorumLatency * LatenciesPerLease, MaxLength);
@@ -56,7 +60,10 @@ internal sealed class LeasePromise(MachineContext context)
         }
     }
 
-    /// <summary>Promises as much of this length as the stored bound allows. Returns that, or zero for <c>mon_lease</c>.</summary>
+    /// <summary>
+    /// Promises a lease of this length, limited by the bound on disk. Returns the promised length, or zero if it is just
+    /// <c>mon_lease</c>.
+    /// </summary>
     public TimeSpan Make(TimeSpan wanted)
     {
         var length = Durations.Min(wanted, DurableBound);

@@ -4,24 +4,29 @@ using MgrPlatform.Consensus.Store;
 namespace MgrPlatform.Consensus.Paxos;
 
 /// <summary>
-/// Paxos as the leader: find out what was accepted, finish it, then one value after the other, each with all that waits; leases between
-/// them. A value is committed when a majority has accepted it, and everybody who could still serve old reads: so leases are granted when
-/// there is a pause, and while there is none a commit waits only for the faster ones. The others may be one value behind.
+/// The leader's side of Paxos. It first collects the values that the quorum has accepted and completes any unfinished round. It
+/// then runs one round at a time, each with all queued proposals, and grants leases between rounds.
+/// <para>
+/// A value commits when a majority has accepted it and no peon can still serve stale reads, so every peon that holds a lease must
+/// accept it. During a burst of proposals the leader withholds leases, and a commit waits only for the fastest majority. The other
+/// peons may lag by at most one version.
+/// </para>
 /// </summary>
 internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKeeper lease, LeasePromise promise, ProposalQueue proposals)
 {
-    private readonly HashSet<int> _replied = []; // Who answered the question under way: collect, begin or lease.
+    private readonly HashSet<int> _replied = []; // Members that have replied to the current collect or begin.
     private readonly HashSet<int> _leaseAcks = [];
     private readonly HashSet<int> _behind = [];  // Members that have not accepted the last committed value.
-    private readonly HashSet<int> _readers = []; // Who was granted a lease and has accepted nothing since.
+    private readonly HashSet<int> _readers = []; // Peons that were granted a lease and have not accepted a value since.
     private readonly Dictionary<int, ulong> _peerLast = [];
-    private readonly Dictionary<int, ulong> _heldPn = []; // By peon, the number under which it holds the value and needs no second copy.
+    // By peon, the proposal number under which it holds the current value. Its commit message can then omit the value.
+    private readonly Dictionary<int, ulong> _heldPn = [];
     private readonly List<PendingValue> _uncommitted = [];
     private uint _epoch;
     private IReadOnlyList<int> _quorum = [];
     private IReadOnlyList<int> _peons = [];
     private PendingValue? _previous;
-    private PaxosMessage? _unannounced; // The commit that the peons have not been told of.
+    private PaxosMessage? _unannounced; // A commit that has not been sent to the peons yet.
     private bool _grantsFollow;
     private TimeSpan _begun;
     private TimeSpan _committed;
@@ -29,7 +34,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
 
     public PaxosPhase Phase { get; private set; }
 
-    /// <summary>Until then a member that is not in the quorum may hold a lease of the quorum before.</summary>
+    /// <summary>Until this time, a member outside the quorum may hold a lease from the previous quorum.</summary>
     public TimeSpan OldLeaseEnd { get; private set; }
 
     public bool IsWaitingForOldLease => context.Now < OldLeaseEnd;
@@ -91,7 +96,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         BeginNext();
     }
 
-    /// <summary>The previous quorum's lease has expired, or the current lease is due for renewal.</summary>
+    /// <summary>Handles the expiry of the previous quorum's lease, a due lease renewal, or the end of a burst of commits.</summary>
     public void OnTimer(QuorumTimer timer)
     {
         if (timer == QuorumTimer.OldLease)
@@ -191,7 +196,10 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         FinishCollect(from);
     }
 
-    /// <summary>Sends to every peon that has answered what it lacks. False when one lacks what we no longer have.</summary>
+    /// <summary>
+    /// Sends the missing committed versions to each peon that has replied. Returns false if a peon needs versions that have been
+    /// trimmed.
+    /// </summary>
     private bool ShareState()
     {
         foreach (var (peon, peerLast) in _peerLast.ToList())
@@ -251,7 +259,9 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         BeginNext();
     }
 
-    /// <summary>Begins the next value if there is one and nothing is in its way.</summary>
+    /// <summary>
+    /// Starts the next round if a value is waiting, no round is in progress, and the previous quorum's leases have expired.
+    /// </summary>
     private void BeginNext()
     {
         var isReady = Phase == PaxosPhase.Active ? proposals.HasWaiting : Phase == PaxosPhase.UpdatingPrevious && _previous is not null;
@@ -331,7 +341,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             _replied.Add(from);
             _heldPn[from] = accept.UncommittedPn;
             _behind.Remove(from);
-            _readers.Remove(from); // The begin that it answers has cancelled its lease.
+            _readers.Remove(from); // The peon gave up its lease when it received the begin.
         }
         else
         {
@@ -352,7 +362,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         if (_replied.Count == _quorum.Count)
         {
             context.CancelTimer(QuorumTimer.AcceptTimeout);
-            context.CancelTimer(QuorumTimer.LeaseAckTimeout); // All are there: that they accepted says as much.
+            context.CancelTimer(QuorumTimer.LeaseAckTimeout); // The accepts prove that all peons are alive.
         }
 
         context.Pass(Failpoint.Paxos6AllAccepted);
@@ -380,7 +390,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         Phase = PaxosPhase.Active;
         if (changesMap)
         {
-            RenewLease(); // Redundant after a new map, which restarts the quorum, but not every write there is a map.
+            RenewLease(); // A new monmap restarts the quorum, but a write to the monmap prefix need not be a new map.
         }
         else
         {
@@ -396,14 +406,15 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     }
 
     /// <summary>
-    /// All have it, or a majority with us has and nobody else could answer a read from before it. A map of other members, and what an
-    /// earlier leader began, are for all of them.
+    /// Whether the value can be committed. A new value needs a majority that includes the leader, no peon that still holds a lease,
+    /// and no peon that has yet to accept the previous value. A monmap change or a value recovered from an earlier leader needs the
+    /// whole quorum.
     /// </summary>
     private bool IsAccepted(PendingValue value) => Phase == PaxosPhase.Updating && !value.ChangesMap
         ? _replied.Contains(context.Rank) && _replied.Count >= context.Map.Majority && _behind.Count == 0 && _readers.Count == 0
         : _replied.Count == _quorum.Count;
 
-    /// <summary>Asks all for a new promise; when they gave it, what it is worth is granted to all.</summary>
+    /// <summary>Requests a new promise from every peon. Once all have acknowledged, the extended lease is granted to them.</summary>
     private void RenewLease()
     {
         if (_peons.Count == 0)
@@ -424,7 +435,8 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     }
 
     /// <summary>
-    /// The next begin would say it too, and mostly does. Who waits for a pause to read, or for the next map, hears it then.
+    /// Sends the last commit to the peons if it has not been sent. During a burst, the next begin implies the commit, so an
+    /// explicit message is needed only when the peons are to read again.
     /// </summary>
     private void AnnounceCommit(bool grants)
     {

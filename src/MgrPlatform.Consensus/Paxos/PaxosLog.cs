@@ -5,12 +5,12 @@ using MgrPlatform.Consensus.Store;
 namespace MgrPlatform.Consensus.Paxos;
 
 /// <summary>
-/// What Paxos keeps in the store: the committed versions, the promise, the value that was accepted last. Both numbers of a promise are
-/// written together, which Ceph's leader does not do.
+/// The Paxos state in the store: the committed versions, the promised proposal number and the last accepted value. Unlike Ceph's
+/// leader, it writes <c>last_pn</c> and <c>accepted_pn</c> in one transaction.
 /// </summary>
 internal sealed class PaxosLog(MachineContext context)
 {
-    private const ulong PnStep = 100; // Ranks stay below it, so that two members never choose the same number.
+    private const ulong PnStep = 100; // Larger than any rank, so that two members never choose the same proposal number.
 
     public ulong First { get; private set; }
 
@@ -22,7 +22,7 @@ internal sealed class PaxosLog(MachineContext context)
 
     public PendingValue? Pending { get; private set; }
 
-    /// <summary>False when the store contradicts itself.</summary>
+    /// <summary>Loads the state from the store. Returns false if it is inconsistent.</summary>
     public bool Load()
     {
         First = Read(StoreKeys.FirstCommitted);
@@ -45,7 +45,7 @@ internal sealed class PaxosLog(MachineContext context)
             return false;
         }
 
-        // Ceph's old stores have no number for the value; mgrp stores always do, when it is the same version.
+        // Old Ceph stores do not record the pending value's proposal number. An mgrp store always does.
         var pn = Read(StoreKeys.PendingVersion) == Last + 1 ? Read(StoreKeys.PendingPn) : AcceptedPn;
         Pending = new PendingValue(Last + 1, pn, bytes, transaction);
         return true;
@@ -53,7 +53,9 @@ internal sealed class PaxosLog(MachineContext context)
 
     public byte[]? Blob(ulong version) => context.Store.Get(StoreKeys.Paxos, Key(version));
 
-    /// <summary>The numbered values of a run, as far as they are here.</summary>
+    /// <summary>
+    /// Returns the stored values in this inclusive range of versions. Skips trimmed versions and stops at the first missing one.
+    /// </summary>
     public Dictionary<ulong, byte[]> Values(ulong from, ulong to)
     {
         Dictionary<ulong, byte[]> values = [];
@@ -65,7 +67,10 @@ internal sealed class PaxosLog(MachineContext context)
         return values;
     }
 
-    /// <summary>Promises a new number of our own, above all that were promised and above the floor.</summary>
+    /// <summary>
+    /// Chooses a proposal number above all that this member has promised and above <paramref name="floor"/>, and stores it as a
+    /// promise. Calls <paramref name="then"/> once it is on disk.
+    /// </summary>
     public void ChooseNumber(ulong floor, Action then)
     {
         LastPn = (((Math.Max(Math.Max(LastPn, AcceptedPn), floor) / PnStep) + 1) * PnStep) + (ulong)context.Rank;
@@ -78,7 +83,7 @@ internal sealed class PaxosLog(MachineContext context)
             UnderThisNumber(then));
     }
 
-    /// <summary>Promises a leader's number.</summary>
+    /// <summary>Stores a promise for a leader's proposal number, and calls <paramref name="then"/> once it is on disk.</summary>
     public void Promise(ulong pn, Action then)
     {
         AcceptedPn = pn;
@@ -87,7 +92,10 @@ internal sealed class PaxosLog(MachineContext context)
             UnderThisNumber(then));
     }
 
-    /// <summary>Takes the value of the next version to the disk, under the number promised.</summary>
+    /// <summary>
+    /// Stores the value of the next version under the promised proposal number, and calls <paramref name="then"/> once it is on
+    /// disk.
+    /// </summary>
     public void Accept(byte[] bytes, StoreTransaction transaction, Action then)
     {
         Pending = new PendingValue(Last + 1, AcceptedPn, bytes, transaction);
@@ -101,8 +109,8 @@ internal sealed class PaxosLog(MachineContext context)
     }
 
     /// <summary>
-    /// Carries out the pending value. Lazily: a majority has it on disk as an accepted value, so a crash that forgets the carrying out
-    /// forgets nothing. Returns what to tell the services.
+    /// Applies the pending value and returns the effect that notifies the services. The write need not be durable: a majority has
+    /// the accepted value on disk, so recovery commits it again after a crash.
     /// </summary>
     public QuorumEffect.Committed CommitPending()
     {
@@ -115,8 +123,8 @@ internal sealed class PaxosLog(MachineContext context)
     }
 
     /// <summary>
-    /// Stores what another member has committed: only versions that continue the local log, in one transaction. Null when something in it
-    /// cannot be decoded (nothing is stored then).
+    /// Applies, in one transaction, the versions committed by another member that directly continue the local log. Returns null and
+    /// stores nothing if one of them cannot be decoded.
     /// </summary>
     public List<QuorumEffect.Committed>? StoreState(IReadOnlyDictionary<ulong, byte[]> values, ulong upTo)
     {
@@ -154,7 +162,7 @@ internal sealed class PaxosLog(MachineContext context)
         return committed;
     }
 
-    /// <summary>Adds to a value the erasing of versions that nobody needs any more, if it is due.</summary>
+    /// <summary>If a trim is due, appends the removal of the oldest Paxos versions to the value.</summary>
     public void AppendTrim(StoreTransactionBuilder value)
     {
         var options = context.Options;
@@ -186,8 +194,8 @@ internal sealed class PaxosLog(MachineContext context)
     };
 
     /// <summary>
-    /// A deferred reply carries the proposal number that is current when it is sent. If another number was promised meanwhile, that one is
-    /// not on disk yet, and the requester of this one has sent a new request.
+    /// Wraps a callback so that it runs only if the promised proposal number is still the current one. Otherwise a deferred reply
+    /// would carry a newer number that may not be on disk yet. The newer request gets its own reply.
     /// </summary>
     public Action UnderThisNumber(Action then)
     {
@@ -212,7 +220,8 @@ internal sealed class PaxosLog(MachineContext context)
     }
 
     /// <summary>
-    /// Every first value says that it is the first; if a bad leader's does not, our store must not contradict itself for that.
+    /// Starts a commit transaction. The first commit sets <c>first_committed</c> itself, so that the store stays consistent even if
+    /// a faulty leader omits it from the value.
     /// </summary>
     private StoreTransactionBuilder NewCommit() =>
         Last == 0

@@ -2,7 +2,7 @@ using MgrPlatform.Consensus.Messages;
 
 namespace MgrPlatform.Consensus.Paxos;
 
-/// <summary>Paxos as a peon: promises, accepts and carries out what the leader says.</summary>
+/// <summary>The peon's side of Paxos: promises proposal numbers, accepts values and applies the leader's commits.</summary>
 internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeeper lease, LeasePromise promise)
 {
     private uint _epoch;
@@ -67,7 +67,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         }
         else
         {
-            ReplyToCollect(collect); // It learns the number that it must exceed.
+            ReplyToCollect(collect); // The reply carries the promised number, which a leader with a lower one must exceed.
         }
     }
 
@@ -99,7 +99,8 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
 
         if (begin.LastCommitted == log.Last + 1 && log.Pending is { } pending && pending.Pn == begin.Pn)
         {
-            // The next value begins, so the one before is committed; only the news of it was lost.
+            // A begin for the next version implies that the pending one was committed. The leader skipped its commit message, or it
+            // was lost.
             context.Emit(log.CommitPending());
         }
 
@@ -115,14 +116,15 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
             return;
         }
 
-        // From here on the value may be committed without our knowing: nothing older may be read.
+        // Give up the lease. From now on the leader may commit the value without this peon's knowledge, so reads could be stale.
         lease.Grant(TimeSpan.Zero);
         Phase = PaxosPhase.Updating;
         AwaitLeader();
         log.Accept(bytes, transaction, () =>
         {
             context.Pass(Failpoint.Paxos5BeginAccepted);
-            // Which value this accepts is said as of then: a repeated begin must not come out as the acceptance of the value after it.
+            // Identify the version by the begin, not by the current log. Otherwise the reply to a repeated begin could be mistaken
+            // for an accept of the following version.
             context.Send(_leader, Reply(PaxosOperation.Accept, begin) with
             {
                 LastCommitted = begin.LastCommitted,
@@ -136,7 +138,8 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         var values = commit.Values;
         if (values.Count == 0 && log.Pending is { } pending && pending.Pn == commit.Pn && pending.Version == commit.LastCommitted)
         {
-            // A leader proposes only one value for a version under one number, so this is the value that it left out.
+            // A leader proposes only one value per version and proposal number, so the pending value is the one that the commit
+            // omits.
             values = new Dictionary<ulong, byte[]> { [pending.Version] = pending.Bytes };
         }
 
@@ -180,7 +183,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
             return;
         }
 
-        // A lease that was granted before the value that we hold: it was cancelled by it.
+        // Ignore a lease that was granted before the latest begin, because that begin revoked it.
         if (grant.LastCommitted < log.Last || Phase == PaxosPhase.Updating)
         {
             context.Drop(DropReason.StalePn);

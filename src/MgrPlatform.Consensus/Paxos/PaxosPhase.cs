@@ -1,18 +1,23 @@
 namespace MgrPlatform.Consensus.Paxos;
 
-/// <summary>Where this member's Paxos is; Ceph's words. Writing and refreshing take no time here.</summary>
+/// <summary>
+/// The Paxos state of this member, with Ceph's names. Ceph's writing and refresh states are not needed, because a commit is applied
+/// within one step.
+/// </summary>
 internal enum PaxosPhase
 {
-    /// <summary>In no quorum.</summary>
+    /// <summary>The member is not in a quorum.</summary>
     Inactive,
 
-    /// <summary>The leader finds out what was accepted before it.</summary>
+    /// <summary>The leader is collecting the values that were accepted under earlier leaders.</summary>
     Recovering,
     Active,
 
-    /// <summary>A new value is under way.</summary>
+    /// <summary>A round for a new value is in progress.</summary>
     Updating,
 
-    /// <summary>A value of an earlier leader is under way: it may be committed already, so nothing older may be read.</summary>
+    /// <summary>
+    /// A round for an earlier leader's value is in progress. That value may already be committed, so reads are not allowed.
+    /// </summary>
     UpdatingPrevious,
 }

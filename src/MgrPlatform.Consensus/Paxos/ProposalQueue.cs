@@ -2,7 +2,7 @@ using MgrPlatform.Consensus.Store;
 
 namespace MgrPlatform.Consensus.Paxos;
 
-/// <summary>What waits for the next round, and what is in the one under way.</summary>
+/// <summary>The proposals that are queued for the next Paxos round, and those in the current round.</summary>
 internal sealed class ProposalQueue(MachineContext context)
 {
     private readonly List<QuorumInput.Proposed> _waiting = [];
@@ -21,7 +21,7 @@ internal sealed class ProposalQueue(MachineContext context)
         _waiting.Add(proposal);
     }
 
-    /// <summary>Everything that waits, as one value.</summary>
+    /// <summary>Appends all queued proposals to one value and marks them as in flight.</summary>
     public void TakeInto(StoreTransactionBuilder value)
     {
         foreach (var proposal in _waiting)

@@ -5,7 +5,7 @@ namespace MgrPlatform.Consensus.Probing;
 /// <summary>When this member last heard from each peer and sent to it, and how slow their disks and links are.</summary>
 internal sealed class PeerTracker(QuorumOptions options)
 {
-    // Links alone thus never make a lease longer than Ceph's 5 s.
+    // With this limit, slow links alone never make a lease longer than Ceph's 5 s.
     private static readonly TimeSpan MaxRoundTrip = TimeSpan.FromSeconds(1.25);
 
     private readonly Dictionary<string, LatencyEstimate> _roundTrips = [];
@@ -14,7 +14,7 @@ internal sealed class PeerTracker(QuorumOptions options)
     private readonly Dictionary<string, TimeSpan> _lastSeen = [];
     private readonly Dictionary<string, TimeSpan> _lastSent = [];
 
-    /// <summary>Stretches every wait for another member.</summary>
+    /// <summary>The multiplier for every timeout that waits for another member.</summary>
     public double TimeoutFactor { get; set; } = 1;
 
     public LatencyEstimate Disk { get; } = new(SyncPings.MaxTimeout);
@@ -50,7 +50,7 @@ internal sealed class PeerTracker(QuorumOptions options)
         QuorumLatency = _lastSeen.Keys.Select(address => _reported.GetValueOrDefault(address)).Append(OwnLatency).Max();
     }
 
-    /// <summary>True when it was not reachable before.</summary>
+    /// <summary>Records a message from the peer. Returns true if the peer was unreachable until now.</summary>
     public bool MarkSeen(string address, TimeSpan now)
     {
         var isNew = !IsReachable(address, now);
@@ -65,11 +65,14 @@ internal sealed class PeerTracker(QuorumOptions options)
     public bool IsReachable(string address, TimeSpan now) =>
         _lastSeen.TryGetValue(address, out var seen) && now - seen <= (options.PingGrace * TimeoutFactor) + RoundTrip(address);
 
-    /// <summary>Whether it was told nothing for most of an interval.</summary>
+    /// <summary>Whether nothing has been sent to the peer for most of a ping interval.</summary>
     public bool NeedsPing(string address, TimeSpan now) =>
         !_lastSent.TryGetValue(address, out var told) || now - told >= options.PingInterval * 0.8;
 
-    /// <summary>This member slept: what the others said meanwhile waits unread, so nobody is to blame for the silence.</summary>
+    /// <summary>
+    /// Treats all known peers as just seen. Called after this process was paused, when their messages may still be waiting to be
+    /// read.
+    /// </summary>
     public void Excuse(TimeSpan now)
     {
         foreach (var address in _lastSeen.Keys.ToList())
@@ -78,7 +81,7 @@ internal sealed class PeerTracker(QuorumOptions options)
         }
     }
 
-    /// <summary>This member could not read messages for so long, so that time does not count as the peers' silence.</summary>
+    /// <summary>Excludes the time for which this member was blocked and could not read messages from each peer's silence.</summary>
     public void Discount(TimeSpan blocked, TimeSpan now)
     {
         foreach (var (address, seen) in _lastSeen.ToList())

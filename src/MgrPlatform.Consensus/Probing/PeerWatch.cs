@@ -8,8 +8,8 @@ using MgrPlatform.Consensus.Timing;
 namespace MgrPlatform.Consensus.Probing;
 
 /// <summary>
-/// Tells every member that we live, and draws the consequences when one of them falls silent: faster than a lease runs out.
-/// The pings also measure and report latencies.
+/// Sends pings to all members, and reacts to an unreachable peer sooner than a lease timeout would. The pings also measure and
+/// report latencies.
 /// </summary>
 internal sealed class PeerWatch(
     MachineContext context, SyncRequester requester, ElectionRoutes elections, LeasePromise promise, QuorumMachine machine)
@@ -71,7 +71,7 @@ internal sealed class PeerWatch(
         var peers = context.Map.Members.Select(static member => member.Address).Where(peer => peer != context.Identity.Address).ToList();
         foreach (var peer in peers.Where(peer => !context.Peers.IsReachable(peer, context.Now)))
         {
-            context.Peers.Lost(peer); // Otherwise the next late timer would excuse it.
+            context.Peers.Lost(peer); // Otherwise the next late ping timer would mark it as seen again.
             OnUnreachable(peer, "timed out");
         }
 
@@ -97,7 +97,10 @@ internal sealed class PeerWatch(
         }
     }
 
-    /// <summary>Extends every member's recovery timeout by the time for which this one holds the recovery up.</summary>
+    /// <summary>
+    /// While a long lease promise delays the Paxos recovery, reports a stall so that every member extends its timeouts by that
+    /// delay.
+    /// </summary>
     private void ReportHold(List<string> peers)
     {
         var stall = promise.RemainingHold / RoundTimeouts.MaxSteps;

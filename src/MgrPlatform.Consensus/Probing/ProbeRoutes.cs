@@ -5,7 +5,9 @@ using MgrPlatform.Consensus.Sync;
 
 namespace MgrPlatform.Consensus.Probing;
 
-/// <summary>What the others know, and what follows from it: another map, a sync, an election, or more waiting.</summary>
+/// <summary>
+/// Replies to probes, and decides from probe replies whether to adopt a monmap, sync, call an election or keep waiting.
+/// </summary>
 internal sealed class ProbeRoutes(
     MachineContext context,
     PaxosLog log,
@@ -15,7 +17,10 @@ internal sealed class ProbeRoutes(
     SyncRequester requester,
     QuorumMachine machine)
 {
-    /// <summary>0 says that nobody can know, and is served only by a quorum that knows everything.</summary>
+    /// <summary>
+    /// The highest version that this member has ever had, for a sync request. It is 0 if the member may have lost its store; only a
+    /// provider that has every acknowledged value serves such a request.
+    /// </summary>
     private ulong EverHad => membership.IsTrusted || membership.HasJoined ? Math.Max(log.Last, Math.Max(requester.Floor, 1)) : 0;
 
     public ProbeMessage Message(ProbeOperation operation) => new()
@@ -87,7 +92,7 @@ internal sealed class ProbeRoutes(
         }
         else if (machine.Role != QuorumRole.Synchronizing && (membership.IsTrusted || !prober.KnowsOfQuorum))
         {
-            // To who holds nothing we are as good as the quorum that it looks for, if we know everything.
+            // To an empty member, a witness presents itself as a quorum, so that the member may sync from it.
             var reply = Message(ProbeOperation.Reply);
             context.SendTo(from, !machine.IsInQuorum && !probe.HasEverJoined && witness.VouchesTo(from)
                 ? reply with { Quorum = [context.Rank], Leader = context.Rank }
@@ -99,7 +104,7 @@ internal sealed class ProbeRoutes(
     {
         if (machine.Role is not (QuorumRole.Probing or QuorumRole.Electing))
         {
-            return; // Too late to be of use.
+            return; // The reply arrived after probing had finished.
         }
 
         if (reply.Map is { } map && IsBetter(map, reply.HasEverJoined))
@@ -122,8 +127,9 @@ internal sealed class ProbeRoutes(
     }
 
     /// <summary>
-    /// The monmap does not name us any more. We stay until a majority of it has seen that map: among those who have not, we may still be
-    /// needed for one (of two members the last one could never form a quorum of the two).
+    /// Handles a probe reply after this member was removed from the monmap. It exits only when a majority of the new monmap has
+    /// that map, because members with the old map may still need its vote. For example, after a change from two members to one, the
+    /// remaining member could not form a quorum under the old map.
     /// </summary>
     private void OnReplyToRemoved(string from, ProbeMessage reply)
     {
@@ -139,7 +145,9 @@ internal sealed class ProbeRoutes(
         && map.Members.Count > 0
         && (map.Epoch > context.Map.Epoch || (!membership.HasPast && map.Epoch == context.Map.Epoch && !map.HasSameMembers(context.Map)));
 
-    /// <summary>True when nothing else is to be done about this answer: we copy, or must not do anything else with this peer.</summary>
+    /// <summary>
+    /// Starts a sync from the sender if one is needed and allowed. Returns true if the reply must not be used to form a quorum.
+    /// </summary>
     private bool BeginsSync(string from, ProbeMessage reply)
     {
         if (requester.IsInFullSync || !membership.IsTrusted)
@@ -149,7 +157,8 @@ internal sealed class ProbeRoutes(
 
         if (requester.IsForced)
         {
-            // We forget what we accepted: only a quorum that has recovered without us is sure to have it.
+            // A full sync discards the values that this member accepted. Only a quorum that has recovered without it is sure to
+            // have them.
             if (reply.Quorum.Count > 0 && reply.PaxosLast >= log.Last)
             {
                 StartSync(from, isFull: true, known: 0);
@@ -182,10 +191,11 @@ internal sealed class ProbeRoutes(
     {
         if (!reply.HasEverJoined)
         {
-            return requester.IsInFullSync; // Both new: go on. Half a copy: it is of no use to us, nor we to it.
+            return requester.IsInFullSync; // Two new members may form a quorum. A member with a partial copy must ignore a new one.
         }
 
-        // A member that was in a quorum knows what it had (the floor). Another may copy only a standing quorum.
+        // A member that has been in a quorum knows the highest version it had (the floor), so any provider at or above it will do.
+        // Any other member may sync only from an established quorum.
         var mayProvide = reply.PaxosLast > 0 && (membership.HasJoined ? reply.PaxosLast >= requester.Floor : reply.Quorum.Count > 0);
         if (mayProvide)
         {
@@ -224,7 +234,7 @@ internal sealed class ProbeRoutes(
             return;
         }
 
-        // A member whose vote does not count has not answered.
+        // Every reply counts towards a majority, because a member whose vote cannot be trusted does not reply.
         if (rank != QuorumMap.NoRank && context.Rank != QuorumMap.NoRank && prober.AddOutside(rank))
         {
             context.Want(Transition.Elect, "a majority of monitors is reachable");

@@ -3,7 +3,7 @@ using MgrPlatform.Consensus.Messages;
 
 namespace MgrPlatform.Consensus.Probing;
 
-/// <summary>Asks the others what they know, and counts who could form a quorum with us.</summary>
+/// <summary>Sends probes, and counts the members that could form a quorum with this one.</summary>
 internal sealed class Prober(MachineContext context)
 {
     private const int MaxHints = 64;
@@ -14,7 +14,7 @@ internal sealed class Prober(MachineContext context)
     private int _failures;
     private TimeSpan _notBefore;
 
-    /// <summary>Some member that we heard has been in a quorum: this is no new cluster.</summary>
+    /// <summary>Whether any peer has reported cluster history, which means that this is not a new cluster.</summary>
     public bool KnowsOfQuorum => _everJoined.Values.Any(static joined => joined);
 
     public bool IsKnownNew(string address) => _everJoined.TryGetValue(address, out var joined) && !joined;
@@ -59,14 +59,18 @@ internal sealed class Prober(MachineContext context)
         }
     }
 
-    /// <summary>A member without a quorum answered. True when it makes a majority, and we are part of it.</summary>
+    /// <summary>
+    /// Records a reply from a member outside any quorum. Returns true if such members, including this one, now form a majority.
+    /// </summary>
     public bool AddOutside(int rank)
     {
         _outsideQuorum.Add(rank);
         return _outsideQuorum.Count >= context.Map.Majority && _outsideQuorum.Contains(context.Rank);
     }
 
-    /// <summary>A member of the map that does not name us knows that map. True when a majority does.</summary>
+    /// <summary>
+    /// After this member's removal, records that a remaining member has the new monmap. Returns true once a majority has it.
+    /// </summary>
     public bool AddSuccessor(int rank)
     {
         _outsideQuorum.Add(rank);
@@ -74,8 +78,8 @@ internal sealed class Prober(MachineContext context)
     }
 
     /// <summary>
-    /// Whether a standing quorum should be troubled with an election for our sake. One that did not take us in, though it was asked, hears
-    /// of us less and less often: perhaps its leader cannot hear us, and each attempt costs it a pause.
+    /// Whether this member may call an election to join an established quorum. Failed attempts back off exponentially, because the
+    /// leader may be unable to reach this member and each election pauses the quorum.
     /// </summary>
     public bool MayDisturb() => context.Now >= _notBefore;
 

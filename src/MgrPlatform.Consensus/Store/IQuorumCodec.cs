@@ -2,10 +2,13 @@ using MgrPlatform.Consensus.Members;
 
 namespace MgrPlatform.Consensus.Store;
 
-/// <summary>Bytes are the wire's business: the driver brings the encodings. None of these throws for bad bytes.</summary>
+/// <summary>
+/// The encodings that the driver supplies, because this project does not know the wire format. The decoders return false for
+/// invalid input and never throw.
+/// </summary>
 public interface IQuorumCodec
 {
-    /// <summary>A number as Ceph stores it: eight bytes, the lowest first.</summary>
+    /// <summary>Encodes a number as Ceph stores it: 8 bytes, little-endian.</summary>
     byte[] EncodeNumber(ulong number);
 
     bool TryDecodeNumber(byte[] bytes, out ulong number);

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus.Store;
 
-/// <summary>Ceph's names for what the quorum itself keeps.</summary>
+/// <summary>The store prefixes and keys that consensus uses. They are Ceph's unless marked otherwise.</summary>
 public static class StoreKeys
 {
     public const string Paxos = "paxos";
@@ -15,12 +15,12 @@ public static class StoreKeys
     public const string ElectionEpoch = "election_epoch";
     public const string Joined = "joined";
 
-    /// <summary>
-    /// mgrp only: this store was copied whole from a live quorum, so its owner's votes count although it never was in a quorum itself.
-    /// </summary>
+    /// <summary>mgrp only: a full sync has completed, so this member may vote even if it has never been in a quorum.</summary>
     public const string CaughtUp = "caught_up";
 
-    /// <summary>Not Ceph's: an upper bound of the leases that this member has promised. Absent if none exceeds <c>mon_lease</c>.</summary>
+    /// <summary>
+    /// mgrp only: an upper bound of the lease lengths that this member has promised. Absent if none exceeds <c>mon_lease</c>.
+    /// </summary>
     public const string MaxLeaseMilliseconds = "max_lease_ms";
 
     public const string MonSync = "mon_sync";

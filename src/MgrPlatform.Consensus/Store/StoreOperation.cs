@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus.Store;
 
 /// <summary>One change to the store.</summary>
-/// <param name="Value">Empty but for a put. Nobody changes the bytes afterwards.</param>
-/// <param name="EndKey">Only for a range.</param>
+/// <param name="Value">The value of a put, or empty for other operations. The array must not be modified afterwards.</param>
+/// <param name="EndKey">The exclusive end of a range. Used only by range operations.</param>
 public sealed record StoreOperation(StoreOperationKind Kind, string Prefix, string Key, byte[] Value, string EndKey = "");

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus.Store;
 
-/// <summary>What an operation does to the store. 1 to 4 are Ceph's numbers; in values of Paxos only these may occur.</summary>
+/// <summary>The kind of a store operation, with Ceph's codes. A Paxos value may contain only these four.</summary>
 public enum StoreOperationKind : byte
 {
     Put = 1,
@@ -8,8 +8,8 @@ public enum StoreOperationKind : byte
     Compact = 3,
 
     /// <summary>
-    /// Erases the keys of a prefix from <see cref="StoreOperation.Key"/> (included) to <see cref="StoreOperation.EndKey"/> (not included;
-    /// empty: to the end).
+    /// Erases the keys of a prefix from <see cref="StoreOperation.Key"/> (inclusive) to <see cref="StoreOperation.EndKey"/>
+    /// (exclusive). An empty end key means the end of the prefix.
     /// </summary>
     EraseRange = 4,
 }

@@ -20,7 +20,8 @@ public sealed class StoreTransactionBuilder
     }
 
     /// <summary>
-    /// Erases the keys of a prefix from <paramref name="from"/> (included) to <paramref name="to"/> (not included; empty: all that follow).
+    /// Erases the keys of a prefix from <paramref name="from"/> (inclusive) to <paramref name="to"/> (exclusive). An empty
+    /// <paramref name="to"/> means the end of the prefix.
     /// </summary>
     public StoreTransactionBuilder EraseRange(string prefix, string from, string to)
     {

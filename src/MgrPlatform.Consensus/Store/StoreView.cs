@@ -1,15 +1,15 @@
 namespace MgrPlatform.Consensus.Store;
 
 /// <summary>
-/// The store together with what the step under way has written: its writes are effects that the driver carries out only afterwards.
-/// Point reads only; nobody scans what it wrote in the same step.
+/// The store with the current step's writes overlaid, because the driver applies those only after the step. Only point reads see
+/// the overlay, so a step must not scan keys that it has written.
 /// </summary>
 internal sealed class StoreView(IQuorumStore store, IQuorumCodec codec)
 {
     private readonly Dictionary<(string Prefix, string Key), byte[]?> _written = [];
     private readonly HashSet<string> _cleared = [];
 
-    /// <summary>A new step: what was written before is in the store now.</summary>
+    /// <summary>Clears the overlay. The driver has applied the previous step's writes by now.</summary>
     public void BeginStep()
     {
         if (_written.Count > 0)
@@ -33,7 +33,7 @@ internal sealed class StoreView(IQuorumStore store, IQuorumCodec codec)
         return _cleared.Contains(prefix) ? null : store.Get(prefix, key);
     }
 
-    /// <summary>0 when it is absent or no number.</summary>
+    /// <summary>Returns the stored number, or 0 if the key is absent or its value is not a number.</summary>
     public ulong GetNumber(string prefix, string key) =>
         Get(prefix, key) is { } bytes && codec.TryDecodeNumber(bytes, out var number) ? number : 0;
 
@@ -55,7 +55,7 @@ internal sealed class StoreView(IQuorumStore store, IQuorumCodec codec)
                     ForgetRange(operation);
                     break;
                 default:
-                    break; // Compacting changes nothing that can be read.
+                    break; // Compaction does not affect reads.
             }
         }
     }

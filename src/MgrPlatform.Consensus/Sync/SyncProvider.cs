@@ -20,7 +20,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         context.CancelTimer(QuorumTimer.ProviderSweep);
     }
 
-    /// <param name="knowsAll">Whether nothing that was acknowledged anywhere can be missing here.</param>
+    /// <param name="knowsAll">Whether this member is guaranteed to have every value that any monitor has acknowledged.</param>
     public void OnCookieAsked(string from, SyncMessage message, uint epoch, bool canProvide, bool knowsAll)
     {
         context.Pass(Failpoint.SyncProvider1CookieAsked);
@@ -90,7 +90,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         });
     }
 
-    /// <summary>Forgets those who have not asked for long.</summary>
+    /// <summary>Removes the sync sessions that have timed out.</summary>
     public void Sweep()
     {
         foreach (var expired in _sessions.Where(session => session.Value.Expires <= context.Now).Select(static session => session.Key)
@@ -105,7 +105,10 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         }
     }
 
-    /// <summary>Goes on where the requester says that it is: a chunk that was lost, or asked for twice, leaves no gap.</summary>
+    /// <summary>
+    /// Moves the session to the position that the requester reports, so that a lost chunk or a repeated request leaves no gap.
+    /// Returns false if the position is invalid.
+    /// </summary>
     private bool TryResume(SyncSession session, SyncMessage message)
     {
         if (message.LastCommitted == 0)
@@ -124,7 +127,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         }
 
         session.Position = message.LastCommitted;
-        session.PrefixIndex = index; // No prefix: all keys are done.
+        session.PrefixIndex = index; // An empty prefix means that all keys have been sent.
         session.LastKey = message.LastKey;
         return message.LastCommitted <= log.Last
             && message.LastCommitted >= session.Start

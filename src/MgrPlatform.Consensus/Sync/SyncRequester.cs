@@ -6,12 +6,13 @@ using MgrPlatform.Consensus.Store;
 namespace MgrPlatform.Consensus.Sync;
 
 /// <summary>
-/// Copies another member's store. A recent sync fetches only the missing versions. A full sync clears and refills the local store, which is
-/// invalid while the sync flag is set; after a crash the sync restarts. The promises (the two Paxos numbers) survive the clearing.
+/// Copies another member's store. A recent sync fetches only the missing versions. A full sync clears and refills the local store,
+/// which is invalid while the sync flag is set; after a crash the sync restarts. The Paxos promises, <c>last_pn</c> and
+/// <c>accepted_pn</c>, are preserved when the store is cleared.
 /// </summary>
 internal sealed class SyncRequester(MachineContext context, PaxosLog log)
 {
-    // Most refusals end with the provider's next lease, so the first pauses are short.
+    // A provider usually refuses only until it gets its next lease, so the first retries are quick.
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(10);
 
     private TimeSpan _backoff = FirstBackoff;
@@ -23,7 +24,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
 
     public bool IsActive => _provider.Length > 0;
 
-    /// <summary>The store is half a copy: nothing in it counts.</summary>
+    /// <summary>Whether a full sync is unfinished or pending. The store's content is then invalid.</summary>
     public bool IsInFullSync =>
         context.Store.Get(StoreKeys.MonSync, StoreKeys.InSync) is not null
             || context.Store.Get(StoreKeys.MonSync, StoreKeys.ForceSync) is not null;
@@ -38,14 +39,17 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
 
     public bool IsProvider(string address) => IsActive && _provider == address;
 
-    /// <summary>If the others form no quorum in time they need us, and we come back as we are.</summary>
+    /// <summary>
+    /// Requests a full sync. If the other members form no quorum within the sync timeout, they need this member, so it rejoins with
+    /// its existing store.
+    /// </summary>
     public void Force()
     {
         _forcedUntil = context.Now + (context.Options.SyncTimeout * context.Peers.TimeoutFactor);
         context.Want(Transition.Bootstrap, "a full sync was requested");
     }
 
-    /// <param name="known">What to say we have: 0 when nobody can know what we ever had.</param>
+    /// <param name="known">The last version to report to the provider, or 0 if this member may have lost its store.</param>
     public void Start(string provider, bool isFull, ulong known)
     {
         _provider = provider;
@@ -89,7 +93,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         }
     }
 
-    /// <summary>After a crash in mid-sync: clears what the copy left.</summary>
+    /// <summary>Clears the partial copy that a crash during a full sync left behind.</summary>
     public void ClearAgain() => Clear();
 
     private void OnCookie(SyncMessage message)
@@ -123,7 +127,8 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
 
     private void Flag()
     {
-        // The floor is what the provider has: what we accepted and forget now is committed there, but perhaps not with others.
+        // The floor includes the provider's last version. Values that this member accepted and is about to discard are committed on
+        // the provider, but another provider may lack them.
         context.Write(new StoreTransactionBuilder()
             .Put(StoreKeys.MonSync, StoreKeys.LatestMonMap, context.Map.Encoded)
             .Put(StoreKeys.MonSync, StoreKeys.InSync, context.Number(1))
@@ -217,7 +222,9 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         }
     }
 
-    /// <summary>Carries out what was committed while the copy was made; then the store is a state of the cluster again.</summary>
+    /// <summary>
+    /// Applies the versions that were committed during the copy, which makes the store consistent, and then clears the sync flag.
+    /// </summary>
     private void FinishFull(ulong last)
     {
         var versions = new StoreTransactionBuilder();
@@ -256,7 +263,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
             });
     }
 
-    /// <summary>Says what it has: where the chunk before ended.</summary>
+    /// <summary>Requests the next chunk, and reports the position at which the previous one ended.</summary>
     private void AskForChunk(SyncMessage before)
     {
         context.AwaitOthers(QuorumTimer.Sync, context.Options.SyncTimeout);

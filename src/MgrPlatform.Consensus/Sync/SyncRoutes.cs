@@ -4,7 +4,7 @@ using MgrPlatform.Consensus.Store;
 
 namespace MgrPlatform.Consensus.Sync;
 
-/// <summary>Which message of a sync means what in which role.</summary>
+/// <summary>Dispatches sync messages to the provider or the requester, according to the member's role.</summary>
 internal sealed class SyncRoutes(
     MachineContext context,
     Membership membership,
@@ -45,8 +45,8 @@ internal sealed class SyncRoutes(
             return;
         }
 
-        // Who copies remembers how much there was, and takes less from nobody. There is no quorum from which we could have it again: so
-        // first what we know as committed is to outlive a crash.
+        // The requester records this member's last version as its floor and refuses any provider below it. There is no quorum to
+        // restore commits that a crash here would lose, so flush them to disk before replying.
         context.WriteDurably(
             StoreTransaction.Empty, () => provider.OnCookieAsked(from, message, machine.Epoch, canProvide, knowsAll: true));
     }

@@ -5,7 +5,7 @@ internal sealed class LatencyEstimate(TimeSpan max)
 {
     private TimeSpan _previous;
 
-    /// <summary>Zero on healthy hardware.</summary>
+    /// <summary>The current estimate. It is zero on healthy hardware.</summary>
     public TimeSpan Value { get; private set; }
 
     public void Add(TimeSpan sample)

@@ -6,12 +6,14 @@ namespace MgrPlatform.Consensus.Timing;
 /// </summary>
 internal sealed class RoundTimeouts
 {
-    /// <summary>The most syncs and round trips that a round needs in sequence, including syncs that were already running.</summary>
+    /// <summary>
+    /// The maximum number of sequential disk syncs and round trips in a round, including syncs that were already running.
+    /// </summary>
     public const int MaxSteps = 6;
 
     private const int MaxBackoff = 4;
 
-    // A provider forgets a store copy after twice the timeout.
+    // A provider drops an idle sync session after twice the timeout.
     private const int MaxSyncBackoff = 2;
 
     private readonly Dictionary<QuorumTimer, Round> _rounds = [];
@@ -26,7 +28,7 @@ internal sealed class RoundTimeouts
 
     public void Begin(QuorumTimer timer, TimeSpan due, int steps) => _rounds[timer] = new Round(due, steps, TimeSpan.Zero);
 
-    /// <summary>A member is or was stalled for this long. That extends the running rounds, but no later ones.</summary>
+    /// <summary>Records that a member is or was stalled for this long. This extends the running rounds, but not later ones.</summary>
     public void NoteStall(TimeSpan length)
     {
         foreach (var (timer, round) in _rounds.ToList())
@@ -35,7 +37,7 @@ internal sealed class RoundTimeouts
         }
     }
 
-    /// <summary>Zero for a timer that does not belong to a round.</summary>
+    /// <summary>Returns the round's deadline, extended for latency and stalls, or zero if the timer does not belong to a round.</summary>
     public TimeSpan Deadline(QuorumTimer timer, TimeSpan latency) =>
         _rounds.TryGetValue(timer, out var round) ? round.Due + (Durations.Max(latency, round.Stall) * round.Steps) : TimeSpan.Zero;
 

@@ -2,12 +2,15 @@ using MgrPlatform.Consensus.Messages;
 
 namespace MgrPlatform.Consensus.Timing;
 
-/// <summary>When a driver that blocks in a disk sync sends <see cref="PingKind.Stalled"/> pings on behalf of its machine.</summary>
+/// <summary>
+/// The timing of the <see cref="PingKind.Stalled"/> pings that a driver sends on behalf of its machine while it is blocked in a
+/// disk sync.
+/// </summary>
 public static class SyncPings
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A shorter sync or round trip fits into the configured timeouts.</summary>
+    /// <summary>A disk sync or round trip shorter than this is ignored, because the configured timeouts allow for it.</summary>
     public static readonly TimeSpan Negligible = TimeSpan.FromMilliseconds(50);
 
     internal static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(12);
@@ -18,8 +21,9 @@ public static class SyncPings
     private const int CheckpointFactor = 4;
 
     /// <summary>
-    /// The age at which a sync counts as hung. The pings then stop, so that the other members go on without this one. A disk whose previous
-    /// sync exceeded the maximum gets little time, or it would stall the quorum each time that its member rejoins.
+    /// Returns the duration after which a disk sync counts as hung. The pings then stop, so that the other members continue without
+    /// this one. If the previous sync exceeded the maximum, the limit is short; otherwise that disk would stall the quorum each
+    /// time its member rejoins.
     /// </summary>
     public static TimeSpan Timeout(TimeSpan previousSync) =>
         previousSync > MaxTimeout ? TimeSpan.FromSeconds(1) : Durations.Clamp(previousSync * CheckpointFactor, MinTimeout, MaxTimeout);
