@@ -4,13 +4,13 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger;
 
-/// <summary>How those who connect to us are treated.</summary>
+/// <summary>How an endpoint handles incoming connections.</summary>
 /// <param name="Authenticator">
-/// Called for every connection, and what it returns is used from that connection's loop: keys are looked up from several threads. Null when
-/// we cannot check anybody now: the connection is closed without a word, for a client takes a refusal as final and a closed socket as a
-/// reason to come back.
+/// Creates the authenticator for each connection. It runs on that connection's loop, so key lookups must be thread-safe. Return
+/// null if clients cannot be verified at the moment. The connection is then closed without a reply, because a client treats a
+/// rejection as final but retries after a closed socket.
 /// </param>
-/// <param name="PolicyFor">By the kind that the client says it is.</param>
-/// <param name="Handler">Owns the accepted connections.</param>
+/// <param name="PolicyFor">Returns the policy for the entity type that the client declares.</param>
+/// <param name="Handler">Receives the events of all accepted connections.</param>
 public sealed record AcceptOptions(
     Func<IServerAuthenticator?> Authenticator, Func<EntityType, PeerPolicy> PolicyFor, IPeerHandler Handler);

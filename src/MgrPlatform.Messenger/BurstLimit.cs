@@ -9,7 +9,10 @@ public sealed class BurstLimit(TimeProvider time)
     private long _lastNotified;
     private int _suppressed;
 
-    /// <summary>True when this is to be told of; <paramref name="count"/> is how many it stands for.</summary>
+    /// <summary>
+    /// Counts an event and returns true if it should be logged. <paramref name="count"/> is the number of events since the last
+    /// logged one, including this one.
+    /// </summary>
     public bool ShouldReport(out int count)
     {
         lock (_gate)

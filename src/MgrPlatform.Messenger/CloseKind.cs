@@ -1,39 +1,41 @@
 namespace MgrPlatform.Messenger;
 
-/// <summary>Why a connection is over.</summary>
+/// <summary>The category of a connection's close reason.</summary>
 public enum CloseKind
 {
-    /// <summary>Its owner closed it, or the endpoint stops.</summary>
+    /// <summary>The owner closed the connection, or the endpoint is shutting down.</summary>
     ClosedByUs,
 
-    /// <summary>Wrong key, unknown entity, or a method that is not allowed; trying again with the same key is no use.</summary>
+    /// <summary>
+    /// The key is wrong, the entity is unknown, or the auth method is not allowed. A retry with the same key would fail again.
+    /// </summary>
     AuthenticationRefused,
 
-    /// <summary>We have no credentials for this peer now; nothing was sent.</summary>
+    /// <summary>No credentials are available for this peer at the moment. Nothing was sent.</summary>
     NoCredentials,
 
-    /// <summary>Another kind of daemon, or another start of it, is at this address.</summary>
+    /// <summary>The address belongs to a different type of daemon, or to a different instance of it.</summary>
     WrongPeer,
 
     /// <summary>One side lacks features that the other requires.</summary>
     MissingFeatures,
 
-    /// <summary>Nobody listens there, or there is no way there.</summary>
+    /// <summary>Nothing listens at the address, or it is unreachable.</summary>
     ConnectionRefused,
 
-    /// <summary>It was open and broke, or the peer closed it.</summary>
+    /// <summary>An established connection failed, or the peer closed it.</summary>
     Reset,
 
-    /// <summary>Not ready, not heard of or not flushed within its limit.</summary>
+    /// <summary>The handshake, a keepalive, a write or a reconnect timed out.</summary>
     TimedOut,
 
-    /// <summary>The peer breaks the format.</summary>
+    /// <summary>The peer sent malformed data.</summary>
     WireError,
 
-    /// <summary>A later connection of the same peer has taken its place.</summary>
+    /// <summary>A newer connection from the same peer replaced this one.</summary>
     Replaced,
 
-    /// <summary>Too many connections: of those that have not proved who they are, of clients, or of one of them.</summary>
+    /// <summary>A connection limit was reached: for unauthenticated connections, for all clients, or for one entity.</summary>
     TooMany,
 
     /// <summary>The owner's handler threw; the log has the exception.</summary>

@@ -5,21 +5,24 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger;
 
-/// <summary>Whom to connect to, and how.</summary>
-/// <param name="PeerType">Any other kind of daemon at the address is refused.</param>
-/// <param name="Policy">Lossy: one attempt, and the end of the connection is the end. Lossless: tried again until it is closed.</param>
-/// <param name="Authenticator">Called for every attempt; null when there are no credentials now.</param>
+/// <summary>The settings of an outgoing connection.</summary>
+/// <param name="PeerType">The expected entity type. The connection fails if the peer has another.</param>
+/// <param name="Policy">A lossy connection makes one attempt and never reconnects. A lossless one reconnects until it is closed.</param>
+/// <param name="Authenticator">
+/// Creates the authenticator for each attempt. Returns null if no credentials are available at the moment.
+/// </param>
 public sealed record ConnectOptions(
     EntityType PeerType, PeerPolicy Policy, Func<IClientAuthenticator?> Authenticator, IPeerHandler Handler)
 {
-    /// <summary>The connection modes that we accept, the preferred one first; Ceph's daemons prefer secure towards monitors.</summary>
+    /// <summary>The acceptable connection modes, in order of preference. Ceph's daemons prefer secure mode for monitors.</summary>
     public IReadOnlyList<ConnectionMode> Modes { get; init; } = [ConnectionMode.Secure, ConnectionMode.Crc];
 
     /// <summary>
-    /// Lossless, between two that connect to each other: who the peer proves to be when it comes to us (<c>mon.</c> for monitors).
+    /// For a lossless session that either side may open: the entity name with which the peer authenticates when it connects, such
+    /// as <c>mon.</c> for monitors.
     /// </summary>
     public EntityName? PeerName { get; init; }
 
-    /// <summary>The first value of <see cref="PeerConnection.Tag"/>.</summary>
+    /// <summary>The initial value of <see cref="PeerConnection.Tag"/>.</summary>
     public object? Tag { get; init; }
 }

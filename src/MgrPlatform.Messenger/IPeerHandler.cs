@@ -3,30 +3,40 @@ using MgrPlatform.Messenger.Protocol;
 namespace MgrPlatform.Messenger;
 
 /// <summary>
-/// The owner of connections. The calls for one connection come one after the other, each when the one before has finished; those for
-/// different connections come at the same time. While a call is awaited nothing is read from that connection, so an owner that takes its
-/// time holds back the peer and nobody else; but the peer's keepalives are not answered meanwhile, and after its
-/// <see cref="MessengerOptions.KeepaliveLimit"/> it gives us up. A <see cref="Wire.Encoding.WireFormatException"/> out of a call closes the
-/// connection as the peer's fault; any other exception closes it and is logged as our own.
+/// Receives the events of the connections that it owns. Calls for one connection never overlap; calls for different connections may
+/// run concurrently.
+/// <para>
+/// Nothing is read from a connection while one of its calls is running, so a slow handler applies backpressure to that peer only.
+/// The peer's keepalives get no reply meanwhile, and it disconnects after its <see cref="MessengerOptions.KeepaliveLimit"/>.
+/// </para>
+/// <para>
+/// If a call throws <see cref="Wire.Encoding.WireFormatException"/>, the connection is closed as a protocol error of the peer. Any
+/// other exception closes it and is logged as an internal error.
+/// </para>
 /// </summary>
 public interface IPeerHandler
 {
-    /// <summary>Messages may flow; <see cref="PeerConnection.Peer"/> is known. Comes again each time a lossless session goes on.</summary>
+    /// <summary>
+    /// The connection can carry messages, and <see cref="PeerConnection.Peer"/> is set. Called again each time a lossless session
+    /// resumes.
+    /// </summary>
     ValueTask OnReadyAsync(PeerConnection connection);
 
-    /// <summary>Its memory is the message's own and may be kept.</summary>
+    /// <summary>A message arrived. Its memory is not reused, so the handler may keep it.</summary>
     ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message);
 
     /// <summary>
-    /// A lossless session has lost its connection, or an attempt to get one failed. It is tried again, until it is closed.
+    /// A lossless session lost its connection, or a connection attempt failed. The session stays open and can resume until it is
+    /// closed.
     /// </summary>
     ValueTask OnInterruptedAsync(PeerConnection connection, CloseReason reason);
 
     /// <summary>
-    /// The peer has forgotten a lossless session: what was sent may or may not have been acted on, and what waited is dropped.
+    /// The peer has reset a lossless session. Messages already sent may or may not have been processed, and queued messages are
+    /// dropped.
     /// </summary>
     ValueTask OnSessionLostAsync(PeerConnection connection);
 
-    /// <summary>The last call for this connection.</summary>
+    /// <summary>The connection is closed. This is the last call for it.</summary>
     ValueTask OnClosedAsync(PeerConnection connection, CloseReason reason);
 }

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Messenger;
 
 /// <summary>
-/// One daemon's or client's end of all its connections: it listens, it connects, and it looks after limits and time. Its members may be
-/// called from any thread.
+/// The messenger of one daemon or client. It accepts and opens connections, and enforces their limits and timeouts. All members are
+/// thread-safe.
 /// </summary>
 public sealed partial class MessengerEndpoint : IAsyncDisposable
 {
@@ -27,7 +27,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     private LocalEntity _us;
     private bool _isStopped;
 
-    /// <param name="us">Without addresses, unless they are others than those that it will listen at.</param>
+    /// <param name="us">The local entity. Leave its addresses empty, unless it has some besides those that it will listen on.</param>
     public MessengerEndpoint(
         LocalEntity us, MessengerOptions options, ITransport transport, TimeProvider time, ILogger<MessengerEndpoint> logger)
     {
@@ -41,19 +41,19 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
         _ticking = TickAsync();
     }
 
-    /// <summary>Who we are to our peers; with addresses once we listen.</summary>
+    /// <summary>The identity that peers see. It includes the addresses once the endpoint is listening.</summary>
     public LocalEntity Us => Volatile.Read(ref _us);
 
     /// <summary>Accepted connections that have no session yet.</summary>
     public int HalfOpen => _halfOpen.Count;
 
-    /// <summary>All connections that have not been told of their end.</summary>
+    /// <summary>All connections whose close has not been reported to their handler yet.</summary>
     public IReadOnlyList<PeerConnection> Connections => _context.Registry.Snapshot();
 
-    /// <summary>A nonce for a daemon that starts; never zero.</summary>
+    /// <summary>Returns a random, non-zero address nonce for a new daemon instance.</summary>
     public static uint NewNonce() => (uint)RandomNumberGenerator.GetInt32(1, int.MaxValue);
 
-    /// <summary>What idents say from now on: a monitor's rank after a change of the map.</summary>
+    /// <summary>Sets the entity number that future handshakes report, such as a monitor's rank after a monmap change.</summary>
     public void SetNumber(long? number)
     {
         lock (_gate)
@@ -63,13 +63,13 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     }
 
     /// <summary>
-    /// Listens at these addresses, of either version; port 0 stands for any free one. Call it before <see cref="Connect"/> is used for
-    /// lossless sessions.
+    /// Listens on these addresses, for msgr v1 or v2. Port 0 selects any free port. Call it before opening a lossless session with
+    /// <see cref="Connect"/>.
     /// </summary>
-    /// <param name="options">Who may come, and who owns the connections.</param>
-    /// <param name="advertised">What peers are told, if it differs from what is bound.</param>
-    /// <returns>Our addresses, with the real ports.</returns>
-    /// <exception cref="AddressInUseException">Somebody listens there already; nothing is bound then.</exception>
+    /// <param name="options">The authentication, policy and handler of accepted connections.</param>
+    /// <param name="advertised">The addresses to report to peers, if they differ from the bound ones.</param>
+    /// <returns>The endpoint's addresses, with the actual ports.</returns>
+    /// <exception cref="AddressInUseException">An address is already in use. Nothing is bound.</exception>
     /// <exception cref="System.Net.Sockets.SocketException">The address is not local. Nothing is bound.</exception>
     public async Task<EntityAddressVector> ListenAsync(
         IReadOnlyList<IPEndPoint> addresses,
@@ -114,11 +114,14 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     }
 
     /// <summary>
-    /// A connection to a peer, at once; it takes messages already, and its handler is told what becomes of it. A lossless session with the
-    /// same peer is never opened twice: if there is one, even one that the peer has opened, that one is returned, with its own handler, and
-    /// is reconnected by us from now on.
+    /// Starts connecting to a peer and returns immediately. The connection can queue messages at once, and its handler is notified
+    /// of the outcome.
+    /// <para>
+    /// There is at most one lossless session per peer. If one exists, even one that the peer opened, it is returned with its
+    /// existing handler, and this endpoint reconnects it from now on.
+    /// </para>
     /// </summary>
-    /// <param name="target">Tried in this order; only addresses of msgr2. The nonce must be the peer's.</param>
+    /// <param name="target">The peer's addresses, including its nonce. The msgr2 addresses are tried in order.</param>
     public PeerConnection Connect(EntityAddressVector target, ConnectOptions options)
     {
         lock (_gate)
@@ -144,8 +147,9 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops: accepts no more, sends what is queued, closes all connections and tells their owners. What is not done within <see
-    /// cref="MessengerOptions.StopLimit"/> is cut off. Not to be awaited by a handler.
+    /// Stops accepting, sends the queued messages, closes all connections and notifies their handlers. Connections that are still
+    /// open after <see cref="MessengerOptions.StopLimit"/> are aborted. A handler must not await this call, because the call waits
+    /// for the handlers.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -225,7 +229,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // All connections are closed.
+            // The endpoint has stopped.
         }
     }
 }

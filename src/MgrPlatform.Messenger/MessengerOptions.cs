@@ -2,75 +2,77 @@ using MgrPlatform.Messenger.Protocol;
 
 namespace MgrPlatform.Messenger;
 
-/// <summary>The limits and times of an endpoint. The defaults are Ceph's where Ceph has them.</summary>
+/// <summary>The limits and timeouts of an endpoint. The defaults are Ceph's where Ceph has them.</summary>
 public sealed record MessengerOptions
 {
     public static readonly MessengerOptions Default = new();
 
-    /// <summary>From the first byte to a session; TCP's own connecting has the same limit.</summary>
+    /// <summary>The timeout for the handshake, up to an established session. The TCP connect has the same timeout.</summary>
     public TimeSpan HandshakeLimit { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>A peer that has been silent for so long is asked whether it is there.</summary>
+    /// <summary>A keepalive is sent to a peer that has been silent for this long.</summary>
     public TimeSpan KeepaliveInterval { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>A peer that has been silent for so long is gone. Time that our own handler takes does not count.</summary>
+    /// <summary>A peer that has been silent for this long is disconnected. Time spent in the local handler does not count.</summary>
     public TimeSpan KeepaliveLimit { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Before a lossless session is taken up again; doubles with every failure, plus or minus a quarter by chance.</summary>
+    /// <summary>The initial delay before a lossless session reconnects. It doubles after each failure, with 25% random jitter.</summary>
     public TimeSpan ReconnectDelay { get; init; } = TimeSpan.FromSeconds(0.1);
 
-    /// <summary>Where the doubling ends.</summary>
+    /// <summary>The maximum reconnect delay.</summary>
     public TimeSpan ReconnectDelayLimit { get; init; } = TimeSpan.FromSeconds(3.2);
 
-    /// <summary>So long a lossless session that the peer opened waits for the peer to come back.</summary>
+    /// <summary>How long a lossless session that the peer opened is kept while waiting for the peer to reconnect.</summary>
     public TimeSpan SessionKeep { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>A closed connection may take so long to send what was queued.</summary>
+    /// <summary>How long a closing connection may take to send its queued messages.</summary>
     public TimeSpan CloseLimit { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>So long the endpoint waits for its connections and handlers when it stops.</summary>
+    /// <summary>How long a stopping endpoint waits for its connections and handlers.</summary>
     public TimeSpan StopLimit { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often the limits above are looked at.</summary>
+    /// <summary>The interval at which timeouts and limits are checked.</summary>
     public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// Lossy connections are checked in every so many ticks. They send no acknowledgements, so a server with thousands of them can wait.
+    /// Lossy connections are checked once per this many ticks. They send no acknowledgements, so a server with thousands of them
+    /// can check them less often.
     /// </summary>
     public int TicksPerLossyCheck { get; init; } = 1;
 
-    /// <summary>What a connection holds for its peer; over it, sending says no.</summary>
+    /// <summary>The limits of each connection's send queue. When it is full, sending returns false.</summary>
     public SessionLimits Outbox { get; init; } = SessionLimits.Default;
 
-    /// <summary>Lossless sessions kept at the same time; over it new ones are lossy.</summary>
+    /// <summary>The maximum number of lossless sessions. Beyond it, new incoming sessions are lossy.</summary>
     public int Sessions { get; init; } = 1000;
 
     /// <summary>
-    /// What all connections hold for their peers and of what they have begun to send us, in bytes; over it the lossy ones that hold the
-    /// most are cut off.
+    /// The maximum number of bytes that all connections together may buffer, in send queues and partly received messages. Beyond
+    /// it, the lossy connections with the largest buffers are closed.
     /// </summary>
     public long HeldTotal { get; init; } = 1024L * 1024 * 1024;
 
-    /// <summary>
-    /// A peer that takes what it is sent more slowly than this, in bytes a second, is given up as if it were silent.
-    /// </summary>
+    /// <summary>The minimum rate, in bytes per second, at which a peer must read. A slower peer times out as if it were silent.</summary>
     public int SlowestPeer { get; init; } = 64 * 1024;
 
-    /// <summary>Lossy sessions that peers have opened; over it newcomers are closed. Whatever logs in under one name gets half.</summary>
+    /// <summary>
+    /// The maximum number of incoming lossy sessions. Beyond it, new connections are closed. One entity name may use at most half
+    /// of them.
+    /// </summary>
     public int Accepted { get; init; } = 100_000;
 
-    /// <summary>Accepted connections that have no session yet; over it the oldest is closed.</summary>
+    /// <summary>The maximum number of accepted connections that have no session yet. Beyond it, the oldest is closed.</summary>
     public int Unauthenticated { get; init; } = 512;
 
-    /// <summary>The same for one IP address; over it the oldest from that address is closed.</summary>
+    /// <summary>The limit on such connections from one IP address. Beyond it, the oldest from that address is closed.</summary>
     public int UnauthenticatedPerAddress { get; init; } = 256;
 
-    /// <summary>Bytes handed to the socket in one go: small messages are put together up to this.</summary>
+    /// <summary>Small messages are combined into one socket write of up to about this many bytes.</summary>
     public int WriteBatch { get; init; } = 128 * 1024;
 
     /// <summary>
-    /// The same, but accepting no more than a process with so many descriptors can bear: a quarter is left for its files and for what it
-    /// connects to itself, so that no crowd of clients keeps it from its fellows.
+    /// Returns these options with the connection limits reduced to fit a file descriptor limit. A quarter of the descriptors is
+    /// reserved for files and outgoing connections, so that clients cannot cut the daemon off from its peers.
     /// </summary>
     public MessengerOptions Within(int openFiles)
     {

@@ -9,8 +9,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Messenger;
 
 /// <summary>
-/// A peer, for as long as there is a session with it: one connection of the transport when it is lossy, any number of them, one after the
-/// other, when it is lossless. Its members may be called from any thread.
+/// A session with a peer. A lossy session has one transport connection; a lossless one may have many in sequence. All members are
+/// thread-safe.
 /// </summary>
 [SuppressMessage(
     "Design", "CA1001", Justification = "A source of cancellation without a timer has nothing to dispose of, and it is used to the last.")]
@@ -39,24 +39,28 @@ public sealed partial class PeerConnection
         Handler = handler;
     }
 
-    /// <summary>The owner's, for whatever it keeps with a connection.</summary>
+    /// <summary>Arbitrary state that the owner attaches to the connection.</summary>
     public object? Tag { get; set; }
 
-    /// <summary>Who the peer is; null before the first <see cref="IPeerHandler.OnReadyAsync"/>.</summary>
+    /// <summary>The peer's identity, or null before the first <see cref="IPeerHandler.OnReadyAsync"/>.</summary>
     public PeerEntity? Peer => Volatile.Read(ref _peer);
 
-    /// <summary>Where we connect to, or where the peer says that it is.</summary>
+    /// <summary>The address that was dialed or, for an incoming connection, the address that the peer reported.</summary>
     public EntityAddressVector Target { get; }
 
-    /// <summary>Messages flow now; a lossless one that is not ready takes messages all the same, and sends them later.</summary>
+    /// <summary>
+    /// Whether messages can be exchanged now. A lossless session also queues messages while it is not ready, and sends them later.
+    /// </summary>
     public bool IsReady => Volatile.Read(ref _link) is { WasReady: true, Reason: null };
 
     public bool IsLossy => _session.IsLossy;
 
-    /// <summary>When the peer was last heard, a timestamp of the endpoint's <see cref="TimeProvider"/>; null when not connected.</summary>
+    /// <summary>
+    /// When data last arrived from the peer, as a timestamp of the endpoint's <see cref="TimeProvider"/>. Null while not connected.
+    /// </summary>
     public long? LastSeen => Volatile.Read(ref _link)?.LastSeen;
 
-    /// <summary>Messages that wait to be sent or, in a lossless session, to be acknowledged.</summary>
+    /// <summary>The number of messages that are queued or, in a lossless session, not yet acknowledged.</summary>
     public int Held
     {
         get
@@ -81,8 +85,8 @@ public sealed partial class PeerConnection
     }
 
     /// <summary>
-    /// Bytes that are queued for the peer or partly received from it. What exceeds the queue's limit is the owner's to bound, and does
-    /// not count: otherwise one large reply would cost its connection.
+    /// Bytes that are queued for the peer or partly received from it. Bytes above the queue's limit are not counted, because the
+    /// owner bounds those; otherwise one large reply would get its connection closed.
     /// </summary>
     internal long HeldBytes => Math.Min(_session.HeldBytes, _context.Options.Outbox.Bytes) + (Current?.Unread ?? 0);
 
@@ -96,7 +100,7 @@ public sealed partial class PeerConnection
 
     internal bool IsClosing => Closing is not null;
 
-    /// <summary>We reconnect when it breaks.</summary>
+    /// <summary>Whether this side is responsible for connecting and reconnecting.</summary>
     internal bool IsOurs => _connector is not null;
 
     internal CancellationToken Closed => _closed.Token;
@@ -104,8 +108,8 @@ public sealed partial class PeerConnection
     internal Link? Current => Volatile.Read(ref _link);
 
     /// <summary>
-    /// Queues a message, encoded for what the peer understands. Never waits. False when the connection is closed, or when it holds so much
-    /// already that it takes no more: then the peer is too slow, and the caller decides what to drop.
+    /// Queues a message, encoded for the peer's features, and never blocks. Returns false if the connection is closed or its queue
+    /// is full. A full queue means that the peer is too slow, and the caller decides what to drop.
     /// </summary>
     public bool Send(Message message, ulong transactionId = 0, ushort priority = MessageHeader.DefaultPriority)
     {
@@ -136,7 +140,7 @@ public sealed partial class PeerConnection
         return true;
     }
 
-    /// <summary>Sends a message that is encoded already. Its memory must not change any more.</summary>
+    /// <summary>Sends an already encoded message. Its memory must not be modified afterwards.</summary>
     public bool Send(OutgoingMessage message)
     {
         var isQueued = Queue(message);
@@ -144,7 +148,10 @@ public sealed partial class PeerConnection
         return isQueued;
     }
 
-    /// <summary>As <see cref="Send(Message, ulong, ushort)"/>, but nobody hurries: <see cref="Flush"/> comes when all is queued.</summary>
+    /// <summary>
+    /// Like <see cref="Send(Message, ulong, ushort)"/>, but does not wake the writer. Call <see cref="Flush"/> after queuing a
+    /// batch.
+    /// </summary>
     public bool Queue(Message message, ulong transactionId = 0, ushort priority = MessageHeader.DefaultPriority)
     {
         if (Peer is { } peer)
@@ -164,29 +171,32 @@ public sealed partial class PeerConnection
     }
 
     /// <summary>
-    /// Hands what is queued to the transport. Little is written within this call, which spares a peer who waits for it the change of
-    /// threads; never waits.
+    /// Passes the queued messages to the transport and never blocks. A small batch is written on the calling thread, which saves
+    /// the latency of a thread switch.
     /// </summary>
     public void Flush() => Current?.Write();
 
     /// <summary>
-    /// Nothing more is sent or delivered; what is queued still goes out, within <see cref="MessengerOptions.CloseLimit"/>. Returns at once,
-    /// and <see cref="IPeerHandler.OnClosedAsync"/> comes when it is done. The peer of a lossless session learns that it is gone when it
-    /// comes back.
+    /// Closes the connection gracefully. No more messages are accepted or delivered, but queued ones are still sent within
+    /// <see cref="MessengerOptions.CloseLimit"/>. Returns immediately; <see cref="IPeerHandler.OnClosedAsync"/> reports completion.
+    /// The peer of a lossless session learns of the close when it reconnects.
     /// </summary>
     public void Close(string reason) => End(new CloseReason(CloseKind.ClosedByUs, reason), isGraceful: true);
 
-    /// <summary>The same without sending what is queued.</summary>
+    /// <summary>Closes the connection without sending the queued messages.</summary>
     public void Abort(string reason) => End(new CloseReason(CloseKind.ClosedByUs, reason), isGraceful: false);
 
-    /// <summary>The same for a peer that costs too much: the log says so, once for many.</summary>
+    /// <summary>Aborts the connection of a peer that uses too many resources, and logs a rate-limited message.</summary>
     public void CutOff(string reason)
     {
         Current?.CutOff(new CloseReason(CloseKind.ClosedByUs, reason));
         Abort(reason);
     }
 
-    /// <summary>Called under the lock. The returned task must complete before the link uses the session.</summary>
+    /// <summary>
+    /// Makes the link this session's current one and stops the previous link. Called under the lock. The returned task must
+    /// complete before the link uses the session.
+    /// </summary>
     internal Task? Carry(Link link, Session? instead = null)
     {
         var before = _link;
@@ -199,19 +209,19 @@ public sealed partial class PeerConnection
     }
 
     /// <summary>
-    /// Called under the lock. The peer is reachable, so any reconnect backoff ends now. Either the peer is waiting for this attempt, or its
-    /// own connection must be watched until it closes.
+    /// Ends any reconnect backoff, because the peer has just connected and is therefore reachable. Either the peer is waiting for
+    /// this side's attempt, or its own connection must be watched until it closes. Called under the lock.
     /// </summary>
     internal void Hurry() => _connector?.Hurry();
 
     /// <summary>
-    /// Called under the lock. The peer has seen the attempt end and forgets its reply. If that reply is still in flight, it must not open
-    /// the session, or every message would be received twice.
+    /// Stops the current connection attempt, which the peer has already given up on. If the peer's reply is still in flight, it
+    /// must not open the session, or every message would be received twice. Called under the lock.
     /// </summary>
     internal void AbandonAttempt() =>
         _link?.Stop(new CloseReason(CloseKind.Replaced, "the peer is reconnecting"));
 
-    /// <summary>A link that we have opened; false when it comes too late.</summary>
+    /// <summary>Makes an outgoing link the current one. Returns false if the session already has a link or is closing.</summary>
     internal bool TryCarry(Link link)
     {
         lock (Gate)
@@ -226,7 +236,7 @@ public sealed partial class PeerConnection
         }
     }
 
-    /// <summary>From now on we reconnect ourselves.</summary>
+    /// <summary>Makes this side responsible for reconnecting. Does nothing if it already is.</summary>
     internal void ConnectBy(Connector connector)
     {
         lock (Gate)
@@ -261,7 +271,7 @@ public sealed partial class PeerConnection
         }
     }
 
-    /// <summary>Tells the owner, unless another link goes on with the session.</summary>
+    /// <summary>Handles the end of a link. The handler is notified unless a newer link has taken over the session.</summary>
     internal async Task LinkEndedAsync(Link link)
     {
         bool isOver;
@@ -297,7 +307,10 @@ public sealed partial class PeerConnection
         }
     }
 
-    /// <summary>An attempt came to nothing. The peer may come to us at the same moment: one call after the other.</summary>
+    /// <summary>
+    /// Reports a failed connection attempt. The peer may connect at the same moment, so its link waits for this notification to
+    /// keep the handler's calls from overlapping.
+    /// </summary>
     internal async Task NotifyFailedAsync(CloseReason failure)
     {
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -335,7 +348,7 @@ public sealed partial class PeerConnection
         }
     }
 
-    /// <summary>The last call of all, once.</summary>
+    /// <summary>Calls <see cref="IPeerHandler.OnClosedAsync"/> at most once.</summary>
     internal async Task NotifyClosedAsync()
     {
         if (Interlocked.Exchange(ref _isEnded, 1) == 0)
@@ -358,7 +371,7 @@ public sealed partial class PeerConnection
         transactionId,
         priority);
 
-    /// <summary>Owners are not to fail here, and if they do, the connection's end must go on.</summary>
+    /// <summary>Calls the handler and logs any exception, so that a failing handler cannot interrupt the close.</summary>
     private async ValueTask NotifyAsync(Func<ValueTask> call)
     {
         try

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>What both sides hold after authentication.</summary>
-/// <param name="SessionKey">Signs the handshake; null without cephx.</param>
-/// <param name="Secret">The keys of secure mode; empty in crc mode.</param>
+/// <summary>The result of authentication, which both sides share.</summary>
+/// <param name="SessionKey">The key that signs the handshake, or null without cephx.</param>
+/// <param name="Secret">The key material for secure mode. Empty in crc mode.</param>
 public sealed record AuthResult(ulong GlobalId, ConnectionMode Mode, CephxKey? SessionKey, ConnectionSecret Secret);

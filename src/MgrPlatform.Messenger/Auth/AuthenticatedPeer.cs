@@ -2,11 +2,11 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>Who a client has proved to be; with the method none, who it says it is.</summary>
-/// <param name="AllowAll">Unrestricted, whatever the caps say.</param>
-/// <param name="Caps">The caps for this kind of service, as text.</param>
+/// <summary>The identity of an authenticated client. With the auth method none, it is the identity that the client claims.</summary>
+/// <param name="AllowAll">Whether the client has full access regardless of its caps.</param>
+/// <param name="Caps">The client's caps for this type of service, as text.</param>
 public sealed record AuthenticatedPeer(EntityName Name, ulong GlobalId, bool AllowAll, string Caps)
 {
-    /// <summary>When the pending key was made with which it has logged in; null with its usual key.</summary>
+    /// <summary>The creation time of the pending key if the client authenticated with it, or null if it used its current key.</summary>
     public UTime? PendingKeyStamp { get; init; }
 }

@@ -5,15 +5,15 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>Logs in at a monitor with the entity's own key, and comes away with tickets.</summary>
-/// <param name="services">The services whose tickets are wanted; not empty, or secure mode is impossible.</param>
-/// <param name="earlier">From the last login: keeps our global id.</param>
+/// <summary>Authenticates to a monitor with the entity's secret key, and obtains tickets.</summary>
+/// <param name="services">The services to request tickets for. Must not be empty, or secure mode is unavailable.</param>
+/// <param name="earlier">The tickets from the previous authentication, which let the client keep its global ID.</param>
 public sealed class CephxMonitorAuthenticator(
     EntityName name, CephxKey key, EntityType services, ClientTickets? earlier, FillRandom random) : IClientAuthenticator
 {
     public AuthMethod Method => AuthMethod.Cephx;
 
-    /// <summary>Null until the login has succeeded.</summary>
+    /// <summary>The tickets obtained, or null until authentication has succeeded.</summary>
     public ClientTickets? Tickets { get; private set; }
 
     public byte[] Begin() => WireWriter.Encode(new MonitorLogin(name, earlier?.GlobalId ?? 0));

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>Checks logins at a monitor and gives tickets.</summary>
+/// <summary>The monitor's side of cephx: verifies a client's key and issues tickets.</summary>
 public sealed class CephxMonitorVerifier(
     IKeyServer keys, IReadOnlyList<ConnectionMode> modes, UTime now, FillRandom random) : IServerAuthenticator
 {
@@ -23,7 +23,7 @@ public sealed class CephxMonitorVerifier(
             return refused;
         }
 
-        // An unknown entity gets a challenge too, so that names cannot be found by trying.
+        // An unknown entity also gets a challenge, so that clients cannot discover which names exist.
         var reader = new WireReader(request.Payload);
         _login = reader.Read<MonitorLogin>();
         _challenge = Challenge.Create(random);
@@ -75,7 +75,8 @@ public sealed class CephxMonitorVerifier(
             return Accept(login.Name, login.GlobalId, credentials, authenticate.Services, oldSession);
         }
 
-        // Sealed by a monitor that is ahead of us: a refusal would be final, and we are the ones to blame.
+        // A ticket with an unknown, newer key ID comes from a monitor that is ahead of this one. A rejection would be final, so let
+        // the client retry instead.
         return authenticate.OldTicket.KeyId > keys.CurrentKey(EntityType.Auth).Id
             && keys.FindKey(EntityType.Auth, authenticate.OldTicket.KeyId) is null
             ? new ServerAuthReply.NotNow("the ticket is encrypted with a key that this monitor does not have yet")

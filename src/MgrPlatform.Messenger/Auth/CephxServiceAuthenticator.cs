@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>Shows a ticket to the service that it is for, and checks that the service can read it.</summary>
+/// <summary>Authenticates to a service with a ticket, and verifies that the service can decrypt it.</summary>
 public sealed class CephxServiceAuthenticator(ulong globalId, ServiceTicket ticket, FillRandom random) : IClientAuthenticator
 {
     private readonly ulong _nonce = Challenge.Create(random).Value;

@@ -5,10 +5,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>Reads the tickets that clients show to a service, with the service's rotating keys.</summary>
-/// <param name="service">What we are; tickets for others are refused.</param>
-/// <param name="findKey">A rotating key by its number; null when we do not have it (yet).</param>
-/// <param name="now">Tickets that have expired by then are refused.</param>
+/// <summary>A service's side of cephx: verifies clients' tickets with the service's rotating keys.</summary>
+/// <param name="service">This daemon's entity type. Tickets for other services are rejected.</param>
+/// <param name="findKey">Returns the rotating key with the given ID, or null if it is not available.</param>
+/// <param name="now">The current time, used to reject expired tickets.</param>
 public sealed class CephxServiceVerifier(
     EntityType service, Func<ulong, CephxKey?> findKey, IReadOnlyList<ConnectionMode> modes, UTime now, FillRandom random)
     : IServerAuthenticator
@@ -53,7 +53,7 @@ public sealed class CephxServiceVerifier(
 
         if (_challenge is null)
         {
-            // Without a fresh challenge a recorded authorizer could be played again.
+            // A fresh challenge prevents the replay of a recorded authorizer.
             _challenge = Challenge.Create(random);
             return new ServerAuthReply.Send(Envelope.Seal(info.SessionKey, KeyUsage.AuthorizerChallenge, _challenge, random));
         }

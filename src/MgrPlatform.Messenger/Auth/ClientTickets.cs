@@ -3,6 +3,8 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>What a login at a monitor brought: our global id, and tickets by service.</summary>
-/// <param name="Auth">Proves to any monitor who we are, and keeps our global id when we come back.</param>
+/// <summary>The global ID and the tickets that a monitor issued during authentication.</summary>
+/// <param name="Auth">
+/// The AUTH ticket. It identifies the client to any monitor, and lets it keep its global ID when it reconnects.
+/// </param>
 public sealed record ClientTickets(ulong GlobalId, ServiceTicket Auth, IReadOnlyDictionary<EntityType, ServiceTicket> Services);

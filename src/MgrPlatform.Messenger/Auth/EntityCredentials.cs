@@ -3,6 +3,6 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>What the monitors know of an entity: its key, and its caps by the service that they hold for.</summary>
-/// <param name="PendingKey">One that is to replace the key, and logs in as well.</param>
+/// <summary>An entity's key, and its caps for each type of service.</summary>
+/// <param name="PendingKey">A key that will replace the current one. Both are accepted until then.</param>
 public sealed record EntityCredentials(CephxKey Key, IReadOnlyDictionary<EntityType, string> Caps, CephxKey? PendingKey = null);

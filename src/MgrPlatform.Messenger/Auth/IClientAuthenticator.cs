@@ -7,12 +7,12 @@ public interface IClientAuthenticator
 {
     AuthMethod Method { get; }
 
-    /// <summary>The payload of AUTH_REQUEST.</summary>
+    /// <summary>Returns the payload of AUTH_REQUEST.</summary>
     byte[] Begin();
 
-    /// <summary>The server wants more.</summary>
+    /// <summary>Handles the payload of AUTH_REPLY_MORE, such as a challenge.</summary>
     ClientAuthReply Continue(byte[] payload);
 
-    /// <summary>The server is content; are we?</summary>
+    /// <summary>Handles AUTH_DONE. The server has accepted the client, and the client now verifies the server's reply.</summary>
     ClientAuthReply Finish(AuthDone done);
 }

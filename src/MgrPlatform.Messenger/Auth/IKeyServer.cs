@@ -3,21 +3,21 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>The keys of a cluster, as a monitor holds them. Answers come at once, from memory.</summary>
+/// <summary>Gives access to the cluster's keys on a monitor. Calls are served from memory and must not block.</summary>
 public interface IKeyServer
 {
-    /// <summary>Null for an entity that does not exist or whose key is of a type that may not log in.</summary>
+    /// <summary>Returns the entity's credentials, or null if it does not exist or its key type is not allowed.</summary>
     EntityCredentials? Find(EntityName name);
 
-    /// <summary>The key that new tickets of a service are sealed with, and its number.</summary>
+    /// <summary>Returns the rotating key that encrypts new tickets for a service, and its ID.</summary>
     (ulong Id, CephxKey Key) CurrentKey(EntityType service);
 
-    /// <summary>A service's key by number, the previous and the next one too.</summary>
+    /// <summary>Returns a service's previous, current or next rotating key by ID, or null if there is no such key.</summary>
     CephxKey? FindKey(EntityType service, ulong id);
 
-    /// <summary>How long a ticket for a service lives.</summary>
+    /// <summary>Returns how long a ticket for the service is valid.</summary>
     TimeSpan Lifetime(EntityType service);
 
-    /// <summary>Zero when none can be given out now.</summary>
+    /// <summary>Allocates a global ID. Returns zero if none is available at the moment.</summary>
     ulong NewGlobalId();
 }

@@ -5,12 +5,14 @@ namespace MgrPlatform.Messenger.Auth;
 /// <summary>The server's side of one authentication. Created for every connection.</summary>
 public interface IServerAuthenticator
 {
-    /// <summary>The client's AUTH_REQUEST; a client that was refused may send another.</summary>
+    /// <summary>Handles AUTH_REQUEST. A rejected client may send another on the same connection.</summary>
     ServerAuthReply Begin(AuthRequest request);
 
-    /// <summary>The client's answer to what we sent.</summary>
+    /// <summary>Handles the client's response to a challenge.</summary>
     ServerAuthReply Continue(byte[] payload);
 
-    /// <summary>The id that the client will have once it is accepted. Over messenger v1 it must come with the challenge.</summary>
+    /// <summary>
+    /// Returns the global ID that the client will get if it is accepted. In msgr v1, the ID is sent with the challenge.
+    /// </summary>
     ulong ReserveGlobalId() => 0;
 }

@@ -2,14 +2,17 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>The server's choice of a method and a connection mode, and what it says when there is none.</summary>
+/// <summary>Checks a client's auth method, selects a connection mode, and builds the rejection if either is unacceptable.</summary>
 /// <param name="modes">The modes that the server accepts.</param>
 public sealed class ModeChoice(AuthMethod method, IReadOnlyList<ConnectionMode> modes)
 {
     private const int NotPermitted = -13;
     private const int NotSupported = -95;
 
-    /// <summary>The first mode in the client's order that we accept too.</summary>
+    /// <summary>
+    /// Selects the first of the client's modes that the server accepts. Returns null on success, or the rejection if the auth
+    /// method or all modes are unacceptable.
+    /// </summary>
     public ServerAuthReply.Refused? Refuse(AuthRequest request, out ConnectionMode mode)
     {
         mode = request.Modes.Select(static offered => (ConnectionMode)offered).FirstOrDefault(modes.Contains);
@@ -18,7 +21,9 @@ public sealed class ModeChoice(AuthMethod method, IReadOnlyList<ConnectionMode> 
             : null;
     }
 
-    /// <summary>A wrong key, an unknown entity or a key of a type that is not allowed: all look the same to the client.</summary>
+    /// <summary>
+    /// Rejects the client with EACCES. The client cannot distinguish a wrong key, an unknown entity and a disallowed key type.
+    /// </summary>
     public ServerAuthReply.Refused Deny(string reason) => Refusal(method, NotPermitted, reason);
 
     private ServerAuthReply.Refused Refusal(AuthMethod asked, int result, string reason) =>

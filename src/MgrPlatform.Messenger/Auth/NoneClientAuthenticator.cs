@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>Says who we are and proves nothing, for clusters with <c>auth_cluster_required = none</c>.</summary>
-/// <param name="isMonitor">Monitors are told it in another form than all other daemons.</param>
+/// <summary>Sends the entity name without any proof, for clusters with <c>auth_cluster_required = none</c>.</summary>
+/// <param name="isMonitor">Whether the peer is a monitor, which expects a different payload than other daemons.</param>
 public sealed class NoneClientAuthenticator(EntityName name, ulong globalId, bool isMonitor = true) : IClientAuthenticator
 {
     public AuthMethod Method => AuthMethod.None;

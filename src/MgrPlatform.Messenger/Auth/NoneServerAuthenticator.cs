@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>Believes every client, for clusters without authentication. Only crc mode is possible then.</summary>
+/// <summary>Accepts the identity that any client claims, for clusters without authentication. Only crc mode is available.</summary>
 /// <param name="newGlobalId">Called for a client that has no global id yet.</param>
 public sealed class NoneServerAuthenticator(Func<EntityName, ulong> newGlobalId) : IServerAuthenticator
 {
@@ -28,7 +28,7 @@ public sealed class NoneServerAuthenticator(Func<EntityName, ulong> newGlobalId)
 
     public ServerAuthReply Continue(byte[] payload) => _choice.Deny("unexpected authentication data for the auth method none");
 
-    /// <summary>A monitor is told in one form, any other daemon in another.</summary>
+    /// <summary>Decodes either payload format: the one for monitors or the one for other daemons.</summary>
     private static (EntityName Name, ulong GlobalId) Read(byte[] payload)
     {
         var reader = new WireReader(payload);

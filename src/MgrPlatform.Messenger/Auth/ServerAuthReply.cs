@@ -2,24 +2,25 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>What a server does after a client's word of authentication.</summary>
+/// <summary>The server's next action after a client's authentication message.</summary>
 public abstract record ServerAuthReply
 {
     private ServerAuthReply()
     {
     }
 
-    /// <summary>Send this, and wait for the client's next word.</summary>
+    /// <summary>Send this payload and wait for the client's reply.</summary>
     public sealed record Send(byte[] Payload) : ServerAuthReply;
 
-    /// <param name="Payload">What goes into AUTH_DONE.</param>
+    /// <param name="Payload">The payload of AUTH_DONE.</param>
     public sealed record Established(AuthResult Result, AuthenticatedPeer Peer, byte[] Payload) : ServerAuthReply;
 
     /// <summary>
-    /// We cannot check anybody now: close without a word. A client takes a refusal as final and a closed socket as a reason to come back.
+    /// The server cannot verify the client at the moment, so it closes the connection without a reply. A client treats a rejection
+    /// as final but retries after a closed socket.
     /// </summary>
     public sealed record NotNow(string Reason) : ServerAuthReply;
 
-    /// <summary>The client may try once more on this connection.</summary>
+    /// <summary>The client is rejected. It may try again on this connection.</summary>
     public sealed record Refused(AuthBadMethod BadMethod, string Reason) : ServerAuthReply;
 }

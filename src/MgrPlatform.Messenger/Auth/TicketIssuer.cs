@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>Makes tickets for an entity that has proved who it is.</summary>
+/// <summary>Issues tickets to an authenticated entity.</summary>
 public sealed class TicketIssuer(IKeyServer keys, UTime now, FillRandom random)
 {
     private static readonly EntityType[] Services =
@@ -14,7 +14,7 @@ public sealed class TicketIssuer(IKeyServer keys, UTime now, FillRandom random)
         var lifetime = keys.Lifetime(service);
         var (id, rotatingKey) = keys.CurrentKey(service);
 
-        // The session key is of the weaker of both types: the entity must be able to use it, and so must the service.
+        // A service's session key has the weaker of the two key types, because both the entity and the service must support it.
         var type = (KeyType)Math.Min((ushort)credentials.Key.Type, (ushort)rotatingKey.Type);
         var sessionKey = CephxKey.Create(service == EntityType.Auth ? credentials.Key.Type : type, now, random);
         var caps = credentials.Caps.TryGetValue(service, out var text) ? AuthTicket.EncodeCaps(text) : [];

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MgrPlatform.Messenger.Listening;
 
-/// <summary>The loop that accepts at one address.</summary>
+/// <summary>The accept loop of one listening address.</summary>
 internal sealed partial class Acceptor(
     LinkContext context, IConnectionListener listener, AcceptOptions options, HalfOpenConnections halfOpen, Func<LocalEntity> us)
 {
@@ -31,7 +31,9 @@ internal sealed partial class Acceptor(
                 }
 
                 Take(accepted);
-                await Task.Yield(); // While a crowd waits, accepting never does: it must not keep the thread that serves other sockets.
+                // With a backlog, AcceptAsync completes synchronously. Yield so that this loop cannot monopolize a thread that
+                // serves other sockets.
+                await Task.Yield();
             }
             catch (OperationCanceledException)
             {
@@ -39,7 +41,7 @@ internal sealed partial class Acceptor(
             }
             catch (Exception error) when (error is SocketException or IOException)
             {
-                // Out of descriptors, most likely: those that we have must be able to end.
+                // The process has most likely run out of file descriptors. Pause so that existing connections can close.
                 if (_failed.ShouldReport(out var count))
                 {
                     Log.AcceptFailed(context.Logger, EndPoint, count, error);
@@ -96,7 +98,7 @@ internal sealed partial class Acceptor(
         }
         catch (Exception error)
         {
-            // The owner's code: nobody could connect any more if it ended this loop.
+            // An exception from the owner's callback must not end the accept loop.
             Log.NoAuthenticator(context.Logger, EndPoint, error);
             return null;
         }

@@ -4,8 +4,8 @@ using MgrPlatform.Messenger.Connections;
 namespace MgrPlatform.Messenger.Listening;
 
 /// <summary>
-/// The accepted connections that have no session yet. There are never more than the limits say: over them the oldest goes, of the same
-/// address first, so that one address cannot keep the others out and a crowd of slow ones cannot keep a quick one out.
+/// Tracks the accepted connections that have no session yet, and closes the oldest when a limit is reached. The per-address limit
+/// keeps one address from locking out the others. Closing the oldest keeps slow clients from locking out a fast one.
 /// </summary>
 internal sealed class HalfOpenConnections(MessengerOptions options)
 {
@@ -27,7 +27,7 @@ internal sealed class HalfOpenConnections(MessengerOptions options)
         }
     }
 
-    /// <summary>True when others were closed to make room.</summary>
+    /// <summary>Adds a connection. Returns true if others were closed to stay within the limits.</summary>
     public bool Add(Link link, IPAddress address)
     {
         List<Link> closed = [];

@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>The end of a connection that connects. Opens the session it is given, or takes it up if it was open before.</summary>
+/// <summary>The connecting side of msgr v2. It opens the given session, or resumes it if it was open before.</summary>
 public sealed class ClientMachine(
     LocalEntity us, ClientOptions options, IClientAuthenticator authenticator, Session session, GlobalSequence connections)
     : ConnectionMachine(us)
@@ -201,7 +201,7 @@ public sealed class ClientMachine(
         }
         else
         {
-            // An MDS keeps what it sends even for a client that wants a lossy session: it must be told what has arrived.
+            // An MDS keeps sent messages even if the client asked for a lossy session, so the client must acknowledge them.
             _session.PeerKeeps = true;
             _session.ServerCookie = _session.IsLossy ? 0 : ident.Cookie;
         }

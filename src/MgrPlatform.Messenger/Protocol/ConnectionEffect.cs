@@ -3,17 +3,19 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>What a connection wants of its driver, besides sending the bytes that it has written.</summary>
+/// <summary>An event that a connection machine reports to its driver, in addition to the bytes that it writes.</summary>
 public abstract record ConnectionEffect
 {
     private ConnectionEffect()
     {
     }
 
-    /// <summary>Server: decide what becomes of this client and call <c>Answer</c>; nothing more is read until then.</summary>
+    /// <summary>
+    /// Server only: the driver must decide on the client's session request and call <c>Reply</c>. No input is read until then.
+    /// </summary>
     public sealed record SessionWanted(SessionRequest Request) : ConnectionEffect;
 
-    /// <summary>Messages may flow both ways.</summary>
+    /// <summary>The handshake is complete, and messages can be exchanged.</summary>
     public sealed record Ready(PeerEntity Peer) : ConnectionEffect;
 
     public sealed record Delivered(IncomingMessage Message) : ConnectionEffect;
@@ -22,16 +24,16 @@ public abstract record ConnectionEffect
     public sealed record KeepaliveAcknowledged(UTime Stamp) : ConnectionEffect;
 
     /// <summary>
-    /// The peer has forgotten the session: what it kept for us is lost, and what was sent may or may not have been acted on.
+    /// The peer has reset the session. Its queued messages are lost, and messages sent to it may or may not have been processed.
     /// </summary>
     public sealed record SessionLost : ConnectionEffect;
 
-    /// <summary>The peer connects to us at the same time, and its attempt goes first: close this one and wait.</summary>
+    /// <summary>Both sides are connecting at once, and the peer's attempt wins. Close this connection and wait for the peer's.</summary>
     public sealed record WaitForPeer : ConnectionEffect;
 
-    /// <summary>Server: the client was sent a rejection and may retry once. The reason is for the operator.</summary>
+    /// <summary>Server only: the client was sent a rejection and may try again. The reason is for the log.</summary>
     public sealed record Denied(string Reason) : ConnectionEffect;
 
-    /// <summary>Send what is written, then close. The reason is for an operator.</summary>
+    /// <summary>Send the pending output, and then close the connection. The reason is for the log.</summary>
     public sealed record Refused(RefusalKind Kind, string Reason, AuthBadMethod? BadMethod = null) : ConnectionEffect;
 }

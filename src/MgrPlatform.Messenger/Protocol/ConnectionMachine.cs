@@ -7,19 +7,23 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>
-/// One connection, from the banner to its end: received bytes in; bytes to send and effects out. No socket, clock or task.
-/// A peer that breaks the format ends it with a <see cref="WireFormatException"/>; one that keeps the protocol but is unwelcome,
-/// with <see cref="ConnectionEffect.Refused"/>. Owned by one loop.
+/// The msgr v2 state machine of one connection. It consumes received bytes and produces bytes to send and effects, without a
+/// socket, clock or task. It is not thread-safe.
+/// <para>
+/// Malformed input throws <see cref="WireFormatException"/>. A peer that follows the protocol but is rejected produces
+/// <see cref="ConnectionEffect.Refused"/>.
+/// </para>
 /// </summary>
 public abstract class ConnectionMachine : ILinkMachine
 {
-    // So many effects are handed over at once, that a flood of small messages cannot fill memory.
+    // Limits the effects of one Receive call, so that a flood of small messages cannot exhaust memory.
     private const int EffectsAtOnce = 256;
 
-    // A login and a session take eight frames at the most; a refused client may try again, but not for ever.
+    // A handshake takes at most eight frames. This leaves a rejected client a limited number of retries.
     private const int FramesBeforeReady = 32;
 
-    // What a peer holds in vain for us, when we have nothing to say to it: less than one of its batches.
+    // A separate ack frame is sent once this many messages or bytes are unacknowledged. That is less than one of the peer's
+    // batches.
     private const int OwedMessages = 32;
     private const int OwedBytes = 64 * 1024;
 
@@ -34,7 +38,7 @@ public abstract class ConnectionMachine : ILinkMachine
 
     public ConnectionPhase Phase { get; private protected set; } = ConnectionPhase.Banner;
 
-    /// <summary>How many bytes there must be before <see cref="Receive"/> can get on; more may be needed then.</summary>
+    /// <summary>The minimum number of input bytes that <see cref="Receive"/> needs to make progress. It may then need more.</summary>
     public int Needed => Phase == ConnectionPhase.Banner ? Banner.Size : Channel.Needed;
 
     /// <summary>Null until the connection is ready.</summary>
@@ -46,14 +50,14 @@ public abstract class ConnectionMachine : ILinkMachine
 
     private protected virtual FrameLimits MessageLimits => FrameLimits.Session;
 
-    /// <summary>Both sides begin without waiting for each other.</summary>
+    /// <summary>Writes the banner. Both sides send it without waiting for each other.</summary>
     public void Start(IBufferWriter<byte> output) => Channel.WriteBanner(output);
 
     /// <summary>
-    /// Takes what it can off the front of <paramref name="input"/>. True when it stopped only because there are many effects:
-    /// act on them and call again.
+    /// Consumes the complete frames at the start of <paramref name="input"/>. Returns true if it stopped early because of the limit
+    /// on effects; handle them and call it again.
     /// </summary>
-    /// <exception cref="WireFormatException">Close the connection.</exception>
+    /// <exception cref="WireFormatException">The input is malformed. The caller must close the connection.</exception>
     public bool Receive(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         var isMore = false;
@@ -66,7 +70,9 @@ public abstract class ConnectionMachine : ILinkMachine
         return isMore;
     }
 
-    /// <summary>Writes messages that wait in the session, about as many bytes as told. True when more wait.</summary>
+    /// <summary>
+    /// Writes queued messages until about <paramref name="budget"/> bytes are written. Returns true if more are queued.
+    /// </summary>
     public bool Send(IBufferWriter<byte> output, int budget)
     {
         if (Phase != ConnectionPhase.Ready)
@@ -82,7 +88,7 @@ public abstract class ConnectionMachine : ILinkMachine
             budget -= FramePreamble.Size + frame.Head.Length + frame.Front.Length + frame.Middle.Length + frame.Data.Length;
             if (Session.NextSingleUse is not null)
             {
-                break; // It is a batch of its own.
+                break; // The next message is framed in place, so it needs its own batch.
             }
         }
 
@@ -103,10 +109,10 @@ public abstract class ConnectionMachine : ILinkMachine
         return true;
     }
 
-    /// <summary>Asks the peer whether it is there; it answers with <see cref="ConnectionEffect.KeepaliveAcknowledged"/>.</summary>
+    /// <summary>Sends a keepalive. The peer's reply produces <see cref="ConnectionEffect.KeepaliveAcknowledged"/>.</summary>
     public void AskKeepalive(UTime now, IBufferWriter<byte> output)
     {
-        // The kernel takes the question for a breach of the protocol. It asks by itself, every ten seconds.
+        // The kernel client treats a keepalive from the server as a protocol error. It sends its own every ten seconds.
         if (Phase == ConnectionPhase.Ready && Session?.Peer?.Features.IsKernel() != true)
         {
             Channel.Write(output, new Keepalive2(now));
@@ -122,7 +128,7 @@ public abstract class ConnectionMachine : ILinkMachine
 
     private protected abstract void OnBanner(IBufferWriter<byte> output);
 
-    /// <summary>A frame of the handshake.</summary>
+    /// <summary>Handles a handshake frame.</summary>
     private protected abstract void OnFrame(in Frame frame, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects);
 
     private protected void BecomeReady(Session session, PeerEntity peer, ICollection<ConnectionEffect> effects)
@@ -224,8 +230,8 @@ public abstract class ConnectionMachine : ILinkMachine
     }
 
     /// <summary>
-    /// The peer keeps what it sends until it is acknowledged. Our next message does that; a frame of its own is due only when that is much,
-    /// or when no message comes (<see cref="WriteOwedAcknowledgement"/>).
+    /// Sends a separate ack frame if much is unacknowledged. Otherwise the next outgoing message carries the acknowledgement, or
+    /// the driver calls <see cref="WriteOwedAcknowledgement"/> later.
     /// </summary>
     private void WriteAcknowledgement(IBufferWriter<byte> output)
     {

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>How far a connection has come.</summary>
+/// <summary>The stage of a connection's handshake.</summary>
 public enum ConnectionPhase
 {
     Banner,
@@ -9,10 +9,10 @@ public enum ConnectionPhase
     Signature,
     Ident,
 
-    /// <summary>Server: the driver decides what becomes of the client.</summary>
+    /// <summary>Server only: waiting for the driver's decision on the session request.</summary>
     Deciding,
     Ready,
 
-    /// <summary>Nothing more is read.</summary>
+    /// <summary>No more input is read.</summary>
     Closed,
 }

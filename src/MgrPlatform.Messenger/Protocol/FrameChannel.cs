@@ -9,12 +9,12 @@ using MgrPlatform.Wire.Handshake;
 namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>
-/// The framing of one connection in both directions. Until the signatures it remembers all bytes of both, which the signatures cover;
-/// the limits on what comes before them keep that small.
+/// Encodes and decodes the frames of one connection. Until authentication completes, it records all bytes in both directions,
+/// because the signatures cover them. The size of these transcripts is limited.
 /// </summary>
 internal sealed class FrameChannel : IDisposable
 {
-    // Some ten frames of a few KiB in any real login.
+    // A real handshake has about ten frames of a few KiB.
     private const int TranscriptLimit = 256 * 1024;
 
     private readonly FrameDecoder _decoder = new(FrameLimits.Handshake);
@@ -69,7 +69,9 @@ internal sealed class FrameChannel : IDisposable
         output.Write(writer.Written);
     }
 
-    /// <summary>Authentication is done: from here on frames are protected, and the first one signs what came before.</summary>
+    /// <summary>
+    /// Completes authentication: enables encryption in secure mode, and writes the signature over the bytes received so far.
+    /// </summary>
     public void Protect(IBufferWriter<byte> output, AuthResult auth, bool weAreServer)
     {
         var signature = SessionSignature.Compute(auth.SessionKey, _received!.Written);
@@ -87,10 +89,10 @@ internal sealed class FrameChannel : IDisposable
         _encoder.Write(output, new AuthSignature(signature).ToFrame());
     }
 
-    /// <summary>Checks the peer's signature over what we had sent.</summary>
+    /// <summary>Verifies the peer's signature over the bytes that this side sent.</summary>
     public bool Verify(AuthSignature signature) => CryptographicOperations.FixedTimeEquals(_expectedSignature, signature.Signature);
 
-    /// <summary>The peer may send messages from now on.</summary>
+    /// <summary>Raises the frame size limits once the handshake is complete.</summary>
     public void AllowMessages(FrameLimits limits) => _decoder.UseLimits(limits);
 
     public void Dispose()

@@ -1,8 +1,9 @@
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>Numbers the connections of one process, so that a peer can tell a late one from the latest.</summary>
+/// <summary>Numbers the connection attempts of one process, so that a peer can distinguish a stale attempt from the latest.</summary>
 /// <param name="start">
-/// Above all numbers of the process that had our address before us, or its peers take us for a late connection of it: the time.
+/// The initial value, normally the current time. It must exceed every number of the previous process at this address, or peers
+/// would reject new connections as stale.
 /// </param>
 public sealed class GlobalSequence(ulong start = 0)
 {
@@ -10,7 +11,7 @@ public sealed class GlobalSequence(ulong start = 0)
 
     public ulong Next() => Interlocked.Increment(ref _last);
 
-    /// <summary>The next number above one that the peer has seen.</summary>
+    /// <summary>Returns the next number, after advancing past one that the peer has already seen.</summary>
     public ulong NextAbove(ulong seen)
     {
         ulong last;

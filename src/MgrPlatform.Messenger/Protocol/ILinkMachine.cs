@@ -3,7 +3,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>What a link asks of either version of the protocol; <see cref="ConnectionMachine"/> says what each member does.</summary>
+/// <summary>
+/// The operations that a link needs from a msgr v1 or v2 machine. They are documented on <see cref="ConnectionMachine"/>.
+/// </summary>
 internal interface ILinkMachine : IDisposable
 {
     Session? Session { get; }

@@ -3,7 +3,7 @@ using MgrPlatform.Messenger.Auth;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>The end that has accepted, in either version; see <see cref="ServerMachine"/>.</summary>
+/// <summary>The accepting side of msgr v1 or v2; see <see cref="ServerMachine"/>.</summary>
 internal interface IServerMachine : ILinkMachine
 {
     AuthenticatedPeer? Client { get; }

@@ -4,17 +4,20 @@ using MgrPlatform.Wire.Messages;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>A message that has arrived, still encoded. Each arrives once and in the order in which it was sent.</summary>
+/// <summary>A received message that has not been decoded. Messages are delivered once, in the order in which they were sent.</summary>
 public sealed record IncomingMessage(
     MessageHeader Header, ReadOnlyMemory<byte> Front, ReadOnlyMemory<byte> Middle, ReadOnlyMemory<byte> Data)
 {
-    /// <summary>What it says; an <see cref="UnknownMessage"/> if we do not know its kind.</summary>
-    /// <exception cref="Wire.Encoding.WireFormatException">Let it pass out of the handler: the connection is closed then.</exception>
+    /// <summary>Decodes the message. An unsupported type yields an <see cref="UnknownMessage"/>.</summary>
+    /// <exception cref="Wire.Encoding.WireFormatException">
+    /// The message is malformed. A handler should let this propagate, which closes the connection.
+    /// </exception>
     public Message Decode() => MessageCodec.Decode(Header, Front, Middle, Data);
 
     /// <summary>
-    /// Gives its memory back, for a handler that has many of its kind: nothing of it may be used any more, nor the bytes that a decoded
-    /// message has from it (<see cref="Message.Data"/>, and all of an <see cref="UnknownMessage"/>).
+    /// Returns the message's buffer to the pool, which saves allocations for frequent messages. Afterwards, neither this message
+    /// nor any memory that a decoded message shares with it may be used: <see cref="Message.Data"/> and all segments of an
+    /// <see cref="UnknownMessage"/>.
     /// </summary>
     public void Recycle() => FrameMemory.Return(Front);
 }

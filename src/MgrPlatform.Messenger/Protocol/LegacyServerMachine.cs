@@ -12,8 +12,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>
-/// A monitor's end of messenger v1, for clients. They log in with messages there; these end here, so that the owner hears of a client
-/// only when it has proved who it is, as with v2. Pure.
+/// The monitor's side of msgr v1, for clients only. In v1, authentication uses ordinary messages. This machine handles them itself,
+/// so that the owner sees only authenticated clients, as with v2. It performs no I/O.
 /// </summary>
 internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, EntityAddress seen, IServerAuthenticator authenticator)
     : IServerMachine
@@ -22,7 +22,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
     private const int ItemsBeforeReady = 32;
     private const int AccessDenied = -13;
 
-    // Older programs would misread the options of pools, which kernels skip.
+    // Older userspace clients would misread pool options. Kernel clients skip them, so older kernels are also accepted.
     private const Features Required = Features.MessageAddress2 | Features.ServerNautilus | Features.MessageAuthentication;
 
     private ConnectionPhase _phase = ConnectionPhase.Banner;
@@ -95,7 +95,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
         return _phase == ConnectionPhase.Ready && Session!.HasWaiting;
     }
 
-    /// <summary>The kernel keeps what it has sent until then, in a lossy session too.</summary>
+    /// <summary>The kernel client keeps sent messages until they are acknowledged, even in a lossy session.</summary>
     public bool WriteOwedAcknowledgement(IBufferWriter<byte> output)
     {
         if (_phase != ConnectionPhase.Ready || _acknowledged == _received)
@@ -112,7 +112,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
 
     public void AskKeepalive(UTime now, IBufferWriter<byte> output)
     {
-        // The kernel takes a server's question for a breach. Clients ask by themselves, every ten seconds.
+        // The kernel client treats a keepalive from the server as a protocol error. Clients send their own every ten seconds.
     }
 
     public void Dispose() => _phase = ConnectionPhase.Closed;
@@ -144,7 +144,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
 
         switch ((LegacyTag)first)
         {
-            case LegacyTag.Keepalive or LegacyTag.Close: // The end of its connection follows.
+            case LegacyTag.Keepalive or LegacyTag.Close: // After Close, the client closes the socket itself.
                 input = input.Slice(1);
                 return true;
             case LegacyTag.Ack or LegacyTag.Keepalive2 when input.Length < 9:
@@ -211,7 +211,9 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
     private void Write(IBufferWriter<byte> output, MAuthReply reply) => Write(
         output, new OutgoingMessage((ushort)reply.Kind.Type, reply.Kind.Version, 1, MessageCodec.EncodeFront(reply)).ToFrame(0, 0));
 
-    /// <summary>Under our own numbers: the session has not counted the login.</summary>
+    /// <summary>
+    /// Writes a message with this machine's own sequence number, because the session does not count the authentication messages.
+    /// </summary>
     private void Write(IBufferWriter<byte> output, Frame frame)
     {
         var header = new WireReader(frame.Head.Span).Read<MessageHeader>() with { Sequence = ++_sent };

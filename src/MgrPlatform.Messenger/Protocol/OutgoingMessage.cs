@@ -3,9 +3,7 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>
-/// A message to send, encoded. Its bytes must not change until it is sent, and in a lossless session until it is acknowledged.
-/// </summary>
+/// <summary>An encoded message to send. Its bytes must not change until it is sent or, in a lossless session, acknowledged.</summary>
 public sealed record OutgoingMessage(
     ushort Type,
     ushort Version,

@@ -5,9 +5,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>The other end of a connection that is ready.</summary>
-/// <param name="Features">What both sides understand; encode messages for it.</param>
-/// <param name="Number">From its ident; not an identity.</param>
-/// <param name="Identity">Who a client has proved to be; null when the peer is the server.</param>
+/// <summary>The peer of an established connection.</summary>
+/// <param name="Features">The features to use when encoding messages for the peer.</param>
+/// <param name="Number">The entity number that the peer reported. It is not authenticated.</param>
+/// <param name="Identity">The client's authenticated identity, or null if the peer is the server.</param>
 public sealed record PeerEntity(
     EntityType Type, EntityAddressVector Addresses, Features Features, long Number, ConnectionMode Mode, AuthenticatedPeer? Identity);

@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>How we treat peers of a kind.</summary>
-/// <param name="IsLossy">Sessions end with their connection.</param>
+/// <summary>The session policy for one type of peer.</summary>
+/// <param name="IsLossy">Whether a session ends when its connection does.</param>
 /// <param name="Required">Features that the peer must have.</param>
 public sealed record PeerPolicy(bool IsLossy, Features Required = Features.MessageAddress2)
 {

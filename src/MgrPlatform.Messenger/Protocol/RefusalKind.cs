@@ -1,23 +1,26 @@
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>Why a connection came to nothing although both sides keep the protocol.</summary>
+/// <summary>Why a handshake failed although both sides followed the protocol.</summary>
 public enum RefusalKind
 {
-    /// <summary>Wrong key, unknown entity, a method or key type that is not allowed. Trying again with the same key is no use.</summary>
+    /// <summary>
+    /// The key is wrong, the entity is unknown, or the auth method or key type is not allowed. A retry with the same key would fail
+    /// again.
+    /// </summary>
     Authentication,
 
-    /// <summary>Server: we cannot check anybody at the moment; nothing was answered.</summary>
+    /// <summary>Server only: the client cannot be verified at the moment. No reply was sent.</summary>
     NotNow,
 
     /// <summary>One side lacks features that the other requires.</summary>
     Features,
 
-    /// <summary>Not the daemon that we wanted: another kind, or another start of it.</summary>
+    /// <summary>The peer is a different type of daemon than expected, or a different instance of it.</summary>
     WrongPeer,
 
-    /// <summary>A later connection of the same client has come before this one.</summary>
+    /// <summary>Another connection with the same peer takes precedence over this one.</summary>
     Stale,
 
-    /// <summary>Server: there are too many clients already; nothing was answered.</summary>
+    /// <summary>Server only: the limit on clients was reached. No reply was sent.</summary>
     Crowded,
 }

@@ -7,9 +7,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>The end of a connection that accepts. Asks its driver, once the client is known, what becomes of it.</summary>
-/// <param name="clientAddress">Where the client connects from, to tell it.</param>
-/// <param name="policyFor">How clients of a kind are treated.</param>
+/// <summary>The accepting side of msgr v2. After authenticating the client, it asks its driver to decide on the session.</summary>
+/// <param name="clientAddress">The client's address as the server sees it, which the hello frame reports to the client.</param>
+/// <param name="policyFor">Returns the policy for a client's entity type.</param>
 public sealed class ServerMachine(
     LocalEntity us,
     EntityAddress clientAddress,
@@ -22,18 +22,22 @@ public sealed class ServerMachine(
     private AuthResult? _auth;
     private SessionRequest? _request;
 
-    /// <summary>Who the client has proved to be; null before that.</summary>
+    /// <summary>The client's identity, or null until it has authenticated.</summary>
     public AuthenticatedPeer? Client { get; private set; }
 
-    /// <summary>How this client is treated: who says that it is of another kind than it has proved is a client like any other.</summary>
+    /// <summary>
+    /// The policy for this client. If its declared entity type differs from the authenticated one, it gets the policy of ordinary
+    /// clients.
+    /// </summary>
     public PeerPolicy Policy => policyFor(Client is null || Client.Name.Type == _clientType ? _clientType : EntityType.Client);
 
     /// <summary>
-    /// The answer to <see cref="ConnectionEffect.SessionWanted"/>. Then call <c>Receive</c> again with what is left of the input.
+    /// Delivers the decision for <see cref="ConnectionEffect.SessionWanted"/>. Afterwards, call <c>Receive</c> again with the
+    /// remaining input.
     /// </summary>
     public void Reply(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
-        Phase = ConnectionPhase.Ident; // Unless it is accepted or closed now, the client may ask again.
+        Phase = ConnectionPhase.Ident; // Unless it is accepted or closed below, the client may send another request.
         switch (decision, _request)
         {
             case (SessionDecision.Open open, SessionRequest.Open request):
@@ -150,7 +154,10 @@ public sealed class ServerMachine(
         }
     }
 
-    /// <summary>The nonce too: a client that wants an earlier start of this daemon must learn that it is gone.</summary>
+    /// <summary>
+    /// Whether the target is one of this daemon's addresses. The nonce must match too, so that a client of an earlier instance
+    /// learns that it is gone.
+    /// </summary>
     private bool IsOurs(EntityAddress target) =>
         Us.Addresses.Addresses.Any(ours => ours.Nonce == target.Nonce && Equals(ours.EndPoint, target.EndPoint));
 

@@ -4,9 +4,9 @@ using MgrPlatform.Wire.Frames;
 namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>
-/// One end of a session: what is to be sent, what the peer has not acknowledged, and what was received. A lossless session outlives
-/// its connections: what the peer missed is sent again, what it sends again is dropped. Lossless ones come from a
-/// <see cref="SessionTable"/>, which names them. Owned by one loop at a time.
+/// One side of a session: the send queue, the unacknowledged messages and the sequence numbers. A lossless session outlives its
+/// connections: messages that the peer missed are resent, and duplicates are dropped. <see cref="SessionTable"/> creates lossless
+/// sessions and assigns their cookies. It is not thread-safe.
 /// </summary>
 public sealed class Session(bool isLossy, SessionLimits limits)
 {
@@ -16,51 +16,54 @@ public sealed class Session(bool isLossy, SessionLimits limits)
 
     public bool IsLossy { get; private set; } = isLossy;
 
-    /// <summary>Names the client's end; zero while lossy.</summary>
+    /// <summary>Identifies the client's side of the session. Zero if the session is lossy.</summary>
     public ulong ClientCookie { get; internal set; }
 
-    /// <summary>Names the server's end; zero until the server has answered, and while lossy.</summary>
+    /// <summary>Identifies the server's side of the session. Zero until the server has replied, and if the session is lossy.</summary>
     public ulong ServerCookie { get; internal set; }
 
-    /// <summary>The attempts to take the session up again.</summary>
+    /// <summary>Counts the attempts to resume the session.</summary>
     public ulong ConnectSequence { get; internal set; }
 
-    /// <summary>The peer's latest connection; an older one that comes late is refused.</summary>
+    /// <summary>The global sequence of the peer's latest connection. A connection with a lower one is stale and is rejected.</summary>
     public ulong PeerGlobalSequence { get; internal set; }
 
-    /// <summary>The peer keeps what it sends until we acknowledge it.</summary>
+    /// <summary>Whether the peer keeps its sent messages until they are acknowledged.</summary>
     public bool PeerKeeps { get; internal set; }
 
-    /// <summary>The peer as its ident described it; a connection that takes the session up does not repeat it.</summary>
+    /// <summary>The peer as described by its ident frame, which a reconnect does not repeat.</summary>
     public PeerEntity? Peer { get; internal set; }
 
-    /// <summary>The last message received.</summary>
+    /// <summary>The sequence number of the last message received.</summary>
     public ulong Received { get; private set; }
 
-    /// <summary>The last message given a number.</summary>
+    /// <summary>The sequence number of the last message sent.</summary>
     public ulong LastSent { get; private set; }
 
-    /// <summary>The last message that the peer has acknowledged.</summary>
+    /// <summary>The sequence number of the last message that the peer has acknowledged.</summary>
     public ulong Acknowledged { get; private set; }
 
-    /// <summary>Messages that wait or are not acknowledged.</summary>
+    /// <summary>The number of messages that are queued or unacknowledged.</summary>
     public int Held => _waiting.Count + _sent.Count;
 
     public bool HasWaiting => _waiting.Count > 0;
 
-    /// <summary>Messages that have no number yet.</summary>
+    /// <summary>The number of queued messages, which have no sequence number yet.</summary>
     internal int Waiting => _waiting.Count;
 
-    /// <summary>Of these, without what a frame adds.</summary>
+    /// <summary>The size of the queued messages, without framing overhead.</summary>
     internal long WaitingBytes { get; private set; }
 
-    /// <summary>What waits or is not acknowledged, in bytes. May be asked from any thread.</summary>
+    /// <summary>The size in bytes of the queued and unacknowledged messages. It can be read from any thread.</summary>
     internal long HeldBytes => Volatile.Read(ref _bytes);
 
-    /// <summary>The next message's data, if it can be framed in place. A lossless session may have to send it again.</summary>
+    /// <summary>
+    /// The next message's data if it can be framed in place, or null. A lossless session never frames in place, because it may have
+    /// to resend the message.
+    /// </summary>
     internal SingleUseData? NextSingleUse => IsLossy && _waiting.TryPeek(out var next) ? SingleUseData.Of(next) : null;
 
-    /// <summary>False when the session is full; try again when the peer has taken something.</summary>
+    /// <summary>Queues a message. Returns false if the queue is full.</summary>
     public bool TryEnqueue(OutgoingMessage message)
     {
         if (Held > 0 && (Held >= limits.Messages || _bytes + message.Length > limits.Bytes))
@@ -72,7 +75,7 @@ public sealed class Session(bool isLossy, SessionLimits limits)
         return true;
     }
 
-    /// <summary>The same whatever the limits say, for what was taken in before there was a session.</summary>
+    /// <summary>Queues a message regardless of the limits. The caller has already checked its own.</summary>
     internal void Enqueue(OutgoingMessage message)
     {
         _waiting.Enqueue(message);
@@ -80,7 +83,7 @@ public sealed class Session(bool isLossy, SessionLimits limits)
         WaitingBytes += message.Length;
     }
 
-    /// <summary>The next message to send; it carries the acknowledgement of all that was received.</summary>
+    /// <summary>Takes the next message to send. Its header acknowledges all messages received so far.</summary>
     internal bool TryTake(out Frame frame)
     {
         if (!_waiting.TryDequeue(out var message))
@@ -104,11 +107,11 @@ public sealed class Session(bool isLossy, SessionLimits limits)
         return true;
     }
 
-    /// <summary>True for a message to deliver, false for one that was delivered before.</summary>
-    /// <exception cref="WireFormatException">One before it is missing.</exception>
+    /// <summary>Records a received sequence number. Returns true if the message is new, or false if it is a duplicate.</summary>
+    /// <exception cref="WireFormatException">An earlier message is missing.</exception>
     internal bool Receive(ulong sequence)
     {
-        // A peer whose session was reset goes on counting, so the first one may have any number.
+        // A peer continues its numbering after a session reset, so the first message may have any number.
         if (Received != 0 && sequence > Received + 1)
         {
             throw new WireFormatException($"message {sequence} arrived after {Received}: a message was lost", 0);
@@ -123,7 +126,7 @@ public sealed class Session(bool isLossy, SessionLimits limits)
         return true;
     }
 
-    /// <summary>The peer has everything up to this one.</summary>
+    /// <summary>Releases the sent messages up to and including this sequence number.</summary>
     internal void Acknowledge(ulong sequence)
     {
         Acknowledged = Math.Max(Acknowledged, Math.Min(sequence, LastSent));
@@ -135,10 +138,11 @@ public sealed class Session(bool isLossy, SessionLimits limits)
     }
 
     /// <summary>
-    /// A new connection carries on: what the peer has not received is sent again, under the same numbers, before all else.
+    /// Resumes the session on a new connection. Messages that the peer has not received are resent first, with their original
+    /// sequence numbers.
     /// </summary>
     /// <exception cref="WireFormatException">
-    /// The peer claims to have received what was never sent, or to lack what it has acknowledged.
+    /// The peer claims to have a message that was never sent, or to lack one that it has acknowledged.
     /// </exception>
     internal void Resume(ulong receivedByPeer)
     {
@@ -154,8 +158,8 @@ public sealed class Session(bool isLossy, SessionLimits limits)
     }
 
     /// <summary>
-    /// The peer has forgotten the session. What it may have received already is lost with it when <paramref name="full"/>, because
-    /// resending could apply it twice; otherwise it is resent.
+    /// Resets the session after the peer has lost it. If <paramref name="full"/> is true, all queued and unacknowledged messages
+    /// are dropped, because resending could apply one twice. Otherwise they are sent again.
     /// </summary>
     internal void Reset(bool full)
     {
@@ -177,7 +181,7 @@ public sealed class Session(bool isLossy, SessionLimits limits)
         }
     }
 
-    /// <summary>The server wants the session lossy: nothing is kept for a later connection.</summary>
+    /// <summary>Switches to lossy mode at the server's request. No messages are kept for a later connection.</summary>
     internal void BecomeLossy()
     {
         IsLossy = true;

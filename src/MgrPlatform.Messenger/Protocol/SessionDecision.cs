@@ -1,32 +1,32 @@
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>What a server answers to a <see cref="SessionRequest"/>.</summary>
+/// <summary>The server's decision on a <see cref="SessionRequest"/>.</summary>
 public abstract record SessionDecision
 {
     private SessionDecision()
     {
     }
 
-    /// <param name="Session">New, or one whose opening was interrupted.</param>
-    /// <param name="Replaced">The client's earlier session, which it has given up; what that still held is lost.</param>
+    /// <param name="Session">A new session, or one whose first handshake was interrupted.</param>
+    /// <param name="Replaced">The client's previous session, which it has abandoned. Its queued messages are lost.</param>
     public sealed record Open(Session Session, Session? Replaced = null) : SessionDecision;
 
-    /// <summary>The session goes on where its last connection broke.</summary>
+    /// <summary>Resume the session where its last connection failed.</summary>
     public sealed record Resume(Session Session) : SessionDecision;
 
-    /// <summary>There is no such session.</summary>
+    /// <summary>The server does not have the session, so the client must open a new one.</summary>
     public sealed record Reset(bool Full) : SessionDecision;
 
     public sealed record Retry(ulong ConnectSequence) : SessionDecision;
 
     public sealed record RetryGlobal(ulong GlobalSequence) : SessionDecision;
 
-    /// <summary>Our own attempt to reach this peer goes first.</summary>
+    /// <summary>Both sides are connecting at once, and the server's own attempt wins.</summary>
     public sealed record Wait : SessionDecision;
 
-    /// <summary>There is no room for one more client: close without a word, so that it tries elsewhere.</summary>
+    /// <summary>The limit on clients was reached. Close without a reply, so that the client tries another server.</summary>
     public sealed record Crowded(string Reason) : SessionDecision;
 
-    /// <summary>A late connection: close without a word.</summary>
+    /// <summary>The connection is stale. Close it without a reply.</summary>
     public sealed record Drop : SessionDecision;
 }

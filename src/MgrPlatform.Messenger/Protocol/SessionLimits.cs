@@ -1,10 +1,10 @@
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>How much a session holds. Over it, the sender is told so and must wait.</summary>
-/// <param name="Messages">Waiting or not yet acknowledged.</param>
-/// <param name="Bytes">Of these.</param>
+/// <summary>The limits of a session's send queue. When one is reached, further messages are rejected.</summary>
+/// <param name="Messages">The maximum number of queued and unacknowledged messages.</param>
+/// <param name="Bytes">Their maximum total size.</param>
 public sealed record SessionLimits(int Messages, long Bytes)
 {
-    /// <summary>Large enough for a burst; one message is always accepted, however large.</summary>
+    /// <summary>Large enough for a burst. An empty queue accepts one message of any size.</summary>
     public static readonly SessionLimits Default = new(Messages: 4096, Bytes: 128 * 1024 * 1024);
 }

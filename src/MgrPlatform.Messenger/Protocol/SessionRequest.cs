@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Messenger.Protocol;
 
-/// <summary>What a client wants once it is authenticated.</summary>
+/// <summary>An authenticated client's request to open or resume a session.</summary>
 public abstract record SessionRequest
 {
     private SessionRequest()

@@ -6,18 +6,23 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>
-/// The sessions that outlive their connections, and what becomes of a client that opens one or takes one up. A connection that still
-/// holds the session must be stopped before the decision is carried out. Owned by one loop.
+/// Holds the lossless sessions, and decides on clients' requests to open or resume one. Any connection that still uses the session
+/// must be stopped before the decision is applied. It is not thread-safe.
 /// </summary>
-/// <param name="capacity">The most sessions kept; over it new ones are lossy, which costs their peers only what is on its way when a
-/// connection breaks.</param>
+/// <param name="capacity">
+/// The maximum number of sessions. Beyond it, new incoming sessions are lossy, so their peers may lose the messages in flight when
+/// a connection fails.
+/// </param>
 public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capacity, FillRandom random)
 {
     private readonly Dictionary<EntityAddressVector, Entry> _entries = [];
 
     public int Count => _entries.Count;
 
-    /// <summary>A session that we open ourselves; known here, an attempt of the peer at the same time is noticed.</summary>
+    /// <summary>
+    /// Returns the session for an outgoing connection, creating it if necessary. Registering it allows a simultaneous attempt by
+    /// the peer to be detected.
+    /// </summary>
     public Session Connect(EntityAddressVector peer, EntityName? name)
     {
         if (!_entries.TryGetValue(peer, out var entry))
@@ -34,7 +39,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
 
     public void Forget(EntityAddressVector peer) => _entries.Remove(peer);
 
-    /// <param name="name">Who the client has proved to be; nobody else's session is given to it.</param>
+    /// <param name="name">The client's authenticated name. A session that belongs to another name is never given to it.</param>
     public SessionDecision Decide(SessionRequest request, PeerPolicy policy, EntityName? name) => request switch
     {
         SessionRequest.Open open => Decide(open.Ident, policy, name),
@@ -52,7 +57,8 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
 
         if (existing.Name != name)
         {
-            return new SessionDecision.Open(new Session(isLossy: true, limits)); // Another's address; its session stays its own.
+            // The address belongs to another entity, whose session must stay untouched.
+            return new SessionDecision.Open(new Session(isLossy: true, limits));
         }
 
         var session = existing.Session;
@@ -63,7 +69,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
 
         if (session.ServerCookie == 0 && existing.IsOurs)
         {
-            // Both connect to each other for the first time. The lower address wins, as both can tell.
+            // Both sides are opening the first connection at once. The lower address wins, which each side can determine alone.
             return IsBefore(ident.Addresses) ? TakeOver(existing, ident) : new SessionDecision.Wait();
         }
 
@@ -127,7 +133,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
         return Continue(session, ident) with { Replaced = replaced };
     }
 
-    /// <summary>The queued messages are sent over the peer's connection instead of the locally opened one.</summary>
+    /// <summary>Lets the peer's connection win a race. The queued messages are sent over it instead of the locally opened one.</summary>
     private SessionDecision.Open TakeOver(Entry existing, ClientIdent ident)
     {
         _entries[ident.Addresses] = existing with { IsOurs = false };
@@ -144,7 +150,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
 
     private bool IsBefore(EntityAddressVector peer)
     {
-        // Ceph compares the addresses as they lie in memory; their encoding has the same order.
+        // Ceph compares the in-memory bytes of the addresses. Their encodings sort in the same order.
         var theirs = WireWriter.Encode(peer.Msgr2 ?? peer.Legacy);
         var ours = WireWriter.Encode(us.Addresses.Msgr2 ?? us.Addresses.Legacy);
         return theirs.AsSpan().SequenceCompareTo(ours) < 0;

@@ -18,7 +18,7 @@ public sealed class SingleUseData(int length, Action<Span<byte>> discard) : Memo
 
     private byte[] Bytes => _bytes ?? throw new ObjectDisposedException(nameof(SingleUseData));
 
-    /// <summary>Null if the memory is anything but the whole of such data.</summary>
+    /// <summary>Returns the instance that owns the memory, or null if the memory is not the whole of such an instance.</summary>
     public static SingleUseData? Of(ReadOnlyMemory<byte> memory) =>
         MemoryMarshal.TryGetMemoryManager(memory, out SingleUseData? data) && data.GetSpan().Length == memory.Length ? data : null;
 

@@ -3,15 +3,15 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>Who a ticket's holder is and what it may do.</summary>
-/// <param name="AllowAll">Unrestricted, whatever the caps say.</param>
-/// <param name="Caps">Encoded; for daemons and clients a string such as <c>allow profile osd</c>, see <see cref="CapsText"/>.</param>
+/// <summary>A ticket holder's identity and caps.</summary>
+/// <param name="AllowAll">Whether the holder has full access regardless of its caps.</param>
+/// <param name="Caps">The encoded caps, normally a string such as <c>allow profile osd</c>; see <see cref="CapsText"/>.</param>
 public sealed record AuthTicket(
     EntityName Name, ulong GlobalId, UTime Created, UTime Expires, bool AllowAll, byte[] Caps, uint Flags = 0) : IWireType<AuthTicket>
 {
     private const byte Version = 2;
     private const byte CapsVersion = 1;
-    private const ulong NoUserId = ulong.MaxValue; // A dead field.
+    private const ulong NoUserId = ulong.MaxValue; // An obsolete field.
 
     /// <summary>The caps as text; empty when there are none.</summary>
     public string CapsText
@@ -57,7 +57,7 @@ public sealed record AuthTicket(
         writer.WriteUInt32(Flags);
     }
 
-    /// <summary>The form that <see cref="Caps"/> has for caps given as text.</summary>
+    /// <summary>Encodes a caps string in the form of <see cref="Caps"/>.</summary>
     public static byte[] EncodeCaps(string text)
     {
         var writer = new WireWriter();

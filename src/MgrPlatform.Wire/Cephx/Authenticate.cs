@@ -3,11 +3,11 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>A client's answer to a monitor's challenge.</summary>
-/// <param name="ClientChallenge">The client's own random number.</param>
-/// <param name="Reply">See <see cref="Challenge.Reply"/>.</param>
-/// <param name="OldTicket">The AUTH ticket of a client that comes back and wants to keep its global id.</param>
-/// <param name="Services">The service tickets that it wants at once.</param>
+/// <summary>A client's response to a monitor's challenge.</summary>
+/// <param name="ClientChallenge">A random number chosen by the client.</param>
+/// <param name="Reply">The proof of the key; see <see cref="Challenge.Reply"/>.</param>
+/// <param name="OldTicket">The previous AUTH ticket of a reconnecting client that wants to keep its global ID.</param>
+/// <param name="Services">The services for which the reply should include tickets.</param>
 public sealed record Authenticate(ulong ClientChallenge, ulong Reply, TicketBlob OldTicket, EntityType Services) : IWireType<Authenticate>
 {
     private const byte Version = 3;

@@ -3,12 +3,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>What a ticket's holder shows to the service.</summary>
+/// <summary>The credentials that a ticket holder presents to a service.</summary>
 /// <param name="Service">The kind of service that the ticket is for.</param>
-/// <param name="SealedProof">An <see cref="AuthorizerProof"/> under the session key.</param>
+/// <param name="SealedProof">An <see cref="AuthorizerProof"/> encrypted with the session key.</param>
 public sealed record Authorizer(ulong GlobalId, EntityType Service, TicketBlob Ticket, byte[] SealedProof) : IWireType<Authorizer>
 {
-    /// <summary>The first byte, which also tells an authorizer from a <see cref="MonitorLogin"/>.</summary>
+    /// <summary>The first byte, which also distinguishes an authorizer from a <see cref="MonitorLogin"/>.</summary>
     public const byte Version = 1;
 
     public static int MinimumSize => 30;

@@ -2,8 +2,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>That the sender of an authorizer has the session key, and (second time) that it does so now.</summary>
-/// <param name="Reply">The service's challenge plus one; null before it has sent one.</param>
+/// <summary>
+/// Proves that the sender of an authorizer has the session key. The second authorizer of a handshake also responds to the service's
+/// challenge, which rules out a replay.
+/// </summary>
+/// <param name="Reply">The service's challenge plus one, or null if no challenge has been received.</param>
 public sealed record AuthorizerProof(ulong Nonce, ulong? Reply) : IWireType<AuthorizerProof>
 {
     private const byte Version = 2;

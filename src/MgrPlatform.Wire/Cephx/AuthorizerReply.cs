@@ -2,9 +2,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>A service's last answer: it could read the authorizer, so it is the service.</summary>
+/// <summary>
+/// A service's final authentication reply. It proves the service's identity by showing that it decrypted the authorizer.
+/// </summary>
 /// <param name="NoncePlusOne">The authorizer's nonce plus one.</param>
-/// <param name="Secret">Only for secure mode.</param>
+/// <param name="Secret">The connection secret. Present only in secure mode.</param>
 public sealed record AuthorizerReply(ulong NoncePlusOne, ConnectionSecret? Secret) : IWireType<AuthorizerReply>
 {
     private const byte VersionWithoutSecret = 1;

@@ -16,7 +16,7 @@ internal static class CbcCipher
         return aes.EncryptCbc(plaintext, Iv, PaddingMode.PKCS7);
     }
 
-    /// <summary>Null when the padding is wrong, as it mostly is under a wrong key.</summary>
+    /// <summary>Returns null if the padding is invalid, which is the usual result of a wrong key.</summary>
     public static byte[]? TryDecrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> ciphertext)
     {
         if (ciphertext.Length == 0 || ciphertext.Length % BlockSize != 0)

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>A key with its type: an entity's own, a session's, or a rotating one. A keyring holds its base64 form.</summary>
+/// <summary>A cephx key with its type: an entity's secret key, a session key or a rotating key. A keyring stores it as base64.</summary>
 public sealed record CephxKey(KeyType Type, UTime Created, Secret Secret) : IWireType<CephxKey>
 {
     public static int MinimumSize => 12;
@@ -62,7 +62,7 @@ public sealed record CephxKey(KeyType Type, UTime Created, Secret Secret) : IWir
         return key is not null;
     }
 
-    /// <summary>The secret itself, for a keyring.</summary>
+    /// <summary>Returns the base64 form for a keyring. It contains the secret.</summary>
     public string ToBase64()
     {
         var writer = new WireWriter(capacity: MinimumSize + Secret.Length);

@@ -4,7 +4,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>A random number that the other side must answer with its key: a monitor's to a client, or (encrypted) a service's.</summary>
+/// <summary>
+/// A random number that a client must respond to using its key. A monitor sends it in clear text, and other services send it
+/// encrypted.
+/// </summary>
 public sealed record Challenge(ulong Value) : IWireType<Challenge>
 {
     private const byte Version = 1;
@@ -30,7 +33,9 @@ public sealed record Challenge(ulong Value) : IWireType<Challenge>
         return new Challenge(BinaryPrimitives.ReadUInt64LittleEndian(bytes));
     }
 
-    /// <summary>The answer to a monitor: only who has the key can compute it from both sides' challenges.</summary>
+    /// <summary>
+    /// Computes the response to a monitor's challenge from both sides' random numbers. It proves possession of the key.
+    /// </summary>
     public static ulong Reply(CephxKey key, ulong server, ulong client)
     {
         var both = new ChallengePair(server, client);
@@ -41,7 +46,7 @@ public sealed record Challenge(ulong Value) : IWireType<Challenge>
         }
         else
         {
-            // Ceph mixes the length that goes before the cipher text into the answer.
+            // Ceph includes the ciphertext's length prefix in the response.
             var sealedPair = Envelope.Seal(key, KeyUsage.Default, both, static _ => { });
             BinaryPrimitives.WriteInt32LittleEndian(words, sealedPair.Length);
             sealedPair.AsSpan(0, words.Length - sizeof(int)).CopyTo(words[sizeof(int)..]);

@@ -5,7 +5,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>
-/// Encrypted values. Nine known bytes go before each, for <see cref="KeyType.Aes"/> the only sign that the key was right.
+/// Encrypts and decrypts cephx values. Each plaintext starts with a version byte and an 8-byte magic number. With
+/// <see cref="KeyType.Aes"/>, these are the only check that the key was correct.
 /// </summary>
 public static class Envelope
 {
@@ -22,8 +23,8 @@ public static class Envelope
         return Encrypt(key, usage, writer.Written, random);
     }
 
-    /// <summary>False when the key is another one, or the bytes were changed.</summary>
-    /// <exception cref="WireFormatException">The key is right, but what it opens breaks the format.</exception>
+    /// <summary>Decrypts and decodes a value. Returns false if the key is wrong or the ciphertext is detected as modified.</summary>
+    /// <exception cref="WireFormatException">The key is correct, but the plaintext is malformed.</exception>
     public static bool TryOpen<T>(CephxKey key, KeyUsage usage, ReadOnlySpan<byte> ciphertext, [MaybeNullWhen(false)] out T value)
         where T : IWireType<T>
     {

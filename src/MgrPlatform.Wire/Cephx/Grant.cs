@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>The part of a ticket that only its holder can read.</summary>
-/// <param name="Validity">For how long, from now.</param>
+/// <param name="Validity">How long the ticket is valid from the time it is issued.</param>
 public sealed record Grant(CephxKey SessionKey, UTime Validity) : IWireType<Grant>
 {
     private const byte Version = 1;

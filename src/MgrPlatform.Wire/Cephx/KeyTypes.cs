@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>Ceph's words and sizes for key types.</summary>
+/// <summary>Ceph's names and sizes for key types.</summary>
 public static class KeyTypes
 {
     public static string ToName(this KeyType type) => type switch
@@ -11,7 +11,7 @@ public static class KeyTypes
         _ => "unknown",
     };
 
-    /// <summary>Bytes of a key, or -1 for a type that we do not know.</summary>
+    /// <summary>Returns the key length in bytes, or -1 for an unknown type.</summary>
     public static int SecretSize(this KeyType type) => type switch
     {
         KeyType.None => 0,

@@ -1,20 +1,20 @@
 namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>
-/// What is encrypted. Each use of an <see cref="KeyType.Aes256k"/> key has its own derived keys; <see cref="KeyType.Aes"/> knows no
-/// difference.
+/// The purpose of an encryption. <see cref="KeyType.Aes256k"/> derives separate keys for each purpose; <see cref="KeyType.Aes"/>
+/// ignores it.
 /// </summary>
 public enum KeyUsage : uint
 {
     Default = 0,
 
-    /// <summary>The connection secret in a monitor's last answer.</summary>
+    /// <summary>The connection secret in a monitor's AUTH_DONE.</summary>
     ConnectionSecret = 0x03,
 
-    /// <summary>A ticket's session key, for the one it is granted to.</summary>
+    /// <summary>A ticket's session key, encrypted for the ticket's holder.</summary>
     Grant = 0x04,
 
-    /// <summary>A ticket blob for a client that logged in with an old ticket, under the old session key.</summary>
+    /// <summary>A ticket blob for a client that presented an old ticket, encrypted with the old session key.</summary>
     TicketBlob = 0x05,
 
     /// <summary>The secret part of an authorizer.</summary>
@@ -23,12 +23,12 @@ public enum KeyUsage : uint
     /// <summary>A service's challenge.</summary>
     AuthorizerChallenge = 0x11,
 
-    /// <summary>A service's last answer.</summary>
+    /// <summary>A service's final authentication reply.</summary>
     AuthorizerReply = 0x12,
 
-    /// <summary>Rotating keys, under the daemon's own key.</summary>
+    /// <summary>Rotating keys, encrypted with the daemon's secret key.</summary>
     RotatingKeys = 0x20,
 
-    /// <summary>The service's part of a ticket, under a rotating key.</summary>
+    /// <summary>The service's part of a ticket, encrypted with a rotating key.</summary>
     TicketInfo = 0x30,
 }

@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>The payload of the first AUTH_REQUEST to a monitor, for the methods none and cephx alike.</summary>
-/// <param name="GlobalId">Zero the first time; a client that comes back asks for the one that it had.</param>
+/// <param name="GlobalId">Zero on the first connection. A reconnecting client sends its previous global ID.</param>
 public sealed record MonitorLogin(EntityName Name, ulong GlobalId) : IWireType<MonitorLogin>
 {
-    /// <summary>Payloads from here to 19 are logins; from 1 to 9 they are authorizers.</summary>
+    /// <summary>The first byte of the payload. Ceph uses 10 to 19 for authentication to a monitor, and 1 to 9 for authorizers.</summary>
     public const byte Mode = 10;
 
     public static int MinimumSize => 17;

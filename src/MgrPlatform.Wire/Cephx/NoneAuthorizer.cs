@@ -4,11 +4,11 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>
-/// What a client says to a service in a cluster without authentication, where one with tickets shows an <see cref="Authorizer"/>.
+/// The payload that a client sends to a service instead of an <see cref="Authorizer"/> in a cluster without authentication.
 /// </summary>
 public sealed record NoneAuthorizer(EntityName Name, ulong GlobalId) : IWireType<NoneAuthorizer>
 {
-    /// <summary>The first byte, which tells it from a <see cref="MonitorLogin"/>.</summary>
+    /// <summary>The first byte, which distinguishes this payload from a <see cref="MonitorLogin"/>.</summary>
     public const byte Version = 1;
 
     public static int MinimumSize => 17;

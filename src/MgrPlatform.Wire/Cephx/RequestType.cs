@@ -1,14 +1,14 @@
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>What a client asks a monitor for, the first two bytes of cephx requests and answers.</summary>
+/// <summary>The type of a cephx request to a monitor. It is the first two bytes of the request and of its reply.</summary>
 public enum RequestType : ushort
 {
-    /// <summary>An AUTH ticket, and service tickets with it.</summary>
+    /// <summary>Requests an AUTH ticket, and optionally service tickets.</summary>
     Authenticate = 0x0100,
 
-    /// <summary>Service tickets, for an AUTH ticket.</summary>
+    /// <summary>Requests service tickets, using an AUTH ticket.</summary>
     ServiceTickets = 0x0200,
 
-    /// <summary>A service's rotating keys, for its daemons.</summary>
+    /// <summary>Requests the rotating keys of the daemon's own service.</summary>
     RotatingKeys = 0x0400,
 }

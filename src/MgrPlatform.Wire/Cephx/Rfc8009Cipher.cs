@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>
-/// The cipher of <see cref="KeyType.Aes256k"/>: aes256-cts-hmac-sha384-192 of RFC 8009. Every use of a key has its own encryption and
-/// integrity key, a random block goes before the plain text, and the checksum is over the cipher text.
+/// The cipher of <see cref="KeyType.Aes256k"/>: aes256-cts-hmac-sha384-192 of RFC 8009. Each key usage has its own encryption and
+/// integrity keys. A random block (the confounder) precedes the plaintext, and the HMAC covers the ciphertext.
 /// </summary>
 internal static class Rfc8009Cipher
 {
@@ -32,7 +32,7 @@ internal static class Rfc8009Cipher
         return output;
     }
 
-    /// <summary>Null when the checksum is wrong: another key, another usage, or bytes that were changed.</summary>
+    /// <summary>Returns null if the HMAC does not match, because the key or the usage is wrong or the data was modified.</summary>
     public static byte[]? TryDecrypt(ReadOnlySpan<byte> key, KeyUsage usage, ReadOnlySpan<byte> ciphertext)
     {
         if (ciphertext.Length < Overhead)
@@ -56,7 +56,7 @@ internal static class Rfc8009Cipher
 
     private static byte[] Derive(ReadOnlySpan<byte> key, KeyUsage usage, byte label, int size)
     {
-        // A counter, the usage and its label, a zero, and the size in bits; all big-endian.
+        // The KDF input: a counter, the usage, the label, a zero byte and the key size in bits, all big-endian.
         Span<byte> input = stackalloc byte[14];
         BinaryPrimitives.WriteUInt32BigEndian(input, 1);
         BinaryPrimitives.WriteUInt32BigEndian(input[4..], (uint)usage);
@@ -75,7 +75,8 @@ internal static class Rfc8009Cipher
     }
 
     /// <summary>
-    /// CBC with the last two blocks swapped and the then last one cut to the length of the plain text. One block stays as it is.
+    /// Encrypts with CBC and ciphertext stealing: the last two blocks are swapped, and the result is truncated to the plaintext's
+    /// length. A single block is plain CBC.
     /// </summary>
     private static void EncryptStealing(ReadOnlySpan<byte> key, Span<byte> body)
     {
@@ -112,7 +113,8 @@ internal static class Rfc8009Cipher
         body[..lastTwo].CopyTo(blocks);
         stolen.CopyTo(blocks.AsSpan(lastTwo));
 
-        // The last block was encrypted over zeros where the plain text had ended: there, its decryption shows the missing bytes.
+        // The last plaintext block was padded with zeros, so at those positions its decryption reveals the truncated bytes of the
+        // previous block.
         aes.DecryptEcb(last, PaddingMode.None).AsSpan(stolen.Length).CopyTo(blocks.AsSpan(lastTwo + stolen.Length));
         last.CopyTo(blocks.AsSpan(lastTwo + BlockSize));
         return aes.DecryptCbc(blocks, ZeroBlock, PaddingMode.None)[..body.Length];

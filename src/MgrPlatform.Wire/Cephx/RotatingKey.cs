@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>One of a service's keys and when it ends.</summary>
+/// <summary>One of a service's rotating keys, with its expiry time.</summary>
 public sealed record RotatingKey(CephxKey Key, UTime Expires) : IWireType<RotatingKey>
 {
     private const byte Version = 1;

@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>A service's keys by number: the previous, the current and the next one.</summary>
-/// <param name="Newest">The highest number given out.</param>
+/// <summary>A service's previous, current and next rotating keys, by ID.</summary>
+/// <param name="Newest">The highest key ID issued so far.</param>
 public sealed record RotatingKeys(OrderedDictionary<ulong, RotatingKey> Keys, ulong Newest) : IWireType<RotatingKeys>
 {
     private const byte Version = 1;

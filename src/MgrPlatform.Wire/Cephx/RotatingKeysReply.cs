@@ -2,9 +2,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>A monitor's answer to a daemon that asked for its service's keys (a request is the type alone).</summary>
-/// <param name="Status">Zero, or a negative errno without keys.</param>
-/// <param name="SealedKeys"><see cref="RotatingKeys"/> under the daemon's own key.</param>
+/// <summary>
+/// A monitor's reply to a request for a service's rotating keys. The request consists only of its <see cref="RequestType"/>.
+/// </summary>
+/// <param name="Status">Zero, or a negative errno, in which case there are no keys.</param>
+/// <param name="SealedKeys">The <see cref="RotatingKeys"/>, encrypted with the daemon's secret key.</param>
 public sealed record RotatingKeysReply(int Status, byte[] SealedKeys) : IWireType<RotatingKeysReply>
 {
     public static RotatingKeysReply Decode(ref WireReader reader)

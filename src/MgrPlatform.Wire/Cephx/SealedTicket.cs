@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>A ticket on its way to its holder.</summary>
-/// <param name="IsBlobSealed">The blob is encrypted too, under the session key of the holder's old ticket.</param>
+/// <summary>A ticket as a monitor sends it, encrypted for its holder.</summary>
+/// <param name="IsBlobSealed">Whether the blob is also encrypted, with the session key of the holder's previous ticket.</param>
 public sealed record SealedTicket(EntityType Service, byte[] SealedGrant, bool IsBlobSealed, byte[] Blob) : IWireType<SealedTicket>
 {
     private const byte Version = 1;
@@ -31,8 +31,8 @@ public sealed record SealedTicket(EntityType Service, byte[] SealedGrant, bool I
         writer.WriteBlob(Blob);
     }
 
-    /// <param name="holder">The holder's own key for an AUTH ticket, and its AUTH session key for any other.</param>
-    /// <param name="oldSession">The session key of the ticket that this one replaces, if the holder showed it.</param>
+    /// <param name="holder">The holder's secret key for an AUTH ticket, or its AUTH session key for any other ticket.</param>
+    /// <param name="oldSession">The session key of the ticket that this one replaces, if the holder presented that ticket.</param>
     public static SealedTicket Seal(ServiceTicket ticket, CephxKey holder, CephxKey? oldSession, FillRandom random) => new(
         ticket.Service,
         Envelope.Seal(holder, KeyUsage.Grant, ticket.Grant, random),
@@ -41,7 +41,7 @@ public sealed record SealedTicket(EntityType Service, byte[] SealedGrant, bool I
             ? WireWriter.Encode(ticket.Blob)
             : Envelope.Seal(oldSession, KeyUsage.TicketBlob, new BlobInBlob(ticket.Blob), random));
 
-    /// <summary>False when a key does not fit.</summary>
+    /// <summary>Decrypts the ticket. Returns false if a key is wrong or missing.</summary>
     public bool TryOpen(CephxKey holder, CephxKey? oldSession, [NotNullWhen(true)] out ServiceTicket? ticket)
     {
         ticket = null;

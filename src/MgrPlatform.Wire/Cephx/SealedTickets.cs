@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>Tickets on their way to their holder.</summary>
+/// <summary>A list of tickets as a monitor sends them, encrypted for their holder.</summary>
 public sealed record SealedTickets(IReadOnlyList<SealedTicket> Tickets) : IWireType<SealedTickets>
 {
     private const byte Version = 1;

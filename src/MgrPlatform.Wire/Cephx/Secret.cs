@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>Secret bytes. They never come out in text, and are compared in constant time.</summary>
+/// <summary>Secret bytes. <see cref="ToString"/> does not reveal them, and they are compared in constant time.</summary>
 public sealed class Secret : IEquatable<Secret>
 {
     public static readonly Secret Empty = new([]);

@@ -2,9 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>A monitor's answer to a <see cref="ServiceTicketsRequest"/>.</summary>
-/// <param name="Status">Zero, or a negative errno without tickets.</param>
-/// <param name="Tickets">Under the AUTH session key.</param>
+/// <summary>A monitor's reply to a <see cref="ServiceTicketsRequest"/>.</summary>
+/// <param name="Status">Zero, or a negative errno, in which case there are no tickets.</param>
+/// <param name="Tickets">The tickets, encrypted with the AUTH session key.</param>
 public sealed record ServiceTicketsReply(int Status, SealedTickets? Tickets) : IWireType<ServiceTicketsReply>
 {
     public static ServiceTicketsReply Decode(ref WireReader reader)

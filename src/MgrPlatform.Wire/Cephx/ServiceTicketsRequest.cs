@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>Asks a monitor, in an MAuth message, for new service tickets.</summary>
-/// <param name="Authorizer">Made with the AUTH ticket.</param>
-/// <param name="Services">Which tickets.</param>
+/// <param name="Authorizer">An authorizer created from the AUTH ticket.</param>
+/// <param name="Services">The services to issue tickets for.</param>
 public sealed record ServiceTicketsRequest(Authorizer Authorizer, EntityType Services) : IWireType<ServiceTicketsRequest>
 {
     private const byte Version = 1;

@@ -2,8 +2,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Cephx;
 
-/// <summary>The part of a ticket that only the service can read: a <see cref="TicketInfo"/> under one of its rotating keys.</summary>
-/// <param name="KeyId">Which rotating key. After <c>auth wipe-rotating-service-keys</c> the same numbers name new keys.</param>
+/// <summary>
+/// The part of a ticket that only the service can read: a <see cref="TicketInfo"/> encrypted with one of its rotating keys.
+/// </summary>
+/// <param name="KeyId">The ID of that rotating key. After <c>auth wipe-rotating-service-keys</c>, IDs are reused for new keys.</param>
 public sealed record TicketBlob(ulong KeyId, byte[] Sealed) : IWireType<TicketBlob>
 {
     private const byte Version = 1;

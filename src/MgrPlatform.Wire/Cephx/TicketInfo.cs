@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>
-/// What a <see cref="TicketBlob"/> says to the service. The session key may be of another type than the key it is sealed with.
+/// The decrypted content of a <see cref="TicketBlob"/>. The session key's type may differ from that of the key that encrypts it.
 /// </summary>
 public sealed record TicketInfo(AuthTicket Ticket, CephxKey SessionKey) : IWireType<TicketInfo>
 {

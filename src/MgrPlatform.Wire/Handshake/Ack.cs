@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>Everything up to this message has arrived; its sender may forget it.</summary>
+/// <summary>Acknowledges all messages up to this sequence number, so that their sender can release them.</summary>
 public sealed record Ack(ulong Sequence) : IFramePayload<Ack>
 {
     public static FrameTag Tag => FrameTag.Ack;

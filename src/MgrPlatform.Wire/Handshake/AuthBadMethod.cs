@@ -3,8 +3,13 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>A server's refusal, with what it would accept. The client may try again on the same connection.</summary>
-/// <param name="Result">A negative errno: -95 for the method, -13 for a wrong key and for a key of a type that is not allowed.</param>
+/// <summary>
+/// The server's rejection of authentication, with the methods and modes that it accepts. The client may try again on the same
+/// connection.
+/// </summary>
+/// <param name="Result">
+/// A negative errno: -95 (EOPNOTSUPP) for an unacceptable method or mode, or -13 (EACCES) for a wrong key or a disallowed key type.
+/// </param>
 public sealed record AuthBadMethod(AuthMethod Method, int Result, IReadOnlyList<uint> AllowedMethods, IReadOnlyList<uint> AllowedModes)
     : IFramePayload<AuthBadMethod>
 {

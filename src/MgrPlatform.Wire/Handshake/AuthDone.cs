@@ -5,7 +5,7 @@ namespace MgrPlatform.Wire.Handshake;
 
 /// <summary>The server has accepted the client.</summary>
 /// <param name="Mode">The server's choice among the client's connection modes.</param>
-/// <param name="Payload">The method's own last message.</param>
+/// <param name="Payload">The final message of the authentication method.</param>
 public sealed record AuthDone(ulong GlobalId, ConnectionMode Mode, byte[] Payload) : IFramePayload<AuthDone>
 {
     public static FrameTag Tag => FrameTag.AuthDone;

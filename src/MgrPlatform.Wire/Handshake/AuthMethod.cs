@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>How a client proves who it is.</summary>
+/// <summary>The authentication methods, with Ceph's codes.</summary>
 public enum AuthMethod : uint
 {
     Unknown = 0,

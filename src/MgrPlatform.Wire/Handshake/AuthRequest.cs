@@ -3,9 +3,9 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>A client's first word of authentication.</summary>
+/// <summary>The client's first authentication frame.</summary>
 /// <param name="Modes">The connection modes that the client accepts, the preferred one first.</param>
-/// <param name="Payload">The method's own first message.</param>
+/// <param name="Payload">The first message of the authentication method.</param>
 public sealed record AuthRequest(AuthMethod Method, IReadOnlyList<uint> Modes, byte[] Payload) : IFramePayload<AuthRequest>
 {
     public static FrameTag Tag => FrameTag.AuthRequest;

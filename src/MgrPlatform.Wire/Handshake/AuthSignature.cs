@@ -3,7 +3,9 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>A proof that nobody changed the bytes before it. Covers everything that its sender has received so far.</summary>
+/// <summary>
+/// Proves that the handshake was not tampered with. The signature covers all bytes that its sender has received so far.
+/// </summary>
 public sealed record AuthSignature(byte[] Signature) : IFramePayload<AuthSignature>
 {
     public const int Size = 32;

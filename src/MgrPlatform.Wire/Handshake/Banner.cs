@@ -16,8 +16,10 @@ public sealed record Banner(ProtocolFeatures Supported, ProtocolFeatures Require
 
     private static ReadOnlySpan<byte> Magic => "ceph v2\n"u8;
 
-    /// <summary>Takes a banner off the front of <paramref name="input"/>; false means that more bytes are needed.</summary>
-    /// <exception cref="WireFormatException">The peer speaks something else, and that is known as soon as a byte differs.</exception>
+    /// <summary>Consumes a banner from the start of <paramref name="input"/>. Returns false if more bytes are needed.</summary>
+    /// <exception cref="WireFormatException">
+    /// The peer does not use msgr v2. This is thrown at the first byte that differs from the banner.
+    /// </exception>
     public static bool TryRead(ref ReadOnlySequence<byte> input, out Banner? banner)
     {
         banner = null;

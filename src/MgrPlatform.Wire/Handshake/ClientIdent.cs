@@ -5,10 +5,12 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Handshake;
 
 /// <summary>A client opens a new session.</summary>
-/// <param name="Target">The server's address, with its nonce: a server with another nonce closes.</param>
-/// <param name="GlobalId">Not an identity: OSDs send their number, monitors their rank. The cephx ticket says who it is.</param>
-/// <param name="GlobalSequence">Goes up with every connection attempt of the client's process.</param>
-/// <param name="Cookie">Names the client's end of the session; zero in a lossy one.</param>
+/// <param name="Target">The server's address, including its nonce. A server with a different nonce closes the connection.</param>
+/// <param name="GlobalId">
+/// An unauthenticated entity number: OSDs send their ID and monitors their rank. The client's identity comes from cephx.
+/// </param>
+/// <param name="GlobalSequence">Increases with every connection attempt of the client's process.</param>
+/// <param name="Cookie">Identifies the client's side of the session. Zero if the session is lossy.</param>
 public sealed record ClientIdent(
     EntityAddressVector Addresses,
     EntityAddress Target,

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>The server's answer to a <see cref="CompressionRequest"/>.</summary>
+/// <summary>The server's reply to a <see cref="CompressionRequest"/>.</summary>
 public sealed record CompressionDone(bool Agreed, uint Method) : IFramePayload<CompressionDone>
 {
     public static FrameTag Tag => FrameTag.CompressionDone;

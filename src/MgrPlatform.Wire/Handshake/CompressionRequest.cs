@@ -4,7 +4,8 @@ using MgrPlatform.Wire.Frames;
 namespace MgrPlatform.Wire.Handshake;
 
 /// <summary>
-/// A client says whether it wants frames compressed. Only sent when both banners offer <see cref="ProtocolFeatures.Compression"/>.
+/// States whether the client wants compressed frames. It is sent only if both banners offer
+/// <see cref="ProtocolFeatures.Compression"/>.
 /// </summary>
 public sealed record CompressionRequest(bool Wanted, IReadOnlyList<uint> Methods) : IFramePayload<CompressionRequest>
 {

@@ -5,7 +5,7 @@ public enum ConnectionMode : uint
 {
     Unknown = 0,
 
-    /// <summary>Checksums only: against accidents, not against people.</summary>
+    /// <summary>Checksums only. They detect accidental corruption but not tampering.</summary>
     Crc = 1,
 
     /// <summary>AES-128-GCM.</summary>

@@ -3,14 +3,16 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>From control frames to their payloads and back.</summary>
+/// <summary>Converts between control frames and their typed payloads.</summary>
 public static class FramePayloads
 {
     public static Frame ToFrame<T>(this T payload)
         where T : IFramePayload<T> =>
         new(T.Tag, WireWriter.Encode(payload));
 
-    /// <summary>The payload of a frame that is known to be a <typeparamref name="T"/>. What a newer peer appended is ignored.</summary>
+    /// <summary>
+    /// Decodes the payload of a frame that must be a <typeparamref name="T"/>. Trailing fields from a newer peer are ignored.
+    /// </summary>
     public static T Payload<T>(this in Frame frame)
         where T : IFramePayload<T>
     {

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>The first frame of both sides: what we are, and the peer's address as we see it.</summary>
+/// <summary>The first frame in each direction: the sender's entity type, and the receiver's address as the sender sees it.</summary>
 public sealed record Hello(EntityType EntityType, EntityAddress PeerAddress) : IFramePayload<Hello>
 {
     public static FrameTag Tag => FrameTag.Hello;

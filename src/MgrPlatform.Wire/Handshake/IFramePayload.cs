@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>What a control frame carries, and the tag that says so.</summary>
+/// <summary>The payload of a control frame, with the frame tag that identifies it.</summary>
 public interface IFramePayload<TSelf> : IWireType<TSelf>
     where TSelf : IFramePayload<TSelf>
 {

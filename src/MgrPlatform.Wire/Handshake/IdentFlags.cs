@@ -1,11 +1,11 @@
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>What an ident says about the session.</summary>
+/// <summary>The session flags of a <see cref="ClientIdent"/> or <see cref="ServerIdent"/>.</summary>
 [Flags]
 public enum IdentFlags : ulong
 {
     None = 0,
 
-    /// <summary>When the connection breaks the session is over; nothing is kept or sent again.</summary>
+    /// <summary>The session ends when its connection fails, and no messages are resent.</summary>
     Lossy = 1,
 }

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>Asks whether the peer is still there.</summary>
+/// <summary>Asks the peer to confirm that it is alive.</summary>
 public sealed record Keepalive2(UTime Stamp) : IFramePayload<Keepalive2>
 {
     public static FrameTag Tag => FrameTag.Keepalive2;

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>The peer is still there; the stamp is the one it was asked with.</summary>
+/// <summary>The reply to a <see cref="Keepalive2"/>, which echoes its timestamp.</summary>
 public sealed record Keepalive2Ack(UTime Stamp) : IFramePayload<Keepalive2Ack>
 {
     public static FrameTag Tag => FrameTag.Keepalive2Ack;

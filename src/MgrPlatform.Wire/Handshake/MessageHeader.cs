@@ -2,12 +2,12 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>The head of a message frame (Ceph's <c>ceph_msg_header2</c>).</summary>
-/// <param name="Sequence">Starts at 1 in a session and goes up by one.</param>
-/// <param name="TransactionId">An answer repeats its question's.</param>
-/// <param name="Version">The layout of the fields; the receiver decodes by it.</param>
-/// <param name="OldestReader">A receiver that knows only older layouts must refuse the message.</param>
-/// <param name="Acknowledged">The last message that the sender has received.</param>
+/// <summary>The header of a message frame (Ceph's <c>ceph_msg_header2</c>).</summary>
+/// <param name="Sequence">The message's sequence number in its session, starting at 1.</param>
+/// <param name="TransactionId">Matches a reply to its request; both have the same ID.</param>
+/// <param name="Version">The encoding version of the message's fields.</param>
+/// <param name="OldestReader">Ceph's <c>compat_version</c>. A receiver that supports only older versions must reject the message.</param>
+/// <param name="Acknowledged">The sequence number of the last message that the sender has received.</param>
 public sealed record MessageHeader(
     ulong Sequence,
     ulong TransactionId,
@@ -21,7 +21,7 @@ public sealed record MessageHeader(
     public const ushort DefaultPriority = 127;
     public const ushort HighPriority = 196;
 
-    /// <summary>What every real daemon sends.</summary>
+    /// <summary>The flags that Ceph's daemons always send.</summary>
     public const byte DefaultFlags = 3;
 
     public static int MinimumSize => 41;
@@ -33,8 +33,8 @@ public sealed record MessageHeader(
         var type = reader.ReadUInt16();
         var priority = reader.ReadUInt16();
         var version = reader.ReadUInt16();
-        reader.ReadUInt32(); // Padding before the data segment, an optimisation that nobody uses.
-        reader.ReadUInt16(); // Where the data should lie in a page, likewise.
+        reader.ReadUInt32(); // data_pre_padding_len, unused.
+        reader.ReadUInt16(); // data_off, unused.
         var acknowledged = reader.ReadUInt64();
         var flags = reader.ReadByte();
         var oldestReader = reader.ReadUInt16();

@@ -6,9 +6,9 @@ public enum ProtocolFeatures : ulong
 {
     None = 0,
 
-    /// <summary>The framing of msgr 2.1, the only one that we speak.</summary>
+    /// <summary>The msgr 2.1 framing, which is the only one that mgrp supports.</summary>
     Revision1 = 1,
 
-    /// <summary>Compressed frames. Asked for before the idents when both sides have it; we have not.</summary>
+    /// <summary>Compressed frames, negotiated before the ident frames if both sides support them. mgrp does not.</summary>
     Compression = 2,
 }

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Handshake;
 
 /// <summary>The server accepts a new session; messages may follow at once.</summary>
-/// <param name="GlobalSequence">Goes up with every connection of the server's process.</param>
-/// <param name="Cookie">Names the server's end of the session; zero in a lossy one.</param>
+/// <param name="GlobalSequence">Increases with every connection of the server's process.</param>
+/// <param name="Cookie">Identifies the server's side of the session. Zero if the session is lossy.</param>
 public sealed record ServerIdent(
     EntityAddressVector Addresses,
     long GlobalId,

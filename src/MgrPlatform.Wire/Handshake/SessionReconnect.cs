@@ -4,9 +4,11 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>A client takes up a session whose connection broke.</summary>
-/// <param name="ConnectSequence">Goes up with every attempt to take up this session.</param>
-/// <param name="MessageSequence">The last message that the client received; the server sends again what came after it.</param>
+/// <summary>A client's request to resume a session whose connection failed.</summary>
+/// <param name="ConnectSequence">Increases with every attempt to resume this session.</param>
+/// <param name="MessageSequence">
+/// The sequence number of the last message that the client received. The server resends all later ones.
+/// </param>
 public sealed record SessionReconnect(
     EntityAddressVector Addresses,
     ulong ClientCookie,

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Frames;
 namespace MgrPlatform.Wire.Handshake;
 
 /// <summary>
-/// The session goes on. The number is the last message that the server received; the client sends again what came after it.
+/// The server resumes the session. The number is that of the last message that it received; the client resends all later ones.
 /// </summary>
 public sealed record SessionReconnectOk(ulong MessageSequence) : IFramePayload<SessionReconnectOk>
 {

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Frames;
 namespace MgrPlatform.Wire.Handshake;
 
 /// <summary>The server does not know the session: the client must open a new one.</summary>
-/// <param name="Full">Whether the server has lost everything about the client, its own unsent messages included.</param>
+/// <param name="Full">Whether the server has lost all state for the client, including its own unsent messages.</param>
 public sealed record SessionReset(bool Full) : IFramePayload<SessionReset>
 {
     public static FrameTag Tag => FrameTag.SessionReset;

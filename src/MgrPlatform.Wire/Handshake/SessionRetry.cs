@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>The server has seen a later attempt to take up this session: try again with a connect sequence above this one.</summary>
+/// <summary>The server has seen a later attempt to resume this session. The client must retry with a higher connect sequence.</summary>
 public sealed record SessionRetry(ulong ConnectSequence) : IFramePayload<SessionRetry>
 {
     public static FrameTag Tag => FrameTag.SessionRetry;

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>The server has seen a later connection of this client: try again with a global sequence above this one.</summary>
+/// <summary>The server has seen a later connection from this client. The client must retry with a higher global sequence.</summary>
 public sealed record SessionRetryGlobal(ulong GlobalSequence) : IFramePayload<SessionRetryGlobal>
 {
     public static FrameTag Tag => FrameTag.SessionRetryGlobal;

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Handshake;
 
-/// <summary>Both sides connected to each other at once and the server's own attempt goes first: wait for it.</summary>
+/// <summary>Both sides connected at once, and the server's own attempt wins. The client must wait for that connection.</summary>
 public sealed record Wait : IFramePayload<Wait>
 {
     public static FrameTag Tag => FrameTag.Wait;

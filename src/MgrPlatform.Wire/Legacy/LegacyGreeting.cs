@@ -5,12 +5,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Legacy;
 
-/// <summary>A client's first bytes in messenger v1: the banner, its address, and what it can.</summary>
+/// <summary>A client's first bytes in msgr v1: the banner, its address and its connect request.</summary>
 public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Type, uint ConnectSequence, uint ProtocolVersion)
 {
     public const int Size = 9 + AddressSize + 33;
 
-    /// <summary>Between a monitor and its clients.</summary>
+    /// <summary>The protocol version between a monitor and its clients (<c>CEPH_MONC_PROTOCOL</c>).</summary>
     public const uint MonitorProtocol = 15;
 
     private const int AddressSize = 136;
@@ -18,7 +18,7 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
 
     private static ReadOnlySpan<byte> Banner => "ceph v027"u8;
 
-    /// <returns>Null while bytes are missing.</returns>
+    /// <returns>The greeting, or null if more bytes are needed.</returns>
     public static LegacyGreeting? Read(ReadOnlySpan<byte> bytes)
     {
         if (!Banner.StartsWith(bytes[..Math.Min(bytes.Length, Banner.Length)]))
@@ -33,7 +33,7 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
 
         var reader = new WireReader(bytes[(Banner.Length + 4)..]);
         var nonce = reader.ReadUInt32();
-        reader.Skip(AddressSize - 8); // Blank in most: they learn their address from us.
+        reader.Skip(AddressSize - 8); // The rest of the address. Most clients leave it blank and learn it from the server.
         var (features, type, _) = ((Features)reader.ReadUInt64(), (EntityType)reader.ReadUInt32(), reader.ReadUInt32());
         var (sequence, version, _, authorizerLength) = (reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32());
         return authorizerLength == 0
@@ -41,7 +41,7 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
             : throw new WireFormatException("unexpected authorizer over msgr v1; monitors must connect over v2", reader.Position);
     }
 
-    /// <summary>What the server says first, without waiting.</summary>
+    /// <summary>Writes the server's banner and both addresses, which it sends without waiting for the client.</summary>
     public static void WriteWelcome(IBufferWriter<byte> output, IPEndPoint server, IPEndPoint client)
     {
         var writer = new WireWriter();
@@ -56,7 +56,7 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
         var writer = new WireWriter();
         writer.WriteByte((byte)verdict);
         writer.WriteUInt64((ulong)ours);
-        writer.WriteUInt32(1); // The global sequence, which only lossless peers look at.
+        writer.WriteUInt32(1); // The global sequence, which only lossless peers use.
         writer.WriteUInt32(unchecked(ConnectSequence + 1));
         writer.WriteUInt32(MonitorProtocol);
         writer.WriteUInt32(0);

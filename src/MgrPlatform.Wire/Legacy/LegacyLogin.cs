@@ -4,13 +4,13 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Legacy;
 
-/// <summary>What the first <c>MAuth</c> of messenger v1 holds.</summary>
+/// <summary>The payload of the first <c>MAuth</c> in msgr v1.</summary>
 public sealed record LegacyLogin(IReadOnlyList<uint> Methods, MonitorLogin Login)
 {
     public static LegacyLogin Read(byte[] payload)
     {
         var reader = new WireReader(payload);
-        reader.ReadByte(); // Its version.
+        reader.ReadByte(); // The struct version.
         return new LegacyLogin(reader.ReadList(Codecs.UInt32), new MonitorLogin(reader.Read<EntityName>(), reader.ReadUInt64()));
     }
 }

@@ -6,7 +6,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Legacy;
 
-/// <summary>A message in messenger v1: tag, header, three segments, and a footer with their checksums. Nobody signs to a monitor.</summary>
+/// <summary>
+/// A message in msgr v1: a tag, a header, three segments and a footer with their checksums. Messages to and from a monitor are not
+/// signed.
+/// </summary>
 public sealed record LegacyMessage(MessageHeader Header, ReadOnlyMemory<byte> Front, ReadOnlyMemory<byte> Middle, ReadOnlyMemory<byte> Data)
 {
     private const int HeaderSize = 53;
@@ -14,7 +17,7 @@ public sealed record LegacyMessage(MessageHeader Header, ReadOnlyMemory<byte> Fr
     private const byte Complete = 1;
     private const byte NoDataChecksum = 2;
 
-    /// <returns>Null, with nothing taken, while bytes are missing.</returns>
+    /// <returns>The message, or null if more bytes are needed, in which case no input is consumed.</returns>
     public static LegacyMessage? Read(ref ReadOnlySequence<byte> input, FrameLimits limits)
     {
         if (input.Length <= HeaderSize)
@@ -27,7 +30,7 @@ public sealed record LegacyMessage(MessageHeader Header, ReadOnlyMemory<byte> Fr
         var header = new MessageHeader(
             reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt16(), reader.ReadUInt16(), reader.ReadUInt16(), 0, 0);
         var (front, middle, data) = ((long)reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32());
-        reader.Skip(11); // Where data should lie in a page, and who the sender says it is.
+        reader.Skip(11); // The data offset and the unauthenticated sender name.
         header = header with { OldestReader = reader.ReadUInt16() };
         reader.Skip(2);
         var length = front + middle + data;

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Legacy;
 
-/// <summary>The first byte of all that follows the greeting in messenger v1; those that a monitor meets.</summary>
+/// <summary>The tag byte that starts each item after the greeting in msgr v1. Only the tags that a monitor needs are listed.</summary>
 public enum LegacyTag : byte
 {
     None = 0,

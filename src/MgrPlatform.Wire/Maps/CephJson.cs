@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps;
 
-/// <summary>How Ceph's JSON shows addresses, times and plain collections.</summary>
+/// <summary>Writes addresses, times and simple collections in the JSON format that Ceph uses.</summary>
 public static class CephJson
 {
     // Encoded once: an OSD map of 10,000 OSDs has 80,000 addresses.
@@ -21,7 +21,7 @@ public static class CephJson
         json.WriteEndObject();
     }
 
-    /// <summary>The same without the object round it.</summary>
+    /// <summary>Writes the addresses as a plain array, without the enclosing <c>addrvec</c> object.</summary>
     public static void WriteAddressList(this Utf8JsonWriter json, string name, EntityAddressVector addresses)
     {
         json.WriteStartArray(name);
@@ -43,7 +43,7 @@ public static class CephJson
         json.WriteEndArray();
     }
 
-    /// <summary><c>127.0.0.1:6800/123</c></summary>
+    /// <summary>Writes an address in the form <c>127.0.0.1:6800/123</c>.</summary>
     public static void WriteLegacyAddress(this Utf8JsonWriter json, JsonEncodedText name, EntityAddress address)
     {
         Span<byte> text = stackalloc byte[EntityAddress.MaxTextLength];
@@ -71,18 +71,18 @@ public static class CephJson
         json.WriteString(name, text[..version.Format(text)]);
     }
 
-    /// <summary>The form of the monmap, which ends in Z.</summary>
+    /// <summary>Writes a time as the monmap does, with the suffix <c>Z</c>.</summary>
     public static void WriteZuluTime(this Utf8JsonWriter json, string name, UTime time) =>
         json.WriteString(name, time.ToString().Replace("+0000", "Z", StringComparison.Ordinal));
 
-    /// <summary>The form of the times that are new in Tentacle, with a colon before the microseconds.</summary>
+    /// <summary>Writes a time as the fields added in Tentacle do, with a colon before the microseconds.</summary>
     public static void WriteColonTime(this Utf8JsonWriter json, string name, UTime time)
     {
         var text = time.ToString();
         json.WriteString(name, text.Contains('T', StringComparison.Ordinal) ? text.Replace('.', ':') : text);
     }
 
-    /// <summary>A number that a peer sent; what JSON cannot say is zero.</summary>
+    /// <summary>Writes a number received from a peer. NaN and infinity, which JSON cannot represent, are written as zero.</summary>
     public static void WriteReal(this Utf8JsonWriter json, string name, double value) =>
         json.WriteNumber(name, double.IsFinite(value) ? value : 0);
 

@@ -3,7 +3,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps;
 
-/// <summary>Features of what is stored: those that matter to nobody else, to writers, and to readers.</summary>
+/// <summary>
+/// Ceph's <c>CompatSet</c>: the features of stored data that are optional, required for writing, and required for reading.
+/// </summary>
 public sealed record CompatSet(CompatFeatures Compatible, CompatFeatures ReadOnlyCompatible, CompatFeatures Incompatible)
     : IWireType<CompatSet>
 {
@@ -32,7 +34,7 @@ public sealed record CompatSet(CompatFeatures Compatible, CompatFeatures ReadOnl
         Dump(json);
     }
 
-    /// <summary>As <c>ceph mds compat show</c>.</summary>
+    /// <summary>Writes the JSON of <c>ceph mds compat show</c>.</summary>
     public void Dump(Utf8JsonWriter json)
     {
         json.WriteStartObject();

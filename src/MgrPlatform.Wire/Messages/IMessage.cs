@@ -2,15 +2,15 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages;
 
-/// <summary>What <see cref="MessageCodec"/> must know of a kind of message.</summary>
+/// <summary>The static members that <see cref="MessageCodec"/> needs to decode a message type.</summary>
 public interface IMessage<TSelf>
     where TSelf : Message, IMessage<TSelf>
 {
     static abstract MessageKind KindOf { get; }
 
     /// <summary>
-    /// Reads the front segment of a message whose header said <paramref name="version"/>.
-    /// What is left after it is ignored: newer peers append.
+    /// Decodes the front segment, whose encoding <paramref name="version"/> comes from the message header. Trailing bytes are
+    /// ignored, because newer peers append fields.
     /// </summary>
     static abstract TSelf Decode(ref WireReader front, ushort version);
 }

@@ -7,7 +7,7 @@ public abstract record Message
 {
     public abstract MessageKind Kind { get; }
 
-    /// <summary>The data segment as it came, or to be sent. Not copied: it is valid as long as the frame's memory.</summary>
+    /// <summary>The data segment, received or to be sent. It is not copied, so it is valid only as long as the frame's memory.</summary>
     public ReadOnlyMemory<byte> Data { get; init; }
 
     public abstract void EncodeFront(WireWriter writer);

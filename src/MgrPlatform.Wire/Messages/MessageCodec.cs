@@ -11,7 +11,7 @@ using MgrPlatform.Wire.Messages.Quorum;
 
 namespace MgrPlatform.Wire.Messages;
 
-/// <summary>Every kind of message that we know, by its number.</summary>
+/// <summary>Encodes and decodes all supported message types.</summary>
 public static class MessageCodec
 {
     private static readonly FrozenDictionary<MessageType, Entry> Entries = FrozenDictionary.ToFrozenDictionary<MessageType, Entry>(
@@ -34,12 +34,12 @@ public static class MessageCodec
 
     private delegate Message Decoder(ref WireReader front, ushort version);
 
-    /// <summary>The kinds that are known, for those who want to list them.</summary>
+    /// <summary>The supported message types.</summary>
     public static IReadOnlyCollection<MessageType> Known => Entries.Keys;
 
     /// <summary>
-    /// The message in a frame's segments; an <see cref="UnknownMessage"/> if we do not know its kind.
-    /// Large blobs in it stand on the segments.
+    /// Decodes a message from a frame's segments. An unsupported type yields an <see cref="UnknownMessage"/>. Large blobs in the
+    /// result refer to the segments' memory and are not copied.
     /// </summary>
     public static Message Decode(
         MessageHeader header, ReadOnlyMemory<byte> front, ReadOnlyMemory<byte> middle = default, ReadOnlyMemory<byte> data = default) =>
@@ -77,7 +77,7 @@ public static class MessageCodec
         return writer.ToArray();
     }
 
-    /// <summary>As <see cref="EncodeFront"/>, but a large message is not copied once more.</summary>
+    /// <summary>Like <see cref="EncodeFront"/>, but avoids the final copy of a large message.</summary>
     public static ReadOnlyMemory<byte> EncodeFrontToSend(Message message, Features features)
     {
         var writer = new WireWriter(features);

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages;
 
-/// <summary>What a message's header says of it.</summary>
-/// <param name="Version">The newest layout that we know, and the one that we write.</param>
-/// <param name="OldestReader">Who knows only older layouts must refuse what we write.</param>
+/// <summary>The type and encoding versions in a message's header.</summary>
+/// <param name="Version">The newest encoding version that mgrp supports, which is also the one that it writes.</param>
+/// <param name="OldestReader">Ceph's <c>compat_version</c>. A receiver that supports only older versions must reject the message.</param>
 public readonly record struct MessageKind(MessageType Type, ushort Version, ushort OldestReader = 1);

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages;
 
-/// <summary>Ceph's numbers for messages.</summary>
+/// <summary>Ceph's message type codes.</summary>
 public enum MessageType : ushort
 {
     Ping = 2,

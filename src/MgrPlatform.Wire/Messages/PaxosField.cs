@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages;
 
 /// <summary>
-/// What messages to the monitors' services begin with: the version of the map that the sender has,
-/// and two fields that are dead since the monitors forward requests in another way.
+/// The header of Ceph's <c>PaxosServiceMessage</c>, which starts most requests to the monitors: the map version that the sender
+/// has, and two obsolete fields.
 /// </summary>
 internal static class PaxosField
 {

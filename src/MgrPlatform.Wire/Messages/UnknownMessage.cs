@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages;
 
-/// <summary>A message of a kind that this project has no use for, as it came.</summary>
+/// <summary>A message of an unsupported type, with its segments undecoded.</summary>
 public sealed record UnknownMessage(MessageKind Header, ReadOnlyMemory<byte> Front, ReadOnlyMemory<byte> Middle) : Message
 {
     public override MessageKind Kind => Header;

@@ -5,10 +5,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>Where an instance listens: protocol, IP address, port, and a nonce that tells one start of a daemon from the next.</summary>
-/// <param name="EndPoint">Absent in a blank address.</param>
-/// <param name="Blank">How many zero bytes stand for the address of a blank one on the wire; kept so that it is written back the
-/// same.</param>
+/// <summary>The address of a daemon or client: protocol, IP address, port, and a nonce that distinguishes its restarts.</summary>
+/// <param name="EndPoint">The IP address and port, or null for a blank address.</param>
+/// <param name="Blank">
+/// The number of zero bytes in a blank address's encoded socket address. It is kept so that the address re-encodes identically.
+/// </param>
 /// <param name="FlowInfo">IPv6 only.</param>
 public sealed record EntityAddress(
     EntityAddressType Type, uint Nonce, IPEndPoint? EndPoint, int Blank = 0, uint FlowInfo = 0) : IWireType<EntityAddress>
@@ -23,10 +24,10 @@ public sealed record EntityAddress(
     private const ushort Inet = 2;
     private const ushort Inet6 = 10;
 
-    /// <summary>No address, as Ceph's daemons write it.</summary>
+    /// <summary>The blank address, as Ceph's daemons encode it.</summary>
     public static readonly EntityAddress None = new(EntityAddressType.None, 0, null, SockaddrIn6);
 
-    /// <summary>The legacy form is the longer one, and the shortest of the new one is an address without an IP address.</summary>
+    /// <summary>The size of the current encoding without a socket address. The legacy encoding is always longer.</summary>
     public static int MinimumSize => 19;
 
     public bool IsBlank => EndPoint is null;
@@ -52,7 +53,7 @@ public sealed record EntityAddress(
         writer.EndStruct(scope);
     }
 
-    /// <summary>The rest of an address whose first byte, the marker 1, is read already.</summary>
+    /// <summary>Decodes the rest of an address whose marker byte, 1, has already been read.</summary>
     internal static EntityAddress DecodeBody(ref WireReader reader)
     {
         var scope = reader.BeginStruct(Version);
@@ -64,7 +65,7 @@ public sealed record EntityAddress(
         return new EntityAddress(type, nonce, endPoint, endPoint is null ? Math.Min(length, SockaddrIn6) : 0, flowInfo);
     }
 
-    /// <summary>The rest of an address in the layout from before Kraken, whose first byte, the marker 0, is read already.</summary>
+    /// <summary>Decodes the rest of a pre-Kraken address whose marker byte, 0, has already been read.</summary>
     internal static EntityAddress DecodeLegacy(ref WireReader reader)
     {
         reader.Skip(3);
@@ -75,7 +76,7 @@ public sealed record EntityAddress(
             : new EntityAddress(EntityAddressType.Legacy, nonce, endPoint, 0, flowInfo);
     }
 
-    /// <summary>The form of messenger v1, which every kernel reads.</summary>
+    /// <summary>Writes the legacy encoding of msgr v1, which every kernel client can read.</summary>
     internal void EncodeLegacy(WireWriter writer)
     {
         writer.WriteZeros(sizeof(uint));
@@ -99,10 +100,10 @@ public sealed record EntityAddress(
         return System.Text.Encoding.UTF8.GetString(text[..Format(text)]);
     }
 
-    /// <summary><c>127.0.0.1:6800</c>: the form of the key <c>addr</c> in Ceph's JSON.</summary>
+    /// <summary>Returns the form <c>127.0.0.1:6800</c>, which Ceph's JSON uses for the key <c>addr</c>.</summary>
     public string ToAddress() => EndPoint is null ? "(unrecognized address family 0)" : EndPoint.ToString();
 
-    /// <summary><c>127.0.0.1:6800/123</c>: the form from before there were protocols, still in use in many places of Ceph's JSON.</summary>
+    /// <summary>Returns the form <c>127.0.0.1:6800/123</c>. It predates the protocol prefix and is still common in Ceph's JSON.</summary>
     public string ToAddressAndNonce() => string.Create(CultureInfo.InvariantCulture, $"{ToAddress()}/{Nonce}");
 
     /// <summary>The most bytes that <see cref="Format"/> writes.</summary>
@@ -130,7 +131,7 @@ public sealed record EntityAddress(
         return length + digits;
     }
 
-    /// <summary><see cref="ToAddress"/> as UTF-8, without a string.</summary>
+    /// <summary>Writes the text of <see cref="ToAddress"/> as UTF-8, without allocating for an IPv4 address.</summary>
     /// <returns>How many bytes were written.</returns>
     internal int FormatAddress(Span<byte> text)
     {

@@ -5,12 +5,12 @@ using System.Net;
 namespace MgrPlatform.Wire.Primitives;
 
 /// <summary>
-/// Reads addresses as Ceph prints and accepts them: <c>v2:127.0.0.1:3300/0</c>, <c>[::1]:6789</c>, <c>10.0.0.1</c>, and lists such as
-/// <c>[v2:10.0.0.1:3300,v1:10.0.0.1:6789]</c>. Names of hosts are not addresses.
+/// Parses addresses as Ceph prints and accepts them: <c>v2:127.0.0.1:3300/0</c>, <c>[::1]:6789</c>, <c>10.0.0.1</c>, and lists such
+/// as <c>[v2:10.0.0.1:3300,v1:10.0.0.1:6789]</c>. Host names are not accepted.
 /// </summary>
 public static class EntityAddressParser
 {
-    /// <param name="assumed">The protocol of an address that names none.</param>
+    /// <param name="assumed">The protocol to use if the address has no prefix.</param>
     public static bool TryParse(
         ReadOnlySpan<char> text, EntityAddressType assumed, [NotNullWhen(true)] out EntityAddress? address)
     {
@@ -92,7 +92,8 @@ public static class EntityAddressParser
     }
 
     /// <summary>
-    /// .NET also takes 10.1 and 127 for IPv4 addresses, and IPv6 with a port but without brackets for one without a port.
+    /// Requires four parts in an IPv4 address, because .NET also accepts short forms such as <c>10.1</c> and <c>127</c>. Text with
+    /// several colons is left to .NET's IPv6 parser.
     /// </summary>
     private static bool LooksComplete(ReadOnlySpan<char> text) => text.Count(':') > 1 || text.Count('.') == 3;
 

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>Which protocol is spoken at an address.</summary>
+/// <summary>The protocol of an address.</summary>
 public enum EntityAddressType : uint
 {
     None = 0,

@@ -17,7 +17,7 @@ public sealed record EntityAddressVector(IReadOnlyList<EntityAddress> Addresses)
     /// <summary>The first msgr2 address, the only kind that this project connects to.</summary>
     public EntityAddress? Msgr2 => Addresses.FirstOrDefault(static address => address.Type == EntityAddressType.Msgr2);
 
-    /// <summary>The address that Ceph puts where only one has room: the first legacy one, else the first.</summary>
+    /// <summary>The address that Ceph uses where only one fits: the first v1 address, or else the first address.</summary>
     public EntityAddress Legacy =>
         Addresses.FirstOrDefault(static address => address.Type == EntityAddressType.Legacy)
         ?? (Addresses.Count > 0 ? Addresses[0] : EntityAddress.None);

@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Primitives;
 
 /// <summary>
-/// One running instance, by number (Ceph's <c>entity_name_t</c>): <c>osd.3</c>, <c>client.4135</c>; a number below zero is not known
-/// yet.
+/// A running instance, identified by type and number (Ceph's <c>entity_name_t</c>), such as <c>osd.3</c> or <c>client.4135</c>. A
+/// negative number means that none has been assigned yet.
 /// </summary>
 public readonly record struct EntityInstance(EntityType Type, long Number) : IWireType<EntityInstance>
 {

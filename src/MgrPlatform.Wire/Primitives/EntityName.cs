@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>Who an entity is to cephx: <c>mgr.x</c>, <c>client.admin</c>.</summary>
+/// <summary>An entity's cephx name, such as <c>mgr.x</c> or <c>client.admin</c>.</summary>
 public readonly record struct EntityName(EntityType Type, string Id) : IWireType<EntityName>
 {
     public static int MinimumSize => 8;
@@ -21,7 +21,7 @@ public readonly record struct EntityName(EntityType Type, string Id) : IWireType
         writer.WriteString(Id);
     }
 
-    /// <summary>Reads <c>type.id</c>; the id may hold dots.</summary>
+    /// <summary>Parses <c>type.id</c>. The ID may contain dots.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out EntityName name)
     {
         var dot = text?.IndexOf('.', StringComparison.Ordinal) ?? -1;

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>What kind of daemon or client an entity is. As a mask it also names the services a ticket is wanted for.</summary>
+/// <summary>The type of a daemon or client. As a bit mask, it selects the services for which tickets are requested.</summary>
 [Flags]
 public enum EntityType : uint
 {

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>Ceph's words for entity types.</summary>
+/// <summary>Ceph's names for entity types.</summary>
 public static class EntityTypeNames
 {
     public static string ToName(this EntityType type) => type switch

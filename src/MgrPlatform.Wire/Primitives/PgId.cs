@@ -3,11 +3,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>A placement group: its pool and its number there. Printed as <c>pool.hex</c>.</summary>
+/// <summary>A PG's ID: its pool and its number within the pool. Printed as <c>pool.hex</c>.</summary>
 public readonly record struct PgId(long Pool, uint Seed) : IWireType<PgId>, IComparable<PgId>
 {
     private const byte Version = 1;
-    private const int NotPreferred = -1; // A dead field: once the OSD that a group was bound to.
+    private const int NotPreferred = -1; // The obsolete "preferred OSD" field.
 
     /// <summary>Bytes that <see cref="Format"/> needs.</summary>
     public const int MaxTextLength = 29;

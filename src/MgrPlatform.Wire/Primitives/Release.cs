@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>Ceph's releases, by the numbers that travel in maps.</summary>
+/// <summary>Ceph's releases, with the numbers that its maps use.</summary>
 public enum Release : byte
 {
     Unknown = 0,

@@ -3,7 +3,7 @@ namespace MgrPlatform.Wire.Primitives;
 /// <summary>Ceph's names for its releases.</summary>
 public static class ReleaseNames
 {
-    // In the order of their numbers, from argonaut, 1.
+    // Indexed by release number; argonaut is 1.
     private static readonly string[] Names =
     [
         "unknown", "argonaut", "bobtail", "cuttlefish", "dumpling", "emperor", "firefly", "giant", "hammer", "infernalis", "jewel",

@@ -1,8 +1,9 @@
 namespace MgrPlatform.Wire.Primitives;
 
 /// <summary>
-/// The first release with each difference in documents, tables and health. 16.2, 18.2 and 20.2 are compared with real clusters. An entry
-/// for 17.2 or 19.2 is only known to fall between the adjacent releases, unless Ceph's release notes name it.
+/// For each difference in Ceph's JSON, tables and health checks, the first release that has it. 16.2, 18.2 and 20.2 are tested
+/// against real clusters. An entry for 17.2 or 19.2 is only known to lie between two tested releases, unless Ceph's release notes
+/// confirm it.
 /// </summary>
 public static class ReleaseTraits
 {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>SRV records of DNS, by which monitors may be found.</summary>
+/// <summary>Parses the DNS SRV records that are used to discover monitors.</summary>
 public static class ServiceRecords
 {
     public const int Type = 33;
@@ -11,7 +11,10 @@ public static class ServiceRecords
     private const int Pointer = 0xc0;
     private const int MaxLabels = 128;
 
-    /// <summary>The records of an answer (RFC 2782) as <c>host:port</c>, the preferred ones first; none of a damaged one.</summary>
+    /// <summary>
+    /// Returns the SRV records (RFC 2782) of a DNS response as <c>host:port</c>, in order of priority. A malformed response yields
+    /// an empty list.
+    /// </summary>
     public static IReadOnlyList<string> Read(ReadOnlySpan<byte> reply)
     {
         List<(int Priority, string Place)> found = [];
@@ -44,7 +47,10 @@ public static class ServiceRecords
 
     private static int Number(ReadOnlySpan<byte> reply, int at) => BinaryPrimitives.ReadUInt16BigEndian(reply[at..]);
 
-    /// <summary>A name may end with a pointer to the rest of it, and a hostile one points in a circle.</summary>
+    /// <summary>
+    /// Reads a DNS name, following compression pointers. The number of steps is limited, because a malicious response can contain a
+    /// pointer loop.
+    /// </summary>
     private static (string Text, int Length) Name(ReadOnlySpan<byte> reply, int start)
     {
         List<string> labels = [];

@@ -3,15 +3,17 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>Ceph's time: seconds since 1970 (UTC) and nanoseconds; small values are durations, zero means "never".</summary>
+/// <summary>
+/// Ceph's <c>utime_t</c>: seconds since 1970 (UTC) and nanoseconds. Small values are durations, and zero means "never".
+/// </summary>
 public readonly record struct UTime(uint Seconds, uint Nanoseconds) : IWireType<UTime>, IComparable<UTime>
 {
-    // Ceph prints what lies within ten years of zero as a duration.
+    // Ceph prints values below ten years as durations.
     private const uint OldestDate = 60 * 60 * 24 * 365 * 10;
     private const long NanosecondsPerSecond = 1_000_000_000;
     private const long NanosecondsPerTick = 100;
 
-    /// <summary>Bytes that <see cref="Format"/> needs, even if a peer sent more nanoseconds than a second has.</summary>
+    /// <summary>Bytes that <see cref="Format"/> needs, even if a peer sent an out-of-range nanosecond value.</summary>
     public const int MaxTextLength = 32;
 
     public static readonly UTime Zero;
@@ -30,7 +32,7 @@ public readonly record struct UTime(uint Seconds, uint Nanoseconds) : IWireType<
 
     public static UTime From(DateTimeOffset time) => From(time - DateTimeOffset.UnixEpoch);
 
-    /// <summary>A duration; what is negative or longer than 136 years is cut to what the format can hold.</summary>
+    /// <summary>Converts a duration, clamped to the format's range of 0 to 136 years.</summary>
     public static UTime From(TimeSpan duration)
     {
         var ticks = Math.Max(duration.Ticks, 0);
@@ -43,7 +45,7 @@ public readonly record struct UTime(uint Seconds, uint Nanoseconds) : IWireType<
     /// <summary>Nanoseconds since 1970, or of a duration.</summary>
     public long ToNanoseconds() => (Seconds * NanosecondsPerSecond) + Nanoseconds;
 
-    /// <summary>What is negative is zero; what is longer than 136 years is cut to what the format can hold.</summary>
+    /// <summary>Converts nanoseconds, clamped to the format's range of 0 to 136 years.</summary>
     public static UTime FromNanoseconds(long nanoseconds)
     {
         var (seconds, rest) = Math.DivRem(Math.Max(nanoseconds, 0), NanosecondsPerSecond);

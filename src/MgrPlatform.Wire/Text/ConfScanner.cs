@@ -3,26 +3,32 @@ using System.Text;
 namespace MgrPlatform.Wire.Text;
 
 /// <summary>
-/// Splits a ceph.conf, or a keyring, which has the same form, into section headings and options. A comment begins with # or ;, also after
-/// a value, unless a backslash stands before it or the value is quoted. A backslash at the end of a line joins the next line, before any
-/// other character it is left out. No error shows more of the file than a short name: the rest may be a key.
+/// Splits a ceph.conf or a keyring, which has the same syntax, into section headers and options.
+/// <para>
+/// A comment starts with # or ;, even after a value, unless that character is escaped with a backslash or is inside quotes. A
+/// backslash at the end of a line continues the line. Elsewhere in a value, it escapes the next character.
+/// </para>
+/// <para>
+/// Error messages quote at most a short name from the file, because other text could be a secret key.
+/// </para>
 /// </summary>
 /// <param name="isForCeph">
-/// Ceph's own programs read the file too. To them a comment begins inside quotes as well, and blanks belong to a section's name.
+/// Whether Ceph's programs also read the file, so that their rules apply: a comment starts even inside quotes, and spaces are part
+/// of a section's name.
 /// </param>
 public sealed class ConfScanner(string text, bool isForCeph = false)
 {
     private const char End = '\0';
-    private const int MaxQuoteLength = 32; // A key has 40 letters and more.
+    private const int MaxQuoteLength = 32; // Shorter than any key, which has at least 40 characters.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    // A file without a line feed may end its lines with a carriage return alone.
+    // A file without line feeds may use carriage returns as line endings.
     private readonly string _text = text.Contains('\n') ? text : text.Replace('\r', '\n');
     private int _position = text.StartsWith('\uFEFF') ? 1 : 0;
     private int _lineStart;
     private int _line = 1;
 
-    /// <summary>A heading has a section, an option has key and value.</summary>
+    /// <summary>A section header, for which <c>Section</c> is set, or an option with a key and a value.</summary>
     public readonly record struct Item(string? Section, string Key, string Value, int Line)
     {
         public ConfFormatException Error(string what) => new(Line, 1, "", what);
@@ -36,8 +42,8 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
 
     private bool IsComment => Current is '#' or ';';
 
-    /// <summary>The text of a file.</summary>
-    /// <exception cref="ConfFormatException">It is not in UTF-8: to guess what was meant would change it.</exception>
+    /// <summary>Decodes a file's bytes as UTF-8.</summary>
+    /// <exception cref="ConfFormatException">The file is not valid UTF-8. Guessing another encoding could change its values.</exception>
     public static string Decode(ReadOnlySpan<byte> file)
     {
         try
@@ -51,23 +57,23 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         }
     }
 
-    /// <summary>An option's name with underscores: <c>mon host</c> and <c>mon-host</c> are <c>mon_host</c>.</summary>
+    /// <summary>Normalizes an option name: <c>mon host</c> and <c>mon-host</c> become <c>mon_host</c>.</summary>
     public static string NormalName(string name) =>
         string.Join('_', name.Split([' ', '\t', '_', '-'], StringSplitOptions.RemoveEmptyEntries));
 
     /// <summary>
-    /// Whether a message may show this part of a line: a short name. Anything else may be a key, for people name the wrong file, or save a
-    /// key in another form.
+    /// Whether an error message may quote this text, which is true only for a short name. Anything else could be a secret key,
+    /// because users pass the wrong file or save a key in another format.
     /// </summary>
     public static bool IsShowable(string written) =>
         written.Length is > 0 and <= MaxQuoteLength && !written.StartsWith("AQ", StringComparison.Ordinal)
             && !written.StartsWith("Ag", StringComparison.Ordinal)
             && written.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ' ' or '_' or '-' or '.');
 
-    /// <summary>A name in quotation marks; "this line" for what may not be shown.</summary>
+    /// <summary>Returns the name in quotation marks, or "this line" if it must not be shown.</summary>
     public static string Quote(string written) => IsShowable(written) ? $"\"{written}\"" : "this line";
 
-    /// <exception cref="ConfFormatException">A line is neither heading, option, comment nor blank.</exception>
+    /// <exception cref="ConfFormatException">A line is not a section header, an option, a comment or blank.</exception>
     public bool TryRead(out Item item)
     {
         while (!AtEnd)
@@ -162,7 +168,7 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         var quote = Current;
         _position++;
         var value = new StringBuilder();
-        ConfFormatException? unclosed = null; // It may go on in the next line; if it never ends, the mistake is in its first.
+        ConfFormatException? unclosed = null; // A quoted value may span lines. If it is never closed, the error refers to its first line.
         while (Current != quote)
         {
             unclosed ??= IsLineEnd ? Error(quote.ToString(), $"the value has no closing {quote}") : null;
@@ -183,7 +189,7 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         return value.ToString();
     }
 
-    /// <summary>One character of a value, after its backslash if it has one.</summary>
+    /// <summary>Appends one character of a value, handling escapes and line continuations.</summary>
     private void Take(StringBuilder value)
     {
         if (TryJoinLines())

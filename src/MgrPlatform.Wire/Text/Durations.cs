@@ -7,7 +7,7 @@ public static class Durations
 {
     private const long MaxSeconds = 100L * 365 * 24 * 3600;
 
-    /// <param name="error">What Ceph says is wrong with it.</param>
+    /// <param name="error">Ceph's error message for invalid text.</param>
     public static bool TryParse(string text, out TimeSpan duration, out string error)
     {
         duration = TimeSpan.Zero;
@@ -61,7 +61,7 @@ public static class Durations
         return true;
     }
 
-    /// <summary>The two largest units: <c>59m</c>, <c>2h</c>.</summary>
+    /// <summary>Formats a duration in one unit, rounded down, such as <c>59m</c> or <c>2h</c>.</summary>
     public static string Short(TimeSpan duration) => duration switch
     {
         { TotalDays: >= 14 } => Number(duration.TotalDays / 7) + "w",

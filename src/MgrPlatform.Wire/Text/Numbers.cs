@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace MgrPlatform.Wire.Text;
 
-/// <summary>Real numbers as C++ prints them.</summary>
+/// <summary>Formats floating-point numbers as Ceph's C++ code does.</summary>
 public static class Numbers
 {
     private const int Digits = 6;
 
     private static ReadOnlySpan<double> PowersOfTen => [1, 10, 100, 1_000, 10_000, 100_000];
 
-    /// <summary>At most six digits, none of them a zero at the end: <c>2.06155</c>, <c>27.5</c>, <c>1e-05</c>.</summary>
+    /// <summary>Formats up to six significant digits without trailing zeros: <c>2.06155</c>, <c>27.5</c>, <c>1e-05</c>.</summary>
     public static string SixDigits(double value)
     {
         if (value == 0 || !double.IsFinite(value))
@@ -29,15 +29,20 @@ public static class Numbers
         return Trim(value.ToString($"F{Digits - 1 - exponent}", CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Two decimals in the tables of OSDs; what is too small to print is 0, what is negative is a dash.</summary>
+    /// <summary>
+    /// Formats a value with two decimals for the OSD tables. A value too small to print is <c>0</c>, and a negative one is
+    /// <c>-</c>.
+    /// </summary>
     public static string TwoDecimals(double value) =>
         value < -0.01 ? "-" : value < 0.001 ? "0" : Fixed(value, 2);
 
-    /// <summary>A weight of CRUSH in the same tables.</summary>
+    /// <summary>Formats a CRUSH weight with five decimals for the OSD tables.</summary>
     public static string Weight(double value) =>
         value < -0.01 ? "-" : value < 0.000001 ? "0" : Fixed(value, 5);
 
-    /// <summary>The text of the format <c>F</c>, for which .NET uses slow arbitrary-precision arithmetic.</summary>
+    /// <summary>
+    /// Returns the same text as the format <c>F</c>, but avoids .NET's slow arbitrary-precision arithmetic for common values.
+    /// </summary>
     internal static string Fixed(double value, int decimals)
     {
         // Below this limit, the error of the multiplication is far smaller than the margin around a tie.

@@ -1,22 +1,22 @@
 namespace MgrPlatform.Wire.Text;
 
-/// <summary>Numbers as Ceph's monitors print them: at most seven places with the unit.</summary>
+/// <summary>Formats sizes and counts as Ceph's monitors do, in at most seven characters including the unit.</summary>
 public static class Sizes
 {
     private const int Places = 7;
     private static readonly string[] ByteUnits = [" B", " KiB", " MiB", " GiB", " TiB", " PiB", " EiB"];
     private static readonly string[] CountUnits = ["", "k", "M", "G", "T", "P", "E"];
 
-    /// <summary><c>2.9 GiB</c>.</summary>
+    /// <summary>Formats a size, such as <c>2.9 GiB</c>.</summary>
     public static string Bytes(double value) => Short(value, 1024, ByteUnits);
 
-    /// <summary><c>1.03k</c>.</summary>
+    /// <summary>Formats a count, such as <c>1.03k</c>.</summary>
     public static string Count(double value) => Short(value, 1000, CountUnits);
 
-    /// <summary>A share of one as percent: <c>2.36</c>; <c>0</c> for what would print as nothing.</summary>
+    /// <summary>Formats a fraction as a percentage, such as <c>2.36</c>. Anything below 0.01% is <c>0</c>.</summary>
     public static string Percent(double share) => share * 100 < 0.01 ? "0" : Numbers.Fixed(share * 100, 2);
 
-    /// <summary>A weight in the five places of the tables.</summary>
+    /// <summary>Formats a weight with five decimals.</summary>
     public static string Weight(double value) => Numbers.Fixed(value, 5);
 
     private static string Short(double value, long factor, string[] units)

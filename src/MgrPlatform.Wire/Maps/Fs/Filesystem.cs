@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>One file system: its number, its metadata servers, its mirrors.</summary>
+/// <summary>One CephFS file system: its ID, MDS map and mirroring state.</summary>
 public sealed record Filesystem(int Id, MdsMap MdsMap, MirrorInfo MirrorInfo) : IWireType<Filesystem>
 {
     private const byte Version = 2;
@@ -31,7 +31,7 @@ public sealed record Filesystem(int Id, MdsMap MdsMap, MirrorInfo MirrorInfo) : 
         writer.EndStruct(scope);
     }
 
-    /// <summary>As an element of <c>filesystems</c> in <c>ceph fs dump</c>.</summary>
+    /// <summary>Writes one element of <c>filesystems</c> in <c>ceph fs dump</c>.</summary>
     public void Dump(Utf8JsonWriter json, Release release)
     {
         json.WriteStartObject();

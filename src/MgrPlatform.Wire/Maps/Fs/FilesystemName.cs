@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>A file system's number and name.</summary>
+/// <summary>A file system's ID and name.</summary>
 public sealed record FilesystemName(int Id, string Name) : IWireType<FilesystemName>
 {
     private const byte Version = 1;

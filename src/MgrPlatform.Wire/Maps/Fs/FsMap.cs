@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>All file systems, and the metadata servers that stand by.</summary>
+/// <summary>The FS map: all file systems and the standby metadata servers.</summary>
 public sealed record FsMap : IWireType<FsMap>
 {
     public const byte PacificVersion = 7;
@@ -20,7 +20,7 @@ public sealed record FsMap : IWireType<FsMap>
 
     public ulong NextFilesystemId { get; init; } = 1;
 
-    /// <summary>The file system of clients that name none; -1 for none.</summary>
+    /// <summary>The ID of the file system for clients that do not specify one, or -1 if there is none.</summary>
     public int DefaultFilesystem { get; init; } = -1;
 
     public CompatSet Compat { get; init; } = CompatSet.Empty;
@@ -29,7 +29,7 @@ public sealed record FsMap : IWireType<FsMap>
 
     public IReadOnlyList<Filesystem> Filesystems { get; init; } = [];
 
-    /// <summary>By global id the file system that a metadata server belongs to; -1 for one that stands by.</summary>
+    /// <summary>The file system ID of each metadata server, by global ID. A standby has -1.</summary>
     public IReadOnlyDictionary<ulong, int> MdsRoles { get; init; } = ReadOnlyDictionary<ulong, int>.Empty;
 
     public IReadOnlyDictionary<ulong, MdsInfo> Standbys { get; init; } = ReadOnlyDictionary<ulong, MdsInfo>.Empty;
@@ -83,7 +83,7 @@ public sealed record FsMap : IWireType<FsMap>
         writer.EndStruct(scope);
     }
 
-    /// <summary>As <c>ceph fs dump</c>.</summary>
+    /// <summary>Writes the JSON of <c>ceph fs dump</c>.</summary>
     public void Dump(Utf8JsonWriter json, Release release)
     {
         json.WriteStartObject();

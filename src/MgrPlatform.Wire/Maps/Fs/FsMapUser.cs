@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>What clients are told of file systems: names and numbers only.</summary>
+/// <summary>The FS map for clients, which has only the names and IDs of the file systems.</summary>
 public sealed record FsMapUser(uint Epoch, int DefaultFilesystem, IReadOnlyList<FilesystemName> Filesystems)
     : IWireType<FsMapUser>
 {

@@ -27,13 +27,13 @@ public sealed record MdsInfo : IWireType<MdsInfo>
 
     public EntityAddressVector Addresses { get; init; } = EntityAddressVector.Empty;
 
-    /// <summary>Since when it has been silent; zero when it is not.</summary>
+    /// <summary>When the daemon became laggy, or zero if it is not laggy.</summary>
     public UTime LaggySince { get; init; }
 
-    /// <summary>Dead since Nautilus; travels.</summary>
+    /// <summary>Unused since Nautilus, but still encoded.</summary>
     public int StandbyForRank { get; init; } = -1;
 
-    /// <summary>Dead since Nautilus; travels.</summary>
+    /// <summary>Unused since Nautilus, but still encoded.</summary>
     public string StandbyForName { get; init; } = "";
 
     public IReadOnlyList<int> ExportTargets { get; init; } = [];
@@ -42,7 +42,7 @@ public sealed record MdsInfo : IWireType<MdsInfo>
 
     public int JoinFilesystem { get; init; } = -1;
 
-    /// <summary>Dead since Nautilus; travels.</summary>
+    /// <summary>Unused since Nautilus, but still encoded.</summary>
     public bool StandbyReplay { get; init; }
 
     /// <summary>Bit 0: frozen by the operator.</summary>

@@ -14,7 +14,7 @@ public sealed partial record MdsMap
         "op_getvxattr", "32bits_retry_fwd", "new_snaprealm_info", "has_owner_uidgid", "client_mds_auth_caps", "charmap", "blockdiff",
     ];
 
-    /// <summary>Ceph's word for a feature that clients may be required to have; <c>unknown</c> past those of our releases.</summary>
+    /// <summary>Returns Ceph's name for a client feature bit, or <c>unknown</c> for a bit that no supported release defines.</summary>
     public static string ClientFeatureName(int bit) => bit >= 0 && bit < ClientFeatureNames.Length ? ClientFeatureNames[bit] : "unknown";
 
     /// <summary>The flags as <c>ceph fs lsflags</c> names them.</summary>
@@ -29,7 +29,7 @@ public sealed partial record MdsMap
         ("balance_automate", Flags.HasFlag(MdsMapFlags.BalanceAutomate)),
     ];
 
-    /// <summary>As the key <c>mdsmap</c> of <c>ceph fs dump</c>.</summary>
+    /// <summary>Writes the value of <c>mdsmap</c> in <c>ceph fs dump</c>.</summary>
     public void Dump(Utf8JsonWriter json, Release release)
     {
         json.WriteStartObject();

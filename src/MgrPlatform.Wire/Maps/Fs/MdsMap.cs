@@ -10,7 +10,7 @@ public sealed partial record MdsMap : IWireType<MdsMap>
     private const byte Version = 5;
     private const byte OldestReader = 4;
 
-    // What tells releases apart is a second version, inside.
+    // The outer struct version is the same in all releases. These are values of the inner, extended version.
     public const ushort PacificVersion = 16;
     public const ushort ReefVersion = 18;
     public const ushort TentacleVersion = 19;
@@ -58,12 +58,12 @@ public sealed partial record MdsMap : IWireType<MdsMap>
 
     public int Tableserver { get; init; }
 
-    /// <summary>The ranks that hold the tree.</summary>
+    /// <summary>The ranks that are in the MDS cluster.</summary>
     public IReadOnlyList<int> In { get; init; } = [];
 
     public IReadOnlyDictionary<int, int> Incarnations { get; init; } = ReadOnlyDictionary<int, int>.Empty;
 
-    /// <summary>By rank the global id of who has it.</summary>
+    /// <summary>The global ID of the daemon that holds each rank.</summary>
     public IReadOnlyDictionary<int, ulong> Up { get; init; } = ReadOnlyDictionary<int, ulong>.Empty;
 
     public IReadOnlyList<int> Failed { get; init; } = [];
@@ -92,7 +92,7 @@ public sealed partial record MdsMap : IWireType<MdsMap>
 
     public byte MinCompatClient { get; init; }
 
-    /// <summary>The words of a bit set of any length.</summary>
+    /// <summary>A bit set of any length, as 64-bit words.</summary>
     public IReadOnlyList<ulong> RequiredClientFeatures { get; init; } = [];
 
     public string BalanceRankMask { get; init; } = DefaultBalanceRankMask;
@@ -228,7 +228,7 @@ public sealed partial record MdsMap : IWireType<MdsMap>
         }
     }
 
-    // Before 16.2, a file system named the oldest release of its clients. Each release stands for one feature.
+    // Before 16.2, a file system stored the minimum client release instead. Each release maps to one feature bit.
     private static ulong[] ClientFeaturesOf(byte oldestRelease) => (Release)oldestRelease switch
     {
         Release.Jewel => [1 << 5],
@@ -242,7 +242,7 @@ public sealed partial record MdsMap : IWireType<MdsMap>
 
     private static ulong[] ReadBits(ref WireReader reader)
     {
-        var length = reader.ReadLength(); // In bytes, unlike every other count.
+        var length = reader.ReadLength(); // The length is in bytes, not in elements as elsewhere.
         if (length % sizeof(ulong) != 0)
         {
             throw new WireFormatException($"bit set length {length} is not a multiple of {sizeof(ulong)}", reader.Position);

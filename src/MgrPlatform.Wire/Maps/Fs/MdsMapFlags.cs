@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>Settings of a file system that are on or off.</summary>
+/// <summary>The boolean settings of a file system.</summary>
 [Flags]
 public enum MdsMapFlags : uint
 {

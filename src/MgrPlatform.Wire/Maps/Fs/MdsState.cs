@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>What a metadata server is doing.</summary>
+/// <summary>The state of a metadata server, with Ceph's codes.</summary>
 public enum MdsState
 {
     Absent = 0,

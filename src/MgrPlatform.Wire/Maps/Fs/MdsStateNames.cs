@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>Ceph's words for what a metadata server is doing.</summary>
+/// <summary>Ceph's names for the states of a metadata server.</summary>
 public static class MdsStateNames
 {
     public static string ToName(this MdsState state) => state switch

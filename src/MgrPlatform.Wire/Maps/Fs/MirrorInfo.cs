@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>Whether a file system is mirrored, and where to.</summary>
+/// <summary>Whether a file system is mirrored, and its mirror peers.</summary>
 public sealed record MirrorInfo(bool Mirrored, IReadOnlyList<MirrorPeer> Peers) : IWireType<MirrorInfo>
 {
     private const byte Version = 1;

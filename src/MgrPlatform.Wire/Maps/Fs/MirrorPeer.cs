@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Fs;
 
-/// <summary>A file system that another is mirrored to.</summary>
+/// <summary>A remote file system that receives mirrored snapshots.</summary>
 public sealed record MirrorPeer(string Uuid, string ClientName, string ClusterName, string FsName) : IWireType<MirrorPeer>
 {
     private const byte Version = 1;

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Health;
 
-/// <summary>Something that is wrong with the cluster.</summary>
+/// <summary>A health check that is currently raised.</summary>
 public sealed record HealthCheck(HealthSeverity Severity, string Summary, IReadOnlyList<string> Detail, long Count) : IWireType<HealthCheck>
 {
     private const byte Version = 2;

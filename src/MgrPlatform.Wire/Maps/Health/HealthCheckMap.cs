@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Health;
 
-/// <summary>Health checks by their code, <c>PG_DEGRADED</c> and so on.</summary>
+/// <summary>Health checks by code, such as <c>PG_DEGRADED</c>.</summary>
 public sealed record HealthCheckMap(IReadOnlyDictionary<string, HealthCheck> Checks) : IWireType<HealthCheckMap>
 {
     private const byte Version = 1;

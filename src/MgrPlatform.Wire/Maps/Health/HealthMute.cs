@@ -3,9 +3,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Health;
 
-/// <summary>A health check that the operator does not want to see; a value in the monitors' store.</summary>
-/// <param name="Until">Zero for no end.</param>
-/// <param name="Sticky">It stays when the check goes away or gets worse.</param>
+/// <summary>A health check that the operator has muted, as stored by the monitors.</summary>
+/// <param name="Until">When the mute expires, or zero if it does not.</param>
+/// <param name="Sticky">Whether the mute remains when the check clears or gets worse.</param>
 public sealed record HealthMute(string Code, UTime Until, bool Sticky, string Summary, long Count) : IWireType<HealthMute>
 {
     private const byte Version = 1;

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Health;
 
-/// <summary>How bad a health check is. The worse, the smaller.</summary>
+/// <summary>The severity of a health check. A lower value is more severe.</summary>
 public enum HealthSeverity : byte
 {
     Error = 0,

@@ -2,9 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Health;
 
-/// <summary>Something long that is under way.</summary>
-/// <param name="Message">With the bar drawn, over two lines.</param>
-/// <param name="Progress">From 0 to 1.</param>
+/// <summary>The progress of a long-running operation.</summary>
+/// <param name="Message">The text to display. It has two lines and includes the progress bar.</param>
+/// <param name="Progress">The completed fraction, from 0 to 1.</param>
 /// <param name="InStatus">Whether <c>ceph -s</c> shows it.</param>
 public sealed record ProgressEvent(string Message, float Progress, bool InStatus) : IWireType<ProgressEvent>
 {

@@ -5,10 +5,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Mgr;
 
-/// <summary>Which manager is active and where, who stands by, and what modules there are.</summary>
+/// <summary>The manager map: the active manager and its address, the standbys, and the modules.</summary>
 public sealed record MgrMap : IWireType<MgrMap>
 {
-    /// <summary>Written before 16.2.14 and 17.2.7: the clients have no names.</summary>
+    /// <summary>The version before 16.2.14 and 17.2.7, which has no client names.</summary>
     public const byte EarlyPacificVersion = 11;
     public const byte PacificVersion = 12;
     public const byte ReefVersion = 13;
@@ -33,7 +33,7 @@ public sealed record MgrMap : IWireType<MgrMap>
 
     public IReadOnlyDictionary<ulong, MgrStandby> Standbys { get; init; } = ReadOnlyDictionary<ulong, MgrStandby>.Empty;
 
-    /// <summary>What the operator enabled.</summary>
+    /// <summary>The modules that the operator has enabled.</summary>
     public IReadOnlyList<string> Modules { get; init; } = [];
 
     public IReadOnlyDictionary<string, string> Services { get; init; } = ReadOnlyDictionary<string, string>.Empty;
@@ -48,12 +48,14 @@ public sealed record MgrMap : IWireType<MgrMap>
 
     public uint LastFailureOsdEpoch { get; init; }
 
-    /// <summary>The active manager's own clients, to be blocklisted with it; as long as <see cref="ClientNames"/>.</summary>
+    /// <summary>
+    /// The active manager's RADOS clients, which are blocklisted with it. The list is parallel to <see cref="ClientNames"/>.
+    /// </summary>
     public IReadOnlyList<EntityAddressVector> ClientAddresses { get; init; } = [];
 
     public IReadOnlyList<string> ClientNames { get; init; } = [];
 
-    /// <summary>Bit 0: the operator wants no active manager.</summary>
+    /// <summary>Bit 0 is <c>down</c>: the operator has prevented any manager from becoming active.</summary>
     public ulong Flags { get; init; }
 
     public IReadOnlyList<string> ForceDisabledModules { get; init; } = [];
@@ -88,7 +90,8 @@ public sealed record MgrMap : IWireType<MgrMap>
 
     public void Encode(WireWriter writer)
     {
-        // An imported map can be older than the manager. Without the names, each of its beacons would look like a change.
+        // An imported map can have an older version than the manager. If it dropped the client names, every beacon would look like
+        // a change.
         var version = ClientNames.Any(static name => name.Length > 0) ? Math.Max(StructVersion, PacificVersion) : StructVersion;
         var scope = writer.BeginStruct(version, OldestReader);
         writer.WriteUInt32(Epoch);
@@ -123,7 +126,7 @@ public sealed record MgrMap : IWireType<MgrMap>
         writer.EndStruct(scope);
     }
 
-    /// <summary>As <c>ceph mgr dump</c>.</summary>
+    /// <summary>Writes the JSON of <c>ceph mgr dump</c>.</summary>
     public void Dump(Utf8JsonWriter json, Release release)
     {
         json.WriteStartObject();
@@ -167,17 +170,20 @@ public sealed record MgrMap : IWireType<MgrMap>
         json.WriteEndObject();
     }
 
-    /// <summary>Some modules with their options, as <c>ceph mgr module ls</c> shows the disabled ones.</summary>
+    /// <summary>Writes modules with their options, in the format that <c>ceph mgr module ls</c> uses for disabled modules.</summary>
     public static void DumpModules(Utf8JsonWriter json, string name, IReadOnlyList<MgrModule> modules) =>
         MgrModule.Dump(json, name, modules);
 
-    /// <summary>Ceph rejects a map whose two lists differ in length. Clients of an older manager get empty names.</summary>
+    /// <summary>
+    /// Returns one name per client address, because Ceph rejects a map whose two lists differ in length. Clients of an older
+    /// manager get empty names.
+    /// </summary>
     internal static IReadOnlyList<string> NameEachClient(IReadOnlyList<EntityAddressVector> addresses, IReadOnlyList<string> names) =>
         names.Count == addresses.Count ? names : [.. addresses.Select((_, index) => index < names.Count ? names[index] : "")];
 
     private void DumpForceDisabled(Utf8JsonWriter json)
     {
-        // Ceph opens an object where it means an array, so the key repeats.
+        // Ceph writes an object here instead of an array, so the key repeats.
         json.WriteStartObject("force_disabled_modules");
         foreach (var module in ForceDisabledModules)
         {

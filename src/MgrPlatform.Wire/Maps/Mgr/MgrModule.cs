@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Mgr;
 
-/// <summary>A module that a manager has, and the options that it declares.</summary>
+/// <summary>A module that is installed on a manager, with the options that it declares.</summary>
 public sealed record MgrModule(
     string Name, bool CanRun, string ErrorText, IReadOnlyDictionary<string, MgrModuleOption> Options)
     : IWireType<MgrModule>

@@ -16,7 +16,7 @@ public sealed record MgrModuleOption : IWireType<MgrModuleOption>
 
     public MgrOptionLevel Level { get; init; }
 
-    /// <summary>Bit 0: may change while the module runs.</summary>
+    /// <summary>Bit 0 is set if the option can change at runtime.</summary>
     public uint Flags { get; init; }
 
     public string DefaultValue { get; init; } = "";

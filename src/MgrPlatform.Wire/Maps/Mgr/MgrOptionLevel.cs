@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Mgr;
 
-/// <summary>Whom an option is for.</summary>
+/// <summary>The level of an option, which indicates its intended audience.</summary>
 public enum MgrOptionLevel : byte
 {
     Basic = 0,

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Mgr;
 
-/// <summary>What values an option takes.</summary>
+/// <summary>The value type of an option.</summary>
 public enum MgrOptionType : byte
 {
     UnsignedInteger = 0,

@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Mgr;
 
-/// <summary>A manager that stands by.</summary>
-/// <param name="ModuleNames">The names of <paramref name="AvailableModules"/> again, for readers from before Mimic.</param>
+/// <summary>A standby manager.</summary>
+/// <param name="ModuleNames">The names in <paramref name="AvailableModules"/>, repeated for readers older than Mimic.</param>
 public sealed record MgrStandby(
     ulong Gid, string Name, IReadOnlyList<string> ModuleNames, IReadOnlyList<MgrModule> AvailableModules, Features Features)
     : IWireType<MgrStandby>

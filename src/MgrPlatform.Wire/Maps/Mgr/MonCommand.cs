@@ -3,9 +3,9 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Maps.Mgr;
 
 /// <summary>A command as its daemon declares it to the monitors.</summary>
-/// <param name="Signature">Words and parameters: <c>fs status name=fs,type=CephString,req=false</c>.</param>
-/// <param name="Permissions"><c>r</c>, <c>rw</c>, <c>rx</c>, …</param>
-/// <param name="Availability">A leftover; all write <c>cli,rest</c>.</param>
+/// <param name="Signature">The prefix and parameters, such as <c>fs status name=fs,type=CephString,req=false</c>.</param>
+/// <param name="Permissions">The required access, such as <c>r</c>, <c>rw</c> or <c>rx</c>.</param>
+/// <param name="Availability">An obsolete field, always <c>cli,rest</c>.</param>
 public sealed record MonCommand(
     string Signature, string Help, string Module, string Permissions, string Availability, MonCommandFlags Flags)
     : IWireType<MonCommand>
@@ -32,7 +32,7 @@ public sealed record MonCommand(
         writer.EndStruct(scope);
     }
 
-    /// <summary>The five texts alone, as they stand in a <see cref="MonCommandTable"/>.</summary>
+    /// <summary>Decodes only the five strings, as they appear in a <see cref="MonCommandTable"/>.</summary>
     internal static MonCommand DecodeText(ref WireReader reader)
     {
         var signature = reader.ReadString();

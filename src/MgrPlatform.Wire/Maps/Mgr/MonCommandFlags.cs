@@ -9,7 +9,7 @@ public enum MonCommandFlags : ulong
     Obsolete = 2,
     Deprecated = 4,
 
-    /// <summary>The active manager answers it.</summary>
+    /// <summary>The active manager handles the command.</summary>
     Manager = 8,
     Poll = 16,
     Hidden = 32,

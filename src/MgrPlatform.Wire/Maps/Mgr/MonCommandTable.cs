@@ -2,7 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Mgr;
 
-/// <summary>The commands of a leader, as it tells them to its peons: first all texts, then all flags.</summary>
+/// <summary>
+/// The commands that a leader supports, as sent to its peons. The encoding has all commands' strings first, and then all flags.
+/// </summary>
 public sealed record MonCommandTable(IReadOnlyList<MonCommand> Commands) : IWireType<MonCommandTable>
 {
     private const byte Version = 2;

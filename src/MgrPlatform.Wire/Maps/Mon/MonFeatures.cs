@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Mon;
 
-/// <summary>What all monitors of a map can do. Bits without a name here travel all the same.</summary>
+/// <summary>The features of monitors, as recorded in the monmap. Bits without a name here are preserved.</summary>
 [Flags]
 public enum MonFeatures : ulong
 {
@@ -24,6 +24,6 @@ public enum MonFeatures : ulong
     /// <summary>An mgrp feature bit, far from Ceph's bits: the stores use format 2.</summary>
     MgrpFormat2 = 1UL << 56,
 
-    /// <summary>All that a 16.2.15 monitor has.</summary>
+    /// <summary>All features of a 16.2.15 monitor.</summary>
     AllOfPacific = 0xff,
 }

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Mon;
 
-/// <summary>The bytes of monitor features, a versioned number, and Ceph's names for them.</summary>
+/// <summary>Encodes monitor features as a versioned 64-bit mask, and provides Ceph's names for them.</summary>
 public static class MonFeaturesCodec
 {
     private const byte Version = 1;

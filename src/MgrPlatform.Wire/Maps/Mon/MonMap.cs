@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Mon;
 
-/// <summary>The monitors of a cluster, where they listen, and since Tentacle what kinds of key may log in.</summary>
+/// <summary>The monmap: a cluster's monitors and their addresses and, since Tentacle, the allowed cephx key types.</summary>
 public sealed record MonMap : IWireType<MonMap>
 {
     public const byte PacificVersion = 9;
@@ -15,7 +15,7 @@ public sealed record MonMap : IWireType<MonMap>
 
     public static int MinimumSize => 6;
 
-    /// <summary>The version that it was read in and is written in.</summary>
+    /// <summary>The encoding version. A decoded map is encoded again in the same version.</summary>
     public byte StructVersion { get; init; } = PacificVersion;
 
     public Guid Fsid { get; init; }
@@ -32,7 +32,7 @@ public sealed record MonMap : IWireType<MonMap>
 
     public IReadOnlyDictionary<string, MonInfo> Monitors { get; init; } = ReadOnlyDictionary<string, MonInfo>.Empty;
 
-    /// <summary>The monitors' names; a name's place is its rank.</summary>
+    /// <summary>The monitors' names, in rank order.</summary>
     public IReadOnlyList<string> Ranks { get; init; } = [];
 
     public Release MinMonRelease { get; init; } = Release.Pacific;
@@ -50,7 +50,7 @@ public sealed record MonMap : IWireType<MonMap>
 
     public IReadOnlyList<string> StretchMarkedDown { get; init; } = [];
 
-    /// <summary>When it changes, the keys of the services were wiped: fetch them again.</summary>
+    /// <summary>A change means that the services' rotating keys were wiped and must be fetched again.</summary>
     public uint AuthEpoch { get; init; }
 
     /// <summary>The key type of the services' rotating keys: 1 aes, 2 aes256k.</summary>
@@ -132,7 +132,10 @@ public sealed record MonMap : IWireType<MonMap>
         writer.EndStruct(scope);
     }
 
-    /// <summary>As the manager's <c>mon_map</c>; <c>ceph mon dump</c> has one key more, the quorum, which is not in the map.</summary>
+    /// <summary>
+    /// Writes the JSON of the manager's <c>mon_map</c>. <c>ceph mon dump</c> also has the key <c>quorum</c>, which is not part of
+    /// the map.
+    /// </summary>
     public void Dump(Utf8JsonWriter json, Release release)
     {
         json.WriteStartObject();
@@ -140,10 +143,10 @@ public sealed record MonMap : IWireType<MonMap>
         json.WriteEndObject();
     }
 
-    /// <summary>The keys without the object round them, for a caller that adds its own.</summary>
+    /// <summary>Writes the properties without the enclosing object, so that the caller can add its own.</summary>
     public void DumpMembers(Utf8JsonWriter json, Release release)
     {
-        // Before Tentacle two keys ended in a colon and a blank: a slip that scripts came to rely on.
+        // Before Tentacle, two keys ended in a colon and a space by mistake. Scripts rely on that.
         var slip = release < ReleaseTraits.PlainMonitorKeys ? ": " : "";
         json.WriteNumber("epoch", Epoch);
         if (release >= ReleaseTraits.MonitorAuth)

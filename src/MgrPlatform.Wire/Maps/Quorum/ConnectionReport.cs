@@ -2,9 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Quorum;
 
-/// <summary>How well one monitor hears the others.</summary>
-/// <param name="Current">By rank whether it hears it now.</param>
-/// <param name="History">By rank from 0 to 1 how much of the time it did.</param>
+/// <summary>One monitor's connectivity to the other monitors.</summary>
+/// <param name="Current">By rank, whether that monitor is reachable now.</param>
+/// <param name="History">By rank, the fraction of the time that it was reachable, from 0 to 1.</param>
 public sealed record ConnectionReport(
     int Rank, IReadOnlyDictionary<int, bool> Current, IReadOnlyDictionary<int, double> History, uint Epoch, ulong EpochVersion)
     : IWireType<ConnectionReport>

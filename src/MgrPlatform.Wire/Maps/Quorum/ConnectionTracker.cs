@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Quorum;
 
-/// <summary>How well each monitor hears each other one, as far as one of them knows.</summary>
-/// <param name="HalfLife">In seconds, how fast the past is forgotten.</param>
+/// <summary>One monitor's view of the connectivity between all monitors.</summary>
+/// <param name="HalfLife">The half-life of past scores, in seconds.</param>
 public sealed record ConnectionTracker(
     int Rank, uint Epoch, ulong Version, double HalfLife, IReadOnlyDictionary<int, ConnectionReport> Reports)
     : IWireType<ConnectionTracker>

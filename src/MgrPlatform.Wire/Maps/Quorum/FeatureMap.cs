@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Quorum;
 
-/// <summary>By kind of entity, how many are connected with which features; <c>ceph features</c> shows it.</summary>
+/// <summary>The number of connected peers, by entity type and feature bits. <c>ceph features</c> shows it.</summary>
 public sealed record FeatureMap(IReadOnlyDictionary<uint, OrderedDictionary<ulong, ulong>> Counts) : IWireType<FeatureMap>
 {
     private const byte Version = 1;

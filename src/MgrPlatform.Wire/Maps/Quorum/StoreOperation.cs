@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Maps.Quorum;
 
 /// <summary>One change to the monitors' store.</summary>
-/// <param name="EndKey">Of an operation on a range.</param>
+/// <param name="EndKey">The end of the range, for a range operation.</param>
 public sealed record StoreOperation(StoreOperationKind Kind, string Prefix, string Key, byte[] Value, string EndKey)
     : IWireType<StoreOperation>
 {

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Quorum;
 
-/// <summary>What a change does.</summary>
+/// <summary>The kind of a store operation, with Ceph's codes.</summary>
 public enum StoreOperationKind : byte
 {
     Put = 1,

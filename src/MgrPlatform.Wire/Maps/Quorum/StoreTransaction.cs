@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Quorum;
 
-/// <summary>Changes to the monitors' store that are made together: a value of Paxos, or a piece of a sync.</summary>
-/// <param name="Bytes">The bytes of all keys and values, which a sync counts.</param>
+/// <summary>Store operations that are applied atomically: a Paxos value, or a chunk of a sync.</summary>
+/// <param name="Bytes">The total size of all keys and values, which Ceph uses to limit a sync chunk.</param>
 public sealed record StoreTransaction(IReadOnlyList<StoreOperation> Operations, ulong Bytes, ulong Keys) : IWireType<StoreTransaction>
 {
     private const byte Version = 2;

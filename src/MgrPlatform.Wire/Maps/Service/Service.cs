@@ -31,7 +31,7 @@ public sealed record Service(IReadOnlyDictionary<string, ServiceDaemon> Daemons,
     {
         json.WriteStartObject(name);
         json.WriteStartObject("daemons");
-        json.WriteString("summary", Summary); // Among the daemons, as in Ceph.
+        json.WriteString("summary", Summary); // Ceph puts this key among the daemons.
         foreach (var (id, daemon) in Daemons)
         {
             daemon.Dump(json, id);

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Service;
 
-/// <summary>Daemons that are not Ceph's own kinds (rgw, rbd-mirror, …), as the active manager knows them.</summary>
+/// <summary>The service map: daemons outside Ceph's core types, such as rgw and rbd-mirror, as tracked by the active manager.</summary>
 public sealed record ServiceMap(uint Epoch, UTime Modified, IReadOnlyDictionary<string, Service> Services) : IWireType<ServiceMap>
 {
     private const byte Version = 1;
@@ -30,7 +30,7 @@ public sealed record ServiceMap(uint Epoch, UTime Modified, IReadOnlyDictionary<
         writer.EndStruct(scope);
     }
 
-    /// <summary>As <c>ceph service dump</c>.</summary>
+    /// <summary>Writes the JSON of <c>ceph service dump</c>.</summary>
     public void Dump(Utf8JsonWriter json)
     {
         json.WriteStartObject();

@@ -2,8 +2,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Auth;
 
-/// <summary>A request of cephx on a session that stands: renew tickets, or send rotating keys.</summary>
-/// <param name="Payload">Begins with the request's number; the types of the Cephx folder read it.</param>
+/// <summary>
+/// A cephx request on an established session, to renew tickets or fetch rotating keys. In msgr v1, it also carries the initial
+/// authentication.
+/// </summary>
+/// <param name="Payload">The cephx request, which starts with its request type. The types in the Cephx namespace decode it.</param>
 public sealed record MAuth(ulong PaxosVersion, uint Protocol, byte[] Payload, uint MonMapEpoch) : Message, IMessage<MAuth>
 {
     public static MessageKind KindOf => new(MessageType.Auth, 1);

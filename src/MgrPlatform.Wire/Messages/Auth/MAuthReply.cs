@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Auth;
 
-/// <summary>Answers <see cref="MAuth"/>.</summary>
+/// <summary>The reply to <see cref="MAuth"/>.</summary>
 public sealed record MAuthReply(uint Protocol, int Result, ulong GlobalId, byte[] Payload, string Text) : Message, IMessage<MAuthReply>
 {
     public static MessageKind KindOf => new(MessageType.AuthReply, 1);

@@ -2,7 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Commands;
 
-/// <summary>A command for one daemon, also for a monitor or manager that is named; input is in the data segment.</summary>
+/// <summary>
+/// A <c>tell</c> command for one specific daemon, which may be a monitor or a manager. Its input is in the data segment.
+/// </summary>
 public sealed record MCommand(Guid Fsid, IReadOnlyList<string> Command) : Message, IMessage<MCommand>
 {
     public static MessageKind KindOf => new(MessageType.Command, 1);

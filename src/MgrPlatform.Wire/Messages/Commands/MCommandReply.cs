@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Commands;
 
-/// <summary>Answers <see cref="MCommand"/>; output is in the data segment.</summary>
+/// <summary>The reply to <see cref="MCommand"/>. Its output is in the data segment.</summary>
 public sealed record MCommandReply(int Result, string Status) : Message, IMessage<MCommandReply>
 {
     public static MessageKind KindOf => new(MessageType.CommandReply, 1);

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Commands;
 
 /// <summary>A command for the active manager; input is in the data segment.</summary>
-/// <param name="Fsid">Often zero.</param>
+/// <param name="Fsid">The cluster's fsid. Clients often send zero.</param>
 public sealed record MMgrCommand(Guid Fsid, IReadOnlyList<string> Command) : Message, IMessage<MMgrCommand>
 {
     public static MessageKind KindOf => new(MessageType.MgrCommand, 1);

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Commands;
 
-/// <summary>Answers <see cref="MMgrCommand"/>; output is in the data segment.</summary>
+/// <summary>The reply to <see cref="MMgrCommand"/>. Its output is in the data segment.</summary>
 public sealed record MMgrCommandReply(int Result, string Status) : Message, IMessage<MMgrCommandReply>
 {
     public static MessageKind KindOf => new(MessageType.MgrCommandReply, 1);

@@ -2,9 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Commands;
 
-/// <summary>Answers <see cref="MMonCommand"/>; output is in the data segment.</summary>
-/// <param name="Result">Zero or more, or a negative errno.</param>
-/// <param name="Command">The question again.</param>
+/// <summary>The reply to <see cref="MMonCommand"/>. Its output is in the data segment.</summary>
+/// <param name="Result">Zero or a positive value on success, or a negative errno.</param>
+/// <param name="Command">The command of the request, echoed.</param>
 public sealed record MMonCommandAck(ulong PaxosVersion, int Result, string Status, IReadOnlyList<string> Command)
     : Message, IMessage<MMonCommandAck>
 {

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.Wire.Messages.Fs;
 
-/// <summary>The map of all file systems, to managers.</summary>
+/// <summary>Sends the FS map to a subscriber, such as a manager.</summary>
 public sealed record MFSMap(uint Epoch, FsMap Map) : Message, IMessage<MFSMap>
 {
     public static MessageKind KindOf => new(MessageType.FsMap, 1);

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.Wire.Messages.Fs;
 
-/// <summary>The names of the file systems, to clients.</summary>
+/// <summary>Sends the names and IDs of the file systems to a client.</summary>
 public sealed record MFSMapUser(uint Epoch, FsMapUser Map) : Message, IMessage<MFSMapUser>
 {
     public static MessageKind KindOf => new(MessageType.FsMapUser, 1);

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Messages.Fs;
 
 /// <summary>
-/// A metadata server is alive, and which state it is in or wants to be in. The monitor sends the beacon back, without
-/// what it need not repeat, so that the server knows it was heard.
+/// A metadata server's heartbeat, with its current or requested state. The monitor acknowledges it by sending back a beacon without
+/// the optional details.
 /// </summary>
 public sealed record MMDSBeacon : Message, IMessage<MMDSBeacon>
 {
@@ -22,7 +22,7 @@ public sealed record MMDSBeacon : Message, IMessage<MMDSBeacon>
 
     public override MessageKind Kind => KindOf;
 
-    /// <summary>The epoch of the map that the server has seen.</summary>
+    /// <summary>The latest map epoch that the metadata server has seen.</summary>
     public ulong PaxosVersion { get; init; }
 
     public Guid Fsid { get; init; }
@@ -31,7 +31,7 @@ public sealed record MMDSBeacon : Message, IMessage<MMDSBeacon>
 
     public MdsState State { get; init; }
 
-    /// <summary>Counts the beacons.</summary>
+    /// <summary>The beacon's sequence number.</summary>
     public ulong Sequence { get; init; }
 
     public string Name { get; init; } = "";
@@ -40,12 +40,12 @@ public sealed record MMDSBeacon : Message, IMessage<MMDSBeacon>
 
     public IReadOnlyList<MdsHealthMetric> Health { get; init; } = [];
 
-    /// <summary>About the daemon and its host; travels in the first beacons only.</summary>
+    /// <summary>The metadata of the daemon and its host. It is encoded only in the boot state.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     public ulong Features { get; init; }
 
-    /// <summary>The file system that it would rather serve.</summary>
+    /// <summary>The file system that the daemon prefers to join (<c>mds_join_fs</c>).</summary>
     public string FsName { get; init; } = "";
 
     public static MMDSBeacon Decode(ref WireReader front, ushort version)
@@ -59,7 +59,7 @@ public sealed record MMDSBeacon : Message, IMessage<MMDSBeacon>
             Sequence = front.ReadUInt64(),
             Name = front.ReadString(),
         };
-        front.ReadInt32(); // Dead since Nautilus: for which rank it stands by, and for whom.
+        front.ReadInt32(); // standby_for_rank and standby_for_name, unused since Nautilus.
         front.ReadString();
         return beacon with
         {

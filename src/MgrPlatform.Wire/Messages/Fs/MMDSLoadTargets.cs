@@ -2,7 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Fs;
 
-/// <summary>A metadata server names the ranks to which it will hand over directories; it may only do so once the map says it.</summary>
+/// <summary>
+/// A metadata server reports the ranks to which it will export directories. It may export only once the MDS map lists them.
+/// </summary>
 public sealed record MMDSLoadTargets(ulong PaxosVersion, ulong GlobalId, int[] Targets) : Message, IMessage<MMDSLoadTargets>
 {
     public static MessageKind KindOf => new(MessageType.MdsLoadTargets, 1);

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.Wire.Messages.Fs;
 
-/// <summary>The map of one file system, to its metadata servers and clients.</summary>
+/// <summary>Sends one file system's MDS map to its metadata servers and clients.</summary>
 public sealed record MMDSMap(Guid Fsid, uint Epoch, MdsMap Map, string FsName) : Message, IMessage<MMDSMap>
 {
     private const ushort FsNameVersion = 2;

@@ -4,9 +4,9 @@ using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Wire.Messages.Fs;
 
-/// <summary>Something that a metadata server complains about.</summary>
-/// <param name="Type">Ceph's number for it: 1 behind on trimming … 12 slow metadata IOs.</param>
-/// <param name="Metadata">Which client, how many.</param>
+/// <summary>A health problem that a metadata server reports.</summary>
+/// <param name="Type">Ceph's <c>mds_metric_t</c> code, such as 1 for behind on trimming or 12 for slow metadata IOs.</param>
+/// <param name="Metadata">Details, such as a client's ID or a count.</param>
 public sealed record MdsHealthMetric(ushort Type, HealthSeverity Severity, string Message, IReadOnlyDictionary<string, string> Metadata)
     : IWireType<MdsHealthMetric>
 {

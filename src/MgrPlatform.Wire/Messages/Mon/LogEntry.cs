@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Messages.Mon;
 
 /// <summary>A line of the cluster log.</summary>
-/// <param name="Sequence">Of this sender; grows.</param>
+/// <param name="Sequence">A sequence number that increases with each entry from this sender.</param>
 /// <param name="Channel"><c>cluster</c> or <c>audit</c>.</param>
 public sealed record LogEntry(
     EntityName Name,

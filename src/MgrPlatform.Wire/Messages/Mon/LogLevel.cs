@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>How much a line of the cluster log matters.</summary>
+/// <summary>The severity of a cluster log entry.</summary>
 public enum LogLevel : ushort
 {
     Debug = 0,

@@ -2,7 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>The options that the monitors hold for the receiver, resolved for it alone. Sent even when there are none.</summary>
+/// <summary>
+/// The options from the monitors' configuration database that apply to the receiver. It is sent even if there are none.
+/// </summary>
 public sealed record MConfig(IReadOnlyDictionary<string, string> Options) : Message, IMessage<MConfig>
 {
     public static MessageKind KindOf => new(MessageType.Config, 1);

@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>Answers <see cref="MGetPoolStats"/>.</summary>
-/// <param name="PerPool">Whether the stores account for each pool by itself.</param>
+/// <summary>The reply to <see cref="MGetPoolStats"/>.</summary>
+/// <param name="PerPool">Whether the OSDs report their usage per pool.</param>
 public sealed record MGetPoolStatsReply(ulong PaxosVersion, Guid Fsid, IReadOnlyDictionary<string, PoolStat> Pools, bool PerPool)
     : Message, IMessage<MGetPoolStatsReply>
 {

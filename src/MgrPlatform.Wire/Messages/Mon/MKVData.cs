@@ -2,8 +2,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>Keys of the monitors' key-value store under a prefix: first all, then changes.</summary>
-/// <param name="Values">By whole key its value; absent means that the key was removed.</param>
+/// <summary>
+/// Entries of the monitors' key-value store under a prefix. A subscriber first gets all entries, and then incremental changes.
+/// </summary>
+/// <param name="Values">The values by full key. A null value means that the key was removed.</param>
 public sealed record MKVData(ulong Version, string Prefix, bool Incremental, IReadOnlyDictionary<string, byte[]?> Values)
     : Message, IMessage<MKVData>
 {

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Mon;
 
 /// <summary>Lines of the cluster log, from a daemon to the monitors or from them to a subscriber.</summary>
-/// <param name="PaxosVersion">To a subscriber it must be above zero and grow, or librados drops the message.</param>
+/// <param name="PaxosVersion">In a message to a subscriber, it must be positive and increasing, or librados drops the message.</param>
 public sealed record MLog(ulong PaxosVersion, Guid Fsid, IReadOnlyList<LogEntry> Entries) : Message, IMessage<MLog>
 {
     public static MessageKind KindOf => new(MessageType.Log, 1);

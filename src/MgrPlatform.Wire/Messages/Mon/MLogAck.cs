@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>The monitors have the sender's log lines up to a sequence number.</summary>
+/// <summary>Acknowledges a daemon's cluster log entries up to a sequence number.</summary>
 public sealed record MLogAck(Guid Fsid, ulong Last, string Channel) : Message, IMessage<MLogAck>
 {
     public static MessageKind KindOf => new(MessageType.LogAck, 1);

@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Mon;
 
 /// <summary>Asks which versions of a map the monitors have.</summary>
-/// <param name="Handle">The answer repeats it.</param>
-/// <param name="What"><c>osdmap</c>, <c>fsmap</c>, <c>monmap</c>, <c>mgrmap</c>.</param>
+/// <param name="Handle">A request ID, which the reply echoes.</param>
+/// <param name="What">The map's name: <c>osdmap</c>, <c>fsmap</c>, <c>monmap</c> or <c>mgrmap</c>.</param>
 public sealed record MMonGetVersion(ulong Handle, string What) : Message, IMessage<MMonGetVersion>
 {
     public static MessageKind KindOf => new(MessageType.MonGetVersion, 1);

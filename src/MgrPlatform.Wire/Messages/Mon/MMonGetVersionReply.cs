@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>Answers <see cref="MMonGetVersion"/>.</summary>
+/// <summary>The reply to <see cref="MMonGetVersion"/>.</summary>
 public sealed record MMonGetVersionReply(ulong Handle, ulong Newest, ulong Oldest) : Message, IMessage<MMonGetVersionReply>
 {
     private const ushort OldestVersion = 2;

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Mon;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>The monmap, answer to <see cref="MMonGetMap"/> and to a subscription to <c>monmap</c>.</summary>
+/// <summary>Sends the monmap, in reply to <see cref="MMonGetMap"/> or to a <c>monmap</c> subscriber.</summary>
 public sealed record MMonMap(MonMap Map) : Message, IMessage<MMonMap>
 {
     public static MessageKind KindOf => new(MessageType.MonMap, 1);

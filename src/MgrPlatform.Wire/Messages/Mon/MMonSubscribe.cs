@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>Says what maps and changes the sender wants from now on. A name that was subscribed to before is replaced.</summary>
+/// <summary>Subscribes to maps and other updates by name. It replaces any earlier subscription with the same name.</summary>
 public sealed record MMonSubscribe(IReadOnlyDictionary<string, Subscription> Wanted, string HostName) : Message, IMessage<MMonSubscribe>
 {
     private const ushort HostNameVersion = 3;

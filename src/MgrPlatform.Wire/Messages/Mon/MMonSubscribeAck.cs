@@ -2,7 +2,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>How long subscriptions hold without being renewed. No monitor since Pacific sends it; old clients wait for it.</summary>
+/// <summary>
+/// States how long subscriptions last without renewal. Ceph's monitors no longer send it to current clients, but old clients wait
+/// for it.
+/// </summary>
 public sealed record MMonSubscribeAck(uint IntervalSeconds, Guid Fsid) : Message, IMessage<MMonSubscribeAck>
 {
     public static MessageKind KindOf => new(MessageType.MonSubscribeAck, 1);

@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>Asks a monitor whether it lives; the answer is the same message with a text.</summary>
-/// <param name="Reply">JSON with the keys <c>health</c> and <c>mon_status</c>; absent in the question.</param>
+/// <summary>Checks that a monitor is alive. The reply is the same message with a status text.</summary>
+/// <param name="Reply">JSON with the keys <c>health</c> and <c>mon_status</c>, or null in the request.</param>
 public sealed record MPing(string? Reply) : Message, IMessage<MPing>
 {
     public static MessageKind KindOf => new(MessageType.Ping, 1);

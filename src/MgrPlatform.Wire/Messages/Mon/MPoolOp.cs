@@ -2,9 +2,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>A librados client makes or removes a pool or a snapshot.</summary>
+/// <summary>A librados request to create or delete a pool or a snapshot.</summary>
 /// <param name="Operation">
-/// 1 create, 2 delete, 3 change owner; 0x11 create snapshot, 0x12 remove it; 0x21, 0x22 the same for self-managed ones.
+/// 1 creates a pool, 2 deletes it, and 3 changes its owner. 0x11 and 0x12 create and delete a pool snapshot, and 0x21 and 0x22 a
+/// self-managed snapshot.
 /// </param>
 public sealed record MPoolOp(
     ulong PaxosVersion, Guid Fsid, uint Pool, uint Operation, ulong SnapId, string Name, short CrushRule) : Message, IMessage<MPoolOp>
@@ -22,7 +23,7 @@ public sealed record MPoolOp(
         var fsid = front.ReadUuid();
         var pool = front.ReadUInt32();
         var operation = front.ReadUInt32();
-        front.ReadUInt64(); // Once the owner.
+        front.ReadUInt64(); // The obsolete owner (auid).
         var snapId = front.ReadUInt64();
         var name = front.ReadString();
         front.ReadByte();

@@ -2,10 +2,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>Answers <see cref="MPoolOp"/>.</summary>
+/// <summary>The reply to <see cref="MPoolOp"/>.</summary>
 /// <param name="Result">Zero, or a negative errno.</param>
-/// <param name="Epoch">The OSD map in which it is done.</param>
-/// <param name="Response">The number of a new self-managed snapshot, as its bytes.</param>
+/// <param name="Epoch">The OSD map epoch that contains the change.</param>
+/// <param name="Response">The encoded ID of a new self-managed snapshot.</param>
 public sealed record MPoolOpReply(ulong PaxosVersion, Guid Fsid, int Result, uint Epoch, byte[]? Response) : Message, IMessage<MPoolOpReply>
 {
     public static MessageKind KindOf => new(MessageType.PoolOperationReply, 1);

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>Answers <see cref="MStatfs"/>.</summary>
+/// <summary>The reply to <see cref="MStatfs"/>.</summary>
 public sealed record MStatfsReply(Guid Fsid, ulong MapVersion, ulong Kb, ulong KbUsed, ulong KbAvailable, ulong Objects)
     : Message, IMessage<MStatfsReply>
 {

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mon;
 
-/// <summary>From which version on something is wanted; 0 for the newest now.</summary>
+/// <summary>A subscription to all versions from <c>Start</c> on. A start of 0 requests the latest version.</summary>
 public readonly record struct Subscription(ulong Start, SubscriptionFlags Flags = SubscriptionFlags.None) : IWireType<Subscription>
 {
     public static int MinimumSize => 9;

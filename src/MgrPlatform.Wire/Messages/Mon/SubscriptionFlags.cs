@@ -6,6 +6,6 @@ public enum SubscriptionFlags : byte
 {
     None = 0,
 
-    /// <summary>One answer, then it is forgotten.</summary>
+    /// <summary>The subscription ends after one update.</summary>
     Once = 1,
 }

@@ -3,10 +3,11 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Osd;
 
 /// <summary>
-/// An OSD asks for maps by their epochs: whole ones when it made one from changes and the checksum was another, and then it waits for them.
+/// An OSD's request for OSD maps by epoch. It requests a full map, and waits for it, when the map that it built from an incremental
+/// has the wrong CRC.
 /// </summary>
-/// <param name="FullFirst">0 when no whole maps are wanted.</param>
-/// <param name="ChangesFirst">0 when no changes are wanted.</param>
+/// <param name="FullFirst">The first epoch of the full maps, or 0 to request none.</param>
+/// <param name="ChangesFirst">The first epoch of the incremental maps, or 0 to request none.</param>
 public sealed record MMonGetOSDMap(ulong PaxosVersion, uint FullFirst, uint FullLast, uint ChangesFirst, uint ChangesLast)
     : Message, IMessage<MMonGetOSDMap>
 {

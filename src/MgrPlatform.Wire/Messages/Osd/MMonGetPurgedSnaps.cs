@@ -2,7 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>An OSD that was away, or is new, asks which snapshots were purged meanwhile. It does not boot before it knows.</summary>
+/// <summary>
+/// A new or returning OSD asks which snapshots were purged in a range of epochs. It does not boot until it has the reply.
+/// </summary>
 public sealed record MMonGetPurgedSnaps(ulong PaxosVersion, uint First, uint Last) : Message, IMessage<MMonGetPurgedSnaps>
 {
     public static MessageKind KindOf => new(MessageType.MonGetPurgedSnaps, 1);

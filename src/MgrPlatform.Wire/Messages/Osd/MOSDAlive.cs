@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>An OSD asks that the map says it was alive up to an epoch.</summary>
-/// <param name="PaxosVersion">The epoch of its map.</param>
+/// <summary>An OSD's request to raise its <c>up_thru</c> epoch in the OSD map.</summary>
+/// <param name="PaxosVersion">The epoch of the OSD's current map.</param>
 public sealed record MOSDAlive(ulong PaxosVersion, uint Want) : Message, IMessage<MOSDAlive>
 {
     public static MessageKind KindOf => new(MessageType.OsdAlive, 1);

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>An OSD is alive, and how far its placement groups are clean.</summary>
+/// <summary>An OSD's periodic heartbeat to the monitors, with its PGs and their lowest <c>last_epoch_clean</c>.</summary>
 public sealed record MOSDBeacon(
     ulong PaxosVersion, IReadOnlyList<PgId> Pgs, uint MinLastEpochClean, UTime LastPurgedSnapsScrub, uint IntervalSeconds)
     : Message, IMessage<MOSDBeacon>

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>An OSD has started and wants to be up; the answer is an OSD map.</summary>
+/// <summary>A starting OSD's request to be marked up. The reply is an OSD map.</summary>
 public sealed record MOSDBoot : Message, IMessage<MOSDBoot>
 {
     private const ushort CurrentVersion = 7;

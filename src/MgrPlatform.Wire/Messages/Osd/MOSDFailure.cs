@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>An OSD says that another one does not answer, or does again.</summary>
-/// <param name="FailedForSeconds">Since when.</param>
+/// <summary>An OSD reports that another OSD has stopped responding to heartbeats, or withdraws such a report.</summary>
+/// <param name="FailedForSeconds">How long the target has been unresponsive.</param>
 public sealed record MOSDFailure(
     ulong PaxosVersion, Guid Fsid, int Target, EntityAddressVector TargetAddresses, uint Epoch, OsdFailureFlags Flags, int FailedForSeconds)
     : Message, IMessage<MOSDFailure>

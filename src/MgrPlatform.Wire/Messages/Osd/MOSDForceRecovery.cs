@@ -3,8 +3,11 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>The manager tells an OSD which groups to recover first. Known from sources only.</summary>
-/// <param name="Options">1 recovery, 2 backfill, 4 cancel.</param>
+/// <summary>
+/// The manager asks an OSD to prioritize the recovery or backfill of these PGs. The layout is known only from Ceph's source, not
+/// from a capture.
+/// </summary>
+/// <param name="Options">A bit mask: 1 for recovery, 2 for backfill, 4 to cancel.</param>
 public sealed record MOSDForceRecovery(Guid Fsid, IReadOnlyList<ShardedPgId> Pgs, byte Options) : Message, IMessage<MOSDForceRecovery>
 {
     private const ushort CurrentVersion = 2;

@@ -4,9 +4,10 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Wire.Messages.Osd;
 
 /// <summary>
-/// An OSD says how full it is: <see cref="OsdState.Full"/>, <see cref="OsdState.BackfillFull"/>, <see cref="OsdState.NearFull"/> or none.
+/// An OSD reports its fullness: <see cref="OsdState.Full"/>, <see cref="OsdState.BackfillFull"/>, <see cref="OsdState.NearFull"/>
+/// or none of them.
 /// </summary>
-/// <param name="Epoch">The map by whose ratios it judges.</param>
+/// <param name="Epoch">The epoch of the OSD map whose full ratios the OSD applied.</param>
 public sealed record MOSDFull(ulong PaxosVersion, uint Epoch, OsdState State) : Message, IMessage<MOSDFull>
 {
     public static MessageKind KindOf => new(MessageType.OsdFull, 1);

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Messages.Osd;
 
 /// <summary>Full or incremental OSD maps by epoch. They stay encoded, so a receiver with newer maps need not decode them.</summary>
-/// <param name="Incrementals">By epoch an <see cref="OsdMapIncremental"/>.</param>
-/// <param name="Maps">By epoch an <see cref="OsdMap"/>.</param>
+/// <param name="Incrementals">Encoded <see cref="OsdMapIncremental"/> values, by epoch.</param>
+/// <param name="Maps">Encoded <see cref="OsdMap"/> values, by epoch.</param>
 /// <param name="Oldest">The oldest epoch that the monitors keep.</param>
 /// <param name="GapRemovedSnaps">Snapshots that were removed in epochs which the monitors no longer have.</param>
 public sealed record MOSDMap(

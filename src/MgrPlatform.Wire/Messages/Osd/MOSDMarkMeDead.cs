@@ -2,8 +2,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>An OSD that has just started says that its last run is over, so that nobody need wait for that run's read leases.</summary>
-/// <param name="Epoch">The epoch at whose end it was dead for certain.</param>
+/// <summary>
+/// An OSD that is marked down confirms that its previous instance has stopped serving I/O, so that peering need not wait for its
+/// read leases.
+/// </summary>
+/// <param name="Epoch">The epoch as of which the instance was certainly dead.</param>
 public sealed record MOSDMarkMeDead(ulong PaxosVersion, Guid Fsid, int Target, uint Epoch) : Message, IMessage<MOSDMarkMeDead>
 {
     public static MessageKind KindOf => new(MessageType.OsdMarkMeDead, 1);

@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>An OSD that stops asks to be marked down; the monitor sends the same message back once it is.</summary>
-/// <param name="DownAndDead">It will not come back in this start, so nobody need wait for its read leases.</param>
+/// <summary>A stopping OSD asks to be marked down. The monitor acknowledges by sending the same message back.</summary>
+/// <param name="DownAndDead">Whether this instance will not serve I/O again, so that peering need not wait for its read leases.</param>
 public sealed record MOSDMarkMeDown(
     ulong PaxosVersion, Guid Fsid, int Target, EntityAddressVector Addresses, uint Epoch, bool RequestAck, bool DownAndDead)
     : Message, IMessage<MOSDMarkMeDown>

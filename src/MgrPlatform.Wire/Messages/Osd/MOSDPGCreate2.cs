@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>A monitor tells an OSD to create placement groups.</summary>
-/// <param name="Epoch">The OSD waits for this map by itself.</param>
+/// <summary>A monitor's request to an OSD to create PGs.</summary>
+/// <param name="Epoch">The OSD waits until it has this map epoch before it creates them.</param>
 /// <param name="Histories">
-/// Of each group its history and past intervals, as of <paramref name="Epoch"/>. OSDs of 18.2 and later make no group without them.
+/// Each PG's history and past intervals as of <paramref name="Epoch"/>. OSDs of 18.2 and later do not create a PG without them.
 /// </param>
 public sealed record MOSDPGCreate2(
     uint Epoch,

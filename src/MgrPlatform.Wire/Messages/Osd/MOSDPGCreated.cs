@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>A placement group that was to be created is active.</summary>
+/// <summary>An OSD reports that a newly created PG is active.</summary>
 public sealed record MOSDPGCreated(ulong PaxosVersion, PgId Pg) : Message, IMessage<MOSDPGCreated>
 {
     public static MessageKind KindOf => new(MessageType.OsdPgCreated, 1);

@@ -5,10 +5,11 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Messages.Osd;
 
 /// <summary>
-/// One of the two groups that a pool merges next is at rest, or says by <see cref="Ready"/> that it cannot be merged now.
+/// An OSD reports that the PGs of a pool's next merge are quiesced or, if <see cref="Ready"/> is false, that they cannot be merged
+/// now.
 /// </summary>
-/// <param name="SourceVersion">The last write to the group that will be gone.</param>
-/// <param name="TargetVersion">The last write to the group that it becomes part of.</param>
+/// <param name="SourceVersion">The last write to the source PG, which the merge removes.</param>
+/// <param name="TargetVersion">The last write to the target PG, which absorbs the source.</param>
 public sealed record MOSDPGReadyToMerge(
     ulong PaxosVersion, PgId Pg, EVersion SourceVersion, EVersion TargetVersion, uint LastEpochStarted, uint LastEpochClean, bool Ready)
     : Message, IMessage<MOSDPGReadyToMerge>

@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>An OSD asks that others serve some placement groups while data moves.</summary>
-/// <param name="Epoch">The map by which it asks.</param>
-/// <param name="Pgs">By group the OSDs that are to serve it; an empty list for those that the map says without exceptions.</param>
-/// <param name="Forced">Even where the map says so already.</param>
+/// <summary>An OSD's request for <c>pg_temp</c> mappings, so that other OSDs serve these PGs during backfill.</summary>
+/// <param name="Epoch">The epoch of the map on which the request is based.</param>
+/// <param name="Pgs">The requested acting set of each PG. An empty list removes the PG's <c>pg_temp</c> mapping.</param>
+/// <param name="Forced">Whether to publish the mappings even if the map already has them.</param>
 public sealed record MOSDPGTemp(ulong PaxosVersion, uint Epoch, IReadOnlyDictionary<PgId, int[]> Pgs, bool Forced)
     : Message, IMessage<MOSDPGTemp>
 {

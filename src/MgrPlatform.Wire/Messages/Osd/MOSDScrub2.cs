@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>The manager tells an OSD to scrub placement groups that it leads.</summary>
+/// <summary>The manager asks an OSD to scrub PGs of which it is the primary.</summary>
 public sealed record MOSDScrub2(Guid Fsid, uint Epoch, IReadOnlyList<ShardedPgId> Pgs, bool Repair, bool Deep)
     : Message, IMessage<MOSDScrub2>
 {

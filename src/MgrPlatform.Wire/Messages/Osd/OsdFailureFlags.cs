@@ -1,13 +1,13 @@
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>What an OSD says of another one.</summary>
+/// <summary>The flags of an OSD failure report.</summary>
 [Flags]
 public enum OsdFailureFlags : byte
 {
-    /// <summary>It answers again.</summary>
+    /// <summary>The target is responding again, so the report is withdrawn.</summary>
     None = 0,
     Failed = 1,
 
-    /// <summary>Its connection was refused, so there is nothing to wait for.</summary>
+    /// <summary>The target refused the connection, so it can be marked down without a grace period.</summary>
     Immediate = 2,
 }

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>Who an OSD is, and which maps it has.</summary>
+/// <summary>An OSD's identity, and the range of map epochs that it has.</summary>
 public sealed record OsdSuperblock : IWireType<OsdSuperblock>
 {
     private const byte EarlyPacificVersion = 9; // Without the trim bound.
@@ -36,7 +36,7 @@ public sealed record OsdSuperblock : IWireType<OsdSuperblock>
 
     public uint LastMapMarkedFull { get; init; }
 
-    /// <summary>By pool; empty in all that was seen.</summary>
+    /// <summary>An obsolete map by pool, which was empty in every captured message.</summary>
     public IReadOnlyDictionary<long, uint> PoolLastMapMarkedFull { get; init; } =
         System.Collections.ObjectModel.ReadOnlyDictionary<long, uint>.Empty;
 

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>When a placement group was made.</summary>
+/// <summary>The epoch and time at which a PG was created.</summary>
 public readonly record struct PgCreation(uint Epoch, UTime Stamp) : IWireType<PgCreation>
 {
     public static int MinimumSize => 12;

@@ -10,7 +10,7 @@ namespace MgrPlatform.Wire.Messages.Quorum;
 /// </summary>
 public sealed record EnclosedMessage : IWireType<EnclosedMessage>
 {
-    // Of a message that is whole.
+    // The footer flag of a complete message.
     private const byte Complete = 1;
 
     // The legacy protocol's checksums begin at zero.
@@ -52,7 +52,7 @@ public sealed record EnclosedMessage : IWireType<EnclosedMessage>
 
     public byte[] Data { get; init; } = [];
 
-    /// <summary>Of its three segments, in bytes.</summary>
+    /// <summary>The total size of the three segments, in bytes.</summary>
     public int Size => Front.Length + Middle.Length + Data.Length;
 
     public static EnclosedMessage Of(Message message, ulong transactionId, EntityInstance source, Features features)
@@ -75,7 +75,7 @@ public sealed record EnclosedMessage : IWireType<EnclosedMessage>
         return enclosed with { HeaderChecksum = enclosed.ComputeHeaderChecksum() };
     }
 
-    /// <summary>What <see cref="HeaderChecksum"/> should be.</summary>
+    /// <summary>Computes the correct value of <see cref="HeaderChecksum"/>.</summary>
     public uint ComputeHeaderChecksum()
     {
         var writer = new WireWriter();
@@ -95,7 +95,7 @@ public sealed record EnclosedMessage : IWireType<EnclosedMessage>
             Priority = reader.ReadUInt16(),
             Version = reader.ReadUInt16(),
         };
-        reader.Skip(3 * sizeof(uint)); // The segments' lengths, which stand before each as well.
+        reader.Skip(3 * sizeof(uint)); // The segment lengths, which also precede each segment.
         return message with
         {
             DataOffset = reader.ReadUInt16(),

@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>A peon hands a client's request to the leader.</summary>
-/// <param name="ForwardId">The answer, an <see cref="MRoute"/>, repeats it.</param>
-/// <param name="Caps">What the client may do, as its key says it: <c>allow profile mgr</c>.</param>
-/// <param name="ConnectionFeatures">What the client understands.</param>
+/// <summary>A client's request that a peon forwards to the leader.</summary>
+/// <param name="ForwardId">The ID that the leader's <see cref="MRoute"/> reply echoes.</param>
+/// <param name="Caps">The client's monitor caps, such as <c>allow profile mgr</c>.</param>
+/// <param name="ConnectionFeatures">The feature bits of the client's connection.</param>
 public sealed record MForward(
     ulong ForwardId,
     EntityType ClientType,

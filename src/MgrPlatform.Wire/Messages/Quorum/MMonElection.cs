@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>Monitors elect their leader.</summary>
+/// <summary>A message of the monitors' leader election.</summary>
 public sealed record MMonElection : Message, IMessage<MMonElection>
 {
     private const ushort FeaturesVersion = 6;
@@ -24,7 +24,7 @@ public sealed record MMonElection : Message, IMessage<MMonElection>
 
     public MonElectionOperation Operation { get; init; }
 
-    /// <summary>Odd while an election is under way.</summary>
+    /// <summary>The election epoch. It is odd while an election is in progress.</summary>
     public uint Epoch { get; init; }
 
     public MonMap? MonMap { get; init; }
@@ -33,7 +33,7 @@ public sealed record MMonElection : Message, IMessage<MMonElection>
 
     public Features QuorumFeatures { get; init; }
 
-    /// <summary>In a victory: the commands that the leader answers.</summary>
+    /// <summary>The commands that the leader supports. Set only in a victory.</summary>
     public MonCommandTable? Commands { get; init; }
 
     public MonFeatures MonFeatures { get; init; }
@@ -42,7 +42,7 @@ public sealed record MMonElection : Message, IMessage<MMonElection>
 
     public Release Release { get; init; }
 
-    /// <summary>How well the sender hears the others.</summary>
+    /// <summary>The sender's connectivity scores.</summary>
     public ConnectionTracker? Scores { get; init; }
 
     /// <summary>1 classic, 2 disallow, 3 connectivity.</summary>
@@ -59,7 +59,7 @@ public sealed record MMonElection : Message, IMessage<MMonElection>
             Quorum = front.ReadList(Codecs.Int32),
             QuorumFeatures = (Features)front.ReadUInt64(),
         };
-        front.ReadUInt64(); // Two dead numbers.
+        front.ReadUInt64(); // Two obsolete fields.
         front.ReadUInt64();
         return message with
         {

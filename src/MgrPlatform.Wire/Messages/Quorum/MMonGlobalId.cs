@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>A peon is short of global ids for its clients and asks the leader to raise their limit.</summary>
-/// <param name="OldMax">The limit that the peon knows.</param>
+/// <summary>A peon is running out of global IDs for its clients and asks the leader to raise the limit.</summary>
+/// <param name="OldMax">The limit that the peon currently has.</param>
 public sealed record MMonGlobalId(ulong PaxosVersion, ulong OldMax) : Message, IMessage<MMonGlobalId>
 {
     public static MessageKind KindOf => new(MessageType.MonGlobalId, 1);

@@ -26,7 +26,7 @@ public sealed record MMonJoin(
         var paxosVersion = PaxosField.Read(ref front);
         var fsid = front.ReadUuid();
         var name = front.ReadString();
-        var addresses = front.Read<EntityAddressVector>(); // Takes the single address of version 1 as well.
+        var addresses = front.Read<EntityAddressVector>(); // This also decodes the single address of version 1.
         IReadOnlyDictionary<string, string> location =
             version >= LocationVersion ? front.ReadMap(Codecs.String, Codecs.String) : ReadOnlyDictionary<string, string>.Empty;
         var force = version >= LocationVersion && front.ReadBool();

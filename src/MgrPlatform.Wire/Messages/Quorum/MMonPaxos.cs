@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>Leader and peons agree on the next value.</summary>
+/// <summary>A Paxos message between the leader and a peon.</summary>
 public sealed record MMonPaxos : Message, IMessage<MMonPaxos>
 {
     private const ushort FeatureMapVersion = 4;
@@ -29,7 +29,7 @@ public sealed record MMonPaxos : Message, IMessage<MMonPaxos>
 
     public ulong UncommittedPn { get; init; }
 
-    /// <summary>Up to when a lease holds.</summary>
+    /// <summary>When the lease expires.</summary>
     public UTime Lease { get; init; }
 
     public UTime Sent { get; init; }
@@ -38,7 +38,7 @@ public sealed record MMonPaxos : Message, IMessage<MMonPaxos>
 
     public byte[] LatestValue { get; init; } = [];
 
-    /// <summary>By version a <see cref="StoreTransaction"/>, as its bytes.</summary>
+    /// <summary>Encoded <see cref="StoreTransaction"/> values, by Paxos version.</summary>
     public IReadOnlyDictionary<ulong, byte[]> Values { get; init; } = ReadOnlyDictionary<ulong, byte[]>.Empty;
 
     public FeatureMap? FeatureMap { get; init; }

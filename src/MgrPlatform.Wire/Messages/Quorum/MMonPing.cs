@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>Monitors tell each other all the time that they hear each other, whatever the election's strategy.</summary>
-/// <param name="Stamp">When the question was sent; the answer repeats it.</param>
-/// <param name="Scores">How well the sender hears the others.</param>
-/// <param name="Padding">How many zero bytes follow, to test whether long frames pass.</param>
+/// <summary>A connectivity check between monitors. They send it continuously, whatever the election strategy.</summary>
+/// <param name="Stamp">When the ping was sent. The reply echoes it.</param>
+/// <param name="Scores">The sender's connectivity scores.</param>
+/// <param name="Padding">The number of zero bytes appended, to test whether large frames get through.</param>
 public sealed record MMonPing(MonPingOperation Operation, UTime Stamp, ConnectionTracker? Scores, int Padding) : Message, IMessage<MMonPing>
 {
     public static MessageKind KindOf => new(MessageType.MonPing, 1);

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>A monitor that starts asks the others what they know, and their answers.</summary>
+/// <summary>A starting monitor's probe for the other monitors' state, or the reply to it.</summary>
 public sealed record MMonProbe : Message, IMessage<MMonProbe>
 {
     private const ushort ReleaseVersion = 7;
@@ -24,7 +24,7 @@ public sealed record MMonProbe : Message, IMessage<MMonProbe>
 
     public IReadOnlyList<int> Quorum { get; init; } = [];
 
-    /// <summary>Absent in a question.</summary>
+    /// <summary>The sender's monmap. Set only in a reply.</summary>
     public MonMap? MonMap { get; init; }
 
     public bool HasEverJoined { get; init; }
@@ -37,7 +37,7 @@ public sealed record MMonProbe : Message, IMessage<MMonProbe>
 
     public Release Release { get; init; }
 
-    /// <summary>A rank; -1 for none.</summary>
+    /// <summary>The leader's rank, or -1 if there is none.</summary>
     public int Leader { get; init; } = NoLeader;
 
     public static MMonProbe Decode(ref WireReader front, ushort version) => new()

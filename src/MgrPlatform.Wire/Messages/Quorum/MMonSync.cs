@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Messages.Quorum;
 
 /// <summary>A monitor that is far behind copies another's store.</summary>
-/// <param name="Cookie">Names the copying; from the provider.</param>
-/// <param name="Chunk">A store transaction, as its bytes.</param>
+/// <param name="Cookie">The ID of the sync session, assigned by the provider.</param>
+/// <param name="Chunk">An encoded store transaction.</param>
 public sealed record MMonSync(
     MonSyncOperation Operation,
     ulong Cookie,

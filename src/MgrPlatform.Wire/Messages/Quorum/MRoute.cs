@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>The leader's answer to an <see cref="MForward"/>, for the peon to hand to its client.</summary>
-/// <param name="Reply">Absent when the client gets none.</param>
+/// <summary>The leader's reply to an <see cref="MForward"/>, which the peon passes to its client.</summary>
+/// <param name="Reply">The message for the client, or null if it gets none.</param>
 /// <param name="SendOsdMapFrom">If not zero, the client is sent the OSD maps from this epoch on.</param>
 public sealed record MRoute(ulong ForwardId, EnclosedMessage? Reply, uint SendOsdMapFrom) : Message, IMessage<MRoute>
 {
@@ -17,7 +17,7 @@ public sealed record MRoute(ulong ForwardId, EnclosedMessage? Reply, uint SendOs
     public static MRoute Decode(ref WireReader front, ushort version)
     {
         var forwardId = front.ReadUInt64();
-        front.Read<EntityInstance>(); // Once the client's name and address.
+        front.Read<EntityInstance>(); // The obsolete destination name and address.
         front.Read<EntityAddress>();
         var reply = front.ReadOptional(Codecs.Of<EnclosedMessage>());
         var sendOsdMapFrom = front.ReadUInt32();

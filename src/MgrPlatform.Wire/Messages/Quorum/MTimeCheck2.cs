@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Messages.Quorum;
 
 /// <summary>The leader compares the monitors' clocks.</summary>
-/// <param name="Skews">By rank, in seconds.</param>
-/// <param name="Latencies">By rank, in seconds.</param>
+/// <param name="Skews">The clock skew of each rank, in seconds.</param>
+/// <param name="Latencies">The latency to each rank, in seconds.</param>
 public sealed record MTimeCheck2(
     TimeCheckOperation Operation,
     ulong Epoch,

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>A step of an election.</summary>
+/// <summary>Ceph's operation codes for <see cref="MMonElection"/>.</summary>
 public enum MonElectionOperation
 {
     Propose = 1,

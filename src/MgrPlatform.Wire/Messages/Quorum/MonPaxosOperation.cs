@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>A step of Paxos.</summary>
+/// <summary>Ceph's operation codes for <see cref="MMonPaxos"/>.</summary>
 public enum MonPaxosOperation
 {
     Collect = 1,

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>Question or answer.</summary>
+/// <summary>Ceph's operation codes for <see cref="MMonPing"/>.</summary>
 public enum MonPingOperation : byte
 {
     Ping = 1,

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>What a probe is for.</summary>
+/// <summary>Ceph's operation codes for <see cref="MMonProbe"/>.</summary>
 public enum MonProbeOperation
 {
     Probe = 1,

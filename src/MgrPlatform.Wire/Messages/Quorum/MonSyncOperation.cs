@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>A step of copying a store.</summary>
+/// <summary>Ceph's operation codes for <see cref="MMonSync"/>.</summary>
 public enum MonSyncOperation : uint
 {
     GetCookieFull = 1,

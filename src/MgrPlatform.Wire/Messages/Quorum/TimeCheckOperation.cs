@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages.Quorum;
 
-/// <summary>A step of comparing clocks.</summary>
+/// <summary>Ceph's operation codes for <see cref="MTimeCheck2"/>.</summary>
 public enum TimeCheckOperation
 {
     Ping = 1,
