@@ -3,10 +3,10 @@ using static MgrPlatform.Commands.Caps.CapPermissions;
 
 namespace MgrPlatform.Monitor.Caps;
 
-/// <summary>Ceph's named sets of grants at the monitors.</summary>
+/// <summary>Ceph's mon cap profiles, such as <c>profile osd</c>, and the grants that each one stands for.</summary>
 internal static class CapProfiles
 {
-    // A profile's grants are made for each message, and a pattern takes milliseconds to compile: all patterns stand here.
+    // All patterns are static, because a profile's grants are built for each message, and a pattern takes milliseconds to compile.
     private static readonly ArgumentConstraint Capacity = ArgumentConstraint.Fits("osd_mclock_max_capacity_iops_(hdd|ssd)");
     private static readonly ArgumentConstraint MirrorKey = ArgumentConstraint.Fits("rbd/mirror/[^/]+");
     private static readonly ArgumentConstraint AddressWithNonce = ArgumentConstraint.Fits("[^/]+/[0-9]+");
@@ -15,11 +15,11 @@ internal static class CapProfiles
     private static readonly ArgumentConstraint MClockOption =
         ArgumentConstraint.Fits("osd_(max_backfills|recovery_max_active.*|mclock_scheduler_.*)");
 
-    // RBD's caps for OSDs, as a bootstrap key may ask for them.
+    // The OSD caps that an RBD bootstrap key may request for a new client.
     private static readonly ArgumentConstraint RbdOsdCaps =
         ArgumentConstraint.Fits(@"([ ,]*profile(=|[ ]+)['""]?rbd[^ ,'""]*['""]?([ ]+pool(=|[ ]+)['""]?[^,'""]+['""]?)?)+");
 
-    /// <summary>The grants that can matter for a request. Empty for a name that is no profile.</summary>
+    /// <summary>Returns the profile's grants that can apply to the request. An unknown profile has none.</summary>
     public static IEnumerable<CapGrant> Grants(string profile, CapRequest request) => profile switch
     {
         "mon" => [Of("mon", All), Of("log", All), .. Private(request)],
@@ -60,7 +60,7 @@ internal static class CapProfiles
             CapGrant.ForCommand("config-key get", ("key", ArgumentConstraint.BeginsWith("cephfs/mirror/peer/"))),
         ],
         "simple-rados-client" => [Of("mon", Read), Of("osd", Read), Of("pg", Read)],
-        "simple-rados-client-with-blocklist" => [.. Rbd()], // For who keeps a lock that a dead client may have left.
+        "simple-rados-client-with-blocklist" => [.. Rbd()], // Blocklisting lets a client break the lock of a dead client.
         "rbd-mirror" =>
             [.. Rbd(), CapGrant.ForCommand("config-key get", ("key", ArgumentConstraint.BeginsWith("rbd/mirror/")))],
         "rbd-mirror-peer" =>
@@ -69,7 +69,7 @@ internal static class CapProfiles
             CapGrant.ForCommand("config-key get", ("key", MirrorKey)),
             CapGrant.ForCommand("config-key set", ("key", ArgumentConstraint.BeginsWith("rbd/mirror/peer/"))),
         ],
-        _ when profile.StartsWith("rbd", StringComparison.Ordinal) => [.. Rbd()], // Also rbd-read-only: it breaks locks, too.
+        _ when profile.StartsWith("rbd", StringComparison.Ordinal) => [.. Rbd()], // This includes rbd-read-only, which also breaks locks.
         "crash" => [Of("mon", Read)],
         "role-definer" => [Of("mon", Read), Of("auth", All)],
         "read-only" => [new CapGrant("", "", "", Read)],
@@ -79,12 +79,12 @@ internal static class CapProfiles
 
     private static CapGrant Of(string service, CapPermissions permissions) => CapGrant.ForService(service, permissions);
 
-    /// <summary>Each daemon has a corner of the key-value store to itself.</summary>
+    /// <summary>Grants a daemon access to its own <c>daemon-private/NAME/</c> keys in the config-key store.</summary>
     private static IEnumerable<CapGrant> Private(CapRequest request)
     {
         if (!request.Command.StartsWith("config-key ", StringComparison.Ordinal))
         {
-            return []; // They would be built for every message of every daemon.
+            return []; // Avoid building these grants for every message of every daemon.
         }
 
         var mine = ("key", ArgumentConstraint.BeginsWith($"daemon-private/{request.Name}/"));
@@ -109,7 +109,7 @@ internal static class CapProfiles
         Blocklisting("blacklist", "blacklistop"), Blocklisting("blocklist", "blocklistop"),
     ];
 
-    // To break the lock of a dead client: one address with its nonce, never a whole host.
+    // Allows blocklisting one address with its nonce, but never a whole host. That is enough to break a dead client's lock.
     private static CapGrant Blocklisting(string command, string operation) => CapGrant.ForCommand(
         "osd " + command, (operation, ArgumentConstraint.Is("add")), ("addr", AddressWithNonce));
 }

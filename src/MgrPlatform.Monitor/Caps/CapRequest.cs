@@ -5,12 +5,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Caps;
 
-/// <summary>Something that an entity wants to do.</summary>
-/// <param name="Name">Who.</param>
-/// <param name="Service">With which service: a command's module.</param>
-/// <param name="Command">The command's words; empty when it is none.</param>
-/// <param name="Needed">What that takes.</param>
-/// <param name="From">Where the entity connects from.</param>
+/// <summary>An action to check against an entity's caps.</summary>
+/// <param name="Name">The entity that makes the request.</param>
+/// <param name="Service">The service that is accessed. For a command, this is its module.</param>
+/// <param name="Command">The command's prefix; empty if the request is not a command.</param>
+/// <param name="Needed">The permissions that the action requires.</param>
+/// <param name="From">The address that the entity connects from.</param>
 public sealed record CapRequest(EntityName Name, string Service, string Command, CapPermissions Needed, IPAddress? From)
 {
     public IReadOnlyDictionary<string, string> Arguments { get; init; } = ReadOnlyDictionary<string, string>.Empty;

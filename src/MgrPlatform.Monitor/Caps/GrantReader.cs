@@ -3,15 +3,15 @@ using System.Text.RegularExpressions;
 namespace MgrPlatform.Monitor.Caps;
 
 /// <summary>
-/// Reads capabilities of one grammar, grant by grant, with a comma or semicolon between them. A grant is a pattern without lookahead and
-/// the like, so that it takes linear time.
+/// Parses caps text as a list of grants that are separated by commas or semicolons. The pattern for one grant must not need
+/// backtracking (no lookahead, for example), so that parsing takes linear time.
 /// </summary>
 internal sealed class GrantReader(string grant)
 {
     private readonly Regex _grant = new(
         $@"\A\s*(?:{grant})\s*", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture);
 
-    /// <param name="rest">What follows the last grant that could be read.</param>
+    /// <param name="rest">The text after the last grant that could be parsed.</param>
     public bool TryRead(string text, out List<Match> grants, out string rest)
     {
         grants = [];

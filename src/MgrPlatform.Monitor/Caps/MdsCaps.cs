@@ -3,26 +3,26 @@ using System.Globalization;
 namespace MgrPlatform.Monitor.Caps;
 
 /// <summary>
-/// Capabilities for metadata servers: <c>allow r, allow rws fsname=a path=/b root_squash, allow rw path=/c uid=1000 gids=1000,1001</c>.
-/// The servers judge them; monitors want to know whether a text is one.
+/// Validates MDS caps, such as <c>allow r, allow rws fsname=a path=/b root_squash, allow rw path=/c uid=1000 gids=1000,1001</c>.
+/// The monitor checks only their syntax, and the MDS enforces them.
 /// </summary>
 internal static class MdsCaps
 {
     private const string Path = """\s+path=(?:"[^"]*"|'[^']*'|[A-Za-z0-9_./-]+)""";
     private const string Owner = @"\s+(?<owner>uid=[0-9]+(?:\s+gids=[0-9]+(?:,[0-9]+)*)?)";
 
-    // A path alone may be somebody's; in a named file system it is everybody's.
+    // uid and gids may follow a bare path, but cannot be combined with fsname or root_squash.
     private static readonly GrantReader Grants = new(
         $@"allow\s+(?:\*|all|rwf?p?s?|r)(?:(?:{Path})?{Owner}|(?:\s+fsname=[A-Za-z0-9_.-]+)?(?:{Path})?(?:\s+root_squash)?)"
         + @"(?:\s+network\s+[0-9A-Fa-f.:/\[\]]+)?");
 
-    /// <param name="rest">What follows the last grant that could be read.</param>
+    /// <param name="rest">The text after the last grant that could be parsed.</param>
     public static bool TryParse(string text, out string rest)
     {
         rest = "";
         if (text == "allow")
         {
-            return true; // Of old: to read and to write.
+            return true; // The legacy form, which grants read and write access.
         }
 
         if (!Grants.TryRead(text, out var grants, out rest))
@@ -42,7 +42,8 @@ internal static class MdsCaps
         return true;
     }
 
-    // Servers keep such numbers in 32 bits, and could not read the text. Where it is left is known as Ceph knows it.
+    // Finds a uid or gid that does not fit in 32 bits, which the MDS could not parse. Returns the position at which Ceph's parser
+    // stops, so that the error message is the same.
     private static int? FindTooLarge(string owner)
     {
         for (var at = 0; at < owner.Length; at++)

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace MgrPlatform.Monitor.Caps;
 
 /// <summary>
-/// Capabilities for managers: <c>allow rw, profile rbd pool=vms namespace=a, allow module rbd_support with pool=vms rw</c>. The managers
-/// judge them; monitors want to know whether a text is one.
+/// Validates manager caps, such as <c>allow rw, profile rbd pool=vms namespace=a, allow module rbd_support with pool=vms rw</c>.
+/// The monitor checks only that they are valid, and the manager enforces them.
 /// </summary>
 internal static class MgrCaps
 {
@@ -25,7 +25,7 @@ internal static class MgrCaps
     private static readonly Regex Restriction = new(
         Pair, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture);
 
-    /// <summary>What is wrong with a text, in Ceph's words; null when it is one.</summary>
+    /// <summary>Returns the end of Ceph's error message for invalid caps, or null if they are valid.</summary>
     public static string? Fault(string text)
     {
         if (!Grants.TryRead(text, out var grants, out var rest))
@@ -45,7 +45,7 @@ internal static class MgrCaps
                 return $" during profile evaluation: profile '{profile}' does not recognize key '{stranger}'";
             }
 
-            // That of gateways is of later releases. It grants nothing, as those of OSDs and metadata servers do.
+            // The rgw profile was added in later releases. Like the osd and mds profiles, it grants nothing.
             if (profile is not ("rbd" or "rbd-read-only" or "read-only" or "read-write" or "crash" or "osd" or "mds" or "rgw"))
             {
                 return $" during profile evaluation: unrecognized profile '{profile}'";

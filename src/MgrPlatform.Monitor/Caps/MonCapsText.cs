@@ -1,8 +1,8 @@
 namespace MgrPlatform.Monitor.Caps;
 
 /// <summary>
-/// Whether a new text for the monitors is one of Ceph's grammar. <see cref="MonitorCaps"/> reads a little more, so that what is stored
-/// keeps holding.
+/// Validates new mon caps against Ceph's grammar. <see cref="MonitorCaps"/> accepts slightly more, so that caps that are already
+/// stored keep working.
 /// </summary>
 internal static class MonCapsText
 {
@@ -18,7 +18,7 @@ internal static class MonCapsText
         + $@"|allow\s+service{Is}{Name}\s+{May}{Network}"
         + $@"|allow\s+command{Is}{Name}(?:\s+with\s+{Restriction}(?:\s+{Restriction})*)?{Network}");
 
-    /// <param name="rest">What follows the last grant that could be read.</param>
+    /// <param name="rest">The text after the last grant that could be parsed.</param>
     public static bool TryParse(string text, out string rest) =>
         Grants.TryRead(text, out _, out rest) && MonitorCaps.TryParse(text, out _, out rest);
 }

@@ -3,19 +3,19 @@ using MgrPlatform.Commands.Caps;
 namespace MgrPlatform.Monitor.Caps;
 
 /// <summary>
-/// What an entity may do at the monitors: <c>allow r, allow command "osd new" with id=3, allow profile mgr</c>. Ceph's grammar.
+/// An entity's parsed mon caps in Ceph's grammar, such as <c>allow r, allow command "osd new" with id=3, allow profile mgr</c>.
 /// </summary>
 public sealed class MonitorCaps
 {
-    /// <summary>Longer texts are no capabilities; Ceph's own are a few hundred characters.</summary>
+    /// <summary>Longer caps are rejected. Those that Ceph creates have a few hundred characters.</summary>
     public const int MaximumLength = 64 * 1024;
 
-    // Secrets live there, so that "allow r" must not read them.
+    // The config-key store holds secrets, so a general grant such as "allow r" does not cover it.
     private const string SecretService = "config-key";
 
     public static readonly MonitorCaps None = new("", []);
 
-    /// <summary>What a monitor may do at another one.</summary>
+    /// <summary>The caps that monitors have on each other.</summary>
     public static readonly MonitorCaps AllowAll = new("allow *", [new CapGrant("", "", "", CapPermissions.Any)]);
 
     private MonitorCaps(string text, IReadOnlyList<CapGrant> grants)
@@ -28,16 +28,16 @@ public sealed class MonitorCaps
 
     public IReadOnlyList<CapGrant> Grants { get; }
 
-    /// <summary>The file systems that may be seen; empty for all of them.</summary>
+    /// <summary>The file systems that the entity may see; empty if it may see all.</summary>
     public IReadOnlyList<string> Filesystems =>
         Grants.Any(static grant => grant.Filesystem.Length == 0) ? [] : [.. Grants.Select(static grant => grant.Filesystem)];
 
     public bool IsAllowAll => Grants.Any(static grant => grant.IsAllowAll && grant.Network is null);
 
-    /// <summary>False when the text is not of the grammar; nothing of it holds then.</summary>
+    /// <summary>Returns false if the text is invalid. The caps then grant nothing, even if some of the grants are valid.</summary>
     public static bool TryParse(string text, out MonitorCaps caps) => TryParse(text, out caps, out _);
 
-    /// <param name="rest">What follows the last grant that could be read.</param>
+    /// <param name="rest">The text after the last grant that could be parsed.</param>
     public static bool TryParse(string text, out MonitorCaps caps, out string rest)
     {
         rest = text;
@@ -51,11 +51,11 @@ public sealed class MonitorCaps
         return false;
     }
 
-    /// <summary>Text that is not of the grammar grants nothing.</summary>
+    /// <summary>Parses caps. Invalid text grants nothing.</summary>
     public static MonitorCaps Parse(string text) =>
         TryParse(text, out var caps) ? caps : None;
 
-    /// <summary>Whether all grants together allow it.</summary>
+    /// <summary>Whether the grants together allow the request.</summary>
     public bool Allow(CapRequest request)
     {
         var allowed = CapPermissions.None;
@@ -74,7 +74,8 @@ public sealed class MonitorCaps
             allowed |= Granted(grant, request);
             if ((allowed & request.Needed) == request.Needed)
             {
-                // With nothing needed nothing need be granted, but somebody without a single grant is nobody here.
+                // This check is inside the loop, so that an entity without any grant is denied even a request that needs no
+                // permission.
                 return true;
             }
         }

@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Caps;
 
 /// <summary>
-/// Capabilities for OSDs: <c>allow rwx pool=a, profile rbd pool=b</c>. The OSDs judge them; monitors want to know whether a text is one,
-/// and whether its owner writes to a pool, for then it may make and remove snapshots there.
+/// Parses OSD caps, such as <c>allow rwx pool=a, profile rbd pool=b</c>. The OSDs enforce them. The monitor checks their syntax,
+/// and whether they allow writes to a pool, which entitles a client to create and remove snapshots in it.
 /// </summary>
 internal static class OsdCaps
 {
@@ -24,10 +24,10 @@ internal static class OsdCaps
         $@"(?:profile{Is}(?<profile>{Name}){Pool}{Namespace}|allow\s+{Permissions}{Where}|allow{Where}\s+{Permissions})"
         + @"(?:\s+network\s+[0-9A-Fa-f.:/\[\]]+)?");
 
-    /// <param name="rest">What follows the last grant that could be read.</param>
+    /// <param name="rest">The text after the last grant that could be parsed.</param>
     public static bool TryParse(string text, out string rest) => Grants.TryRead(text, out _, out rest);
 
-    /// <param name="pool">Null for one that does not exist.</param>
+    /// <param name="pool">The pool's name; null if the pool does not exist.</param>
     /// <param name="release">Since 18.2 a grant for a namespace or an object prefix that names no pool counts for every pool.</param>
     public static bool MayWrite(string text, string? pool, Release release = Release.Pacific) =>
         Grants.TryRead(text, out var grants, out _) && grants.Any(grant => Writes(grant) && Covers(grant, pool, release));

@@ -8,26 +8,29 @@ using MgrPlatform.Monitor.Sessions;
 
 namespace MgrPlatform.Monitor.Commands;
 
-/// <summary>A command that is to be done: who wants it, and with what.</summary>
-/// <param name="Input">What was given with <c>-i</c>.</param>
+/// <summary>One invocation of a command: the caller, the arguments and the input.</summary>
+/// <param name="Input">The input data, which the CLI reads from the file given with <c>-i</c>.</param>
 public sealed record CommandCall(MonitorSession Session, CommandArguments Arguments, ReadOnlyMemory<byte> Input)
 {
-    /// <summary>See <see cref="CommandTraits.Newline"/>.</summary>
+    /// <summary>Whether JSON output ends with a newline; see <see cref="CommandTraits.Newline"/>.</summary>
     internal bool EndsLine { get; init; }
 
-    /// <summary><c>plain</c> when the client asked for none.</summary>
+    /// <summary>The requested output format; <c>plain</c> by default.</summary>
     public string Format => Arguments.String("format", "plain");
 
-    /// <summary>Whether text for people is wanted.</summary>
+    /// <summary>Whether the client wants plain text, and not JSON or XML.</summary>
     public bool IsPlain => Format is not ("json" or "json-pretty" or "xml" or "xml-pretty");
 
-    /// <summary>The answer as JSON, indented as the client wants it (commands that have no text form indent it by themselves).</summary>
+    /// <summary>
+    /// Returns a JSON result, or XML if the client requested that. It is indented for <c>json-pretty</c>, and also for plain format
+    /// if <paramref name="prettyByDefault"/> is set, which is meant for commands that have no text form.
+    /// </summary>
     public CommandResult Json(Action<Utf8JsonWriter> write, string status = "", bool prettyByDefault = false)
     {
         var isPretty = Format == "json-pretty" || (IsPlain && prettyByDefault);
         return new CommandResult(0, XmlReply.IfAsked(Arguments, JsonBytes.Write(write, isPretty, endsLine: isPretty || EndsLine)), status);
     }
 
-    /// <summary>An answer that is JSON also where text is asked for.</summary>
+    /// <summary>Returns the result of a command that has no text form. Plain format gives indented JSON.</summary>
     public CommandResult Json(JsonNode reply) => Json(json => reply.WriteTo(json), prettyByDefault: true);
 }

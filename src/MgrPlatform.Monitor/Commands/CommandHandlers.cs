@@ -2,7 +2,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Commands;
 
-/// <summary>Gives rows of a table of commands their handlers.</summary>
+/// <summary>Binds handlers to the rows of a command table.</summary>
 internal sealed class CommandHandlers(CommandCatalog catalog)
 {
     private readonly List<MonitorCommand> _commands = [];
@@ -22,7 +22,10 @@ internal sealed class CommandHandlers(CommandCatalog catalog)
         return this;
     }
 
-    /// <summary>A read whose time grows with the cluster. The work that it returns must use only immutable state.</summary>
+    /// <summary>
+    /// Registers a read whose cost grows with the cluster. The function that <paramref name="snapshot"/> returns may run on another
+    /// thread, so it must use only immutable state.
+    /// </summary>
     public CommandHandlers SlowRead(string prefix, Func<CommandCall, Func<CommandResult>> snapshot, Func<CommandCall, bool>? isQuick = null)
     {
         var row = Row(prefix, writes: false);

@@ -2,27 +2,29 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Commands;
 
-/// <summary>What becomes of a command that may change something.</summary>
+/// <summary>The outcome of a write command's handler.</summary>
 public abstract record CommandOutcome
 {
     private CommandOutcome()
     {
     }
 
-    /// <summary>Nothing is to be changed: the service gets no new version.</summary>
+    /// <summary>The command changed nothing, so the service gets no new version.</summary>
     public static CommandOutcome Reply(CommandResult result) => new Now(result);
 
     /// <summary>
-    /// The service's pending state was changed (now, or by an earlier command that is not committed yet): reply when it is committed. After
-    /// an election without a commit the command is retried transparently.
+    /// Reply once the service's pending state is committed. This command or an earlier one has changed that state. If an election
+    /// prevents the commit, the command is retried transparently.
     /// </summary>
-    /// <param name="result">Committed together with the change: a client whose monitor dies is told the same by another.</param>
+    /// <param name="result">
+    /// The result. It is committed with the change, so a client that retries at another monitor gets the same one.
+    /// </param>
     public static CommandOutcome AfterCommit(CommandResult result) => new Later(result);
 
-    /// <summary>A success that says this, once it is committed.</summary>
+    /// <summary>Reply with success and this status text once the pending state is committed.</summary>
     public static CommandOutcome AfterCommit(string status) => new Later(CommandResult.FromStatus(status));
 
-    /// <summary>It cannot be done now; do it all again when the next proposal of the service is committed.</summary>
+    /// <summary>The command cannot run now. It is run again from the start after the next commit or quorum change.</summary>
     public static readonly CommandOutcome Retry = new Again();
 
     internal sealed record Now(CommandResult Result) : CommandOutcome;

@@ -3,7 +3,10 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Commands;
 
-/// <summary>A command's conditions, a line each. They come before its first change of pending state: that is not taken back.</summary>
+/// <summary>
+/// Checks a command's preconditions. All checks must precede the first change of pending state, because a failed command does not
+/// roll that back.
+/// </summary>
 internal static class Refuse
 {
     public static void If([DoesNotReturnIf(true)] bool isWrong, int errno, string reason)

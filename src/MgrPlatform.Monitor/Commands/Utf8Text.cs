@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Commands;
 /// <summary>Formats plain output directly as UTF-8, for commands that print a line per OSD, PG or key.</summary>
 internal static class Utf8Text
 {
-    /// <summary>The compiler's calls to the handler have already written the text when this runs.</summary>
+    /// <summary>The body is empty, because the compiler's calls to the handler have already written the text.</summary>
     public static void Append(this IBufferWriter<byte> output, [InterpolatedStringHandlerArgument(nameof(output))] Handler text)
     {
     }
@@ -17,7 +17,7 @@ internal static class Utf8Text
     [InterpolatedStringHandler]
     internal readonly struct Handler
     {
-        private const int MaxValueLength = 36; // A UUID.
+        private const int MaxValueLength = 36; // The length of a UUID.
 
         private readonly IBufferWriter<byte> _output;
 

@@ -1,6 +1,9 @@
 namespace MgrPlatform.Monitor.Configuration;
 
-/// <summary>A disk, named as Ceph's daemons name it, so that the manager recognizes one that a monitor shares with an OSD.</summary>
+/// <summary>
+/// A disk. It is identified in the same way as by Ceph's daemons, so that the manager can tell when a monitor shares it with an
+/// OSD.
+/// </summary>
 /// <param name="Name">The kernel's name: <c>sda</c>.</param>
 /// <param name="Id">Vendor, model and serial number; empty when udev does not know them.</param>
 /// <param name="Path">Its link in <c>/dev/disk/by-path</c>; empty when it has none.</param>

@@ -1,12 +1,14 @@
 namespace MgrPlatform.Monitor.Configuration;
 
-/// <summary>Finds the disks below a directory, through partitions, LVM and RAID.</summary>
-/// <param name="root">The directory that has <c>proc</c>, <c>sys</c> and <c>run</c>.</param>
+/// <summary>Finds the disks that hold a directory, looking through partitions, LVM and RAID.</summary>
+/// <param name="root">The directory that contains <c>proc</c>, <c>sys</c> and <c>run</c>.</param>
 internal sealed class BlockDevices(string root = "/")
 {
     private const int MaxLayers = 8;
 
-    /// <summary>Empty for a file system without a block device, and in a container that hides them.</summary>
+    /// <summary>
+    /// Returns the disks. The list is empty if the file system has no block device, or if a container hides the devices.
+    /// </summary>
     public IReadOnlyList<BlockDevice> Below(string directory)
     {
         try
@@ -67,7 +69,7 @@ internal sealed class BlockDevices(string root = "/")
         return model is not null && serial is not null ? $"{model}_{serial}" : udev.GetValueOrDefault("ID_SERIAL", "");
     }
 
-    // The longest mount point above the directory wins, and of equal ones the last.
+    // The longest mount point that contains the directory wins. Among equal ones, the last mount wins.
     private string? DeviceNumberOf(string directory)
     {
         string? number = null;

@@ -7,12 +7,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Configuration;
 
-/// <summary>The options of 16.2.15, as its monitors list them, and those that the manager's modules declare.</summary>
+/// <summary>Looks up option definitions: those of the Ceph releases, and those that manager modules declare.</summary>
 public static class ConfigSchema
 {
     private const string ModulePrefix = "mgr/";
 
-    // A daemon needs them before it has found a monitor, or they make a cluster once.
+    // A daemon needs these options before it has reached a monitor, or they apply only when a cluster is created.
     private static readonly FrozenSet<string> Local = FrozenSet.ToFrozenSet(
     [
         "host", "fsid", "monmap", "mon_host", "mon_host_override", "no_config_file", "lockdep", "daemonize", "chdir", "mempool_debug",
@@ -26,17 +26,17 @@ public static class ConfigSchema
     public static IEnumerable<string> OfModules(MgrMap modules) => modules.AvailableModules
         .SelectMany(static module => module.Options.Keys, static (module, option) => $"{ModulePrefix}{module.Name}/{option}");
 
-    /// <summary>Whether an option can be in files alone, never with the monitors.</summary>
+    /// <summary>Whether an option can be set only locally, and never in the monitors' configuration database.</summary>
     public static bool IsLocal(string name) => Local.Contains(name);
 
-    /// <remarks>What that release lacks is looked for in the others: during an upgrade their daemons run too.</remarks>
+    /// <remarks>An option that this release lacks is looked up in the others, because their daemons also run during an upgrade.</remarks>
     public static ConfigOption? Find(string name, Release release = Release.Pacific) =>
         OptionSchema.Of(release).FindHereOrInOtherReleases(name);
 
-    /// <param name="modules">What the active manager and the standbys said they have.</param>
+    /// <param name="modules">The manager map, which has the modules that the active manager and the standbys reported.</param>
     public static ConfigOption? Find(string name, MgrMap modules, Release release = Release.Pacific)
     {
-        // mgr/MODULE/OPTION, or mgr/MODULE/INSTANCE/OPTION for one manager alone.
+        // A module option is mgr/MODULE/OPTION, or mgr/MODULE/INSTANCE/OPTION for a single manager.
         if (!name.StartsWith(ModulePrefix, StringComparison.Ordinal) || name.Split('/') is not [_, var module, .., var last])
         {
             return Find(name, release);
@@ -52,7 +52,7 @@ public static class ConfigSchema
         };
     }
 
-    /// <summary>Names the option of a module that is a typing mistake or two away; empty when there is none.</summary>
+    /// <summary>Returns a "did you mean" hint with a module option that is at most two edits away, or an empty string.</summary>
     public static string Hint(string name, MgrMap modules) => OfModules(modules)
         .FirstOrDefault(known => Math.Abs(known.Length - name.Length) <= 2 && EditDistance.Between(known, name) <= 2) is { } near
         ? $"; did you mean '{near}'?"
@@ -60,7 +60,7 @@ public static class ConfigSchema
 
     private static string TypeName(MgrOptionType type) => Enum.IsDefined(type) ? MgrModuleOption.ToName(type) : "str";
 
-    // A module may say anything; what is no number limits nothing.
+    // Modules can declare any text as a limit. Text that is not a number sets no limit.
     private static decimal? Limit(string text) =>
         decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var limit) ? limit : null;
 }

@@ -3,19 +3,21 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Configuration;
 
-/// <summary>Where monitors listen.</summary>
+/// <summary>Builds and compares monitor addresses.</summary>
 public static class MonitorAddresses
 {
     internal const ushort Msgr2Port = 3300;
     public const ushort LegacyPort = 6789;
 
-    /// <summary>Ceph's ports of messenger v2 and v1 at an address that names none; else null.</summary>
+    /// <summary>
+    /// For an IP address without a port, returns that address with Ceph's default v2 and v1 ports. Otherwise returns null.
+    /// </summary>
     public static EntityAddressVector? Usual(string text) =>
         text.AsSpan().ContainsAny('.', ':') && IPEndPoint.TryParse(text, out var host) && host.Port == 0 && IPAddress.TryParse(text, out _)
             ? AtDefaultPorts(host.Address, usesLegacy: true)
             : null;
 
-    /// <summary>Ceph's port of messenger v2 at this address, followed by that of v1 if it is used.</summary>
+    /// <summary>Returns the address with Ceph's default v2 port, followed by the default v1 port if v1 is used.</summary>
     public static EntityAddressVector AtDefaultPorts(IPAddress address, bool usesLegacy)
     {
         var modern = new EntityAddress(EntityAddressType.Msgr2, 0, new IPEndPoint(address, Msgr2Port));
@@ -34,7 +36,7 @@ public static class MonitorAddresses
         return bind.Port == 0 || advertised.Type == EntityAddressType.Legacy ? new(bind.Address, advertised.EndPoint!.Port) : bind;
     }
 
-    /// <summary>Whether both lead to the same monitor over messenger v2.</summary>
+    /// <summary>Whether both address vectors have the same v2 IP address and port.</summary>
     internal static bool AreOfOnePort(string one, string other) => Port(one)?.Equals(Port(other)) == true;
 
     private static IPEndPoint? Port(string text) =>

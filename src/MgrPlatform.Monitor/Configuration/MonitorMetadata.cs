@@ -4,15 +4,17 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Configuration;
 
-/// <summary>What a monitor says of itself and its host, under Ceph's names.</summary>
+/// <summary>The metadata that a monitor reports about itself and its host, with Ceph's key names.</summary>
 internal static class MonitorMetadata
 {
     /// <summary>
-    /// A key that Ceph's monitors do not have: this one takes the active manager's command table from any beacon. Managers look for it.
+    /// An mgrp-only key. It informs managers that this monitor accepts the active manager's command table from any beacon.
     /// </summary>
     public const string TakesCommandTables = "mgrp_command_table";
 
-    /// <summary>This monitor refuses a change that names an ended <see cref="ManagerTerm"/>. Managers look for it.</summary>
+    /// <summary>
+    /// An mgrp-only key. It informs managers that this monitor rejects changes that carry an ended <see cref="ManagerTerm"/>.
+    /// </summary>
     public const string FencesManagers = "mgrp_fencing";
 
     public const string ProductVersion = "mgrp_version";

@@ -3,13 +3,13 @@ using MgrPlatform.Consensus;
 
 namespace MgrPlatform.Monitor.Configuration;
 
-/// <summary>Copies the options that are set into the records that the monitor's hot paths read.</summary>
+/// <summary>Copies the configured options into the option records, which are cheap to read on the monitor's hot paths.</summary>
 public static class MonitorSettings
 {
-    /// <summary>Every option has its default.</summary>
+    /// <summary>A configuration in which every option has its default.</summary>
     public static ConfigSnapshot Unset { get; } = new(MonitorKeys.All);
 
-    /// <summary>These must be the same on all monitors, and cannot change while one runs.</summary>
+    /// <summary>Whether this is a quorum timing option. Those must be the same on all monitors, and cannot change at runtime.</summary>
     internal static bool IsOfQuorum(string name) =>
         name == MonitorKeys.Lease.Name || name == MonitorKeys.ElectionTimeout.Name || name == MonitorKeys.ProbeTimeout.Name;
 

@@ -5,14 +5,14 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Configuration;
 
 /// <summary>
-/// The Ceph version that a monitor reports. Orchestrators decide by it which images they may deploy, so it is the version of the
-/// installed Ceph, and never older than the cluster's release.
+/// The Ceph version that a monitor reports. Orchestrators use it to decide which images they may deploy, so it is the version of
+/// the installed Ceph, and never older than the cluster's release.
 /// </summary>
 internal static class MonitorVersion
 {
     public static readonly string Product = typeof(MonitorVersion).Assembly.GetName().Version?.ToString(3) ?? "";
 
-    /// <param name="installed">Null unless the monitor runs as <c>ceph-mon</c> beside an installed Ceph.</param>
+    /// <param name="installed">The installed Ceph build; null unless the monitor runs in place of its <c>ceph-mon</c>.</param>
     /// <param name="product">The monitor's mgrp version.</param>
     public static CephBuild Of(CephBuild? installed, Release cluster, string product)
     {
@@ -26,7 +26,10 @@ internal static class MonitorVersion
         return CephBuild.Parse($"ceph version {number} (MgrPlatform {product}) {release.ToName()} (stable)")!;
     }
 
-    /// <summary>A member's metadata as of now. The member sent it when it started, and the cluster may have been upgraded since.</summary>
+    /// <summary>
+    /// Returns a monitor's metadata with its version raised to the cluster's release. The monitor sent the metadata when it
+    /// started, and the cluster may have been upgraded since.
+    /// </summary>
     public static IReadOnlyDictionary<string, string> Update(IReadOnlyDictionary<string, string> metadata, Release cluster)
     {
         // Monitors before mgrp 0.3 have no such key, and report 16.2.15 in any cluster.

@@ -4,13 +4,13 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Configuration;
 
-/// <summary>How the OSD map is begun and changed. Names and defaults are Ceph's, so that operators know them.</summary>
+/// <summary>The options of the OSD map service. Their names and defaults are Ceph's.</summary>
 public sealed record OsdMapOptions
 {
     /// <summary><c>osd_pool_default_size</c>.</summary>
     public byte PoolDefaultSize { get; init; } = MonitorKeys.PoolSize.Default;
 
-    /// <summary><c>osd_pool_default_min_size</c>; 0 for the size less its half.</summary>
+    /// <summary><c>osd_pool_default_min_size</c>; 0 means <c>size - size / 2</c>.</summary>
     public byte PoolDefaultMinSize { get; init; } = MonitorKeys.PoolMinSize.Default;
 
     /// <summary><c>osd_pool_default_pg_num</c>.</summary>
@@ -19,10 +19,13 @@ public sealed record OsdMapOptions
     /// <summary><c>osd_pool_default_pg_autoscale_mode</c>.</summary>
     public PgAutoscaleMode PoolDefaultAutoscaleMode { get; init; } = MonitorKeys.PoolAutoscaleMode.Default;
 
-    /// <summary>The profile <c>default</c> when it is made, and what others of its plugin leave unsaid.</summary>
+    /// <summary>
+    /// The contents of the <c>default</c> profile when it is created. It also supplies missing values to other profiles with the
+    /// same plugin.
+    /// </summary>
     public string DefaultErasureCodeProfile { get; init; } = MonitorKeys.ErasureCodeProfile.Default;
 
-    /// <summary><c>osd_crush_chooseleaf_type</c>: the type over whose buckets the first rule spreads replicas; 0 OSDs, 1 hosts.</summary>
+    /// <summary><c>osd_crush_chooseleaf_type</c>: the failure domain of the initial CRUSH rule; 0 for OSDs, 1 for hosts.</summary>
     public int ChooseLeafType { get; init; } = MonitorKeys.ChooseLeafType.Default;
 
     /// <summary><c>mon_max_pool_pg_num</c>.</summary>
@@ -43,22 +46,22 @@ public sealed record OsdMapOptions
     /// <summary><c>mon_allow_pool_size_one</c>.</summary>
     public bool AllowPoolSizeOne { get; init; } = MonitorKeys.AllowPoolSizeOne.Default;
 
-    /// <summary><c>osd_heartbeat_grace</c>: how long an OSD may be silent to its peers.</summary>
+    /// <summary><c>osd_heartbeat_grace</c>: how long an OSD may miss its peers' heartbeats.</summary>
     public TimeSpan HeartbeatGrace { get; init; } = MonitorKeys.HeartbeatGrace.Default;
 
-    /// <summary><c>mon_osd_min_down_reporters</c>: from how many subtrees reports must come.</summary>
+    /// <summary><c>mon_osd_min_down_reporters</c>: the number of different subtrees that must report an OSD as failed.</summary>
     public int MinDownReporters { get; init; } = MonitorKeys.MinDownReporters.Default;
 
-    /// <summary><c>mon_osd_reporter_subtree_level</c>: reporters below one bucket of this type count once.</summary>
+    /// <summary><c>mon_osd_reporter_subtree_level</c>: all reporters in one bucket of this type count as one.</summary>
     public string ReporterSubtreeLevel { get; init; } = MonitorKeys.ReporterSubtreeLevel.Default;
 
-    /// <summary><c>mon_osd_down_out_interval</c>: after so long an OSD that is down is marked out.</summary>
+    /// <summary><c>mon_osd_down_out_interval</c>: an OSD that has been down for this long is marked out.</summary>
     public TimeSpan DownOutInterval { get; init; } = MonitorKeys.DownOutInterval.Default;
 
-    /// <summary><c>mon_osd_min_in_ratio</c>: below this share of OSDs that are in, none is marked out by itself.</summary>
+    /// <summary><c>mon_osd_min_in_ratio</c>: no OSD is marked out automatically while fewer than this share are in.</summary>
     public double MinInRatio { get; init; } = MonitorKeys.MinInRatio.Default;
 
-    /// <summary><c>mon_osd_min_up_ratio</c>: below this share of OSDs that are up, none is marked down by reports.</summary>
+    /// <summary><c>mon_osd_min_up_ratio</c>: failure reports mark no OSD down while fewer than this share are up.</summary>
     public double MinUpRatio { get; init; } = MonitorKeys.MinUpRatio.Default;
 
     /// <summary>
@@ -66,7 +69,7 @@ public sealed record OsdMapOptions
     /// </summary>
     public string DownOutSubtreeLimit { get; init; } = MonitorKeys.DownOutSubtreeLimit.Default;
 
-    /// <summary><c>mon_osd_report_timeout</c>: an OSD whose beacons stay away for so long is down.</summary>
+    /// <summary><c>mon_osd_report_timeout</c>: an OSD that sends no beacon for this long is marked down.</summary>
     public TimeSpan ReportTimeout { get; init; } = MonitorKeys.ReportTimeout.Default;
 
     /// <summary><c>mon_osd_laggy_halflife</c>.</summary>
@@ -78,7 +81,7 @@ public sealed record OsdMapOptions
     /// <summary><c>mon_osd_blocklist_default_expire</c>.</summary>
     public TimeSpan BlocklistExpiry { get; init; } = MonitorKeys.BlocklistExpiry.Default;
 
-    /// <summary>Daemons of this release at least may join.</summary>
+    /// <summary>The lowest <c>require_osd_release</c> of a new cluster's first OSD map.</summary>
     public Release RequireOsdRelease { get; init; } = Release.Pacific;
 
     /// <summary>The same as <see cref="MonitorOptions.Config"/>, for the options that have no property here.</summary>

@@ -7,10 +7,10 @@ namespace MgrPlatform.Monitor.Connections;
 /// Client messages waiting for the loop. Clients are served round-robin, one message each, so a flooding client delays only itself. A
 /// connection is not read while its queue is full, and none is read while the total limit is exceeded.
 /// </summary>
-/// <param name="messages">Of all clients.</param>
-/// <param name="bytes">The limit for all clients together. One message is accepted regardless of size.</param>
-/// <param name="perClient">Messages of one client.</param>
-/// <param name="wake">Called when something is there after nothing was; not under the lock.</param>
+/// <param name="messages">The maximum number of queued messages of all clients together.</param>
+/// <param name="bytes">The maximum queued bytes of all clients together. An empty inbox accepts one message of any size.</param>
+/// <param name="perClient">The maximum number of queued messages per client.</param>
+/// <param name="wake">Called, outside the lock, when the inbox stops being empty.</param>
 internal sealed class ClientInbox(int messages, long bytes, int perClient, Action wake)
 {
     private readonly Lock _gate = new();
@@ -31,7 +31,9 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
         }
     }
 
-    /// <summary>Done when it is in. One call a lane at a time. Once the inbox is closed, it takes everything and keeps nothing.</summary>
+    /// <summary>
+    /// Queues an input, and waits for space if necessary. Only one call per lane may be pending. A closed inbox discards the input.
+    /// </summary>
     public async ValueTask PostAsync(ClientLane lane, MonitorInput input, int size)
     {
         bool isFirst;
@@ -67,7 +69,7 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
         WakeIf(isFirst);
     }
 
-    /// <summary>Takes it whatever the limits say: a client's beginning and its end.</summary>
+    /// <summary>Queues an input regardless of the limits. It is used for a client's connect and disconnect events.</summary>
     public void Post(ClientLane lane, MonitorInput input)
     {
         bool isFirst;
@@ -112,7 +114,7 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
         }
     }
 
-    /// <summary>The loop has ended: nobody waits any more.</summary>
+    /// <summary>Called when the loop has stopped. Releases all waiting connections and discards the queued inputs.</summary>
     public void Close()
     {
         lock (_gate)
@@ -145,7 +147,7 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
         }
     }
 
-    /// <summary>True when nothing was there before.</summary>
+    /// <summary>Queues the input, and returns true if the inbox was empty.</summary>
     private bool Add(ClientLane lane, MonitorInput input, int size)
     {
         lane.Waiting.Enqueue((input, size));
@@ -159,7 +161,7 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
         return _count == 1;
     }
 
-    /// <summary>As many as there are places; who finds none, because of its size, lines up again.</summary>
+    /// <summary>Wakes one waiting connection per free slot. A connection whose message still does not fit waits again.</summary>
     private void ReleaseLine()
     {
         for (var places = messages - _count; places > 0 && _bytes <= bytes / 2 && _line.TryDequeue(out var lane); places--)

@@ -2,17 +2,17 @@ using MgrPlatform.Monitor.Events;
 
 namespace MgrPlatform.Monitor.Connections;
 
-/// <summary>What one client has said and the loop has not taken yet. Owned by <see cref="ClientInbox"/>, under its lock.</summary>
-/// <param name="id">The loop's number for the client.</param>
+/// <summary>One client's messages that the loop has not taken yet. The lock of <see cref="ClientInbox"/> guards this state.</summary>
+/// <param name="id">The client's connection ID.</param>
 internal sealed class ClientLane(long id)
 {
     public long Id => id;
 
     public Queue<(MonitorInput Input, int Size)> Waiting { get; } = [];
 
-    /// <summary>Set while the client's connection waits for room.</summary>
+    /// <summary>Set while the client's connection waits for space in the inbox.</summary>
     public TaskCompletionSource? Room { get; set; }
 
-    /// <summary>It is among those that wait because all clients together have said too much.</summary>
+    /// <summary>True while the client waits because the limit for all clients together is reached.</summary>
     public bool IsInLine { get; set; }
 }

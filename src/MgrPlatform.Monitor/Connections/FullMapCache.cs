@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Messages.Osd;
 namespace MgrPlatform.Monitor.Connections;
 
 /// <summary>
-/// Every new client asks for the newest full OSD map, which can have megabytes. Clients with the same features share one encoded
-/// message, so the map is neither copied nor converted for each. Only the monitor's loop uses this class.
+/// Caches the encoded message with the newest full OSD map, which every new client requests and which can be several megabytes.
+/// Clients with the same features share one encoding. Only the monitor's loop uses this class.
 /// </summary>
 internal sealed class FullMapCache
 {
@@ -15,7 +15,7 @@ internal sealed class FullMapCache
     private readonly Dictionary<Features, ReadOnlyMemory<byte>> _encoded = [];
     private (uint Oldest, uint Newest) _epochs;
 
-    /// <summary>Returns the front segment, or null for any other message.</summary>
+    /// <summary>Returns the encoded front segment, or null if the message is not just the newest full map.</summary>
     public ReadOnlyMemory<byte>? Encode(Message message, Features features)
     {
         if (message is not MOSDMap { Incrementals.Count: 0, Maps.Count: 1 } maps || !maps.Maps.ContainsKey(maps.Newest))

@@ -7,9 +7,11 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Connections;
 
-/// <summary>The monitor's connection to the active manager, one at a time. Opened and written to by the loop alone.</summary>
-/// <param name="post">Gives the loop an input; waits while it has too many.</param>
-/// <param name="authenticator">With a ticket of our own making; null while there are no keys to make one with.</param>
+/// <summary>The monitor's single connection to the active manager. Only the monitor's loop opens it and sends on it.</summary>
+/// <param name="post">Passes an input to the loop, and waits while its queue is full.</param>
+/// <param name="authenticator">
+/// Creates an authenticator with a ticket that this monitor issues itself; returns null while it lacks the keys for that.
+/// </param>
 internal sealed class ManagerConnection(
     MessengerEndpoint endpoint, Func<MonitorInput, ValueTask> post, Func<IClientAuthenticator?> authenticator) : IPeerHandler
 {
@@ -17,7 +19,7 @@ internal sealed class ManagerConnection(
 
     public void Open(MonitorEffect.ConnectToManager effect)
     {
-        // What it has not sent yet goes to the next one.
+        // Unsent messages are not lost: the core resends them on the new connection.
         _current?.Abort("replaced by a new connection to the active manager");
         _current = endpoint.Connect(
             effect.Addresses,

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Connections;
 
 /// <summary>
-/// Authenticates incoming connections: other monitors by their shared key, all other peers by a login. Without a quorum no login can be
-/// decided, and clients are disconnected without a reply.
+/// Authenticates incoming connections: other monitors by their shared key, and all other peers with cephx. Clients cannot be
+/// authenticated without a quorum, and are then disconnected without a reply.
 /// </summary>
 internal sealed class MonitorAuthenticator(
     Func<KeyServer> keys, PeerKeys peers, IReadOnlyList<ConnectionMode> modes, Func<UTime> now, FillRandom random) : IServerAuthenticator
@@ -37,7 +37,7 @@ internal sealed class MonitorAuthenticator(
 
     public ulong ReserveGlobalId() => _inner?.ReserveGlobalId() ?? 0;
 
-    // A ticket does not say which of the monitors' keys has sealed it.
+    // A ticket does not identify the mon. key that encrypted it, so each accepted key is tried.
     private ServerAuthReply BeginWithMonitor(AuthRequest request)
     {
         ServerAuthReply? reply = null;

@@ -12,8 +12,9 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Connections;
 
 /// <summary>
-/// All connections of a monitor, with its clients and with its fellows: what comes in becomes an input of the loop, what its fellows say
-/// before what its clients say, and whose queue is full is not read from. A client that takes nothing of what it is sent is cut off.
+/// A monitor's connections to clients and to other monitors. Each incoming message becomes an input of the loop, and those from
+/// monitors have priority. A connection is not read while its input queue is full. A client that stops reading its messages is
+/// disconnected.
 /// </summary>
 internal sealed class MonitorConnections(
     ChannelWriter<MonitorInput> inputs, ClientInbox inbox, PeerKeys peers, Func<UTime> now) : IPeerHandler
@@ -30,10 +31,13 @@ internal sealed class MonitorConnections(
     private MessengerEndpoint? _endpoint;
     private long _last;
 
-    /// <summary>Messages wait for room on a connection to another monitor, so <see cref="Flush"/> must be called again soon.</summary>
+    /// <summary>
+    /// True if messages are waiting for space on a connection to another monitor. <see cref="Flush"/> must then be called again
+    /// soon.
+    /// </summary>
     public bool HasUnsent => _lanes.Count > 0;
 
-    /// <summary>Before anything is sent or accepted.</summary>
+    /// <summary>Sets the endpoint. Must be called before any connection is opened or accepted.</summary>
     public void Use(MessengerEndpoint endpoint) => _endpoint = endpoint;
 
     public void Send(MonitorEffect.Send effect)
@@ -63,7 +67,9 @@ internal sealed class MonitorConnections(
         }
     }
 
-    /// <summary>Unlike the other methods that send, this may be called from any thread.</summary>
+    /// <summary>
+    /// Sends to a monitor that is already connected. Unlike the other send methods, this may be called from any thread.
+    /// </summary>
     public void SendIfConnected(string monitor, Message message)
     {
         if (_monitors.TryGetValue(monitor, out var connection) && connection.IsReady)
@@ -73,10 +79,10 @@ internal sealed class MonitorConnections(
         }
     }
 
-    /// <summary>After an election: peons send their requests again.</summary>
+    /// <summary>Discards the unsent forwarded requests and replies after an election. Peons resend their requests then.</summary>
     public void DiscardUnsent() => _lanes.Clear();
 
-    /// <summary>What was sent since the last time goes out.</summary>
+    /// <summary>Sends the messages that were queued since the last call.</summary>
     public void Flush()
     {
         foreach (var (address, lane) in _lanes)
@@ -118,7 +124,7 @@ internal sealed class MonitorConnections(
         }
     }
 
-    /// <summary>Tells the loop, before what clients say. Once it has ended, nobody's news is of interest.</summary>
+    /// <summary>Queues an input that has priority over client messages. The input is discarded if the loop has stopped.</summary>
     public async ValueTask PostAsync(MonitorInput input)
     {
         while (await inputs.WaitToWriteAsync())
@@ -187,7 +193,7 @@ internal sealed class MonitorConnections(
         }
         catch (ObjectDisposedException)
         {
-            // We are about to stop, and need no connections any more.
+            // The monitor is stopping and needs no new connections.
         }
 
         return ValueTask.CompletedTask;
@@ -212,7 +218,8 @@ internal sealed class MonitorConnections(
     private PeerConnection? FindMonitor(string address) => _monitors.GetValueOrDefault(address) ?? Connect(address);
 
     /// <summary>
-    /// Returns a connection that this side owns from now on, reusing one that the peer opened; null if the hint is not an address.
+    /// Connects to a monitor, or takes over a connection that the peer opened, so that this side reconnects it from now on. Returns
+    /// null if the address is not a valid v2 address.
     /// </summary>
     private PeerConnection? Connect(string address)
     {
@@ -234,7 +241,10 @@ internal sealed class MonitorConnections(
         return connection;
     }
 
-    /// <summary>Two sessions with one port, under addresses with and without v1, would replace each other for ever.</summary>
+    /// <summary>
+    /// Registers the connection, and closes any other one to the same v2 port. Two sessions whose addresses differ only in the v1
+    /// part would otherwise replace each other indefinitely.
+    /// </summary>
     private void Keep(string address, PeerConnection connection)
     {
         _monitors[address] = connection;
@@ -246,8 +256,8 @@ internal sealed class MonitorConnections(
     }
 
     /// <summary>
-    /// A starting manager gets all module keys in one message, between its maps. A few stored packages exceed a client's limit, and the
-    /// manager would be disconnected at every attempt.
+    /// Lets a manager exceed the outbox's byte limit. A starting manager gets all module keys in one message, between its maps. A
+    /// few stored packages exceed a client's limit, and the manager would be disconnected at every attempt.
     /// </summary>
     private static bool SendToManagerOverLimit(PeerConnection connection, MonitorEffect.Send effect) =>
         connection.Peer?.Identity?.Name.Type == EntityType.Manager

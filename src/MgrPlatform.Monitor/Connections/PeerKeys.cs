@@ -7,11 +7,11 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Connections;
 
 /// <summary>
-/// How monitors prove to each other that they are monitors: each makes itself a ticket for the monitors' service, sealed with the key that
-/// all of them share. That key has no number of its own in the rotating ones, so tickets carry the highest there is, as Ceph's do.
+/// The keys with which monitors authenticate each other. Each monitor issues itself a ticket for the mon service, encrypted with
+/// the shared mon. key. That key is not a rotating key and has no ID, so the tickets carry the highest possible ID, as in Ceph.
 /// </summary>
-/// <param name="fileKey">From the monitor's keyring file.</param>
-/// <param name="database">The committed keys. After <c>auth rotate mon.</c> they have a newer key than the file.</param>
+/// <param name="fileKey">The mon. key from the monitor's keyring file.</param>
+/// <param name="database">The committed keys. After <c>auth rotate mon.</c> they contain a newer key than the file.</param>
 internal sealed class PeerKeys(CephxKey fileKey, Func<KeyServer>? database = null) : IKeyServer
 {
     public const ulong KeyId = ulong.MaxValue;
@@ -19,8 +19,8 @@ internal sealed class PeerKeys(CephxKey fileKey, Func<KeyServer>? database = nul
     private static readonly EntityName Monitors = new(EntityType.Monitor, "");
 
     /// <summary>
-    /// The keys that a peer may use. The file's key stays valid until the file is replaced, so that a monitor that missed the rotation can
-    /// come back and learn of it.
+    /// The keys that a peer may use. The file's key stays valid until the file is replaced, so that a monitor that missed the
+    /// rotation can rejoin and receive the new key.
     /// </summary>
     public IReadOnlyList<CephxKey> Accepted => Newest is var newest && ReferenceEquals(newest, fileKey) ? [fileKey] : [newest, fileKey];
 
@@ -37,14 +37,16 @@ internal sealed class PeerKeys(CephxKey fileKey, Func<KeyServer>? database = nul
 
     public ulong NewGlobalId() => 0;
 
-    /// <summary>For one attempt to connect to another monitor.</summary>
+    /// <summary>Creates the authenticator for one attempt to connect to another monitor.</summary>
     public CephxServiceAuthenticator Authenticator(UTime now, FillRandom random)
     {
         var ticket = new TicketIssuer(this, now, random).Issue(EntityType.Monitor, Monitors, 0, Credentials);
         return new CephxServiceAuthenticator(0, ticket, random);
     }
 
-    /// <summary>For one attempt to connect to a manager; null while the services have no keys.</summary>
+    /// <summary>
+    /// Creates the authenticator for one attempt to connect to a manager. Returns null until the mgr service has rotating keys.
+    /// </summary>
     public CephxServiceAuthenticator? ManagerAuthenticator(KeyServer keys, UTime now, FillRandom random) =>
         keys.Rotating.ContainsKey(EntityType.Manager)
             ? new CephxServiceAuthenticator(

@@ -3,13 +3,15 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>Files and the journal. The monitor's loop calls it, so nothing here may wait for long, or throw.</summary>
+/// <summary>
+/// Writes the cluster log to files and the journal. The monitor's loop calls it, so it must not block for long or throw.
+/// </summary>
 public interface IClusterLogSink
 {
     void Follow(ConfigSnapshot config);
 
     void Write(LogEntry entry);
 
-    /// <summary>Writes the buffered lines. The next line reopens its file.</summary>
+    /// <summary>Writes the buffered lines and closes the files. The next line reopens its file.</summary>
     void Flush();
 }

@@ -1,16 +1,18 @@
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>How much longer than usual a monitor here must be waited for, by the threads that wait for a processor.</summary>
+/// <summary>
+/// Estimates the factor by which timeouts must grow on an overloaded host, from the number of runnable threads per CPU.
+/// </summary>
 internal sealed class MachineLoad
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // A thread that wakes is still served at once with so many others for each processor.
+    // Up to this many runnable threads per CPU, a thread that wakes up is still scheduled promptly.
     private const double Harmless = 2;
     private const double MaxFactor = 15;
     private const double Fading = 0.8;
 
-    // The machine's, as the threads are: a container may have fewer.
+    // Counts the host's CPUs and not the container's, because /proc/loadavg counts the threads of the whole host.
     private readonly int _processors = Math.Max(1, Read("/proc/stat").Count(static line => line is ['c', 'p', 'u', not ' ', ..]));
     private double _factor = 1;
 
@@ -30,7 +32,7 @@ internal sealed class MachineLoad
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return []; // Hidden from this service, or no descriptor is left.
+            return []; // The file is hidden from this service, or the process is out of file descriptors.
         }
     }
 }

@@ -25,7 +25,7 @@ internal sealed class MgrpPeers
 
     private readonly Dictionary<string, bool> _isOurs = [];
 
-    /// <summary>False when it comes from a monitor of Ceph's own, whose words must not reach the quorum's machine.</summary>
+    /// <summary>Returns false for a message from a ceph-mon, which must not reach the quorum state machine.</summary>
     public bool Accepts(string address, Message message)
     {
         var isKnown = _isOurs.TryGetValue(address, out var wasOurs);
@@ -43,15 +43,19 @@ internal sealed class MgrpPeers
     public bool MaySend(string address, QuorumMessage message) =>
         _isOurs.TryGetValue(address, out var isOurs) ? isOurs : message is ProbeMessage or SyncMessage;
 
-    /// <summary>Whether it says that it has a cluster, or speaks for one.</summary>
+    /// <summary>Whether the message shows that its sender belongs to an existing cluster.</summary>
     public static bool HasCluster(Message message) =>
         message is MMonProbe { Quorum.Count: > 0 } or MMonProbe { PaxosLast: > 0 } or MMonProbe { HasEverJoined: true }
             or MMonProbe { Operation: MonProbeOperation.MissingFeatures };
 
-    /// <summary>Null when it could be either: one that begins, and asks.</summary>
+    /// <summary>
+    /// Returns true for an mgrp monitor and false for a ceph-mon. Returns null for a request from a new monitor with an empty
+    /// store, which could be either.
+    /// </summary>
     private static bool? Judge(MMonProbe probe) =>
         probe.RequiredFeatures == Mark ? true
-        // The rest detects the first mgrp release: always Pacific, a Tentacle-format map, and versions even in a request.
+        // The remaining checks detect the first mgrp release. It always reports Pacific, sends a monmap in Tentacle's format, and
+        // includes its Paxos versions even in a probe request.
         : probe.Release != Release.Pacific ? false
         : probe.MonMap is { } map ? IsOurs(map)
         : probe.PaxosLast > 0 ? true
@@ -61,7 +65,7 @@ internal sealed class MgrpPeers
     private static bool? Judge(Message message) => message switch
     {
         MMonElection { MonMap: { } map } election => election.Release == Release.Pacific && IsOurs(map),
-        MMonPing ping => ping.Scores is null, // Ceph's always have them.
+        MMonPing ping => ping.Scores is null, // ceph-mon always sends connectivity scores.
         _ => null,
     };
 

@@ -22,8 +22,8 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace MgrPlatform.Monitor.Daemon;
 
 /// <summary>
-/// A whole monitor without its driver: messages, time and finished writes in, effects out. Single-threaded and deterministic: the same
-/// inputs on the same store with the same random source give the same effects.
+/// The monitor's logic, without sockets, clocks or disk syncs. Its inputs are messages, time and completed writes, and its outputs
+/// are effects. It is single-threaded and deterministic: the same inputs, store and random source give the same effects.
 /// </summary>
 public sealed class MonitorCore
 {
@@ -59,21 +59,21 @@ public sealed class MonitorCore
         _quorum = new QuorumDriver(_monitor, machine, _proposals, _requests, _subscriptions, _replies);
     }
 
-    /// <summary>For those who look at a monitor from outside: tests, the simulator's checkers.</summary>
+    /// <summary>Exposes the monitor's state, mainly for tests and the simulator's checkers.</summary>
     public MonitorContext Context => _monitor;
 
-    /// <summary>The committed keys, for handshakes; may be asked from any thread.</summary>
+    /// <summary>The committed cephx keys, for handshakes. Any thread may read this.</summary>
     public KeyServer Keys => _monitor.Service<AuthService>().Keys;
 
-    /// <summary>Lets the core cut long steps short. A driver that sets it must carry out <see cref="MonitorEffect.Compute"/>.</summary>
+    /// <summary>Lets the core cut long steps short. A driver that sets this must execute <see cref="MonitorEffect.Compute"/>.</summary>
     public ILoopPressure? Pressure
     {
         get => _monitor.Budget.Pressure;
         set => _monitor.Budget.Pressure = value;
     }
 
-    /// <param name="now">The wall clock.</param>
-    /// <param name="elapsed">A steady clock, never going back.</param>
+    /// <param name="now">The wall-clock time.</param>
+    /// <param name="elapsed">The monotonic clock, which must never go back.</param>
     public void Step(MonitorInput input, UTime now, TimeSpan elapsed, List<MonitorEffect> effects)
     {
         _monitor.Now = now;
@@ -241,7 +241,7 @@ public sealed class MonitorCore
         switch (message)
         {
             case MForward when _monitor.IsInQuorum && !_monitor.Quorum.Contains(RankOf(address)):
-                break; // It slept, and its clients have gone elsewhere. If not, it sends again what they want when it has joined.
+                break; // The sender is not in the quorum, so the request may be stale. It resends its clients' requests after it rejoins.
             case MForward forward:
                 OnForward(address, forward);
                 break;
@@ -292,7 +292,7 @@ public sealed class MonitorCore
     {
         if (_monitor.Elapsed < _nextTick)
         {
-            // It came for a proposal that is due, or for a service that cannot wait.
+            // This tick is early. It was requested for a proposal that is due, or by a service with its own deadline.
             foreach (var service in _monitor.Services.Where(service => _monitor.IsInQuorum && service.WakeAt <= _monitor.Elapsed))
             {
                 service.Tick();

@@ -6,9 +6,10 @@ namespace MgrPlatform.Monitor.Daemon;
 public sealed partial class MonitorDaemon
 {
     /// <summary>
-    /// Asks this monitor itself, as <c>ceph tell mon.a …</c> does, but past the login, which needs a quorum. Null when it ends instead.
+    /// Runs a <c>ceph tell mon.a …</c> command without authentication, which would need a quorum. Returns null if the monitor exits
+    /// first.
     /// </summary>
-    /// <param name="command">As JSON: <c>{"prefix": "mon_status"}</c>.</param>
+    /// <param name="command">The command as JSON, such as <c>{"prefix": "mon_status"}</c>.</param>
     public async Task<MCommandReply?> AskAsync(string command, CancellationToken cancellationToken)
     {
         var reply = new TaskCompletionSource<MCommandReply>(TaskCreationOptions.RunContinuationsAsynchronously);

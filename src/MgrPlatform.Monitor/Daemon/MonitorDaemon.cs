@@ -23,17 +23,17 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Monitor.Daemon;
 
 /// <summary>
-/// A monitor's process: one loop that feeds the core and carries out what it wants. Everything that decides is in the core; here are the
-/// clock, the sockets and the disk.
+/// Drives a <see cref="MonitorCore"/>: one loop passes inputs to the core and executes its effects. The core makes all decisions,
+/// and this class provides the clock, the sockets and the disk.
 /// </summary>
 public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 {
     private const int InputsPerSync = 128;
-    // Timers and finished writes wait for no more than this, whatever clients ask for.
+    // Limits the time spent on inputs in one turn of the loop, so that clients cannot delay timers and syncs for longer.
     private static readonly TimeSpan TurnLimit = TimeSpan.FromMilliseconds(20);
-    // Before a slow sync, so that one commit takes along what has queued up during the previous one.
+    // The limit while syncs are slow. It is longer, so that one commit includes what queued up during the previous sync.
     private static readonly TimeSpan SlowTurnLimit = TimeSpan.FromMilliseconds(100);
-    // For as long it may go on where it was woken, which spares two changes of threads.
+    // The loop may run this long on the thread that woke it, which saves two thread switches.
     private static readonly TimeSpan HoldLimit = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan FlushAgain = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan LazySync = TimeSpan.FromSeconds(1);
@@ -79,7 +79,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         _started = time.GetTimestamp();
         _addresses = identity.Addresses;
         _logger = loggers.CreateLogger<MonitorDaemon>();
-        // The thread that posts to an idle loop runs it, so a write that passes through three monitors waits for no thread wakeups.
+        // The thread that posts an input to an idle loop also runs the loop, so a write that passes through three monitors does not
+        // wait for any thread to wake up.
         _inputs = Channel.CreateBounded<MonitorInput>(
             new BoundedChannelOptions(options.QueueLength) { SingleReader = true, AllowSynchronousContinuations = true });
         _core = new MonitorCore(identity, options.Monitor, options.Quorum, store, RandomNumberGenerator.Fill) { Pressure = this };
@@ -97,27 +98,29 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         _wake = time.CreateTimer(_ => OnWake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Done when the monitor has left; the result says why.</summary>
+    /// <summary>Completes when the monitor has stopped. The result gives the reason.</summary>
     public Task<MonitorEffect.Exit> Completion => CompleteAsync();
 
     public EntityAddressVector Addresses => _addresses;
 
-    /// <summary>As <c>ceph version</c> prints it.</summary>
+    /// <summary>The version, as <c>ceph version</c> prints it.</summary>
     public string CephVersion => _core.Context.Version.Text;
 
     bool ILoopPressure.IsStepOverdue => Elapsed() - _stepBegan > TurnLimit;
 
     bool ILoopPressure.HasMonitorInputs => _inputs.Reader.Count > 0;
 
-    /// <summary>Opens the store, listens and runs.</summary>
-    /// <exception cref="MonitorStoreException">There is no store, or not this monitor's, or no room for more.</exception>
+    /// <summary>Opens the store, starts listening, and starts the loop.</summary>
+    /// <exception cref="MonitorStoreException">
+    /// The store is missing or belongs to another monitor, or its disk is nearly full.
+    /// </exception>
     public static async Task<MonitorDaemon> StartAsync(
         MonitorDaemonOptions options, ITransport transport, TimeProvider time, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         var store = SqliteMonitorStore.Open(options.Directory.Store);
         try
         {
-            // One that dies at its first write would start, cost the others an election, and die again, for as long as it is restarted.
+            // On a full disk the monitor would join, crash at its first write and cause an election, again after every restart.
             if (StoreSpace.Of(options.Directory.Path, store.Size()).AvailablePercent is var percent
                 && percent <= options.Monitor.DataAvailableCritical)
             {
@@ -150,7 +153,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         }
     }
 
-    /// <summary>Leaves the quorum in good order, and ends.</summary>
+    /// <summary>Leaves the quorum cleanly and stops the monitor.</summary>
     public async ValueTask DisposeAsync()
     {
         _inputs.Writer.TryWrite(new MonitorInput.StopRequested());
@@ -212,7 +215,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         {
             Step(new MonitorInput.Started(_options.Hints));
             StepTimers();
-            Sync(); // What the start has written would wait for the first ping.
+            Sync(); // Otherwise the writes of the startup would not be synced until the first input.
             TimeSpan? busySince = null;
             while (_exit is null && await WaitAsync())
             {
@@ -226,11 +229,12 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
                 var taken = 0;
                 while ((taken < InputsPerSync || _syncs.WasSlow) && _exit is null && Elapsed() < end && TryNext(out var input))
                 {
-                    // The core only queues these while more inputs wait, and a heartbeat may be behind thousands of them.
+                    // Forwarded requests do not count: the core only queues them while more inputs wait, and a heartbeat may be
+                    // behind thousands of them.
                     taken += input is MonitorInput.MonitorMessage { Message: MForward } ? 0 : 1;
                     if (input is not MonitorInput.Tick)
                     {
-                        Step(input); // A tick only wakes us: what is due is known here.
+                        Step(input); // A tick only wakes the loop. StepTimers runs whatever is due.
                     }
                 }
 
@@ -244,16 +248,16 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
                 }
                 else if (Elapsed() - busySince > HoldLimit && !Thread.CurrentThread.IsThreadPoolThread)
                 {
-                    await Task.Yield(); // The thread that waits for sockets is not to be kept from them.
+                    await Task.Yield(); // Release the socket thread that woke the loop, so that it can poll again.
                     busySince = null;
                 }
             }
 
-            _store.Sync(); // A map that has ended it says where it is to listen next.
+            _store.Sync(); // If a new monmap caused the exit, the restart needs that map for its address.
         }
         catch (MonitorStoreException error)
         {
-            // Nothing may be promised any more.
+            // The monitor must not acknowledge anything more, because its writes may not be durable.
             Log.StoreFailed(_logger, error);
             _exit = new MonitorEffect.Exit(IsFailure: true, error.Message);
         }
@@ -262,7 +266,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         _inbox.Close();
     }
 
-    /// <summary>The quorum's business goes before the clients'.</summary>
+    /// <summary>Takes the next input. Inputs from other monitors have priority over those from clients.</summary>
     private bool TryNext([NotNullWhen(true)] out MonitorInput? input) => _inputs.Reader.TryRead(out input) || _inbox.TryTake(out input);
 
     private async Task<bool> WaitAsync()
@@ -285,7 +289,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 
         if (next is { } due && due.Ticks < Volatile.Read(ref _wakesAt))
         {
-            // Each commit extends the leases. A timer that fires early is cheaper than resetting it every time.
+            // The timer is changed only to make it fire earlier. Each commit extends the leases, and a timer that fires too early
+            // is cheaper than resetting it every time.
             Volatile.Write(ref _wakesAt, due.Ticks);
             var wait = due - Elapsed();
             _wake.Change(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
@@ -315,7 +320,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             Step(new MonitorInput.Slowed(_load.Measure()));
         }
 
-        // What becomes due meanwhile waits for the next turn, or a long backlog would keep the loop from reading its inputs.
+        // Timers that become due meanwhile wait for the next turn. Otherwise a long backlog would keep the loop from reading
+        // inputs.
         var now = Elapsed();
         while (_exit is null && _timers.Take(now) is { } due)
         {
@@ -437,7 +443,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         }
     }
 
-    // On a thread of its own, because the loop's timers need the thread pool.
+    // Runs on a dedicated thread, because the loop's timers need the thread pool.
     private async Task ComputeAsync(Func<CommandResult> work)
     {
         CommandResult result;

@@ -12,7 +12,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>How a monitor's process is started.</summary>
+/// <summary>The startup options of a <see cref="MonitorDaemon"/>.</summary>
 public sealed record MonitorDaemonOptions
 {
     public required string Name { get; init; }
@@ -27,7 +27,7 @@ public sealed record MonitorDaemonOptions
     /// </summary>
     public IPEndPoint? BindAddress { get; init; }
 
-    /// <summary>Monitors to ask besides those of the map.</summary>
+    /// <summary>Monitors to probe in addition to those in the monmap.</summary>
     public IReadOnlyList<EntityAddressVector> Hints { get; init; } = [];
 
     public MonitorOptions Monitor { get; init; } = new();
@@ -35,8 +35,8 @@ public sealed record MonitorDaemonOptions
     public QuorumOptions Quorum { get; init; } = new() { SyncPrefixes = MonitorServices.SyncPrefixes };
 
     /// <summary>
-    /// By default as many clients as the process has descriptors for. A monitor's answers are small: a client that has so much to read is
-    /// not reading, and comes back to where it was.
+    /// By default, the number of clients is limited only by the open-file limit. A monitor's replies are small, so a client that
+    /// fills its outbox has stopped reading. It is disconnected, and resumes where it left off when it reconnects.
     /// </summary>
     public MessengerOptions Messenger { get; init; } = (MessengerOptions.Default with
     {
@@ -45,25 +45,31 @@ public sealed record MonitorDaemonOptions
         TicksPerLossyCheck = 4,
     }).Within(OpenFiles.Limit);
 
-    /// <summary>What clients may choose from.</summary>
+    /// <summary>The connection modes that clients may use.</summary>
     public IReadOnlyList<ConnectionMode> Modes { get; init; } = [ConnectionMode.Secure, ConnectionMode.Crc];
 
-    /// <summary>Inputs that may wait for the loop, those of clients apart; beyond, connections are not read from.</summary>
+    /// <summary>
+    /// The capacity of the loop's input queue. Clients have a separate queue of the same capacity. Connections are not read while
+    /// their queue is full.
+    /// </summary>
     public int QueueLength { get; init; } = 8192;
 
-    /// <summary>Of the clients' inputs, in bytes: Ceph's <c>mon_client_bytes</c>.</summary>
+    /// <summary>The limit for all queued client messages, in bytes. It corresponds to Ceph's <c>mon_client_bytes</c>.</summary>
     public long ClientBytes { get; init; } = 100 * 1024 * 1024;
 
-    /// <summary>Inputs of one client that may wait.</summary>
+    /// <summary>The maximum number of queued messages per client.</summary>
     public int PerClient { get; init; } = 128;
 
-    /// <summary>It waits longer for other members while this machine is overloaded.</summary>
+    /// <summary>Whether to extend the timeouts for other monitors while this host is overloaded.</summary>
     public bool IsPatient { get; init; }
 
-    /// <summary>Where the cluster log goes besides the store.</summary>
+    /// <summary>Receives the cluster log, in addition to the store.</summary>
     public IClusterLogSink? ClusterLog { get; init; }
 
-    /// <summary>The same for members that share a busy machine: only who is silent for so long counts as gone.</summary>
+    /// <summary>
+    /// Returns a copy in which a monitor counts as down only after <paramref name="grace"/> of silence. It is meant for monitors
+    /// that share a busy host.
+    /// </summary>
     public MonitorDaemonOptions WithGrace(TimeSpan grace) => this with
     {
         Quorum = Quorum with
@@ -72,13 +78,13 @@ public sealed record MonitorDaemonOptions
         },
     };
 
-    /// <summary>Starts the monitor with these options.</summary>
+    /// <summary>Returns a copy with the monitor and quorum options taken from <paramref name="config"/>.</summary>
     public MonitorDaemonOptions With(ConfigSnapshot config) =>
         this with { Monitor = MonitorSettings.Apply(Monitor, config), Quorum = MonitorSettings.Apply(Quorum, config) };
 
     /// <summary>Sets an option at <see cref="ConfigLevel.Startup"/>.</summary>
-    /// <param name="setting">As it is written after <c>-o</c>: <c>name=value</c>.</param>
-    /// <param name="error">Why the setting is refused.</param>
+    /// <param name="setting"><c>name=value</c>, as given after <c>-o</c>.</param>
+    /// <param name="error">The reason if the setting is rejected.</param>
     public bool TryApply(string setting, out MonitorDaemonOptions changed, out string error)
     {
         changed = this;

@@ -6,9 +6,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>Which monitor this is.</summary>
-/// <param name="Name">In the map; the map, not a configuration, says where it listens.</param>
-/// <param name="Metadata">What <c>mon metadata</c> shows: version, host …</param>
+/// <summary>The identity of this monitor.</summary>
+/// <param name="Name">The monitor's name in the monmap. The monmap, not the configuration, determines where it listens.</param>
+/// <param name="Metadata">What <c>mon metadata</c> shows, such as the version and the host name.</param>
 public sealed record MonitorIdentity(Guid Fsid, string Name, EntityAddressVector Addresses, IReadOnlyDictionary<string, string> Metadata)
 {
     internal QuorumIdentity ToQuorum() => new(

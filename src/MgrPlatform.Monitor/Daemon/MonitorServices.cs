@@ -15,12 +15,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>
-/// The services of a monitor, in the order in which they are refreshed and encoded, and the prefixes of the store that are theirs.
-/// </summary>
+/// <summary>Creates a monitor's services, in the order in which they are refreshed and encoded, and lists their store prefixes.</summary>
 public static class MonitorServices
 {
-    /// <summary>What a member that is far behind copies: all that services keep.</summary>
+    /// <summary>The prefixes that a monitor copies in a full store sync. They must cover everything that the services store.</summary>
     public static IReadOnlyList<string> SyncPrefixes { get; } =
     [
         "monmap", "monitor_store", "auth", AuthService.EntitiesPrefix, AuthService.RotatingPrefix, "kv", KvService.ValuesPrefix, "config",

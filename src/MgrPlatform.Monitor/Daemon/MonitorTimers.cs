@@ -3,13 +3,13 @@ using MgrPlatform.Monitor.Events;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>The waits of a core, for its driver: what is due, and when the next one will be.</summary>
+/// <summary>The timers that the core has requested. The driver uses this to find what is due and when to wake up next.</summary>
 internal sealed class MonitorTimers
 {
     private readonly SortedDictionary<QuorumTimer, TimeSpan> _due = [];
     private TimeSpan? _tick;
 
-    /// <summary>Null when nothing is waited for.</summary>
+    /// <summary>The earliest due time, or null if no timer is set.</summary>
     public TimeSpan? Next => _due.Count == 0 ? _tick : _tick is { } tick && tick < _due.Values.Min() ? tick : _due.Values.Min();
 
     public void Set(QuorumTimer timer, TimeSpan due) => _due[timer] = due;
@@ -18,7 +18,7 @@ internal sealed class MonitorTimers
 
     public void TickAt(TimeSpan due) => _tick = due;
 
-    /// <summary>What is due now, once.</summary>
+    /// <summary>Removes one expired timer and returns its input, or returns null if none has expired.</summary>
     public MonitorInput? Take(TimeSpan now)
     {
         foreach (var (timer, due) in _due)

@@ -8,7 +8,7 @@ using WireTransaction = MgrPlatform.Wire.Maps.Quorum.StoreTransaction;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>Brings Ceph's encodings to Consensus, which knows none.</summary>
+/// <summary>Provides Ceph's encodings to the Consensus project, which does not depend on them.</summary>
 internal sealed class QuorumCodec : IQuorumCodec
 {
     public byte[] EncodeNumber(ulong number)
@@ -63,7 +63,8 @@ internal sealed class QuorumCodec : IQuorumCodec
     }
 
     /// <summary>
-    /// The map as the quorum needs it. A name that the map ranks and does not describe is left out of no count: it has no address.
+    /// Converts a monmap for the quorum state machine. A monitor that has a rank but no entry gets an empty address, and still
+    /// counts toward the size of the quorum.
     /// </summary>
     public static QuorumMap ToQuorum(MonMap map) => new(
         map.Epoch,
@@ -76,7 +77,7 @@ internal sealed class QuorumCodec : IQuorumCodec
         PrefersConnected = map.ElectionStrategy == ElectionCommands.Connectivity,
     };
 
-    /// <summary>Null for bytes that are no map.</summary>
+    /// <summary>Decodes the monmap. Returns null if there is no map or it has no encoded form.</summary>
     public static MonMap? ToMonMap(QuorumMap? map)
     {
         if (map is null || map.Encoded.Length == 0)

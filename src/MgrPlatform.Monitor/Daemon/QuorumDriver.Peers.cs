@@ -9,12 +9,12 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>What other monitors say, who may say anything here, and who is missing.</summary>
+/// <summary>Receives messages from other monitors, filters out foreign senders, and logs missing peers.</summary>
 internal sealed partial class QuorumDriver
 {
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
 
-    // Longer than any election, and than a monitor takes to start.
+    // Longer than an election or a monitor's startup takes.
     private static readonly TimeSpan MissingPeerWarningDelay = TimeSpan.FromSeconds(30);
 
     private readonly MgrpPeers _mgrpPeers = new();
@@ -27,7 +27,7 @@ internal sealed partial class QuorumDriver
 
     public void OnMessage(string address, Message message)
     {
-        // One of another cluster is the machine's to drop and count, whatever it is.
+        // A probe from another cluster goes to the state machine even if it is from a ceph-mon. The machine drops and counts it.
         if (!_mgrpPeers.Accepts(address, message) && (message is not MMonProbe other || other.Fsid == _monitor.Fsid))
         {
             OnCephsOwn(address, message);
@@ -58,7 +58,9 @@ internal sealed partial class QuorumDriver
         }
     }
 
-    /// <summary>Every tick without a quorum: seldom, and with all that somebody needs who was woken for it.</summary>
+    /// <summary>
+    /// Called on every tick without a quorum. Logs a rate-limited warning that names the missing monitors and the remedy.
+    /// </summary>
     public void LogMissingPeers(TimeSpan outside)
     {
         if (outside < MissingPeerWarningDelay || _monitor.Elapsed < _nextMissing || _machine.Rank < 0
@@ -80,8 +82,9 @@ internal sealed partial class QuorumDriver
     }
 
     /// <summary>
-    /// Never replies to a ceph-mon, because it would abort. If this monitor is still empty, it was pointed at the wrong cluster and exits
-    /// before it can do harm. A monitor that has a cluster must not be stopped by an incoming connection.
+    /// Handles a message from a ceph-mon. It gets no reply, because that would make it abort. If this monitor's store is still
+    /// empty, it was pointed at the wrong cluster and exits before it can do harm. Otherwise it only logs a warning, because an
+    /// incoming connection must not be able to stop a working monitor.
     /// </summary>
     private void OnCephsOwn(string address, Message message)
     {
@@ -104,7 +107,8 @@ internal sealed partial class QuorumDriver
     }
 
     /// <summary>
-    /// Detects two histories under one fsid, which a sync would mix. Stores with the same first commit share its timestamp.
+    /// Detects a separate cluster with the same fsid, whose history a store sync would mix with this one's. Monitors that share a
+    /// history have the same creation time in their monmaps.
     /// </summary>
     private bool IsOfAnotherOrigin(Message message)
     {
@@ -127,12 +131,17 @@ internal sealed partial class QuorumDriver
         }
     }
 
-    /// <summary>A hint may name another member by one of its two addresses.</summary>
+    /// <summary>
+    /// Returns the address as the monmap writes it. A configured hint may name a monitor by only one of its two addresses.
+    /// </summary>
     private string AsInMap(string address) => _machine.Map.RankOf(address) >= 0 ? address : _machine.Map.Members
         .FirstOrDefault(member => member.Name != _monitor.Name && MonitorAddresses.AreOfOnePort(member.Address, address))
         ?.Address ?? address;
 
-    /// <summary>A monitor of another cluster with our key goes on asking for ever: said now and then.</summary>
+    /// <summary>
+    /// Logs a rate-limited warning if the last message was dropped as foreign. A monitor of another cluster that has the same mon.
+    /// key keeps probing indefinitely.
+    /// </summary>
     private void NoteStranger(string address)
     {
         var strange = _machine.Dropped(DropReason.WrongCluster);

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>Drives the quorum's machine within a step of the core, and keeps the services' view of it.</summary>
+/// <summary>Runs the quorum state machine within a step of the core, and keeps the services' view of the quorum up to date.</summary>
 internal sealed partial class QuorumDriver
 {
     private readonly MonitorContext _monitor;
@@ -48,7 +48,7 @@ internal sealed partial class QuorumDriver
     /// <summary>The rank of the monitor at this address; -1 if the map has none.</summary>
     public int RankOf(string address) => _machine.Map.RankOf(address);
 
-    /// <summary>Asks the machine what may be done at this moment.</summary>
+    /// <summary>Copies the state machine's current readability, rank and role into the monitor's context.</summary>
     public void Look()
     {
         _monitor.IsReadable = _machine.IsReadable(_machine.LastCommitted, _monitor.Elapsed);
@@ -64,7 +64,10 @@ internal sealed partial class QuorumDriver
         };
     }
 
-    /// <summary>Gives an input to the machine, and carries out what comes of it, with all that follows.</summary>
+    /// <summary>
+    /// Passes an input to the state machine and executes the effects, including those of any inputs that this causes. A nested call
+    /// only queues its input.
+    /// </summary>
     public void Step(QuorumInput input)
     {
         _inputs.Enqueue(input);
@@ -98,7 +101,7 @@ internal sealed partial class QuorumDriver
         }
     }
 
-    /// <summary>Proposes what is due.</summary>
+    /// <summary>Starts a requested step-down or forced sync, and proposes the pending changes if they are due.</summary>
     public void Propose()
     {
         if (_monitor.IsWithdrawn && _machine.IsInQuorum)
@@ -127,7 +130,7 @@ internal sealed partial class QuorumDriver
             switch (effect)
             {
                 case QuorumEffect.Send send when !MaySend(send):
-                    break; // Treated as lost: an mgrp monitor is asked again.
+                    break; // Treated as a lost message. It is sent again if the peer turns out to be an mgrp monitor.
                 case QuorumEffect.Send send:
                     _monitor.Effects.Add(
                         new MonitorEffect.SendToMonitor(AsInMap(send.Address), WireMapping.ToWire(send.Message, _monitor.Addresses)));
@@ -160,7 +163,7 @@ internal sealed partial class QuorumDriver
                     isReady = true;
                     break;
                 case QuorumEffect.MapAdopted:
-                    break; // Seen below, as every change of the machine's map.
+                    break; // FollowMap, below, handles every change of the machine's map.
                 case QuorumEffect.DropConnections:
                     _monitor.Effects.Add(new MonitorEffect.DropMonitors());
                     break;
@@ -181,8 +184,8 @@ internal sealed partial class QuorumDriver
     }
 
     /// <summary>
-    /// Of all that is committed in this step: what services see of each other must not be of different versions. Most commits concern one
-    /// or two services, and asking all of them would cost more than the commit.
+    /// Returns the prefixes of all commits in this step, so that the changed services are refreshed together and never see each
+    /// other at different versions. Most commits affect one or two services, and refreshing all would cost more than the commit.
     /// </summary>
     private static HashSet<string> ChangedPrefixes(List<QuorumEffect> effects) => effects.OfType<QuorumEffect.Committed>()
         .SelectMany(static committed => committed.Value.Operations).Select(static operation => operation.Prefix)
@@ -227,14 +230,14 @@ internal sealed partial class QuorumDriver
             _monitor.QuorumSince = _monitor.Elapsed;
             _monitor.Activity.Counters["num_elections"]++;
             _monitor.Activity.Counters[_monitor.IsLeader ? "election_win" : "election_lose"]++;
-            _nextMissing = TimeSpan.Zero; // The next time is another night.
+            _nextMissing = TimeSpan.Zero; // The next loss of quorum is a new incident, so do not rate-limit its first warning.
             _requests.TakeForwardedAgain();
         }
     }
 
     private void OnReadiness()
     {
-        // A cluster's first leader has nothing to read before it writes.
+        // The first leader of a new cluster is writeable before it is readable, because nothing is committed yet.
         if (!_wasReadable && (_monitor.IsReadable || _machine.IsWriteable(_monitor.Elapsed)))
         {
             _wasReadable = true;
@@ -301,8 +304,11 @@ internal sealed partial class QuorumDriver
         _subscriptions.OweAll();
     }
 
-    /// <summary>The store is newer than the services: all of them read first, and then look at each other.</summary>
-    /// <param name="prefixes">Where something has changed; null for everywhere.</param>
+    /// <summary>
+    /// Updates the services from the store. All of them load their state before any post-refresh hook runs, because the hooks read
+    /// other services.
+    /// </summary>
+    /// <param name="prefixes">The store prefixes that changed; null to reload everything.</param>
     private void Refresh(HashSet<string>? prefixes)
     {
         if (prefixes is null)

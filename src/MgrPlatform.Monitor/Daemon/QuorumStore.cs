@@ -3,7 +3,7 @@ using MgrPlatform.Monitor.Store;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>The store as Consensus reads it.</summary>
+/// <summary>Adapts the monitor's store to the read-only interface of the Consensus project.</summary>
 internal sealed class QuorumStore(IMonitorStore store) : IQuorumStore
 {
     public byte[]? Get(string prefix, string key) => store.Get(prefix, key);

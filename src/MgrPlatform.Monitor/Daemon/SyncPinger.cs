@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Monitor.Daemon;
 
 /// <summary>
-/// Pings the other monitors while the loop waits for the disk. The sync stays on the loop's thread, because handing it over would add two
-/// thread switches to every commit. The pings have a thread of their own, because the loop may be blocking the pool's only one.
+/// Pings the other monitors while the loop waits for the disk. The sync stays on the loop's thread, because handing it over would
+/// add two thread switches to every commit. The pings have a dedicated thread, because the loop may be blocking the only pool
+/// thread.
 /// </summary>
 internal sealed partial class SyncPinger : IDisposable
 {

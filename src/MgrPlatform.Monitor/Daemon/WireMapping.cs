@@ -11,11 +11,11 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>What monitors tell each other, between Consensus's words and Ceph's messages.</summary>
+/// <summary>Converts between the Consensus project's message types and Ceph's monitor-to-monitor messages.</summary>
 internal static class WireMapping
 {
-    /// <summary>Null for a message that is not the quorum's.</summary>
-    /// <exception cref="WireFormatException">A map or table in it breaks the format.</exception>
+    /// <summary>Returns null if the message is not part of the quorum protocols.</summary>
+    /// <exception cref="WireFormatException">A map or table in the message is malformed.</exception>
     public static QuorumMessage? FromWire(Message message) => message switch
     {
         MMonProbe probe => new ProbeMessage
@@ -71,7 +71,7 @@ internal static class WireMapping
         _ => null,
     };
 
-    /// <param name="us">Our own addresses, for a request to join.</param>
+    /// <param name="us">This monitor's addresses, which a join request carries.</param>
     public static Message ToWire(QuorumMessage message, EntityAddressVector us) => message switch
     {
         ProbeMessage probe => new MMonProbe
@@ -112,7 +112,8 @@ internal static class WireMapping
             Pn = paxos.Pn,
             UncommittedPn = paxos.UncommittedPn,
             Lease = UTime.From(paxos.Lease),
-            LatestVersion = (ulong)paxos.LeaseLength.TotalMilliseconds, // No release uses this field otherwise.
+            // Carries the lease length. No release uses this field for anything else.
+            LatestVersion = (ulong)paxos.LeaseLength.TotalMilliseconds,
             Sent = UTime.From(paxos.Sent),
             Values = new ReadOnlyDictionary<ulong, byte[]>(new SortedDictionary<ulong, byte[]>(paxos.Values.ToDictionary())),
         },
@@ -128,7 +129,9 @@ internal static class WireMapping
 
     private static QuorumMap? Map(MonMap? map) => map is null ? null : QuorumCodec.ToQuorum(map);
 
-    /// <summary>Of Ceph's scores only this is used: one report, of the members that are down.</summary>
+    /// <summary>
+    /// Encodes the unreachable monitors as Ceph's connectivity scores. Only one report is used, which lists them as down.
+    /// </summary>
     private static ConnectionTracker Scores(ElectionMessage election)
     {
         var down = election.Silent.ToDictionary(static rank => rank, static _ => false);

@@ -14,17 +14,18 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// Reads commands, finds who does them, and lets nobody do what he may not. The same judgement is made here and again at the leader.
+/// Parses commands, finds their handlers, and checks the caller's caps. A forwarded command is checked twice: by the monitor that
+/// receives it, and again by the leader.
 /// </summary>
 internal sealed class CommandDispatcher(MonitorContext monitor)
 {
-    // Long enough to show what was done, but limited because every monitor stores the log and keeps it in memory.
+    // The audit log truncates commands to this length, because every monitor stores the log and keeps it in memory.
     private const int AuditedLength = 4096;
 
     private readonly Dictionary<string, (MonitorCommand Command, PaxosService? Service)> _table = new(StringComparer.Ordinal);
     private readonly Dictionary<string, MonitorCommand> _tell = new(StringComparer.Ordinal);
 
-    /// <summary>Collects the commands of all services; they exist by then.</summary>
+    /// <summary>Builds the command tables. Must be called after all services have been created.</summary>
     public void Load()
     {
         foreach (var command in MonitorCommands.Of(monitor))
@@ -93,7 +94,8 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         }
         catch (OverflowException error)
         {
-            // A number that nothing here can hold is its client's mistake, and must not end one monitor after the other.
+            // An out-of-range number is the client's error. If it crashed the leader, the client's retries would crash every
+            // monitor.
             return CommandOutcome.Reply(CommandResult.Failure(Errno.Invalid, error.Message));
         }
     }
@@ -117,7 +119,9 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         }
     }
 
-    /// <summary>A command for this monitor by name (<c>ceph tell mon.a</c>): answered at once, quorum or not.</summary>
+    /// <summary>
+    /// Runs a command that is addressed to this monitor (<c>ceph tell mon.a</c>). It replies at once, even without a quorum.
+    /// </summary>
     public MCommandReply Tell(MonitorSession session, MCommand message)
     {
         var result = TellResult(session, message);
@@ -127,7 +131,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
     public void AuditFinished(MonitorOperation operation, MMonCommand message, CommandVerdict.Write write) =>
         Audit(operation, write.Command.Declaration, $"cmd='{Text(message)}': finished");
 
-    /// <summary>Audits a command that the manager runs, because the original caller is known here.</summary>
+    /// <summary>Audits a command that is forwarded to the manager. Only this monitor knows the original caller.</summary>
     public void AuditHandedOn(MonitorOperation operation, MMonCommand message, CommandVerdict.HandOn verdict)
     {
         if (verdict.Command.Permission.AsSpan().ContainsAny('w', 'x'))
@@ -155,7 +159,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
                 return Describe(call, isTell: true);
             }
 
-            // Ceph asks for everything at the monitors before it lets somebody speak to one of them.
+            // Like Ceph, require full mon caps (rwx) for 'tell' commands.
             if (!session.Caps.Allow(new CapRequest(
                 session.Name, "mon", call.Arguments.Prefix, CapPermissions.All, session.Socket.EndPoint?.Address)))
             {
@@ -172,7 +176,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
                 Errno.NotSupported,
                 "the mgrp monitor does not support --daemon-output-file; use -o FILE to save the output on the client");
 
-            // Not what probes ask at the admin socket, every few seconds.
+            // Read-only commands on the admin socket are not audited, because liveness probes send them every few seconds.
             var changes = command.Declaration.Permission != "r";
             if (changes || session.Connection != 0)
             {
@@ -255,7 +259,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         .Select(CommandDeclaration.From)
         .FirstOrDefault(command => command.Prefix == prefix);
 
-    // The managers' first: of commands that fit a mistyped one equally well, the tool shows the first ten.
+    // The manager's commands come first, because the ceph CLI suggests only the first ten equally good matches for a typo.
     private CommandResult Describe(CommandCall call, bool isTell) => call.Json(json => CommandDescriptions.WriteVerbatim(
         json,
         isTell
@@ -283,7 +287,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         }
     }
 
-    // An option's value may be a password.
+    // The arguments of a secret command are hidden, because an option's value may be a password.
     private static string TellArguments(CommandDeclaration command, CommandArguments arguments)
     {
         if (command.Traits.HasFlag(CommandTraits.Secret))

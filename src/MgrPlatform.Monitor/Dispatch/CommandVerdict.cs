@@ -5,26 +5,26 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
-/// <summary>What is to be done with a command that has come.</summary>
+/// <summary>How an incoming command must be handled.</summary>
 internal abstract record CommandVerdict
 {
     private CommandVerdict()
     {
     }
 
-    /// <summary>It is refused, or was answered without any service.</summary>
+    /// <summary>Reply at once: the command was rejected, or its result does not depend on committed state.</summary>
     public sealed record Reply(CommandResult Result) : CommandVerdict;
 
-    /// <summary>Run it here, when the state may be shown.</summary>
+    /// <summary>Run the command on this monitor once its state is readable.</summary>
     public sealed record Read(MonitorCommand Command, CommandCall Call) : CommandVerdict;
 
-    /// <summary>Run it at the leader.</summary>
+    /// <summary>Run the command on the leader.</summary>
     public sealed record Write(MonitorCommand Command, CommandCall Call, PaxosService Service) : CommandVerdict
     {
-        /// <summary>A command that every OSD sends at each start, and that rarely changes anything.</summary>
+        /// <summary>True for a command that every OSD sends at each start, and that rarely changes anything.</summary>
         public bool IsOsdStartup => Command.RedundancyCheck is not null && Call.Session.Type == EntityType.Osd;
     }
 
-    /// <summary>Hand it on to the active manager, which takes our word that the client may.</summary>
+    /// <summary>Forward the command to the active manager, which relies on this monitor's check of the client's caps.</summary>
     public sealed record HandOn(CommandDeclaration Command) : CommandVerdict;
 }

@@ -51,12 +51,12 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         SendNext();
     }
 
-    /// <returns>The operation, if this monitor must still send it OSD maps.</returns>
+    /// <returns>The operation if this monitor must still send OSD maps to its client; otherwise null.</returns>
     public MonitorOperation? OnRoute(MRoute route)
     {
         if (!_inFlight.Remove(route.ForwardId, out var kept))
         {
-            return null; // It was answered before the election.
+            return null; // The request already has its reply, or an election took it back to be sent again.
         }
 
         if (kept.Counts)
@@ -91,7 +91,9 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         return null;
     }
 
-    /// <summary>Takes the unanswered requests of clients that are still connected, to dispatch them again.</summary>
+    /// <summary>
+    /// Removes all pending requests. Returns those whose clients are still connected, so that they can be dispatched again.
+    /// </summary>
     public IReadOnlyList<MonitorOperation> TakeAll()
     {
         var all = _inFlight.Values.Concat(_line).Select(static kept => kept.Operation).ToList();
@@ -136,7 +138,10 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
 
     private sealed record Kept(MonitorOperation Operation, EnclosedMessage Request)
     {
-        /// <summary>False for what the leader may answer much later, or never: an OSD's report that another is silent.</summary>
+        /// <summary>
+        /// Whether the request counts against the limits. An OSD failure report does not, because the leader may reply to it much
+        /// later or never.
+        /// </summary>
         public bool Counts => Operation.Message is not MOSDFailure;
     }
 }

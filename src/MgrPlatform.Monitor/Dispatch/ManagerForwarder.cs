@@ -11,18 +11,18 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// Commands that our clients sent to us and the active manager answers. Each is kept until its answer has come: when the connection breaks,
-/// or another manager becomes active, all of them are sent again, and while no manager is active they wait, as those of Ceph's monitors do.
+/// Forwards manager commands from this monitor's clients to the active manager. Each command is kept until its reply arrives. All
+/// are resent if the connection breaks or the manager fails over. As with ceph-mon, they wait while no manager is active.
 /// </summary>
 internal sealed class ManagerForwarder(MonitorContext monitor)
 {
-    // Ceph's monitors hand on no more bytes at once: 30% of what they read from clients (mon_mgr_proxy_client_bytes_ratio).
+    // The same limit as ceph-mon's default: 30% (mon_mgr_proxy_client_bytes_ratio) of mon_client_bytes.
     private const long MaxBytesInFlight = 30 * 1024 * 1024;
 
-    // Half of what a connection holds before it loses messages.
+    // Half of the number of messages that a connection can queue.
     private const int MaxInFlight = 2048;
 
-    // One client's, which would else take the others' places.
+    // The limit per client, so that one client cannot use all slots.
     private const int SessionLimit = 1000;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -36,7 +36,9 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
     private TimeSpan _retryAt;
     private bool _isMissed;
 
-    /// <summary>When <see cref="Look"/> has something to do though nothing else happens.</summary>
+    /// <summary>
+    /// The time of the next connection attempt, when <see cref="Look"/> must run even without an input; null if none is needed.
+    /// </summary>
     public TimeSpan? WakeAt => _inFlight.Count > 0 && !IsConnected && Manager.Msgr2 is not null ? _retryAt : null;
 
     private EntityAddressVector Manager =>
@@ -64,7 +66,9 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         }
     }
 
-    /// <summary>After every input: goes to the manager that is active now, if anything is wanted of it.</summary>
+    /// <summary>
+    /// Runs after every input. If commands are pending and the active manager is not connected, connects and resends them.
+    /// </summary>
     public void Look()
     {
         if (_inFlight.Count == 0 || IsConnected || Manager is not { Msgr2: not null } manager)
@@ -74,7 +78,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
 
         if (_target.Equals(manager) && monitor.Elapsed < _retryAt)
         {
-            return; // It was tried a moment ago.
+            return; // Wait for the retry interval.
         }
 
         (_target, _isConnected, _retryAt) = (manager, true, monitor.Elapsed + RetryInterval);
@@ -104,13 +108,13 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         _isConnected = false;
         if (_inFlight.Count > 0 && !_isMissed)
         {
-            _isMissed = true; // Once, not every second.
+            _isMissed = true; // Log once per outage, not at every retry.
             monitor.Effects.Add(new MonitorEffect.Report(
                 LogLevel.Warning, $"commands are queued because the active manager is unreachable at {_target}: {reason}"));
         }
     }
 
-    /// <summary>Nobody waits for its answers any more.</summary>
+    /// <summary>Discards the pending commands of a session that has closed.</summary>
     public void Drop(MonitorSession session)
     {
         if (session.HandedOn == 0)
@@ -145,7 +149,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
             return;
         }
 
-        // Without an fsid: to ceph-mgr that is a command for the cluster, not one for this manager by name.
+        // An empty fsid makes ceph-mgr treat this as a cluster command, and not as a 'tell' to that manager.
         var command = new MMgrCommand(Guid.Empty, term is null ? kept.Command.Command : [text]) { Data = kept.Command.Data };
         monitor.Effects.Add(new MonitorEffect.SendToManager(command, id));
     }

@@ -5,13 +5,13 @@ using MgrPlatform.Monitor.Store;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// Proposes pending states to the quorum: all services that have changes go into one transaction, and waiters are notified of the outcome.
-/// While one is in flight, its services take no changes; the requests that come meanwhile go into the next one together. A
-/// <see cref="PaxosService.IsPaced"/> service joins a proposal only when it is due itself.
+/// Proposes the services' pending changes to the quorum as one transaction, and notifies the waiting requests of the outcome. A
+/// service accepts no changes while its proposal is in flight, so the requests that arrive meanwhile are batched into the next one.
+/// A <see cref="PaxosService.IsPaced"/> service normally joins a proposal only when its own deadline has passed.
 /// </summary>
 internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
 {
-    // What is far larger keeps the members from telling each other that they live, and after the election it would be as large again.
+    // A much larger proposal would delay heartbeats enough to cause an election, and would be just as large when it is retried.
     private const long MaxValueSize = 1024 * 1024;
 
     private readonly SortedDictionary<long, Flight> _flights = [];
@@ -22,18 +22,24 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
     private long _gathered;
     private long _gatheredPaced;
 
-    /// <summary>When the next proposal is due; null when nothing is pending. Answers alone gather while another is on its way.</summary>
+    /// <summary>
+    /// When the next proposal is due; null if none is. Replies that have no state change are due at once if no proposal is in
+    /// flight, and are batched otherwise.
+    /// </summary>
     public TimeSpan? Due => _withoutChange.Count > 0 && _flights.Count == 0 ? TimeSpan.Zero
         : monitor.PaxosServices.Select(static service => service.ProposeAt).Min() is not { } due ? null
         : HasRoom ? due
         : TimeSpan.Zero;
 
-    /// <summary>False when what has gathered is enough for one proposal: what else there is waits for the next.</summary>
+    /// <summary>False once the pending changes fill a proposal. Further requests must wait for the next one.</summary>
     public bool HasRoom => _gathered < MaxValueSize;
 
-    /// <summary>Calls <paramref name="finished"/> once, when what is pending at a service is committed (true) or not (false).</summary>
-    /// <param name="size">Of the request, in bytes: about what it adds to the proposal.</param>
-    /// <param name="reply">What is then answered, and is committed with it; null for a request that may be done twice.</param>
+    /// <summary>
+    /// Calls <paramref name="finished"/> exactly once: with true when the service's pending changes are committed, or with false if
+    /// this monitor cannot confirm that. After false, another leader may still commit them.
+    /// </summary>
+    /// <param name="size">The request's size in bytes, as an estimate of what it adds to the proposal.</param>
+    /// <param name="reply">The reply to commit together with the changes; null for a request that is safe to run twice.</param>
     public void WaitFor(PaxosService service, int size, RecordedReply? reply, Action<bool> finished)
     {
         if (!_gathering.TryGetValue(service, out var waiters))
@@ -50,7 +56,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
         }
     }
 
-    /// <summary>As <see cref="WaitFor"/>, for a request that changed nothing: only its answer is committed.</summary>
+    /// <summary>Like <see cref="WaitFor"/>, for a request that changed nothing: only its reply is committed.</summary>
     public void Record(RecordedReply reply, Action<bool> finished)
     {
         _gathered += reply.Size;
@@ -58,13 +64,13 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
         _awaited.Add(reply.Request);
     }
 
-    /// <summary>Whether a copy of this request has been done here, and is not committed yet.</summary>
+    /// <summary>Whether this leader has already run this request and is waiting for its commit.</summary>
     public bool IsAwaited(RequestIdentity request) => _awaited.Contains(request);
 
-    /// <summary>We lead, and know all that was committed.</summary>
+    /// <summary>Called when this monitor has become the leader and has recovered all committed values.</summary>
     public void BeginLeading() => replies.BeginLeading();
 
-    /// <summary>The next proposal, if one is due.</summary>
+    /// <summary>Builds and returns the next proposal, or null if none is due.</summary>
     public (long Ticket, MonitorTransaction Value)? Take()
     {
         if (!monitor.IsWriteable || Due is not { } due || due > monitor.Elapsed)
@@ -111,7 +117,10 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
         Finish(flight.Waiters, outcome == ProposalOutcome.Committed);
     }
 
-    /// <summary>We lead no more: what had gathered is thrown away. What is on its way is answered by the quorum.</summary>
+    /// <summary>
+    /// Called when this monitor's role changes. Discards the changes that were not proposed yet, and fails their waiters. The
+    /// quorum state machine still reports the outcome of each proposal that is in flight.
+    /// </summary>
     public void EndLeading()
     {
         foreach (var service in monitor.PaxosServices)
@@ -127,7 +136,8 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
         Finish(waiters, isCommitted: false);
     }
 
-    // Services that are not due yet are taken along. A paced one is only if its requests are the main reason that there is no room.
+    // A service with pending changes joins the proposal even if it is not due yet. A paced service joins early only if the proposal
+    // is full and paced requests account for at least half of the size limit.
     private bool JoinsNextProposal(PaxosService service) => service.ProposeAt is { } due
         && (!service.IsPaced || due <= monitor.Elapsed || (!HasRoom && _gatheredPaced >= MaxValueSize / 2));
 

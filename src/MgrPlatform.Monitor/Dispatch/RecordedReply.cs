@@ -4,16 +4,16 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
-/// <summary>A request to change something, and what its client is told, as often as it asks.</summary>
+/// <summary>A write request and its result. Every retry of the request receives this result.</summary>
 internal sealed record RecordedReply(RequestIdentity Request, CommandResult Result) : IWireType<RecordedReply>
 {
-    // No command that changes something says as much; one that did would be answered with its code, and without the rest.
+    // No write command returns this much. A longer status or output is stored as empty, but the result code is kept.
     private const int StatusLimit = 4096;
     private const int OutputLimit = 16384;
 
     public static int MinimumSize => RequestIdentity.MinimumSize + (3 * sizeof(int));
 
-    /// <summary>About what it takes in memory and in the store.</summary>
+    /// <summary>The approximate size in memory and in the store, in bytes.</summary>
     public int Size => MinimumSize + Encoding.UTF8.GetByteCount(Request.Name.Id) + Result.Status.Length + Result.Output.Length;
 
     public static RecordedReply Decode(ref WireReader reader)

@@ -8,20 +8,25 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// The replies to recent requests. A request that changes something comes twice when its monitor, its leader or its connection dies before
-/// the reply; applied twice it would undo what others have written since. So its reply is committed with what it changes, in the same
-/// transaction: any later leader knows that it is done, and what to reply. Kept for <see cref="MonitorOptions.ReplyLifetime"/>, within the
-/// bounds of <see cref="MonitorOptions.RepliesKept"/> and <see cref="MonitorOptions.ReplyBytesKept"/>; a later retry is treated as a new
-/// request.
+/// The replies to recent write requests, which keep a retried request from being applied twice.
+/// <para>
+/// A client resends a request if its monitor, the leader or its connection fails before the reply. Applying it again could
+/// overwrite later changes by other clients. The reply is therefore committed in the same transaction as the change, so any later
+/// leader knows that the request is done and what to reply.
+/// </para>
+/// <para>
+/// Replies are kept for <see cref="MonitorOptions.ReplyLifetime"/>, within the limits of <see cref="MonitorOptions.RepliesKept"/>
+/// and <see cref="MonitorOptions.ReplyBytesKept"/>. A later retry is treated as a new request.
+/// </para>
 /// </summary>
 internal sealed class ReplyCache(MonitorContext monitor)
 {
-    /// <summary>Where the rows lie in the store, under their numbers.</summary>
+    /// <summary>The store prefix of the rows. Each row's key is its sequence number.</summary>
     public const string Prefix = "answers";
 
     private const int MinTrimCount = 64;
 
-    // After an idle hour there may be 50,000 to erase, and a commit is not to wait for that.
+    // After an idle hour, 50,000 rows can expire at once. Erasing them all in one commit would delay it.
     private const int MaxTrimCount = 1000;
 
     private readonly Dictionary<RequestIdentity, CommandResult> _replies = [];
@@ -31,10 +36,10 @@ internal sealed class ReplyCache(MonitorContext monitor)
     private ulong _lastProposed;
     private long _size;
 
-    /// <summary>How many requests are known.</summary>
+    /// <summary>The number of cached replies.</summary>
     public int Count => _replies.Count;
 
-    /// <summary>The store has been replaced, or we begin.</summary>
+    /// <summary>Reloads the cache from the store, at startup or after a store sync.</summary>
     public void Load()
     {
         _replies.Clear();
@@ -44,7 +49,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
         Follow();
     }
 
-    /// <summary>Reads what was committed since.</summary>
+    /// <summary>Reads the rows that were committed since the last call, and forgets those that were trimmed.</summary>
     public void Follow()
     {
         var before = _last;
@@ -55,7 +60,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
 
         if (_last == before)
         {
-            // We begin, or were away so long that the next ones are erased.
+            // The next row is missing: this is the first load, or this monitor fell so far behind that the row was trimmed.
             foreach (var (key, value) in monitor.Store.Read(Prefix, Key(_last + 1)))
             {
                 Take(key, value);
@@ -73,13 +78,15 @@ internal sealed class ReplyCache(MonitorContext monitor)
         }
     }
 
-    /// <summary>What was answered to it, if it was.</summary>
+    /// <summary>Returns the committed reply to the request, or null if there is none.</summary>
     public CommandResult? Find(RequestIdentity request) => _replies.GetValueOrDefault(request);
 
-    /// <summary>We lead, and know all that was committed.</summary>
+    /// <summary>Called when this monitor has become the leader and has recovered all committed values.</summary>
     public void BeginLeading() => _lastProposed = _last;
 
-    /// <summary>Adds the answers to what changes with them, and drops what is too old or too much.</summary>
+    /// <summary>
+    /// Adds the replies to the transaction that holds their changes, and trims rows that are too old or over the limits.
+    /// </summary>
     public void Encode(MonitorTransaction transaction, IReadOnlyList<RecordedReply> replies)
     {
         if (replies.Count == 0)
@@ -139,6 +146,8 @@ internal sealed class ReplyCache(MonitorContext monitor)
 
     private static string Key(ulong number) => number.ToString("D20", CultureInfo.InvariantCulture);
 
-    /// <param name="Since">When we learned of it, on our own steady clock: no set clock makes it older.</param>
+    /// <param name="Since">
+    /// When this monitor read the row. It uses the monotonic clock, so setting the system time cannot expire a row.
+    /// </param>
     private sealed record Kept(ulong Number, TimeSpan Since, RequestIdentity[] Requests, int Size);
 }

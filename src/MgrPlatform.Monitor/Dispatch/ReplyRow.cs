@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
-/// <summary>What one commit answers, as it is stored with it.</summary>
-/// <param name="First">The first row that is still kept: what is older was erased by this commit or an earlier one.</param>
+/// <summary>The replies of one commit. They are stored in the same transaction as its changes.</summary>
+/// <param name="First">The number of the oldest row that is still stored. This commit or an earlier one erased all older rows.</param>
 internal sealed record ReplyRow(ulong First, IReadOnlyList<RecordedReply> Replies) : IWireType<ReplyRow>
 {
     private const byte Version = 1;

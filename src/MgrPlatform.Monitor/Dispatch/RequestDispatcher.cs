@@ -24,13 +24,14 @@ internal sealed class RequestDispatcher(
 
     public int Waiting => _waiting.Count;
 
-    /// <summary>Requests wait only because an earlier step had no time for them.</summary>
+    /// <summary>True if some requests are waiting only because an earlier step ran out of time.</summary>
     public bool HasBacklog => _waiting.HasReady;
 
-    /// <summary>A request has arrived. It does not overtake earlier ones of its client that only wait for time.</summary>
+    /// <summary>Accepts a new request. It does not overtake requests of the same client that are in the backlog.</summary>
     public void Take(MonitorOperation operation)
     {
-        // Forwarded requests share a connection with the peon's heartbeats, which must not wait until all of them are served.
+        // Forwarded requests are queued while more monitor messages wait, so that they do not delay the peon's heartbeats, which
+        // arrive on the same connection.
         var mustQueue = operation.Route is null
             ? HasBacklog && operation.Session.Waiting > 0
             : HasBacklog || monitor.Budget.Pressure?.HasMonitorInputs == true;
@@ -44,7 +45,7 @@ internal sealed class RequestDispatcher(
         }
     }
 
-    /// <summary>Something has changed: all that wait are tried again, in their order.</summary>
+    /// <summary>Retries the waiting requests in order, after a state change.</summary>
     public void Retry()
     {
         _waiting.Unblock();
@@ -64,10 +65,10 @@ internal sealed class RequestDispatcher(
         }
     }
 
-    /// <summary>Not now, but as soon as something has changed.</summary>
+    /// <summary>Queues the request until the next state change, such as a commit or an election.</summary>
     public void TakeLater(MonitorOperation operation) => Wait(operation);
 
-    /// <summary>Not in this step, but in one of the next.</summary>
+    /// <summary>Adds the request to the backlog, which a later step serves without waiting for a state change.</summary>
     public void Defer(MonitorOperation operation) => _waiting.Defer(operation);
 
     public void OnRoute(Wire.Messages.Quorum.MRoute route)
@@ -85,7 +86,7 @@ internal sealed class RequestDispatcher(
         _waiting.Unblock();
     }
 
-    /// <summary>What the last leader owed is asked of the next one.</summary>
+    /// <summary>Dispatches again, after an election, the requests that were forwarded to the previous leader and have no reply.</summary>
     public void TakeForwardedAgain()
     {
         foreach (var operation in forward.TakeAll())
@@ -104,7 +105,7 @@ internal sealed class RequestDispatcher(
     {
         if (operation.HasReply || (operation.Route is not null && operation.ElectionEpoch != monitor.ElectionEpoch))
         {
-            return; // Its monitor sends it again.
+            return; // A request that was forwarded before the last election is dropped, because the forwarding monitor resends it.
         }
 
         switch (operation.Message)
@@ -217,7 +218,7 @@ internal sealed class RequestDispatcher(
     {
         if (!FindService(operation.Message.Kind.Type, out var service))
         {
-            monitor.NoReply(operation); // Nobody here knows it; Ceph's monitors say nothing, either.
+            monitor.NoReply(operation); // No service handles this message type. ceph-mon does not reply either.
             return;
         }
 
@@ -231,7 +232,7 @@ internal sealed class RequestDispatcher(
         }
         else if (service is not PaxosService stored)
         {
-            monitor.NoReply(operation); // The leader could do no more.
+            monitor.NoReply(operation); // This service stores nothing, so forwarding to the leader would not help.
         }
         else if (!monitor.IsLeader)
         {
@@ -287,7 +288,7 @@ internal sealed class RequestDispatcher(
         }
     }
 
-    /// <summary>It was done before, here or at another leader: it is answered, and not done again.</summary>
+    /// <summary>If this or an earlier leader has already committed the request, resends the recorded reply and returns true.</summary>
     private bool IsDone(RequestIdentity? request, Action<CommandResult> replyAgain)
     {
         if (request is not { } known || replies.Find(known) is not { } reply)
@@ -299,7 +300,9 @@ internal sealed class RequestDispatcher(
         return true;
     }
 
-    /// <summary>Another copy of it is on its way: by the time this one is tried again its answer is known.</summary>
+    /// <summary>
+    /// Whether an earlier copy of the request is waiting for its commit. The duplicate must wait for the recorded reply.
+    /// </summary>
     private bool IsInFlight(RequestIdentity? request) => request is { } known && proposals.IsAwaited(known);
 
     private static RecordedReply? Recorded(RequestIdentity? request, CommandResult? reply) =>
@@ -331,12 +334,16 @@ internal sealed class RequestDispatcher(
     private void WaitForCommit(MonitorOperation operation, PaxosService service, RecordedReply? reply, Action finish) =>
         proposals.WaitFor(service, operation.Size, reply, WhenCommitted(operation, finish));
 
-    /// <summary>The answer is committed all the same: a copy may wait at a monitor that leads when it would change something.</summary>
+    /// <summary>
+    /// Finishes a request that changed nothing. Its reply is still committed, because a duplicate may be queued at another monitor
+    /// and run later, when it would change something.
+    /// </summary>
     private void FinishUnchanged(MonitorOperation operation, PaxosService service, RecordedReply? reply, Action finish)
     {
         if (service is { IsPaced: true, ProposeAt: not null })
         {
-            // The answer may rest on pending changes ("it is set already"), and a proposal of answers would not take those along.
+            // The reply may depend on pending changes ("already set"). A proposal of replies alone would not include the changes of
+            // a paced service, so wait for the service's own proposal.
             service.Propose(cause: operation);
             WaitForCommit(operation, service, reply, finish);
         }
@@ -359,7 +366,7 @@ internal sealed class RequestDispatcher(
             }
             else
             {
-                Wait(operation); // From the beginning, at whatever monitor leads then; it may be committed all the same.
+                Wait(operation); // Retry from the start with the next leader, which may still commit this attempt.
             }
         };
 

@@ -11,13 +11,13 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// Identifies a request across retries and monitors. A client keeps its global ID across reconnects and resends unanswered requests with
 /// the same number. The command is part of the identity, so that a client that restarts its numbering does not match its old requests.
 /// </summary>
-/// <param name="Fingerprint">Of what is asked for.</param>
+/// <param name="Fingerprint">A hash of the request's contents.</param>
 internal readonly record struct RequestIdentity(EntityName Name, ulong GlobalId, ulong TransactionId, ulong Fingerprint)
     : IWireType<RequestIdentity>
 {
     public static int MinimumSize => EntityName.MinimumSize + (3 * sizeof(ulong));
 
-    /// <summary>Null for idempotent requests, and for clients that have no global ID or do not number their requests.</summary>
+    /// <summary>Returns null for idempotent requests, and for clients that have no global ID or do not number their requests.</summary>
     public static RequestIdentity? Of(MonitorOperation operation)
     {
         if (operation.Session.GlobalId == 0 || operation.TransactionId == 0)

@@ -19,7 +19,10 @@ internal sealed class SlowReads(MonitorContext monitor)
 
     public bool IsBusy => _running is not null;
 
-    /// <summary>A driver that reports its loop's pressure also carries out <see cref="MonitorEffect.Compute"/>.</summary>
+    /// <summary>
+    /// Whether to run this command on another thread. That needs a driver that executes <see cref="MonitorEffect.Compute"/>, which
+    /// is any driver that reports its loop's pressure.
+    /// </summary>
     public bool Accepts(CommandVerdict.Read read) => read.Command.Snapshot is not null && monitor.Budget.Pressure is not null
         && read.Command.IsQuick?.Invoke(read.Call) != true
         && monitor.Service<OsdMapService>().Map.Client.MaxOsd >= LargeCluster;

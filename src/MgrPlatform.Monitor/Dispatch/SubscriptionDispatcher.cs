@@ -5,12 +5,14 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
-/// <summary>Takes subscriptions. A name that nobody offers is ignored, as is one that its client may not have.</summary>
+/// <summary>
+/// Handles subscription requests. A subscription is ignored if no service offers it or if the client lacks the caps for it.
+/// </summary>
 internal sealed class SubscriptionDispatcher(MonitorContext monitor)
 {
     private const int SubscriptionLimit = 256;
 
-    /// <summary>Updates that were put off can be sent now.</summary>
+    /// <summary>True if deferred updates can be sent now.</summary>
     public bool HasBacklog => monitor.IsReadable && !monitor.Owed.IsEmpty;
 
     public void Take(MonitorSession session, MMonSubscribe message)
@@ -25,7 +27,7 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
 
             if (what.StartsWith("log-", StringComparison.Ordinal))
             {
-                // A client hears the log at one level: the last that it asked for.
+                // A client has only one log subscription, at the level that it requested last.
                 foreach (var other in session.Subscriptions.Keys
                     .Where(static other => other.StartsWith("log-", StringComparison.Ordinal))
                     .ToList())
@@ -46,7 +48,7 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
         }
     }
 
-    /// <summary>Subscribers that missed an update receive it as soon as the state is readable.</summary>
+    /// <summary>Queues an update for every subscription, so that subscribers that missed one get it once the state is readable.</summary>
     public void OweAll()
     {
         foreach (var session in monitor.Sessions)
@@ -59,8 +61,9 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
     }
 
     /// <summary>
-    /// The state may be shown now. It may not while a commit is under way, and who subscribes at such a moment would else wait until
-    /// something changes: for ever, perhaps. Serves at least one session, and more as long as the step's budget lasts.
+    /// Sends the deferred updates while the state is readable. The state is not readable during a commit, and without this a client
+    /// that subscribed at that moment would wait for the next change, which may never come. Serves at least one session, and more
+    /// as long as the step's budget lasts.
     /// </summary>
     public void UpdateOwed()
     {
@@ -95,7 +98,8 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
             "osd_pg_creates" => session.May("osd", CapPermissions.Write),
             _ when what.StartsWith("fsmap", StringComparison.Ordinal) || what.StartsWith("mdsmap", StringComparison.Ordinal) =>
                 session.May("mds", CapPermissions.Read),
-            _ when what.StartsWith("kv:", StringComparison.Ordinal) => session.May("config-key", CapPermissions.Read), // Secrets lie there.
+            // This store holds secrets.
+            _ when what.StartsWith("kv:", StringComparison.Ordinal) => session.May("config-key", CapPermissions.Read),
             _ => true,
         };
     }

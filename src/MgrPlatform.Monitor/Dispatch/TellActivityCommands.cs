@@ -49,7 +49,7 @@ internal static class TellActivityCommands
     private static JsonObject Schemas(MonitorContext monitor, CommandCall call) =>
         Counters(monitor, call, (name, _) => Schema(name, monitor.Activity.Counters.ContainsKey(name)));
 
-    // 'ceph daemonperf' shows the counters of priority 8 and above, under their nicks.
+    // 'ceph daemonperf' shows the counters of priority 8 and above, with their nicks as column headers.
     private static JsonObject Schema(string name, bool grows)
     {
         var (description, nick) = Describe(name);

@@ -10,7 +10,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
-/// <summary>What <c>ceph tell mon.a …</c> can ask one monitor, quorum or not.</summary>
+/// <summary>The general <c>ceph tell mon.a …</c> commands. They work without a quorum.</summary>
 internal static class TellCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => new CommandHandlers(CommandCatalog.MonitorTell)
@@ -43,7 +43,10 @@ internal static class TellCommands
         return call.Json(new JsonObject());
     }
 
-    /// <summary>The monitor steps down at the end of this step, and then ignores the others.</summary>
+    /// <summary>
+    /// Implements <c>quorum exit</c> and <c>quorum enter</c>. A withdrawn monitor steps down at the end of this step, and then
+    /// ignores the other monitors.
+    /// </summary>
     private static CommandResult Withdraw(MonitorContext monitor, bool isWithdrawn)
     {
         Refuse.If(

@@ -12,12 +12,12 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
-/// <summary><c>ceph tell mon.a config …</c>: the options of this one process.</summary>
+/// <summary><c>ceph tell mon.a config …</c>: reads and changes the options of this process only.</summary>
 internal sealed class TellConfigCommands(MonitorContext monitor)
 {
     private readonly Dictionary<Release, List<ConfigOption>> _shown = [];
 
-    // Formatting a default means parsing it, and the configuration rarely changes.
+    // Caches the formatted values, because formatting a default means parsing it, and the configuration rarely changes.
     private readonly Dictionary<string, string?> _values = [];
     private ConfigSnapshot? _valuesOf;
 
@@ -134,7 +134,7 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
         var (name, value) = Checked(Named(call), string.Join(' ', call.Arguments.Strings("val")));
         monitor.Configure(Config.With(ConfigLevel.Override, name, value));
 
-        // As in Ceph, a debug level never gets this remark.
+        // As in Ceph, a debug level is never reported as "not observed".
         var isObserved = Config.Obeyed.Find(name) is { Use: OptionUse.Runtime } || Named(call).Type == ConfigOption.DebugType;
         return call.Json(new JsonObject { ["success"] = isObserved ? "" : $"{name} = '{value}' (not observed by the mgrp monitor) " });
     }
@@ -145,7 +145,10 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
         return call.Json(new JsonObject { ["success"] = "" });
     }
 
-    /// <summary><c>--name=value</c>, <c>--name value</c>, <c>--flag</c>, <c>--no-flag</c>; all of them or none.</summary>
+    /// <summary>
+    /// Accepts <c>--name=value</c>, <c>--name value</c>, <c>--flag</c> and <c>--no-flag</c>. If any argument is invalid, none is
+    /// applied.
+    /// </summary>
     private CommandResult Inject(CommandCall call)
     {
         var (given, others) = CephCommandLine.ParseInjected(call.Arguments.Strings("injected_args"), areDashesOptional: true);

@@ -4,16 +4,16 @@ using MgrPlatform.Monitor.Sessions;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// Requests that were not served when they arrived, in their order. A <em>blocked</em> request waits for a change of the quorum or for a
+/// The requests that could not be served on arrival, in arrival order. A <em>blocked</em> request waits for a quorum change or a
 /// commit. A <em>ready</em> request only waits for a step that has time for it.
 /// </summary>
 internal sealed class WaitingRequests(MonitorContext monitor)
 {
-    // These limits apply to this monitor's own clients. What another monitor forwards is bounded there.
+    // These limits apply to this monitor's own clients. The forwarding monitor limits forwarded requests.
     private const int Limit = 50_000;
     private const long SizeLimit = 256 * 1024 * 1024;
 
-    /// <summary>A client with more outstanding requests is disconnected before it costs others their places.</summary>
+    /// <summary>A client with more outstanding requests is disconnected, so that it cannot fill the queue for other clients.</summary>
     public const int SessionLimit = 5000;
 
     private Queue<Entry> _blocked = [];
@@ -24,12 +24,14 @@ internal sealed class WaitingRequests(MonitorContext monitor)
 
     public bool HasReady => _ready.Count > 0;
 
-    /// <param name="busyService">The service whose commit it waits for, if that is known.</param>
+    /// <param name="busyService">The service whose commit the request waits for, if known.</param>
     public void Block(MonitorOperation operation, PaxosService? busyService = null) => Add(_blocked, new Entry(operation, busyService));
 
     public void Defer(MonitorOperation operation) => Add(_ready, new Entry(operation, null));
 
-    /// <summary>Makes all blocked requests ready. They go first, because a client's blocked requests are older than its others.</summary>
+    /// <summary>
+    /// Makes all blocked requests ready. They go to the front, because a client's blocked requests are older than its ready ones.
+    /// </summary>
     public void Unblock()
     {
         if (_blocked.Count == 0)
@@ -45,7 +47,7 @@ internal sealed class WaitingRequests(MonitorContext monitor)
         (_ready, _blocked) = (_blocked, _ready);
     }
 
-    /// <summary>Returns the next ready request that is worth parsing. Those that would only wait again are blocked.</summary>
+    /// <summary>Returns the next ready request. Requests that still cannot run are blocked again without being parsed.</summary>
     /// <param name="hasRoom">Whether the next proposal can take more changes.</param>
     public MonitorOperation? Take(bool hasRoom)
     {

@@ -8,64 +8,68 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Events;
 
-/// <summary>What the core wants done, in this order. What was written is in the store already, see <see cref="Sync"/>.</summary>
+/// <summary>
+/// An action that the core asks its driver to perform. Effects must be executed in order. Store writes are not effects: the core
+/// has already applied them, and requests a <see cref="Sync"/> to make them durable.
+/// </summary>
 public abstract record MonitorEffect
 {
     private MonitorEffect()
     {
     }
 
-    /// <summary>To one of our clients. A connection that is gone swallows it.</summary>
+    /// <summary>Send a message to a client. It is dropped if the connection has closed.</summary>
     public sealed record Send(long Connection, Message Message, ulong TransactionId, Features Features) : MonitorEffect;
 
-    /// <summary>To another monitor. May be lost; the order to one address is kept.</summary>
-    /// <param name="Address">As <see cref="EntityAddressVector.ToString"/> writes it.</param>
+    /// <summary>Send a message to another monitor. Messages may be lost, but those to one address are never reordered.</summary>
+    /// <param name="Address">The address in the format of <see cref="EntityAddressVector.ToString"/>.</param>
     public sealed record SendToMonitor(string Address, Message Message) : MonitorEffect;
 
     /// <summary>
-    /// Open a connection to the active manager, in place of the one there may be. Whether it is never reached or lost later, report <see
-    /// cref="MonitorInput.ManagerLost"/>.
+    /// Connect to the active manager, replacing any existing connection. Report <see cref="MonitorInput.ManagerLost"/> if the
+    /// attempt fails or the connection is lost later.
     /// </summary>
-    /// <param name="Connection">The core's number for it, never used again.</param>
+    /// <param name="Connection">The core's ID for the connection. IDs are never reused.</param>
     public sealed record ConnectToManager(long Connection, EntityAddressVector Addresses) : MonitorEffect;
 
-    /// <summary>Over the newest connection to the manager, as soon as it is ready. One that is lost swallows it.</summary>
+    /// <summary>Send a message on the latest manager connection once it is ready. It is dropped if the connection is lost.</summary>
     public sealed record SendToManager(Message Message, ulong TransactionId) : MonitorEffect;
 
     public sealed record Close(long Connection, string Reason) : MonitorEffect;
 
     /// <summary>
-    /// Make durable what was applied so far, then report <see cref="MonitorInput.Stored"/> with this number. Going on before that is right:
-    /// what depends on it is not among the effects.
+    /// Make all applied writes durable, and then report <see cref="MonitorInput.Stored"/> with this number. The driver may execute
+    /// later effects first, because the core holds back everything that depends on the sync.
     /// </summary>
     public sealed record Sync(long Number) : MonitorEffect;
 
-    /// <summary>Something was written that may wait for the next <see cref="Sync"/>; about a second without one is long enough.</summary>
+    /// <summary>A write was applied that is not urgent. Sync the store if no <see cref="Sync"/> follows within about a second.</summary>
     public sealed record SyncSoon : MonitorEffect;
 
     /// <summary>
-    /// At this time of the steady clock report <see cref="MonitorInput.TimerFired"/>; replaces an earlier wait of the same name.
+    /// Report <see cref="MonitorInput.TimerFired"/> at this time of the monotonic clock. This replaces any earlier deadline of the
+    /// same timer.
     /// </summary>
     public sealed record SetTimer(QuorumTimer Timer, TimeSpan Due) : MonitorEffect;
 
     public sealed record CancelTimer(QuorumTimer Timer) : MonitorEffect;
 
-    /// <summary>At this time of the steady clock give <see cref="MonitorInput.Tick"/>, if none has come by then.</summary>
+    /// <summary>Report <see cref="MonitorInput.Tick"/> at this time of the monotonic clock. This replaces any earlier request.</summary>
     public sealed record TickAt(TimeSpan Due) : MonitorEffect;
 
-    /// <summary>End all sessions with other monitors.</summary>
+    /// <summary>Close all sessions with other monitors.</summary>
     public sealed record DropMonitors : MonitorEffect;
 
-    /// <summary>Our rank, for what we tell peers.</summary>
+    /// <summary>This monitor's rank has changed. The messenger announces it to peers.</summary>
     public sealed record RankChanged(int Rank) : MonitorEffect;
 
-    /// <summary>A line for this process's own log.</summary>
+    /// <summary>Write a line to the daemon's log, as opposed to the cluster log.</summary>
     public sealed record Report(LogLevel Level, string Text) : MonitorEffect;
 
-    /// <summary>The monitor's own options have changed, or may have.</summary>
+    /// <summary>This monitor's configuration may have changed.</summary>
     public sealed record Configured(ConfigSnapshot Config) : MonitorEffect;
 
-    /// <summary>A line of the cluster log is committed.</summary>
+    /// <summary>A cluster log entry was committed.</summary>
     public sealed record Logged(Wire.Messages.Mon.LogEntry Entry) : MonitorEffect;
 
     public sealed record FlushLog : MonitorEffect;
@@ -73,7 +77,7 @@ public abstract record MonitorEffect
     /// <summary>Run this outside the loop, and report its result as <see cref="MonitorInput.Computed"/>.</summary>
     public sealed record Compute(Func<CommandResult> Work) : MonitorEffect;
 
-    /// <summary>End the process.</summary>
-    /// <param name="IsFailure">Whether somebody should look at why.</param>
+    /// <summary>Exit the process.</summary>
+    /// <param name="IsFailure">True if the exit is an error that an operator should investigate.</param>
     public sealed record Exit(bool IsFailure, string Reason) : MonitorEffect;
 }

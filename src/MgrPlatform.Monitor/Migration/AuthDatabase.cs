@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>All keys of a cluster, and the limit below which every global ID that was ever issued lies.</summary>
+/// <summary>All cephx keys of a cluster, and the upper bound of all global IDs that were ever issued.</summary>
 internal sealed class AuthDatabase
 {
     public const string MaxGlobalIdKey = "max_global_id";

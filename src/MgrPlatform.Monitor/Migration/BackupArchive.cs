@@ -6,8 +6,8 @@ using MgrPlatform.Monitor.Store;
 namespace MgrPlatform.Monitor.Migration;
 
 /// <summary>
-/// A backup is a gzipped tar archive of a monitor's data directory, so one made with <c>tar</c> from a stopped monitor restores too. The
-/// store inside has the format number.
+/// Reads and writes backup files. A backup is a gzipped tar archive of a monitor's data directory, so an archive of a stopped
+/// monitor that was made with <c>tar</c> can be restored too. It has no format number apart from that of the store inside.
 /// </summary>
 internal static class BackupArchive
 {
@@ -39,7 +39,7 @@ internal static class BackupArchive
             using var file = File.OpenRead(path);
             using var gzip = new GZipStream(file, CompressionMode.Decompress);
             var times = ExtractFiles(gzip, directory);
-            gzip.CopyTo(Stream.Null); // The checksum is at the end.
+            gzip.CopyTo(Stream.Null); // Read to the end, so that the gzip checksum is verified.
             return times.TryGetValue(StoreName, out var written) && times.ContainsKey(KeyringName)
                 ? written
                 : throw new InvalidDataException($"it lacks the file {StoreName} or {KeyringName}");

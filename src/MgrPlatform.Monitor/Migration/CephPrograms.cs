@@ -5,8 +5,8 @@ using MgrPlatform.Monitor.Store;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>Runs Ceph's own programs, which have the right version of RocksDB for its stores.</summary>
-/// <param name="directory">Where they are; null to search PATH.</param>
+/// <summary>Runs Ceph's programs, which have the right version of RocksDB for its stores.</summary>
+/// <param name="directory">The directory of the programs; null to search PATH.</param>
 public sealed partial class CephPrograms(string? directory)
 {
     private const int ErrorLinesKept = 5;
@@ -73,7 +73,7 @@ public sealed partial class CephPrograms(string? directory)
             RedirectStandardError = true,
         };
 
-        // The cluster's configuration would make them write to its logs and look for its monitors.
+        // With the cluster's configuration, the programs would write to its logs and contact its monitors.
         start.Environment["CEPH_CONF"] = "/dev/null";
         start.Environment.Remove("CEPH_ARGS");
         try

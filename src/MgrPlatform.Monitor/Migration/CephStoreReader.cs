@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Migration;
 /// <summary>Loads a RocksDB store of ceph-mon into a store that can be read by key. Ceph's tool writes to it, so pass a copy.</summary>
 internal sealed class CephStoreReader(CephPrograms programs, string path, MigrationProgress progress)
 {
-    // These are most of a store's bytes, and only their counters are converted.
+    // These prefixes hold most of a store's bytes, and only their version counters are converted.
     private static readonly string[] CountersOnly = [StoreKeys.Paxos, StoreLayout.Log];
 
     private static readonly string[] Whole =
@@ -18,10 +18,11 @@ internal sealed class CephStoreReader(CephPrograms programs, string path, Migrat
         StoreKeys.Monitor, StoreKeys.MonSync, StoreLayout.Creating, StoreLayout.Gateways, StoreLayout.OsdSnap,
     ];
 
-    // MDS daemons send their health again with each beacon. The others are left over from earlier releases or from mkfs.
+    // These prefixes are not converted. MDS daemons resend their health with each beacon, and the others are left over from earlier
+    // releases or from mkfs.
     private static readonly string[] Obsolete = ["mds_health", "mkfs", "pgmap", "pgmap_meta", "pgmap_osd", "pgmap_pg"];
 
-    /// <summary>Loads the members and the Paxos counters only.</summary>
+    /// <summary>Loads only the monmap, the monitor's metadata and the Paxos counters.</summary>
     public void LoadIdentity(IMonitorStore target)
     {
         var writer = StoreWriter.To(target);
@@ -91,7 +92,7 @@ internal sealed class CephStoreReader(CephPrograms programs, string path, Migrat
     private byte[] Get(string prefix, string key) => Run(["get", prefix, key], static output =>
         output.ReadLine() is null ? [] : CephStoreDump.ParseValue(output));
 
-    /// <summary>The tool's own checksum of each entry's prefix, key and value, to check the parsed dump against.</summary>
+    /// <summary>Lists the tool's own checksum of each entry's prefix, key and value. The parsed dump is verified against them.</summary>
     private Dictionary<string, PrefixSummary> List() => Run(["list-crc"], static output =>
     {
         var prefixes = new Dictionary<string, PrefixSummary>();

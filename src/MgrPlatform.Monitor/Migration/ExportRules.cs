@@ -10,18 +10,18 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>What a given version of ceph-mon cannot take over from an mgrp monitor.</summary>
+/// <summary>Checks an mgrp monitor's store for state that a given version of ceph-mon cannot take over.</summary>
 internal static class ExportRules
 {
     private const int ReleasesPerUpgrade = 2;
 
-    // The oldest versions that are known to read these.
+    // The oldest ceph-mon versions that are known to read aes256k keys and pending keys.
     private static readonly Version Aes256kSince = new(20, 2, 4);
     private static readonly Version PendingKeysSince = new(18, 2, 0);
 
     /// <summary>
-    /// Earlier mgrp releases did not maintain the <see cref="DerivedMdsFields"/>. The repair is a new epoch, because running daemons
-    /// already have the current one.
+    /// Repairs the <see cref="DerivedMdsFields"/>, which earlier mgrp releases did not maintain. The repair is a new epoch, because
+    /// running daemons already have the current one.
     /// </summary>
     public static void Repair(StoreContents source, Version cephMon, UTime now)
     {

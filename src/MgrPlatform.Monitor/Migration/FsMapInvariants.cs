@@ -84,7 +84,7 @@ internal static class FsMapInvariants
         }
     }
 
-    // Each daemon is in exactly one place, and that place is its role.
+    // Each daemon must be either a standby or in exactly one file system, and MdsRoles must say which.
     private static IEnumerable<string> CheckRoles(FsMap map)
     {
         var places = map.Standbys.Keys.Select(static gid => (gid, None)).ToList();

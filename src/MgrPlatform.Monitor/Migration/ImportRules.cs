@@ -14,7 +14,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>What mgrp monitors cannot take over from ceph-mon. The same rules apply to a running cluster and to a stopped store.</summary>
+/// <summary>
+/// Checks a ceph-mon cluster for state that mgrp monitors cannot take over. The same rules apply to a running cluster and to a
+/// stopped store.
+/// </summary>
 public static class ImportRules
 {
     public const string GatewaysReason = "mgrp monitors do not support NVMe-oF gateways";
@@ -47,7 +50,7 @@ public static class ImportRules
     }
 
     /// <param name="bytes">The current full map.</param>
-    /// <exception cref="MonitorStoreException">It cannot be decoded.</exception>
+    /// <exception cref="MonitorStoreException">The map cannot be decoded.</exception>
     public static OsdMap CheckOsdMap(byte[] bytes, MigrationReport report)
     {
         var map = TryDecode(bytes, out var problem)
@@ -74,7 +77,10 @@ public static class ImportRules
         return map;
     }
 
-    /// <summary>Every epoch is converted. Encodings only get newer, so if any epoch is too old, the first one is.</summary>
+    /// <summary>
+    /// Checks that the oldest epoch can be decoded. Every epoch is converted, and encodings only get newer, so if any epoch is too
+    /// old, the first one is.
+    /// </summary>
     public static void CheckOldestOsdMap(ulong epoch, byte[] bytes, MigrationReport report) => report.RefuseIf(
         TryDecode(bytes, out var problem) is null,
         $"cannot decode OSD map epoch {epoch}: {problem}. Wait until the monitors have trimmed it, which needs all PGs to be clean");
@@ -93,7 +99,10 @@ public static class ImportRules
         names.Where(name => ConfigSchema.Find(name, modules, release) is null),
         "these options stay in the store, but mgrp monitors do not know them");
 
-    /// <summary>The two monitors track the creation of PGs differently, and neither state is converted.</summary>
+    /// <summary>
+    /// Refuses pools whose PGs are being created or merged. ceph-mon and mgrp track that differently, and the state is not
+    /// converted.
+    /// </summary>
     internal static void CheckPoolsAreSettled(OsdMap map, MigrationReport report)
     {
         report.RefuseAny(

@@ -4,9 +4,12 @@ using Microsoft.Win32.SafeHandles;
 namespace MgrPlatform.Monitor.Migration;
 
 /// <summary>
-/// Copies the store of a running monitor without a lock, and so without delaying it. SQLite changes the database file only by copying
-/// pages from the write-ahead log, and it gives the log a new header before it overwrites any of them. So if the header is the same before
-/// the database is copied and after the log is, the copied log repairs every page that changed meanwhile.
+/// Copies the store of a running monitor without taking a lock, so the monitor is not delayed.
+/// <para>
+/// SQLite changes the database file only by copying pages from the write-ahead log (WAL), and it writes a new WAL header before it
+/// overwrites any of those pages. The database is copied first, and then the WAL. If the header is the same before and after both
+/// copies, the copied WAL contains every page that changed meanwhile, and the copy is consistent.
+/// </para>
 /// </summary>
 internal static class LiveStoreCopy
 {
@@ -15,7 +18,7 @@ internal static class LiveStoreCopy
     private const int ChunkSize = 1024 * 1024;
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
-    /// <exception cref="MonitorStoreException">No attempt was quick enough.</exception>
+    /// <exception cref="MonitorStoreException">Every attempt until the timeout was invalidated by a new WAL header.</exception>
     public static void Run(string store, string copy, TimeProvider time)
     {
         var start = time.GetTimestamp();
@@ -45,7 +48,10 @@ internal static class LiveStoreCopy
         return ReadGeneration(store) == before;
     }
 
-    /// <summary>The log's header. Without a log it is the database's time, which changes if the monitor starts and stops.</summary>
+    /// <summary>
+    /// Returns the WAL's header. Without a WAL, returns the database's modification time, which changes if the monitor starts and
+    /// stops.
+    /// </summary>
     private static string ReadGeneration(string store)
     {
         try
@@ -59,7 +65,7 @@ internal static class LiveStoreCopy
         }
         catch (FileNotFoundException)
         {
-            // The same as an empty log.
+            // A missing WAL is treated like an empty one.
         }
 
         return $"{File.GetLastWriteTimeUtc(store).Ticks}";

@@ -7,7 +7,9 @@ using MgrPlatform.Wire.Maps.Mon;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>A service whose versions are independent of each other, and have the same bytes in both kinds of store.</summary>
+/// <summary>
+/// Copies the history of a service whose versions are self-contained and have the same encoding in both kinds of store.
+/// </summary>
 internal sealed class MapHistory(string prefix, WireRead<object> decode)
 {
     private static readonly Codec<byte[]?> OptionalBlob = new(
@@ -23,7 +25,10 @@ internal sealed class MapHistory(string prefix, WireRead<object> decode)
 
     public string Prefix => prefix;
 
-    /// <summary>Daemons need only the newest version, so those written by releases before 16.2 are left out.</summary>
+    /// <summary>
+    /// Copies the newest versions that can be decoded. Older ones, written by releases before 16.2, are left out, because daemons
+    /// need only the newest version.
+    /// </summary>
     public void Copy(StoreContents source, StoreWriter target, MigrationReport report)
     {
         var oldest = source.First(prefix);
@@ -48,7 +53,7 @@ internal sealed class MapHistory(string prefix, WireRead<object> decode)
         }
     }
 
-    /// <returns>The bytes of a version, after they have been decoded.</returns>
+    /// <returns>The bytes of the version, after checking that they can be decoded.</returns>
     /// <exception cref="MonitorStoreException">The version is missing or cannot be decoded.</exception>
     public byte[] Load(StoreContents contents, ulong version)
     {

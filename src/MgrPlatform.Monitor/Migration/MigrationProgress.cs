@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>Prints each step of a conversion, and how far a long step has come.</summary>
+/// <summary>Prints each step of a conversion, and the progress of long steps.</summary>
 public sealed class MigrationProgress(TextWriter output, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);

@@ -2,7 +2,7 @@ using MgrPlatform.Monitor.Store;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>What prevents a conversion, and what an operator should know about one.</summary>
+/// <summary>The obstacles that prevent a conversion, and the warnings for the operator.</summary>
 public sealed class MigrationReport
 {
     private const int NamesShown = 5;

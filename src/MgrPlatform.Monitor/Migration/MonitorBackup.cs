@@ -10,8 +10,9 @@ namespace MgrPlatform.Monitor.Migration;
 /// <remarks>All methods throw <see cref="MonitorStoreException"/> or <see cref="IOException"/> with a message for the operator.</remarks>
 public sealed class MonitorBackup(MigrationProgress progress, TimeProvider time)
 {
-    // The cluster went on issuing global IDs after the backup, and nothing records how many. These exceed what monitors can issue.
-    // The part that grows with time also keeps a second restore of the same backup clear of the first.
+    // The cluster kept issuing global IDs after the backup, and nothing records how many. A restore therefore skips more IDs than
+    // the monitors can have issued. The part that grows with the backup's age also keeps a second restore of the same backup from
+    // reusing the IDs of the first.
     private const ulong GlobalIdsSkipped = 1_000_000_000;
     private const ulong GlobalIdsSkippedPerSecond = 100_000;
 
@@ -45,7 +46,7 @@ public sealed class MonitorBackup(MigrationProgress progress, TimeProvider time)
         return summary;
     }
 
-    /// <param name="name">The monitor that remains in the monmap. Others that were restored separately would differ from it.</param>
+    /// <param name="name">The only monitor that remains in the monmap. Separately restored monitors would have diverging stores.</param>
     public StoreSummary Restore(string file, MonitorDirectory directory, string name)
     {
         using var work = WorkDirectory.InsideEmpty(directory.Path);
@@ -72,7 +73,7 @@ public sealed class MonitorBackup(MigrationProgress progress, TimeProvider time)
         return summary;
     }
 
-    // It is written as a Paxos version, so that a monitor that catches up from the log gets it too.
+    // The change is written as a Paxos version, so that a monitor that catches up from the Paxos log gets it too.
     private static void SkipGlobalIds(SqliteMonitorStore store, TimeSpan age)
     {
         var contents = new StoreContents(store, StoreKind.Mgrp);
@@ -87,7 +88,7 @@ public sealed class MonitorBackup(MigrationProgress progress, TimeProvider time)
         store.Sync();
     }
 
-    /// <summary>Opening and closing the copy also merges its write-ahead log into it.</summary>
+    /// <summary>Verifies the copy. Opening and closing it also merges its write-ahead log into it.</summary>
     private StoreSummary Verify(MonitorDirectory copy)
     {
         progress.Step("Verifying the store");

@@ -8,13 +8,15 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>Which state of which cluster a store holds.</summary>
-/// <param name="LastChange">The last committed Paxos version. Of a cluster's stores, the one with the highest has every change.</param>
+/// <summary>Identifies the cluster of a store, and how recent its state is.</summary>
+/// <param name="LastChange">
+/// The last committed Paxos version. Among a cluster's stores, the one with the highest has every change.
+/// </param>
 public sealed record StoreSummary(Guid Fsid, IReadOnlyList<string> Monitors, ulong LastChange);
 
 /// <summary>
-/// Converts the store of a stopped monitor between ceph-mon and mgrp. The result appears only after it has been verified and the source
-/// has been retired, so there is never a partial store, or two that could both start.
+/// Converts the store of a stopped monitor between ceph-mon and mgrp. The result appears only after it has been verified and the
+/// source has been retired, so there is never a partial store, and never two stores that could both be started.
 /// </summary>
 /// <remarks>All methods throw <see cref="MonitorStoreException"/> or <see cref="IOException"/> with a message for the operator.</remarks>
 public sealed class MonitorMigration(CephPrograms programs, MigrationProgress progress, TimeProvider time)

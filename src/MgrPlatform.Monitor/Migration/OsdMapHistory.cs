@@ -4,12 +4,15 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>The OSD map's epochs. An OSD that was down needs each of them, so none is left out.</summary>
+/// <summary>Copies and checks the OSD map's epochs. None is left out, because an OSD that was down needs each of them.</summary>
 internal static class OsdMapHistory
 {
     private const string Prefix = StoreLayout.OsdMap;
 
-    /// <summary>ceph-mon prunes full maps when it keeps more than 10,000 epochs. mgrp needs all, so they are rebuilt.</summary>
+    /// <summary>
+    /// Copies all epochs. ceph-mon prunes full maps when it keeps more than 10,000 epochs. mgrp needs them all, so they are
+    /// rebuilt.
+    /// </summary>
     public static void Copy(StoreContents source, StoreWriter target, MigrationProgress progress)
     {
         var first = source.First(Prefix);

@@ -8,8 +8,8 @@ using Microsoft.Win32.SafeHandles;
 namespace MgrPlatform.Monitor.Migration;
 
 /// <summary>
-/// The store of a stopped monitor of either kind, locked so that the monitor cannot start. Opening a store writes to it, so it is only
-/// ever read through a copy.
+/// The store of a stopped ceph-mon or mgrp monitor, locked so that the monitor cannot start. It is read only through a copy,
+/// because opening a store writes to it.
 /// </summary>
 internal sealed class StoppedStore : IDisposable
 {
@@ -54,7 +54,7 @@ internal sealed class StoppedStore : IDisposable
     public StoreContents Read(WorkDirectory work, CephPrograms programs, MigrationProgress progress, MigrationReport report) =>
         ReadCopy(work, programs, progress, (reader, copy) => reader.Load(copy, report));
 
-    /// <summary>Reads at least the members and the Paxos counters.</summary>
+    /// <summary>Reads at least the monmap and the Paxos counters.</summary>
     public StoreContents ReadIdentity(WorkDirectory work, CephPrograms programs, MigrationProgress progress) =>
         ReadCopy(work, programs, progress, static (reader, copy) => reader.LoadIdentity(copy));
 
@@ -104,12 +104,12 @@ internal sealed class StoppedStore : IDisposable
         }
         catch (MonitorStoreException error)
         {
-            // The operator knows the store, not the copy.
+            // Name the original store in the error, because the operator does not know the temporary copy.
             throw new MonitorStoreException(error.Message.Replace(path, Directory.Store, StringComparison.Ordinal), error);
         }
     }
 
-    // An unknown release may use a RocksDB that the installed tool cannot open, so this comes before the store is read.
+    // This runs before the store is read, because an unknown release may use a RocksDB that the installed tool cannot open.
     private void CheckCephFiles()
     {
         var report = new MigrationReport();

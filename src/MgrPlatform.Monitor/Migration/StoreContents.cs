@@ -21,7 +21,7 @@ internal sealed class StoreContents(IMonitorStore store, StoreKind kind)
 
     public StoreKind Kind => kind;
 
-    /// <summary>The last committed Paxos version, as the monitor left it.</summary>
+    /// <summary>The last committed Paxos version, before <see cref="CommitAcceptedChange"/>.</summary>
     public ulong LastChange { get; } = store.GetNumber(StoreKeys.Paxos, StoreKeys.LastCommitted);
 
     public MonMap MonMap => StoredMonMap.Read(store);
@@ -48,7 +48,7 @@ internal sealed class StoreContents(IMonitorStore store, StoreKind kind)
 
     public byte[] Get(string prefix, ulong version) => Get(prefix, MonitorTransaction.Version(version));
 
-    /// <exception cref="MonitorStoreException">The store does not hold a whole cluster.</exception>
+    /// <exception cref="MonitorStoreException">The store is empty, partly synced or damaged.</exception>
     public void RequireCluster()
     {
         if (store.Get(StoreKeys.MonSync, StoreKeys.InSync) is not null)
@@ -90,7 +90,7 @@ internal sealed class StoreContents(IMonitorStore store, StoreKind kind)
         store.Sync();
     }
 
-    /// <summary>The manager's last report, in the encoding of either monitor.</summary>
+    /// <summary>Returns the manager's last report, encoded for the given kind of store.</summary>
     public byte[] EncodeManagerReport(StoreKind wanted)
     {
         var key = MonitorTransaction.Version(Last(StoreLayout.MgrStat));

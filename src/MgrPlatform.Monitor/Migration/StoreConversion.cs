@@ -22,7 +22,7 @@ internal sealed class StoreConversion(StoreContents source, StoreWriter target, 
     /// <summary>The next epoch of the monmap, with the features of the other kind of monitor.</summary>
     public static MonMap NextMonMap(StoreContents source, UTime now)
     {
-        // ceph-mon renumbers its peers for each removed rank, so a removal must not appear in a second epoch.
+        // ceph-mon renumbers its peers for each removed rank, so a removal must not be repeated in a second epoch.
         var map = source.MonMap with { Epoch = (uint)source.Last(StoreKeys.MonMap) + 1, Modified = now, RemovedRanks = [] };
         if (source.Kind == StoreKind.Mgrp)
         {
@@ -66,7 +66,7 @@ internal sealed class StoreConversion(StoreContents source, StoreWriter target, 
         var scope = writer.BeginStruct(LogSummaryVersion, LogSummaryVersion);
         writer.WriteUInt64(version);
         writer.WriteUInt64(0); // The sequence number of the last entry.
-        writer.WriteUInt32(0); // Channels.
+        writer.WriteUInt32(0); // The number of channels.
         writer.EndStruct(scope);
         return writer.ToArray();
     }
@@ -77,9 +77,9 @@ internal sealed class StoreConversion(StoreContents source, StoreWriter target, 
         var writer = new WireWriter();
         var scope = writer.BeginStruct(CreatingVersion, oldestReader: 1);
         writer.WriteUInt32(map.Epoch);
-        writer.WriteUInt32(0); // PGs being created.
+        writer.WriteUInt32(0); // The number of PGs being created.
         writer.WriteList([.. map.Client.Pools.Keys.Order()], Codecs.Int64);
-        writer.WriteUInt32(0); // Pools waiting for their PGs.
+        writer.WriteUInt32(0); // The number of pools that are waiting for their PGs.
         writer.EndStruct(scope);
         return writer.ToArray();
     }
@@ -137,7 +137,7 @@ internal sealed class StoreConversion(StoreContents source, StoreWriter target, 
         target.PutNumber(StoreKeys.Monitor, StoreLayout.ConvertedFrom, source.LastChange);
         target.PutNumber(StoreKeys.Monitor, StoreKeys.Joined, 1);
 
-        // An odd epoch means that an election is in progress.
+        // The new election epoch must be higher and even, because an odd epoch means that an election is in progress.
         var election = source.Store.GetNumber(StoreKeys.Monitor, StoreKeys.ElectionEpoch);
         target.PutNumber(StoreKeys.Monitor, StoreKeys.ElectionEpoch, election + 2 + (election % 2));
     }

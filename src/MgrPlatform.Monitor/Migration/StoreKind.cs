@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>The monitor that wrote a store.</summary>
+/// <summary>The kind of monitor that wrote a store.</summary>
 internal enum StoreKind
 {
     Ceph,

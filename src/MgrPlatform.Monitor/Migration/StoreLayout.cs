@@ -23,17 +23,26 @@ internal static class StoreLayout
     public const string OsdSnap = "osd_snap";
     public const string PurgedKeys = "purged_";
 
-    /// <summary>Under <c>monitor</c>: the last committed Paxos version of the store that this one was converted from.</summary>
+    /// <summary>
+    /// A key under the prefix <c>monitor</c>. It holds the last committed Paxos version of the store that this one was converted
+    /// from.
+    /// </summary>
     public const string ConvertedFrom = "converted_from";
 
-    /// <summary>Both monitors store these alike.</summary>
+    /// <summary>The prefixes that ceph-mon and mgrp store in the same format.</summary>
     public static readonly IReadOnlyList<string> Unchanged =
         ["mds_metadata", "mgr_command_descs", "mgr_metadata", KvService.ValuesPrefix, "monitor_store", "osd_metadata"];
 
-    /// <summary>Without the services' checks, each check would clear and return, and alerts would fire twice.</summary>
+    /// <summary>
+    /// The health keys to copy. Without the services' stored checks, each check would clear and return, and alerts would fire
+    /// twice.
+    /// </summary>
     public static readonly IReadOnlyList<string> HealthKeys = ["mutes", FsMap, MgrStat, OsdMap];
 
-    /// <summary>Subscribers ask for the version after the one that they have, so none of these counters may go back.</summary>
+    /// <summary>
+    /// The prefixes that have version counters. No counter may go back, because subscribers ask for the version after the one that
+    /// they have.
+    /// </summary>
     public static readonly IReadOnlyList<string> Counters =
         [StoreKeys.Paxos, StoreKeys.MonMap, Auth, Config, FsMap, Health, Kv, Log, MgrMap, MgrStat, OsdMap];
 

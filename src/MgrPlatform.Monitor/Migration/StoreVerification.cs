@@ -91,7 +91,7 @@ internal sealed class StoreVerification(StoreContents source, StoreContents resu
             var full = result.Get(Prefix, StoreLayout.FullKey(epoch));
             OsdMapHistory.Check(epoch, full, increment);
 
-            // A pruned map has no original. Its checksum, which the increment records, stands for it.
+            // A pruned map has no original to compare with. Check() has verified it against the checksum in its increment.
             var original = source.Store.Get(Prefix, StoreLayout.FullKey(epoch)) ?? full;
             Require(increment.SequenceEqual(source.Get(Prefix, epoch)) && full.SequenceEqual(original), $"OSD map epoch {epoch} differs");
             progress.Count(epoch - first, last - first + 1, "OSD map epochs");

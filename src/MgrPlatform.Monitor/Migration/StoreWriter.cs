@@ -38,7 +38,9 @@ internal sealed class StoreWriter(Action<MonitorTransaction> commit)
         PutNumber(prefix, StoreKeys.LastCommitted, last);
     }
 
-    /// <summary>For a service whose history is not carried over: its counter continues from this version.</summary>
+    /// <summary>
+    /// Writes the only version of a service whose history is not converted. The service's counter continues from this version.
+    /// </summary>
     public void PutOnlyVersion(string prefix, ulong version, byte[] value)
     {
         PutRange(prefix, version, version);

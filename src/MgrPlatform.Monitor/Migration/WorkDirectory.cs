@@ -3,7 +3,9 @@ using MgrPlatform.Monitor.Store;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>A private directory for intermediate files, on the file system of the result. It is deleted with all that is in it.</summary>
+/// <summary>
+/// A private directory for intermediate files, on the same file system as the result. Disposing it deletes it and its contents.
+/// </summary>
 internal sealed class WorkDirectory : IDisposable
 {
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -25,8 +27,8 @@ internal sealed class WorkDirectory : IDisposable
 
     public static WorkDirectory Inside(string parent) => new(parent);
 
-    /// <summary>For a result that fills a new data directory. It removes what an interrupted run left there.</summary>
-    /// <exception cref="MonitorStoreException">The directory holds something else.</exception>
+    /// <summary>Creates a work directory inside a new or empty data directory, and removes what an interrupted run left there.</summary>
+    /// <exception cref="MonitorStoreException">The directory contains other files.</exception>
     public static WorkDirectory InsideEmpty(string parent)
     {
         var entries = Directory.Exists(parent) ? new DirectoryInfo(parent).GetFileSystemInfos() : [];
@@ -46,7 +48,10 @@ internal sealed class WorkDirectory : IDisposable
 
     public string NewPath() => Path.Combine(_path, $"{++_files}");
 
-    /// <summary>Moves a finished data directory's files into the parent. The store comes last, because it lets a monitor start.</summary>
+    /// <summary>
+    /// Moves a finished data directory's files into the parent. The store is moved last, because a monitor can start once it
+    /// exists.
+    /// </summary>
     public void Publish(string finished)
     {
         var entries = new DirectoryInfo(finished).GetFileSystemInfos().OrderBy(static entry => entry.Name == "store.db");

@@ -2,8 +2,10 @@ using MgrPlatform.Wire.Maps.Mon;
 
 namespace MgrPlatform.Monitor.Mkfs;
 
-/// <summary>What a new monitor begins with.</summary>
-/// <param name="Name">Its name; the map must have it, unless the monitor is to join a quorum that runs.</param>
-/// <param name="Map">Of the monitors that begin, or of those that run.</param>
-/// <param name="Keyring">Text with the key of <c>mon.</c> and the first clients' keys; the same for all monitors of a cluster.</param>
+/// <summary>The inputs for creating a monitor's store.</summary>
+/// <param name="Name">The monitor's name. It must be in the monmap, unless the monitor will join a running quorum.</param>
+/// <param name="Map">The monmap of the initial monitors, or of the running cluster.</param>
+/// <param name="Keyring">
+/// The keyring text, with the <c>mon.</c> key and the first client keys. All monitors of a cluster need the same one.
+/// </param>
 public sealed record MkfsRequest(string Name, MonMap Map, string Keyring);

@@ -1,9 +1,9 @@
 namespace MgrPlatform.Monitor.Mkfs;
 
-/// <summary>The folder in which a monitor lives, and the files in it.</summary>
+/// <summary>A monitor's data directory and the files in it.</summary>
 public sealed record MonitorDirectory(string Path)
 {
-    /// <summary>Everything that the quorum has agreed on.</summary>
+    /// <summary>The database that holds the cluster's committed state.</summary>
     public string Store => System.IO.Path.Combine(Path, "store.db");
 
     /// <summary>The key with which monitors authenticate each other. Any holder can act as a monitor, so the mode is 0600.</summary>

@@ -11,7 +11,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Mkfs;
 
 /// <summary>
-/// Makes the store of a new monitor. It never touches one that is there: what a quorum has agreed on is not a configuration's to change.
+/// Creates the store of a new monitor. It never changes an existing store, because configuration must not overwrite committed
+/// state.
 /// </summary>
 public static class MonitorMkfs
 {
@@ -23,8 +24,8 @@ public static class MonitorMkfs
 
     public static readonly EntityName MonitorsName = new(EntityType.Monitor, "");
 
-    /// <summary>A map without members yet, with the policy for keys.</summary>
-    /// <param name="cipher">Of new keys and of the services' keys: <c>aes256k</c>, or <c>aes</c> for daemons of Pacific and Reef.</param>
+    /// <summary>Creates a monmap that has the cipher settings but no monitors yet.</summary>
+    /// <param name="cipher">The cipher of new keys and service keys: <c>aes256k</c>, or <c>aes</c> for Pacific and Reef daemons.</param>
     public static MonMap NewMap(Guid fsid, KeyType cipher, UTime now) => new()
     {
         StructVersion = MonMap.TentacleVersion,
@@ -41,24 +42,27 @@ public static class MonitorMkfs
     public static MonMap Add(MonMap map, string name, EntityAddressVector addresses, UTime now) =>
         MonMapEdit.Add(map, name, addresses, now);
 
-    /// <summary>Reads the cluster and members from a map by <c>monmaptool</c> or <c>ceph mon getmap</c>. mgrp sets the rest.</summary>
-    /// <exception cref="MonitorStoreException">It is none, or nobody could reach its monitors.</exception>
+    /// <summary>
+    /// Takes the fsid and the monitors from a file written by <c>monmaptool</c> or <c>ceph mon getmap</c>. All other fields get
+    /// mgrp's defaults.
+    /// </summary>
+    /// <exception cref="MonitorStoreException">The bytes are not a monmap, or its monitors have no usable v2 addresses.</exception>
     public static MonMap ReadMap(byte[] bytes, KeyType cipher, UTime now)
     {
         var given = DecodeFile(bytes);
         return given.Ranks.Aggregate(NewMap(given.Fsid, cipher, now), (map, name) => Add(map, name, given.Monitors[name].Addresses, now));
     }
 
-    /// <summary>The type of the monitors' key. The tool that created it will create other keys of the same type.</summary>
-    /// <exception cref="MonitorStoreException">The keyring will not do.</exception>
+    /// <summary>Returns the type of the mon. key. The tool that created that key will create other keys of the same type.</summary>
+    /// <exception cref="MonitorStoreException">The keyring is invalid or has no mon. key.</exception>
     public static KeyType CipherOf(string keyring) => AuthKeyring.Parse(MonitorsKey(keyring)).Single().Value.Key.Type;
 
     /// <summary>The ciphers that a new cluster must accept. It accepts the weaker one only if the keyring has such a key.</summary>
-    /// <exception cref="MonitorStoreException">The keyring will not do.</exception>
+    /// <exception cref="MonitorStoreException">The keyring is invalid or has no mon. key.</exception>
     public static IEnumerable<KeyType> CiphersIn(string keyring) =>
         new[] { CipherOf(keyring) }.Concat(AuthKeyring.Parse(keyring).Select(static entry => entry.Value.Key.Type)).Distinct().Order();
 
-    /// <summary>A keyring for a new cluster: the monitors' key and the administrator's.</summary>
+    /// <summary>Creates the keyring of a new cluster, with keys for <c>mon.</c> and <c>client.admin</c>.</summary>
     public static string NewKeyring(KeyType cipher, UTime now, FillRandom random)
     {
         var text = new StringBuilder();
@@ -70,10 +74,10 @@ public static class MonitorMkfs
         return text.ToString();
     }
 
-    /// <exception cref="MonitorStoreException">There is a store already, or the keyring will not do.</exception>
+    /// <exception cref="MonitorStoreException">A store already exists, or the keyring is invalid or has no mon. key.</exception>
     public static void Run(MonitorDirectory directory, MkfsRequest request)
     {
-        if (Path.Exists(directory.Store)) // ceph-mon's is a folder.
+        if (Path.Exists(directory.Store)) // Not File.Exists, because ceph-mon's store is a directory.
         {
             throw new MonitorStoreException($"{directory.Path} already contains a monitor store; nothing was changed");
         }
@@ -82,7 +86,7 @@ public static class MonitorMkfs
         Directory.CreateDirectory(directory.Path, OwnerOnly | UnixFileMode.UserExecute);
         WriteSecret(directory.Keyring, monitors);
 
-        // The store appears whole or not at all: a mkfs that is killed leaves nothing that looks like a monitor.
+        // Build the store under a temporary name and rename it, so that an interrupted mkfs leaves no partial store.
         var fresh = directory.Store + ".new";
         File.Delete(fresh);
         using (var store = SqliteMonitorStore.Create(fresh))
@@ -109,7 +113,7 @@ public static class MonitorMkfs
                 + "add each monitor with 'monmaptool --addv NAME [v2:IP:3300]'");
     }
 
-    /// <summary>The monitors' key alone, as a keyring.</summary>
+    /// <summary>Returns a keyring that contains only the mon. key.</summary>
     internal static string MonitorsKey(string keyring)
     {
         try

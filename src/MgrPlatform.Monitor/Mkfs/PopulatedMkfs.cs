@@ -19,7 +19,7 @@ public static class PopulatedMkfs
     private const string FsMapPrefix = "mdsmap";
     private const string HealthPrefix = "health";
 
-    /// <exception cref="MonitorStoreException">There is a store already, or the keyring is invalid.</exception>
+    /// <exception cref="MonitorStoreException">A store already exists, or the keyring is invalid.</exception>
     public static void Run(MonitorDirectory directory, MkfsRequest request, InitialContents contents)
     {
         if (Path.Exists(directory.Store))

@@ -9,8 +9,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Mkfs;
 
 /// <summary>
-/// The store of a stopped monitor, for recovery after too many monitors are lost: it can be given another monmap, with which it forms a
-/// quorum again. Its leader then commits that map, so that all members and clients learn of it as of any other.
+/// The store of a stopped monitor, for recovery after the quorum is permanently lost. The store can be given a new monmap with
+/// which it can form a quorum again. The leader then commits that map, so monitors and clients receive it like any other epoch.
 /// </summary>
 public sealed class StoppedMonitor : IDisposable
 {
@@ -25,19 +25,21 @@ public sealed class StoppedMonitor : IDisposable
         Map = StoredMonMap.Read(store);
     }
 
-    /// <summary>By which it goes when it is started.</summary>
+    /// <summary>The monmap that the monitor will use when it starts.</summary>
     public MonMap Map { get; private set; }
 
-    /// <summary>The newest of the quorum's changes that it knows: of several survivors the one with the highest has the most.</summary>
+    /// <summary>
+    /// The last committed Paxos version. Among several surviving monitors, the one with the highest has the newest state.
+    /// </summary>
     public ulong LastChange => _store.GetNumber(StoreKeys.Paxos, StoreKeys.LastCommitted);
 
-    /// <summary>When its store was last written to.</summary>
+    /// <summary>When the store was last written before it was opened here.</summary>
     public DateTimeOffset Written { get; }
 
-    /// <exception cref="MonitorStoreException">It runs, or there is no store, or none that can be read.</exception>
+    /// <exception cref="MonitorStoreException">The monitor is running, or its store is missing or unreadable.</exception>
     public static StoppedMonitor Open(MonitorDirectory directory)
     {
-        // Opening it writes to it.
+        // Read the modification time first, because opening the store writes to it.
         var written = new[] { directory.Store, directory.Store + "-wal" }.Where(File.Exists).Select(File.GetLastWriteTimeUtc)
             .DefaultIfEmpty().Max();
         var store = SqliteMonitorStore.Open(directory.Store);
@@ -52,8 +54,8 @@ public sealed class StoppedMonitor : IDisposable
         }
     }
 
-    /// <summary>Leaves all others out of the map. Returns where the map of before is.</summary>
-    /// <exception cref="MonitorStoreException">The map has no such monitor, or the store holds no cluster.</exception>
+    /// <summary>Removes all other monitors from the monmap. Returns the path of a file with the previous map.</summary>
+    /// <exception cref="MonitorStoreException">A name is not in the monmap, or the store is empty or only partly synced.</exception>
     public string Keep(IReadOnlyCollection<string> names, UTime now)
     {
         if (names.FirstOrDefault(name => !Map.Monitors.ContainsKey(name)) is { } unknown)
@@ -65,9 +67,13 @@ public sealed class StoppedMonitor : IDisposable
         return Write(Map.Ranks.Where(name => !names.Contains(name)).Aggregate(Map, MonMapEdit.Remove), now);
     }
 
-    /// <summary>Takes the members of another map, and their addresses. Returns where the map of before is.</summary>
-    /// <param name="bytes">As <c>ceph mon getmap</c>, <c>monmaptool</c> and <see cref="Keep"/> write it.</param>
-    /// <exception cref="MonitorStoreException">It is no monmap of this cluster, or the store holds no cluster.</exception>
+    /// <summary>
+    /// Replaces the monitors and their addresses with those of another monmap. Returns the path of a file with the previous map.
+    /// </summary>
+    /// <param name="bytes">A monmap file, as written by <c>ceph mon getmap</c>, <c>monmaptool</c> or <see cref="Keep"/>.</param>
+    /// <exception cref="MonitorStoreException">
+    /// The bytes are not a monmap of this cluster, or the store is empty or only partly synced.
+    /// </exception>
     public string Replace(byte[] bytes, UTime now)
     {
         var other = MonitorMkfs.DecodeFile(bytes);

@@ -5,14 +5,16 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Monitor.Services;
 
-/// <summary>Words about daemons, as <c>mon metadata</c>, <c>versions</c> and the like show them.</summary>
+/// <summary>Formats daemon metadata for commands such as <c>mon metadata</c> and <c>versions</c>.</summary>
 public static class DaemonMetadata
 {
     public const string Version = "ceph_version";
     private const string Unknown = "unknown";
 
-    /// <summary>One daemon: what it is called, then its values by name.</summary>
-    /// <param name="label">Null for a daemon that was asked for by its name: the answer does not repeat it.</param>
+    /// <summary>Writes one daemon as an object: its name, and then its metadata sorted by key.</summary>
+    /// <param name="label">
+    /// The JSON key for the daemon's name. It is null if the client asked for one daemon, because the output then omits the name.
+    /// </param>
     public static void Write(Utf8JsonWriter json, string? label, string name, IReadOnlyDictionary<string, string> values)
     {
         json.WriteStartObject();
@@ -39,7 +41,7 @@ public static class DaemonMetadata
         }
     }
 
-    /// <summary>How many daemons have each value of a property.</summary>
+    /// <summary>Counts the daemons for each value of a property.</summary>
     public static SortedDictionary<string, int> Counts(IEnumerable<IReadOnlyDictionary<string, string>> daemons, string property)
     {
         var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
@@ -52,7 +54,7 @@ public static class DaemonMetadata
         return counts;
     }
 
-    /// <summary>The answer of <c>… count-metadata</c> and <c>… versions</c>.</summary>
+    /// <summary>Implements the <c>… count-metadata</c> and <c>… versions</c> commands.</summary>
     public static CommandResult Count(CommandCall call, PaxosService service, string property) => call.Json(
         json => WriteCounts(json, Counts(service.DaemonMetadata.Select(static daemon => daemon.Value), property)), prettyByDefault: true);
 

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Services;
 
-/// <summary>What only the driver of a monitor knows about its loop. Without one, a step is limited only by how much it sends.</summary>
+/// <summary>The driver's view of how busy its loop is. Without it, a step is limited only by how much it sends.</summary>
 public interface ILoopPressure
 {
     /// <summary>The current step has used its share of real time.</summary>

@@ -3,7 +3,7 @@ namespace MgrPlatform.Monitor.Services;
 /// <summary>The order in which Ceph stores and prints a map of strings.</summary>
 internal static class KeyOrder
 {
-    /// <summary>Most maps are sorted already, and those are not copied.</summary>
+    /// <summary>Returns the map sorted by key. Most maps are already sorted, and those are not copied.</summary>
     public static IReadOnlyDictionary<string, string> SortedByKey(this IReadOnlyDictionary<string, string> map)
     {
         string? previous = null;

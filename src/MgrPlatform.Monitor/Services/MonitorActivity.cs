@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services;
 
-/// <summary>The commands that clients wait for at this monitor, the last that it answered, and its counters.</summary>
+/// <summary>Tracks this monitor's commands in flight, its recently completed commands, and its perf counters.</summary>
 internal sealed class MonitorActivity
 {
     private const int Kept = 20;
@@ -20,13 +20,13 @@ internal sealed class MonitorActivity
 
     public Queue<Operation> Slow { get; } = [];
 
-    /// <summary>By Ceph's names.</summary>
+    /// <summary>The perf counters, with Ceph's names.</summary>
     public OrderedDictionary<string, long> Counters { get; } = new()
     {
         ["session_add"] = 0, ["session_rm"] = 0, ["num_elections"] = 0, ["election_win"] = 0, ["election_lose"] = 0,
     };
 
-    /// <param name="prefix">Its words alone: arguments may be secrets.</param>
+    /// <param name="prefix">The command's prefix. Its arguments are not recorded, because they may be secrets.</param>
     public void Begin(MonitorOperation operation, string prefix, UTime now)
     {
         if (operation.Session.Connection != 0 && _open.Count < MaxOpen)

@@ -17,8 +17,9 @@ using DaemonLogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace MgrPlatform.Monitor.Services;
 
 /// <summary>
-/// What services see of the monitor they live in: its place in the quorum, the time of the input that is in work, its store, its clients.
-/// What is asked of it becomes effects. The core sets it before every input; nobody keeps values of it.
+/// The services' view of their monitor: its place in the quorum, the time of the current input, its store and its clients. Methods
+/// that send or close something only add effects. The core updates this state for every input, so services must not cache its
+/// values.
 /// </summary>
 public sealed class MonitorContext(string name, MonitorOptions options, IMonitorStore store, FillRandom random)
 {
@@ -27,15 +28,15 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     private readonly MonitorOptions _startedWith = options;
     private ConfigSnapshot? _announced;
 
-    /// <summary>Our own name: <c>a</c>.</summary>
+    /// <summary>This monitor's name, such as <c>a</c>.</summary>
     public string Name { get; } = name;
 
-    /// <summary>As this monitor was started, with what the operator has configured since.</summary>
+    /// <summary>The startup options, with later configuration changes applied.</summary>
     public MonitorOptions Options { get; private set; } = options;
 
     public ConfigSnapshot Config => Options.Config;
 
-    /// <summary>The one that the cluster's last upgrade has ended with.</summary>
+    /// <summary>The cluster's Ceph release, as of its last completed upgrade.</summary>
     public Release Release { get; internal set; } = Release.Pacific;
 
     /// <summary>The Ceph version that this monitor reports.</summary>
@@ -47,64 +48,64 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 
     internal OwedSubscriptions Owed { get; } = new();
 
-    /// <summary>After <c>quorum exit</c>: it neither hears nor tells the other monitors.</summary>
+    /// <summary>True after <c>quorum exit</c>. The monitor then neither receives nor sends quorum messages.</summary>
     internal bool IsWithdrawn { get; set; }
 
-    /// <summary>From <c>sync_force</c> until the quorum is told, at the end of the step.</summary>
+    /// <summary>Set by <c>sync_force</c>, and cleared when the quorum state machine is notified at the end of the step.</summary>
     internal bool IsSyncWanted { get; set; }
 
-    /// <summary>For reading. What is to be written goes through a service's pending state.</summary>
+    /// <summary>The store, for reading only. Writes must go through a service's pending state.</summary>
     public IMonitorStore Store { get; } = store;
 
-    /// <summary>For keys and challenges; a simulation hands in one that repeats itself.</summary>
+    /// <summary>The random source for keys and challenges. A simulation passes a deterministic one.</summary>
     public FillRandom Random { get; } = random;
 
-    /// <summary>The wall clock: for stamps only.</summary>
+    /// <summary>The wall-clock time. Use it only for timestamps.</summary>
     public UTime Now { get; internal set; }
 
-    /// <summary>The steady clock: for every wait.</summary>
+    /// <summary>The monotonic clock. Use it for all timeouts.</summary>
     public TimeSpan Elapsed { get; internal set; }
 
-    /// <summary>The monitors' map that is in force here.</summary>
+    /// <summary>The monmap that this monitor currently uses.</summary>
     public MonMap MonMap { get; internal set; } = new();
 
     public Guid Fsid => MonMap.Fsid;
 
-    /// <summary>What we listen at, as the map says it.</summary>
+    /// <summary>This monitor's addresses, as the monmap lists them.</summary>
     public EntityAddressVector Addresses { get; internal set; } = EntityAddressVector.Empty;
 
-    /// <summary>Our rank; -1 when the map does not know us.</summary>
+    /// <summary>This monitor's rank; -1 if it is not in the monmap.</summary>
     public int Rank { get; internal set; } = -1;
 
-    /// <summary>The ranks of the quorum, in order; empty while there is none.</summary>
+    /// <summary>The ranks in the quorum, in order; empty while there is no quorum.</summary>
     public IReadOnlyList<int> Quorum { get; internal set; } = [];
 
-    /// <summary>-1 while there is none.</summary>
+    /// <summary>The leader's rank; -1 while there is no leader.</summary>
     public int Leader { get; internal set; } = -1;
 
-    /// <summary>Even in a quorum, odd during an election.</summary>
+    /// <summary>The election epoch. It is even in a quorum, and odd during an election.</summary>
     public uint ElectionEpoch { get; internal set; }
 
-    /// <summary>When the quorum formed, on the steady clock.</summary>
+    /// <summary>When the quorum formed, on the monotonic clock.</summary>
     public TimeSpan QuorumSince { get; internal set; }
 
-    /// <summary>What all members of the quorum understand; stored maps are encoded for it.</summary>
+    /// <summary>The features that all quorum members support. Stored maps are encoded for them.</summary>
     public Features QuorumFeatures { get; internal set; } = Features.Default;
 
-    /// <summary>The name of the leader; null while there is none.</summary>
+    /// <summary>The leader's name; null while there is no leader.</summary>
     public string? LeaderName => Leader >= 0 && Leader < MonMap.Ranks.Count ? MonMap.Ranks[Leader] : null;
 
     public bool IsInQuorum => Quorum.Count > 0;
 
     public bool IsLeader => IsInQuorum && Leader == Rank;
 
-    /// <summary>Ceph's word for what this monitor is doing: <c>probing</c>, <c>leader</c> …</summary>
+    /// <summary>This monitor's state as Ceph names it, such as <c>probing</c> or <c>leader</c>.</summary>
     public string State { get; internal set; } = "probing";
 
-    /// <summary>We lead, and what earlier leaders left is committed.</summary>
+    /// <summary>True if this monitor is the leader and has committed any value that an earlier leader left uncommitted.</summary>
     public bool IsWriteable { get; internal set; }
 
-    /// <summary>Our state may be shown: nobody can have committed what we do not know.</summary>
+    /// <summary>True if the local state may be served to clients, because the quorum cannot have committed anything newer.</summary>
     public bool IsReadable { get; internal set; }
 
     /// <summary>All services, in the order in which they are refreshed.</summary>
@@ -114,26 +115,26 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         internal set => (field, PaxosServices) = (value, [.. value.OfType<PaxosService>()]);
     } = [];
 
-    /// <summary>Those of them that commit something.</summary>
+    /// <summary>The services that store state through Paxos.</summary>
     public IReadOnlyList<PaxosService> PaxosServices { get; private set; } = [];
 
-    /// <summary>Our own clients.</summary>
+    /// <summary>The sessions of the clients that are connected to this monitor.</summary>
     public IReadOnlyCollection<MonitorSession> Sessions => _sessions.Values;
 
     /// <summary>
-    /// Keeps addresses out of the cluster for a while: the OSD map's service sets it, and changes its pending state. The result is the
-    /// epoch that will say so; null while that map cannot be changed, because a version of it is on its way.
+    /// Blocklists addresses for a duration by changing the pending OSD map. Returns the epoch that will contain the entries, or
+    /// null if the OSD map is not writeable, for example because a proposal is in flight.
     /// </summary>
     public Func<IReadOnlyList<EntityAddressVector>, TimeSpan, uint?>? Blocklist { get; set; }
 
     internal List<MonitorEffect> Effects { get; set; } = [];
 
-    /// <summary>The service of a kind.</summary>
+    /// <summary>Returns the service of the given type.</summary>
     public T Service<T>()
         where T : MonitorService =>
         Services.OfType<T>().FirstOrDefault() ?? throw new InvalidOperationException($"this monitor has no {typeof(T).Name}");
 
-    /// <summary>The one answer to an operation, wherever its client is.</summary>
+    /// <summary>Sends an operation's only reply, either directly or through the monitor that forwarded the request.</summary>
     public void Reply(MonitorOperation operation, Message reply)
     {
         if (operation.HasReply)
@@ -155,7 +156,8 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     }
 
     /// <summary>
-    /// The operation gets no answer. Must be said for every one that gets none, or the monitor that forwarded it keeps it for ever.
+    /// Finishes an operation without a reply. Every operation that gets no reply must be finished this way, or the monitor that
+    /// forwarded it keeps it indefinitely.
     /// </summary>
     public void NoReply(MonitorOperation operation)
     {
@@ -167,21 +169,23 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         operation.HasReply = true;
     }
 
-    /// <summary>Has the monitor that forwarded an operation send the OSD maps from an epoch on as its answer.</summary>
+    /// <summary>
+    /// Finishes a forwarded operation by asking the forwarding monitor to reply with its own OSD maps, starting at an epoch.
+    /// </summary>
     internal void ReplyWithOwnMaps(MonitorOperation operation, ForwardRoute route, uint from)
     {
         operation.HasReply = true;
         Effects.Add(new MonitorEffect.SendToMonitor(route.Address, new MRoute(route.ForwardId, null, from)));
     }
 
-    /// <summary>It changes nothing and gets no answer.</summary>
+    /// <summary>Finishes an operation without a change and without a reply.</summary>
     public UpdateOutcome Ignore(MonitorOperation operation)
     {
         NoReply(operation);
         return UpdateOutcome.Done;
     }
 
-    /// <summary>A message to one of our own clients that answers nothing.</summary>
+    /// <summary>Sends a message to a client of this monitor. It is dropped if the client is connected to another monitor.</summary>
     public void Send(MonitorSession session, Message message, ulong transactionId = 0)
     {
         if (message is MMonCommandAck)
@@ -196,7 +200,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         }
     }
 
-    /// <summary>A message to another member of the map, by its name.</summary>
+    /// <summary>Sends a message to another monitor in the monmap.</summary>
     public void SendToMonitor(string name, Message message)
     {
         if (MonMap.Monitors.TryGetValue(name, out var monitor) && name != Name)
@@ -205,7 +209,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         }
     }
 
-    /// <summary>Answers a subscription: <paramref name="version"/> is what the client has afterwards.</summary>
+    /// <summary>Sends a subscription update that brings the client to <paramref name="version"/>.</summary>
     public void Deliver(MonitorSession session, SessionSubscription subscription, Message message, ulong version)
     {
         Send(session, message);
@@ -216,13 +220,16 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         }
     }
 
-    /// <summary>Tells every subscriber of a service what it does not have yet.</summary>
-    /// <param name="which">Only subscriptions of these names; null for all of the service's.</param>
+    /// <summary>
+    /// Sends each subscriber of a service the updates that it lacks. Updates that exceed the step's budget are deferred.
+    /// </summary>
+    /// <param name="which">Selects the subscription names to update; null for all names of the service.</param>
     public void UpdateSubscribers(MonitorService service, Func<string, bool>? which = null)
     {
         foreach (var (session, subscription) in _subscribers.Find(name => service.Offers(name) && which?.Invoke(name) != false))
         {
-            // A manager must get a change before the reply to a later command, and there are only a few managers.
+            // A manager's updates are never deferred: it must see a change before the reply to a later command. There are few
+            // managers.
             if (Budget.IsSpent && session.Name.Type != EntityType.Manager)
             {
                 Owed.Add(session, subscription);
@@ -234,7 +241,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         }
     }
 
-    /// <summary>Ends one of our clients' connections.</summary>
+    /// <summary>Closes the connection of a client of this monitor.</summary>
     public void Close(MonitorSession session, string reason)
     {
         if (session.Connection != 0)
@@ -243,22 +250,20 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         }
     }
 
-    /// <summary>A line for the cluster log, from this monitor.</summary>
+    /// <summary>Adds an entry from this monitor to the cluster log.</summary>
     /// <param name="channel"><c>cluster</c> or <c>audit</c>.</param>
     public void Log(LogLevel level, string text, string channel = "cluster") => Logged?.Invoke(level, channel, text);
 
-    /// <summary>Where lines for the cluster log go; the log service sets it.</summary>
+    /// <summary>Receives the entries for the cluster log. The log service sets it.</summary>
     internal Action<LogLevel, string, string>? Logged { get; set; }
 
-    /// <summary>
-    /// Takes a request of one of our clients again when there is a quorum, as if it had just come; the dispatcher sets it.
-    /// </summary>
+    /// <summary>Dispatches a request again after the next state change, such as a new quorum. The core sets it.</summary>
     internal Action<MonitorOperation>? TakeAgain { get; set; }
 
-    /// <summary>Takes a request again in one of the next steps; the dispatcher sets it.</summary>
+    /// <summary>Dispatches a request again in a later step. The core sets it.</summary>
     internal Action<MonitorOperation>? Defer { get; set; }
 
-    /// <summary>Whether requests have arrived that no step has had time for; the dispatcher sets it.</summary>
+    /// <summary>Whether some requests are waiting for a step that has time for them. The core sets it.</summary>
     internal Func<bool> HasBacklog { get; set; } = static () => false;
 
     internal void Configure(ConfigSnapshot config)

@@ -5,64 +5,65 @@ using MgrPlatform.Wire.Messages;
 namespace MgrPlatform.Monitor.Services;
 
 /// <summary>
-/// A part of a monitor that answers commands, messages and subscriptions. One that also commits something is a <see cref="PaxosService"/>.
-/// Called by one loop only.
+/// A part of a monitor that handles commands, messages and subscriptions. A service that also stores state derives from
+/// <see cref="PaxosService"/>. Only the monitor's loop calls it.
 /// </summary>
 public abstract class MonitorService(MonitorContext monitor)
 {
     /// <summary>The commands of this service.</summary>
     public virtual IReadOnlyList<MonitorCommand> Commands => [];
 
-    /// <summary>The kinds of message that are this service's to answer.</summary>
+    /// <summary>The message types that this service handles.</summary>
     public virtual IReadOnlyList<MessageType> Messages => [];
 
     /// <summary>
-    /// A moment, on the steady clock, for which <see cref="Tick"/> should not wait for its turn; null for none. One that is past must be
-    /// gone after that tick.
+    /// A time on the monotonic clock at which <see cref="Tick"/> must run ahead of its regular interval; null for none. The tick
+    /// must clear or advance a time that has passed, or the loop spins.
     /// </summary>
     internal virtual TimeSpan? WakeAt => null;
 
     protected MonitorContext Monitor { get; } = monitor;
 
-    /// <summary>Whether a subscription of this name is this service's.</summary>
+    /// <summary>Whether this service provides the subscription with this name.</summary>
     public virtual bool Offers(string subscription) => false;
 
-    /// <summary>Sends what a client wants and does not have yet, through <see cref="MonitorContext.Deliver"/>.</summary>
+    /// <summary>Sends the updates that a subscriber lacks, through <see cref="MonitorContext.Deliver"/>.</summary>
     public virtual void Update(MonitorSession session, SessionSubscription subscription)
     {
     }
 
-    /// <summary>Answers a message from the committed state; false when the leader must see it.</summary>
+    /// <summary>Handles a message from the committed state. Returns false if it needs a change, which only the leader can make.</summary>
     public virtual bool TryReply(MonitorOperation operation) => false;
 
-    /// <summary>Every few seconds, on every member of a quorum. Only the leader may propose.</summary>
+    /// <summary>Called every few seconds on every quorum member. Only the leader may propose.</summary>
     public virtual void Tick()
     {
     }
 
-    /// <summary>
-    /// A quorum has formed, and this member's state is as new as the quorum's. A leader may have to wait before it writes.
-    /// </summary>
+    /// <summary>Called when a quorum has formed and this monitor's state is up to date. A leader may not be writeable yet.</summary>
     public virtual void OnReadable()
     {
     }
 
-    /// <summary>The same, and the leader may write: there after <see cref="PaxosService.CreatePending"/>.</summary>
+    /// <summary>
+    /// Called after <see cref="OnReadable"/>. On the leader, it is called once writes are possible, after
+    /// <see cref="PaxosService.CreatePending"/>.
+    /// </summary>
     public virtual void OnActive()
     {
     }
 
-    /// <summary>The quorum is gone: forget what only a leader knows (times of beacons …).</summary>
+    /// <summary>Called when this monitor leaves the quorum. The service must discard leader-only state, such as beacon times.</summary>
     public virtual void OnRestart()
     {
     }
 
-    /// <summary>A client has logged in.</summary>
+    /// <summary>Called when a client has authenticated.</summary>
     public virtual void OnSessionStart(MonitorSession session)
     {
     }
 
-    /// <summary>A client's connection has ended.</summary>
+    /// <summary>Called when a client's connection has closed.</summary>
     public virtual void OnSessionEnd(MonitorSession session)
     {
     }

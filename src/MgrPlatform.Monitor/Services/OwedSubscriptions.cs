@@ -3,7 +3,8 @@ using MgrPlatform.Monitor.Sessions;
 namespace MgrPlatform.Monitor.Services;
 
 /// <summary>
-/// Subscriptions whose update was put off, because the state was not readable or the step's budget was spent. Each is queued only once.
+/// The sessions with deferred subscription updates. An update is deferred if the state is not readable or the step's budget is
+/// spent. Each session is queued only once.
 /// </summary>
 internal sealed class OwedSubscriptions
 {

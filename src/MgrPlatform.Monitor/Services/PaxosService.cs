@@ -7,18 +7,20 @@ using MgrPlatform.Wire.Maps.Health;
 namespace MgrPlatform.Monitor.Services;
 
 /// <summary>
-/// One of the things that the monitors agree on: a map, the log, the keys … A service holds the committed state, which every member has,
-/// and at the leader a pending state, in which the changes of the next version gather. Its life:
+/// A service whose state the monitors replicate through Paxos, such as a map, the cluster log or the cephx keys. Every monitor has
+/// the committed state. The leader also has a pending state, which collects the changes of the next version.
 /// <code>
-/// at every member, after each commit   UpdateFromStore (all services), then PostRefresh (all services)
-/// a new leader                         CreatePending, and CreateInitial if nothing was ever committed
-/// a message or command                 TryReply anywhere; else at the leader Prepare changes the pending state
-/// at the end of the step               EncodePending writes the next version into one transaction with all other services that wait
-/// committed                            UpdateFromStore, waiting requests get replies, CreatePending
-/// an election instead                  the pending state is thrown away; waiting requests are retried at the new leader
+/// Event                       Calls
+/// a commit, on every monitor  UpdateFromStore on the changed services, and then PostRefresh on them
+/// a new leader                CreatePending, and CreateInitial if the service has no version yet
+/// a message                   TryReply on any monitor; if it returns false, Prepare on the leader changes the pending state
+/// the end of a step           EncodePending adds the next version to one transaction with the other services' changes
+/// that proposal commits       UpdateFromStore and CreatePending, and then the waiting requests get their replies
+/// an election before that     the pending state is discarded, and the waiting requests are retried with the new leader
 /// </code>
-/// Versions are stored under the service's name: <c>first_committed</c>, <c>last_committed</c>, one key a version, <c>full_N</c> for whole
-/// maps. Called by one loop only; must not keep anything between calls that is not state of these two kinds.
+/// The service's name is its store prefix. The keys are <c>first_committed</c>, <c>last_committed</c>, one key per version, and
+/// <c>full_N</c> for full maps. Only the monitor's loop calls a service. Anything that must survive an election has to be in the
+/// committed state.
 /// </summary>
 public abstract class PaxosService(MonitorContext monitor, string name) : MonitorService(monitor)
 {
@@ -34,7 +36,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     private Func<string, IEnumerable<string>>? _changedKeys;
     private bool _isLoaded;
 
-    /// <summary>Ceph's prefix in the store: <c>osdmap</c>, <c>mdsmap</c>, <c>logm</c> …</summary>
+    /// <summary>The service's store prefix, as in Ceph: <c>osdmap</c>, <c>mdsmap</c>, <c>logm</c> and so on.</summary>
     public string Name { get; } = name;
 
     public ulong FirstCommitted { get; private set; }
@@ -44,47 +46,54 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     /// <summary>The health checks that the leader stored with the last commit of this service.</summary>
     public IReadOnlyDictionary<string, HealthCheck> HealthChecks { get; private set; } = Healthy;
 
-    /// <summary>Whether we lead and may change the pending state now.</summary>
+    /// <summary>Whether this monitor is the leader and may change the pending state now.</summary>
     public bool IsWriteable => Monitor.IsWriteable && HasPending;
 
     internal bool HasPending { get; private set; }
 
-    /// <summary>When the pending state should be proposed, on the steady clock; null when it has no changes.</summary>
+    /// <summary>When the pending state should be proposed, on the monotonic clock; null if it has no changes.</summary>
     internal TimeSpan? ProposeAt => _changedAt is not { } first ? null : _isUrgent ? first : DueAfter(first);
 
-    /// <summary>Its versions are so costly that the proposals of other services do not take its changes along.</summary>
+    /// <summary>
+    /// Whether the service's versions are so costly that its changes wait for its own deadline, and do not join other services'
+    /// proposals.
+    /// </summary>
     internal virtual bool IsPaced => false;
 
     protected IMonitorStore Store => Monitor.Store;
 
-    /// <summary>The kind of daemon that this service keeps metadata of: <c>mon</c>, <c>osd</c> …; empty for none.</summary>
+    /// <summary>The daemon type whose metadata this service stores, such as <c>mon</c> or <c>osd</c>; empty for none.</summary>
     public virtual string DaemonKind => "";
 
-    /// <summary>What those daemons said of themselves, by their names, for <c>versions</c> and <c>node ls</c>.</summary>
+    /// <summary>The metadata that those daemons reported, by daemon name. <c>versions</c> and <c>node ls</c> show it.</summary>
     public virtual IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata => [];
 
-    /// <summary><see cref="DaemonMetadata"/> as it is now, for any thread to enumerate.</summary>
+    /// <summary>Returns a snapshot of <see cref="DaemonMetadata"/> that any thread may enumerate.</summary>
     internal virtual IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> SnapshotDaemonMetadata() => [.. DaemonMetadata];
 
-    /// <summary>Takes a message into the pending state. At the leader, while there is one.</summary>
+    /// <summary>Applies a message to the pending state. Called on the leader while the service is writeable.</summary>
     public virtual UpdateOutcome Prepare(MonitorOperation operation) => UpdateOutcome.Done;
 
     /// <summary>
-    /// A message that was committed with an <see cref="UpdateOutcome.Reply"/> has come again: this is the answer. At the leader.
+    /// Called on the leader for a duplicate of a message that was committed with an <see cref="UpdateOutcome.Reply"/>. The service
+    /// must send that reply again.
     /// </summary>
     public virtual void ReplyAgain(MonitorOperation operation, CommandResult reply)
     {
     }
 
-    /// <summary>When to propose a pending state that was first changed at this time.</summary>
+    /// <summary>Returns when to propose a pending state that was first changed at this time.</summary>
     protected virtual TimeSpan DueAfter(TimeSpan firstChange) => firstChange;
 
-    /// <summary>The pending state has changed, because of this request if there is one.</summary>
+    /// <summary>Called when the pending state has changed. The cause is the request that changed it, if any.</summary>
     protected virtual void OnChange(MonitorOperation? cause)
     {
     }
 
-    /// <summary>During <see cref="UpdateFromStore"/>: the keys that the new version wrote or erased; null if unknown.</summary>
+    /// <summary>
+    /// Returns the keys that the new version wrote or erased, or null if they are unknown. Valid only during
+    /// <see cref="UpdateFromStore"/>.
+    /// </summary>
     protected IEnumerable<string>? ChangedKeys(string prefix) => _changedKeys?.Invoke(prefix);
 
     /// <summary>Reads the committed state up to <see cref="LastCommitted"/>.</summary>
@@ -93,29 +102,29 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     /// <summary>Recreates the pending state from the committed state.</summary>
     protected abstract void CreatePending();
 
-    /// <summary>Fills the pending state of a cluster that has no version of this service yet.</summary>
+    /// <summary>Fills the pending state of the service's first version in a new cluster.</summary>
     protected virtual void CreateInitial()
     {
     }
 
     /// <summary>
-    /// Writes the pending state as version <see cref="LastCommitted"/> + 1, with <see cref="PutVersion"/> (which counts it) and, for a map
-    /// with increments, <see cref="PutFull"/>.
+    /// Writes the pending state as version <see cref="LastCommitted"/> + 1. It must advance the version counter with
+    /// <see cref="PutVersion"/> or <see cref="PutLastCommitted"/>. A map with increments also calls <see cref="PutFull"/>.
     /// </summary>
     protected abstract void EncodePending(MonitorTransaction transaction);
 
-    /// <summary>After all services were refreshed: react to what has changed.</summary>
+    /// <summary>Called after a commit changed this service, once all services have loaded their new state.</summary>
     protected virtual void PostRefresh()
     {
     }
 
-    /// <summary>What is wrong, by code; stored with each commit.</summary>
+    /// <summary>Returns the health checks of the pending state, by code. They are stored with each commit.</summary>
     protected virtual IEnumerable<KeyValuePair<string, HealthCheck>> CheckHealth() => [];
 
-    /// <summary>The first version to keep, at most <see cref="LastCommitted"/>; 0 for all of them.</summary>
+    /// <summary>Returns the oldest version to keep, at most <see cref="LastCommitted"/>; 0 to keep all.</summary>
     protected virtual ulong TrimTo() => 0;
 
-    /// <summary>Erases a version and what belongs to it.</summary>
+    /// <summary>Erases a version and its full map.</summary>
     protected virtual void Trim(MonitorTransaction transaction, ulong version)
     {
         transaction.Erase(Name, version);
@@ -123,7 +132,8 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     }
 
     /// <summary>
-    /// The pending state has changes that are to be committed. Prepare and command handlers need not call it; ticks must.
+    /// Marks the pending state as changed, so that it is proposed. The dispatcher does this for <see cref="Prepare"/> and for
+    /// command handlers. Other code, such as a tick, must call it.
     /// </summary>
     protected internal void Propose(bool immediately = false, MonitorOperation? cause = null)
     {
@@ -137,7 +147,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         OnChange(cause);
     }
 
-    /// <summary>Writes a version, increment or whole, and makes it the last one.</summary>
+    /// <summary>Writes the next version's value, which is an increment or a full map, and advances <c>last_committed</c>.</summary>
     protected void PutVersion(MonitorTransaction transaction, byte[] value)
     {
         var version = LastCommitted + 1;
@@ -145,7 +155,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         PutLastCommitted(transaction);
     }
 
-    /// <summary>For a service whose versions have no value of their own.</summary>
+    /// <summary>Advances <c>last_committed</c> without writing a value for the version.</summary>
     protected void PutLastCommitted(MonitorTransaction transaction)
     {
         if (FirstCommitted == 0)
@@ -156,7 +166,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         transaction.Put(Name, LastCommittedKey, LastCommitted + 1);
     }
 
-    /// <summary>Writes the whole map of the version that is being written, and that it is the latest whole one.</summary>
+    /// <summary>Writes the full map of the next version, and records it as the latest full map.</summary>
     protected void PutFull(MonitorTransaction transaction, byte[] value)
     {
         var version = LastCommitted + 1;
@@ -168,7 +178,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
 
     protected internal byte[]? GetFull(ulong version) => Store.Get(Name, FullKey(version));
 
-    /// <exception cref="MonitorStoreException">It is not there, or not whole.</exception>
+    /// <exception cref="MonitorStoreException">The value is missing or cannot be decoded.</exception>
     protected T LoadVersion<T>(ulong version)
         where T : IWireType<T> =>
         Store.Load<T>(Name, MonitorTransaction.Version(version));
@@ -178,15 +188,15 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         where T : IWireType<T> =>
         Store.Load<T>(Name, FullKey(version));
 
-    /// <summary>Takes the newest committed versions from the store. True when there were any.</summary>
-    /// <param name="changedKeys">By prefix, the keys of the commits that are being announced, if they are known.</param>
+    /// <summary>Loads the newly committed versions from the store. Returns true if the state changed.</summary>
+    /// <param name="changedKeys">Returns the keys under a prefix that the new commits changed; null if they are unknown.</param>
     internal bool Refresh(Func<string, IEnumerable<string>>? changedKeys = null)
     {
         var first = Store.GetNumber(Name, FirstCommittedKey);
         var last = Store.GetNumber(Name, LastCommittedKey);
         if (first > last || (first == 0) != (last == 0))
         {
-            // Ceph stores grew without bound after a power loss had left such counters (PR 44511).
+            // In Ceph, stores grew without bound after a power loss had left such counters (Ceph PR 44511).
             throw new MonitorStoreException($"the store is inconsistent: {Name} has first_committed {first} and last_committed {last}");
         }
 
@@ -212,7 +222,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         return true;
     }
 
-    /// <summary>The store content of a service that starts from one full map.</summary>
+    /// <summary>Returns the store contents for a service that starts from one full map.</summary>
     internal MonitorTransaction Seed(ulong version, byte[] full) => new MonitorTransaction()
         .Put(Name, FirstCommittedKey, version)
         .Put(Name, LastCommittedKey, version)
@@ -220,7 +230,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
 
     internal void RunPostRefresh() => PostRefresh();
 
-    /// <summary>We lead, and what earlier leaders left is committed.</summary>
+    /// <summary>Called on the leader when it may write again: after its recovery, and after each of this service's proposals.</summary>
     internal void BeginLeading()
     {
         CreatePending();
@@ -239,7 +249,9 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         (_changedAt, _isUrgent) = (null, false);
     }
 
-    /// <summary>Writes the pending state, which must not be changed afterwards.</summary>
+    /// <summary>
+    /// Writes the pending state into the transaction. The service is not writeable again until <see cref="BeginLeading"/>.
+    /// </summary>
     internal void Encode(MonitorTransaction transaction)
     {
         HasPending = false;

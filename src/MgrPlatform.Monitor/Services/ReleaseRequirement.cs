@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services;
 
-/// <summary>Refuses a setting that the managers or metadata servers of the cluster's release would silently ignore.</summary>
+/// <summary>Rejects a setting that the managers or MDS daemons of the cluster's release would silently ignore.</summary>
 internal static class ReleaseRequirement
 {
     public static void Check(Release reported, Release needed, string what) => Refuse.If(

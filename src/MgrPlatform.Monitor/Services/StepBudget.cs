@@ -6,7 +6,10 @@ namespace MgrPlatform.Monitor.Services;
 /// </summary>
 internal sealed class StepBudget
 {
-    /// <summary>The driver encodes and encrypts messages after the step, so their cost is estimated from their size.</summary>
+    /// <summary>
+    /// The bytes that one step may send. The driver encodes and encrypts messages after the step, so their cost is estimated from
+    /// their size.
+    /// </summary>
     public const long BytesPerStep = 4 * 1024 * 1024;
 
     /// <summary>Writing to a socket costs about as much as encrypting this many bytes.</summary>

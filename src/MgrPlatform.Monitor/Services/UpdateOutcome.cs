@@ -2,27 +2,33 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Services;
 
-/// <summary>What becomes of a message that may change something.</summary>
-/// <param name="Proposes">The pending state was changed.</param>
-/// <param name="Finish">Called when it is committed, or at once without change and answer: the place to answer.</param>
-/// <param name="Restarts">
-/// When it is committed, or with nothing proposed when something else is, the message is taken again, as if it had just come.
+/// <summary>The outcome of <see cref="PaxosService.Prepare"/> for a message.</summary>
+/// <param name="Proposes">Whether the pending state was changed.</param>
+/// <param name="Finish">
+/// Sends the reply. It is called after the commit, or at once if there is neither a change nor a <paramref name="Reply"/> to
+/// commit.
 /// </param>
-/// <param name="Reply">What to say when the message comes again although it was committed; null when doing it twice does no harm.</param>
+/// <param name="Restarts">
+/// Whether to dispatch the message again from the start. That happens after its proposal commits, or after the next state change if
+/// it proposes nothing.
+/// </param>
+/// <param name="Reply">The result to record for duplicates of the message; null if handling it twice is harmless.</param>
 public readonly record struct UpdateOutcome(bool Proposes, Action? Finish, bool Restarts = false, CommandResult? Reply = null)
 {
-    /// <summary>Nothing is to be changed and no answer is owed any more.</summary>
+    /// <summary>Nothing changed, and the message needs no further reply.</summary>
     public static readonly UpdateOutcome Done;
 
-    /// <summary>It takes a version to make room for it: do it all again when the pending state is committed.</summary>
+    /// <summary>The message must wait until the pending state is committed. It is then dispatched again.</summary>
     public static readonly UpdateOutcome Retry = new(Proposes: true, Finish: null, Restarts: true);
 
     /// <summary>
-    /// Another service must change with this one and cannot now, for a version of it is on its way: do it all again afterwards.
+    /// The message also needs to change another service, whose proposal is in flight. It is dispatched again afterwards.
     /// </summary>
     public static readonly UpdateOutcome NotNow = new(Proposes: false, Finish: null, Restarts: true);
 
-    /// <summary>Nothing is to be changed, and a copy that comes when something would be is told the same.</summary>
+    /// <summary>
+    /// Nothing changed. The reply is still recorded, so that a later duplicate gets the same reply and changes nothing either.
+    /// </summary>
     public static UpdateOutcome Unchanged(Action finish, CommandResult reply) => new(Proposes: false, finish, Reply: reply);
 
     public static UpdateOutcome AfterCommit(Action? finish = null, CommandResult? reply = null) =>

@@ -1,8 +1,8 @@
 namespace MgrPlatform.Monitor.Sessions;
 
-/// <summary>The way back for an answer to a forwarded request.</summary>
-/// <param name="Address">Of the monitor whose client it is.</param>
-/// <param name="ForwardId">That monitor's number for it.</param>
+/// <summary>The return route for the reply to a forwarded request.</summary>
+/// <param name="Address">The address of the monitor that forwarded the request.</param>
+/// <param name="ForwardId">That monitor's ID for the request.</param>
 public sealed record ForwardRoute(string Address, ulong ForwardId)
 {
     /// <summary>
@@ -11,6 +11,6 @@ public sealed record ForwardRoute(string Address, ulong ForwardId)
     /// </summary>
     internal const ulong SendsOwnMapsBit = 1UL << 63;
 
-    /// <summary>The leader may name an epoch instead of sending the maps.</summary>
+    /// <summary>Whether the leader may reply with a first epoch, and leave it to the forwarding monitor to send the maps.</summary>
     internal bool SendsOwnMaps => (ForwardId & SendsOwnMapsBit) != 0;
 }

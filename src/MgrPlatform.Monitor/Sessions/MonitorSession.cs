@@ -7,13 +7,13 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Sessions;
 
 /// <summary>
-/// A client of this monitor, or one of another monitor whose request was forwarded to us: who it is, what it may do, what it wants to be
-/// told.
+/// A client's identity, caps and subscriptions. The client is either connected to this monitor, or to another monitor that
+/// forwarded its request.
 /// </summary>
-/// <param name="Connection">The driver's number for it; 0 for a client of another monitor.</param>
-/// <param name="Name">Who it has proved to be. Not a key: a manager has several sessions.</param>
-/// <param name="Addresses">Where it listens, or where it connects from.</param>
-/// <param name="Features">What it understands; messages to it are encoded for these.</param>
+/// <param name="Connection">The driver's ID for the connection; 0 if the client is not connected to this monitor.</param>
+/// <param name="Name">The authenticated entity name. It is not unique: a manager, for example, has several sessions.</param>
+/// <param name="Addresses">The addresses that the client listens on, or else the one that it connects from.</param>
+/// <param name="Features">The client's feature bits. Messages to it are encoded for these.</param>
 public sealed record MonitorSession(
     long Connection,
     EntityName Name,
@@ -27,38 +27,41 @@ public sealed record MonitorSession(
 
     public EntityType Type => Name.Type;
 
-    /// <summary>What the peer claims to be: a CLI with a daemon's key is a client. For display only, because it is not verified.</summary>
+    /// <summary>
+    /// The type that the peer declares, such as <c>client</c> for a CLI that uses a daemon's key. It is for display only, because
+    /// it is not verified.
+    /// </summary>
     public EntityType PeerType { get; init; } = Name.Type;
 
-    /// <summary>Its number, when it is an OSD.</summary>
+    /// <summary>The OSD ID, or null if the client is not an OSD.</summary>
     public int? Osd { get; } =
         Name.Type == EntityType.Osd && int.TryParse(Name.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) ? osd : null;
 
-    /// <summary>By name.</summary>
+    /// <summary>The subscriptions by name.</summary>
     public IReadOnlyDictionary<string, SessionSubscription> Subscriptions => _subscriptions;
 
-    /// <summary>What the client calls its host; empty until it has subscribed to something.</summary>
+    /// <summary>The host name that the client reports. It is empty until the client subscribes to something.</summary>
     public string HostName { get; internal set; } = "";
 
-    /// <summary>When it was last heard of, on the monitor's steady clock.</summary>
+    /// <summary>When the client last sent a message, on the monitor's monotonic clock.</summary>
     public TimeSpan LastSeen { get; internal set; }
 
     /// <inheritdoc cref="Messenger.Auth.AuthenticatedPeer.PendingKeyStamp"/>
     internal UTime? PendingKeyStamp { get; set; }
 
-    /// <summary>Requests of this session that wait to be tried again.</summary>
+    /// <summary>The number of this session's requests that are waiting to be retried.</summary>
     internal int Waiting { get; set; }
 
-    /// <summary>Requests of this session that the leader is to answer.</summary>
+    /// <summary>The number of this session's requests that are waiting for the leader's reply.</summary>
     internal int Forwarded { get; set; }
 
-    /// <summary>Requests of this session that the active manager is to answer.</summary>
+    /// <summary>The number of this session's requests that are waiting for the active manager's reply.</summary>
     internal int HandedOn { get; set; }
 
     /// <summary>The monitor's index, which lists this session's subscriptions; null for a client of another monitor.</summary>
     internal SubscriberIndex? Subscribers { get; set; }
 
-    /// <summary>Whether its caps let it do this with a service: <c>osd</c>, <c>mgr</c> …</summary>
+    /// <summary>Whether the session's caps grant these permissions on a service, such as <c>osd</c> or <c>mgr</c>.</summary>
     public bool May(string service, CapPermissions needed) =>
         Caps.Allow(new CapRequest(Name, service, "", needed, Socket.EndPoint?.Address));
 

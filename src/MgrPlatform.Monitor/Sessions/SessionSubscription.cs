@@ -1,20 +1,20 @@
 namespace MgrPlatform.Monitor.Sessions;
 
-/// <summary>Something that a client wants to be told: from which version on, and whether once.</summary>
+/// <summary>A client's subscription to a map or another stream of updates.</summary>
 public sealed class SessionSubscription(string what, ulong next, bool isOnce)
 {
-    /// <summary><c>osdmap</c>, <c>kv:mgr/</c> …</summary>
+    /// <summary>The subscription's name, such as <c>osdmap</c> or <c>kv:mgr/</c>.</summary>
     public string What { get; } = what;
 
-    /// <summary>The next version that is wanted; 0 for the newest there is.</summary>
+    /// <summary>The next version that the client wants; 0 for the latest.</summary>
     public ulong Next { get; internal set; } = next;
 
-    /// <summary>What was sent last, for a service that sends only what is different.</summary>
+    /// <summary>The last content that was sent, for a service that sends an update only if the content differs.</summary>
     public object? Sent { get; set; }
 
-    /// <summary>One answer, then it is forgotten.</summary>
+    /// <summary>Whether the subscription is removed after its first update.</summary>
     public bool IsOnce { get; } = isOnce;
 
-    /// <summary>It is queued for an update in a later step.</summary>
+    /// <summary>Whether an update is queued for a later step.</summary>
     internal bool IsOwed { get; set; }
 }

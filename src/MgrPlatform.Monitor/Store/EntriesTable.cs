@@ -3,9 +3,9 @@ using Microsoft.Data.Sqlite;
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// The table that holds a store's values. Earlier releases declared it <c>WITHOUT ROWID</c>, which puts the values into the search tree:
-/// SQLite then reads every value that a search passes, and an OSD map can have megabytes. Both layouts answer the same statements, so
-/// the layout is not part of the store's format.
+/// The table that holds a store's values. Earlier releases declared it <c>WITHOUT ROWID</c>, which puts the values into the search
+/// tree: SQLite then reads every value that a search passes, and an OSD map can be several megabytes. The same SQL statements work
+/// on both layouts, so the layout is not part of the store's format.
 /// </summary>
 internal static class EntriesTable
 {

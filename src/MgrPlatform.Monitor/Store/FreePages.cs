@@ -4,20 +4,23 @@ using Microsoft.Data.Sqlite;
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// Gives the disk back what a store has no more use for. SQLite keeps the pages of what was deleted for what will be written; after a bad
-/// day that can be most of the file, and health would go on complaining about its size.
+/// Returns unused pages to the file system. SQLite keeps the pages of deleted rows for later writes. After a large trim they can be
+/// most of the file, and the health check would keep reporting the store as too big.
 /// </summary>
 internal sealed class FreePages(SqliteConnection connection)
 {
-    // Less is soon written to again.
+    // Less free space than this is not worth returning, because new writes soon reuse it.
     private const long WorthBytes = 16 * 1024 * 1024;
     private const int DiskFull = 13; // SQLITE_FULL
 
-    // Two pages for each one that was written since the last time: a few milliseconds.
+    // About twice the pages that are written between two calls. Freeing them takes a few milliseconds.
     private const int PagesAtOnce = 512;
     private const int Incremental = 2;
 
-    /// <summary>Must be set before the first table is created. A store of the first release adopts it when it is rewritten.</summary>
+    /// <summary>
+    /// Must run before the first table is created. A store from the first release gets this setting when <see cref="Rewrite"/>
+    /// rewrites it.
+    /// </summary>
     public const string Setting = "PRAGMA auto_vacuum=INCREMENTAL;";
 
     /// <summary>Rewrites a store that cannot shrink incrementally. Runs at startup, when no client is waiting.</summary>
@@ -40,7 +43,7 @@ internal sealed class FreePages(SqliteConnection connection)
         }
     }
 
-    /// <summary>Outside of a transaction, now and then: some of the free pages, if there are many.</summary>
+    /// <summary>Truncates the file by a limited number of pages if much of it is free. Must be called outside a transaction.</summary>
     public void GiveBackSome()
     {
         if (!AreMany())
@@ -53,7 +56,7 @@ internal sealed class FreePages(SqliteConnection connection)
         using var reader = command.ExecuteReader();
         while (reader.Read())
         {
-            // Each step frees a page.
+            // Each step of the statement frees one page.
         }
     }
 

@@ -1,12 +1,12 @@
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// A monitor's storage: values by prefix and key, in byte order of the keys. Single-threaded. A durability failure throws
-/// <see cref="MonitorStoreException"/>, which only the process's top-level handler catches.
+/// A monitor's key-value store. Values are addressed by prefix and key, and keys are sorted in byte order. It is not thread-safe. A
+/// durability failure throws <see cref="MonitorStoreException"/>, which only the process's top-level handler catches.
 /// </summary>
 public interface IMonitorStore : IDisposable
 {
-    /// <summary>Null when there is none.</summary>
+    /// <summary>Returns the value, or null if the key does not exist.</summary>
     byte[]? Get(string prefix, string key);
 
     /// <summary>The entries of a prefix in the order of their keys, from <paramref name="from"/> on.</summary>
@@ -16,18 +16,21 @@ public interface IMonitorStore : IDisposable
     IReadOnlyList<string> Prefixes();
 
     /// <summary>
-    /// Makes the changes together or not at all, after all before them. Reads see them at once; a loss of power may undo them, the latest
-    /// first, until <see cref="Sync"/> has returned.
+    /// Applies the changes atomically, after all earlier transactions. Reads see them at once, but they are not durable until
+    /// <see cref="Sync"/> returns. A power loss can undo unsynced transactions, but never an earlier one without all later ones.
     /// </summary>
     void Apply(MonitorTransaction transaction);
 
-    /// <summary>When it returns all that was applied survives a loss of power.</summary>
+    /// <summary>Makes every transaction that has been applied durable against a power loss.</summary>
     void Sync();
 
-    /// <summary>Bytes that the store takes where it lies.</summary>
+    /// <summary>Returns the size of the store in bytes.</summary>
     long Size();
 
-    /// <summary>Releases that know only lower formats are to leave it alone. One that ends with its process has nothing to note.</summary>
+    /// <summary>
+    /// Raises the store's format number, so that releases that support only lower formats refuse to open it. The default does
+    /// nothing, because an in-memory store is never reopened.
+    /// </summary>
     void RaiseFormat(long number)
     {
     }

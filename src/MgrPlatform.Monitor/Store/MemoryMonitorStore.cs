@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Maps.Quorum;
 
 namespace MgrPlatform.Monitor.Store;
 
-/// <summary>A store in memory, for tests and for monitors that nobody needs tomorrow.</summary>
+/// <summary>An in-memory store for tests and temporary monitors. Its contents are lost when the process exits.</summary>
 public sealed class MemoryMonitorStore : IMonitorStore
 {
     private readonly SortedDictionary<string, SortedDictionary<string, byte[]>> _prefixes = new(StringComparer.Ordinal);
@@ -28,7 +28,7 @@ public sealed class MemoryMonitorStore : IMonitorStore
 
     public void Sync()
     {
-        // Nothing of it survives the process anyway.
+        // An in-memory store cannot be made durable.
     }
 
     public long Size() => _prefixes.Values.Sum(static entries => entries.Sum(static entry => (long)entry.Key.Length + entry.Value.Length));

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Maps.Mon;
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// What <c>mkfs</c> leaves in a store for the first quorum: the monmap and the first keys. Erased once they are committed.
+/// The initial monmap and keyring, which <c>mkfs</c> writes into a store. They are erased when the first quorum commits them.
 /// </summary>
 public static class MonitorSeed
 {
@@ -12,7 +12,7 @@ public static class MonitorSeed
     public const string MonMapKey = "monmap";
     public const string KeyringKey = "keyring";
 
-    /// <summary>The seed's monmap; null when a quorum has committed one since.</summary>
+    /// <summary>Returns the initial monmap, or null if a quorum has committed a monmap since.</summary>
     public static MonMap? ReadMonMap(IMonitorStore store) =>
         store.Get(Prefix, MonMapKey) is { } bytes
             ? StoreReading.Decode(Prefix, MonMapKey, bytes, static (ref r) => r.Read<MonMap>())

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Store;
 
-/// <summary>The store cannot be read or written, or holds what cannot be. The monitor must not go on.</summary>
+/// <summary>The store cannot be read or written, or its contents are invalid. The monitor must exit.</summary>
 public sealed class MonitorStoreException : Exception
 {
     public MonitorStoreException()

@@ -5,12 +5,10 @@ using MgrPlatform.Wire.Maps.Quorum;
 
 namespace MgrPlatform.Monitor.Store;
 
-/// <summary>
-/// Changes to the store that are made together, in the order in which they were added. A value of Paxos is one of these, encoded.
-/// </summary>
+/// <summary>A list of store changes that are applied atomically and in order. Each Paxos value is one encoded transaction.</summary>
 public sealed class MonitorTransaction
 {
-    // More than the lengths and versions around one operation take.
+    // An upper bound for the length and version fields that are encoded around one operation.
     private const int FramingBytes = 32;
 
     private readonly List<StoreOperation> _operations = [];
@@ -19,7 +17,7 @@ public sealed class MonitorTransaction
 
     public bool IsEmpty => _operations.Count == 0;
 
-    /// <exception cref="WireFormatException">The bytes are no transaction.</exception>
+    /// <exception cref="WireFormatException">The bytes are not a valid transaction.</exception>
     public static MonitorTransaction Decode(ReadOnlySpan<byte> bytes)
     {
         var reader = new WireReader(bytes);
@@ -43,7 +41,7 @@ public sealed class MonitorTransaction
         return this;
     }
 
-    /// <summary>A number, as eight bytes.</summary>
+    /// <summary>Stores a number as eight little-endian bytes.</summary>
     public MonitorTransaction Put(string prefix, string key, ulong value)
     {
         var writer = new WireWriter(capacity: sizeof(ulong));
@@ -61,7 +59,10 @@ public sealed class MonitorTransaction
 
     public MonitorTransaction Erase(string prefix, ulong version) => Erase(prefix, Version(version));
 
-    /// <summary>From <paramref name="first"/> on, up to but without <paramref name="end"/>; to the last when that is empty.</summary>
+    /// <summary>
+    /// Erases the keys from <paramref name="first"/> (inclusive) to <paramref name="end"/> (exclusive). An empty
+    /// <paramref name="end"/> erases to the end of the prefix.
+    /// </summary>
     public MonitorTransaction EraseRange(string prefix, string first, string end)
     {
         _operations.Add(new StoreOperation(StoreOperationKind.EraseRange, prefix, first, [], end));
@@ -74,6 +75,6 @@ public sealed class MonitorTransaction
         return this;
     }
 
-    /// <summary>A version as a key: Ceph writes it in decimal, without zeros before it.</summary>
+    /// <summary>Formats a version as a key. Like Ceph, it uses decimal without leading zeros, so keys do not sort numerically.</summary>
     public static string Version(ulong version) => version.ToString(CultureInfo.InvariantCulture);
 }

@@ -1,8 +1,8 @@
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// A store that was converted for the other kind of monitor. It is renamed, and a text file takes its name. Neither ceph-mon nor any
-/// release of mgrp can open that file or create a store over it.
+/// Retires a store that was converted from ceph-mon to mgrp or back. The store is renamed, and a text file takes its name. Neither
+/// ceph-mon nor any release of mgrp can open that file or create a store over it.
 /// </summary>
 internal static class RetiredStore
 {
@@ -33,7 +33,7 @@ internal static class RetiredStore
     /// <param name="sync">Makes the renames in a directory durable.</param>
     public static void Retire(string path, string successor, Action<string> sync)
     {
-        Directory.Move(path, path + Suffix); // It renames a file too.
+        Directory.Move(path, path + Suffix); // Directory.Move also renames regular files.
         if (File.Exists(path + "-wal"))
         {
             File.Move(path + "-wal", path + Suffix + "-wal");

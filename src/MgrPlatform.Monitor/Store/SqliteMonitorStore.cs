@@ -5,21 +5,24 @@ using Microsoft.Data.Sqlite;
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// A store in a SQLite database. Changes are buffered in memory, where reads of single keys find them. <see cref="Sync"/> makes them
-/// durable as one row of a table of commits, which touches one page where the entries would touch six; a few hundred commits later the
-/// buffer is written out in one transaction, and the rows are deleted with it. Opening the store replays the remaining rows. So a loss of
-/// power undoes all that was not synced, or nothing. The file has mode 0600, because it holds keys.
+/// A store in a SQLite database. The file has mode 0600, because it holds cephx keys.
+/// <para>
+/// Changes are buffered in memory, where single-key reads find them. <see cref="Sync"/> makes them durable by appending one row to
+/// the <c>commits</c> table, which writes one page where updating the entries would write six. After a few hundred commits, one
+/// SQLite transaction writes the buffer to the <c>entries</c> table and deletes those rows. Opening the store replays any rows that
+/// remain. After a power loss, the changes since the last completed sync are either all present or all absent.
+/// </para>
 /// </summary>
 public sealed class SqliteMonitorStore : IMonitorStore
 {
-    // More than this does not stay in memory: some hundred commits, and a pause of some 10 ms to write them.
+    // The buffer is written to the database above this size. That is a few hundred commits, and writing them takes tens of ms.
     private const long GatheredLimit = 1024 * 1024;
 
     private const int FirstPieceEntries = 4;
     private const int PieceEntries = 256;
     private const long PieceBytes = 1024 * 1024;
 
-    // Seconds to wait for the previous process to exit. A process that holds the store for longer keeps it.
+    // Seconds to wait for the store's lock, in case the previous process is still exiting. After that, opening the store fails.
     private const int LockTimeout = 2;
     private const int Busy = 5; // SQLITE_BUSY
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -36,7 +39,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private readonly CommitLog _log;
     private readonly FreePages _free;
     private long? _raisedFormat;
-    // By prefix and key; null for what is erased. Their order does not matter, for there is one value a key.
+    // The write buffer. A null value marks an erased key. Only the latest value of each key is kept, so order does not matter.
     private readonly Dictionary<(string Prefix, string Key), byte[]?> _gathered = [];
     private long _gatheredBytes;
     private MonitorTransaction _unsynced = new();
@@ -46,7 +49,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     {
         _path = path;
         _connection = Connect(path);
-        // NORMAL is FULL without the sync at the end of a commit, which is the log's.
+        // With synchronous=NORMAL, SQLite does not sync at the end of a commit. Sync() does that itself by flushing the WAL file.
         Execute(FreePages.Setting + "PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL; PRAGMA journal_size_limit=67108864;");
         EntriesTable.Prepare(_connection);
         Execute("CREATE TABLE IF NOT EXISTS commits (number INTEGER PRIMARY KEY, operations BLOB NOT NULL);");
@@ -74,10 +77,12 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _free.Rewrite();
     }
 
-    /// <summary>Something was applied and is not durable yet.</summary>
+    /// <summary>True if some applied changes are not durable yet.</summary>
     public bool HasUnsynced => !_unsynced.IsEmpty;
 
-    /// <exception cref="MonitorStoreException">There is none, or it cannot be opened (another process has it).</exception>
+    /// <exception cref="MonitorStoreException">
+    /// The store does not exist or cannot be opened, for example because another process has locked it.
+    /// </exception>
     public static SqliteMonitorStore Open(string path)
     {
         RetiredStore.ThrowIfRetired(path);
@@ -102,13 +107,13 @@ public sealed class SqliteMonitorStore : IMonitorStore
         }
         catch (IOException)
         {
-            // It really does not exist.
+            // The file does not exist.
         }
 
         return $"there is no store at {path}; create one with 'mgrp mon mkfs'";
     }
 
-    /// <exception cref="MonitorStoreException">There is one already, or none can be made.</exception>
+    /// <exception cref="MonitorStoreException">The store already exists or cannot be created.</exception>
     public static SqliteMonitorStore Create(string path)
     {
         try
@@ -221,7 +226,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
         return true;
     });
 
-    /// <summary>Reads every page, which is too slow for a running monitor.</summary>
+    /// <summary>Checks the database for corruption. This reads every page, which is too slow for a running monitor.</summary>
     /// <exception cref="MonitorStoreException">The database is damaged.</exception>
     public void CheckIntegrity()
     {
@@ -251,7 +256,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _connection.Dispose();
     }
 
-    /// <summary>Has the store to itself, and has changed nothing yet.</summary>
+    /// <summary>Opens the database in exclusive locking mode and checks its format. Nothing is written.</summary>
     private static SqliteConnection Connect(string path)
     {
         var connection = new SqliteConnection(
@@ -319,13 +324,13 @@ public sealed class SqliteMonitorStore : IMonitorStore
                 _gathered[(operation.Prefix, operation.Key)] = null;
                 break;
             case StoreOperationKind.EraseRange:
-                // Nobody can tell from memory which keys it takes.
+                // The buffer does not show which stored keys are in the range, so the erase must run in the database.
                 WriteGathered();
                 _open ??= _connection.BeginTransaction();
                 Run(_eraseRange, operation.Prefix, operation.Key, operation.EndKey);
                 return;
             case StoreOperationKind.Compact:
-                return; // SQLite reuses what is free by itself.
+                return; // SQLite reuses free pages automatically.
             default:
                 throw new MonitorStoreException($"unknown store operation {operation.Kind}");
         }
@@ -333,7 +338,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _gatheredBytes += operation.Key.Length + operation.Value.Length;
     }
 
-    /// <summary>Brings the database's open transaction up to what was applied. It is durable with the next commit, not before.</summary>
+    /// <summary>Moves the buffer into the open SQLite transaction. The changes are not durable until that transaction commits.</summary>
     private void WriteGathered()
     {
         if (_gathered.Count == 0)
@@ -358,7 +363,10 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _gatheredBytes = 0;
     }
 
-    /// <summary>All entries are in their place then, and no row of the table of commits is needed.</summary>
+    /// <summary>
+    /// Commits all applied changes to the <c>entries</c> table, and atomically deletes the <c>commits</c> rows that this makes
+    /// redundant.
+    /// </summary>
     private void CommitGathered()
     {
         WriteGathered();
@@ -369,7 +377,9 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _open = null;
     }
 
-    /// <summary>What was synced before the process ended.</summary>
+    /// <summary>
+    /// Replays the <c>commits</c> rows that the previous process synced but had not yet written to the <c>entries</c> table.
+    /// </summary>
     private void CarryOutCommits()
     {
         List<MonitorTransaction> commits = [];

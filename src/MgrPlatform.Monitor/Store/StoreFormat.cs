@@ -4,21 +4,22 @@ using Microsoft.Data.Sqlite;
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// Which release a store can be read by. The table has one row, and its form never changes: whatever else a later release does to a store,
-/// an older one must be able to read here that it is to leave it alone.
+/// The store's format number, which determines the releases that can read it. The <c>format</c> table has one row. Its schema must
+/// never change, because an older release reads it to learn that it must not touch a newer store.
 /// </summary>
 internal static class StoreFormat
 {
     /// <summary>
-    /// Raised by each change that an older release would misread. 1 is what the first release wrote, without this table.
-    /// <c>docs/decisions/0011-store-formats-and-rolling-upgrades.md</c> says what else such a change needs.
+    /// The highest format that this release supports. Raise it for each change that an older release would misread. Format 1 is
+    /// that of the first release, which had no <c>format</c> table.
+    /// <c>docs/decisions/0011-store-formats-and-rolling-upgrades.md</c> lists what else such a change needs.
     /// </summary>
     public const long Current = 2;
 
     private static readonly string Release = $"mgrp {typeof(StoreFormat).Assembly.GetName().Version?.ToString(3)}";
 
-    /// <summary>Before anything is written.</summary>
-    /// <exception cref="MonitorStoreException">It is a later release's.</exception>
+    /// <summary>Checks that this release supports the store's format. Must be called before anything is written.</summary>
+    /// <exception cref="MonitorStoreException">The store has the format of a later release.</exception>
     public static void Check(SqliteConnection connection, string path)
     {
         if (Read(connection) is { } found && found.Number > Current)

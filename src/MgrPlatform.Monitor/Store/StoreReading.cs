@@ -2,18 +2,18 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Monitor.Store;
 
-/// <summary>Reads values of a kind from a store.</summary>
+/// <summary>Typed reads from a store.</summary>
 public static class StoreReading
 {
-    /// <summary>A number of eight bytes; zero when there is none.</summary>
+    /// <summary>Reads an eight-byte number. Returns zero if the key does not exist.</summary>
     public static ulong GetNumber(this IMonitorStore store, string prefix, string key) =>
         store.Get(prefix, key) is { } bytes ? new WireReader(bytes).ReadUInt64() : 0;
 
     public static byte[]? Get(this IMonitorStore store, string prefix, ulong version) =>
         store.Get(prefix, MonitorTransaction.Version(version));
 
-    /// <summary>A value that must be there and must be whole.</summary>
-    /// <exception cref="MonitorStoreException">It is not.</exception>
+    /// <summary>Reads and decodes a required value.</summary>
+    /// <exception cref="MonitorStoreException">The value is missing or cannot be decoded.</exception>
     public static T Load<T>(this IMonitorStore store, string prefix, string key)
         where T : IWireType<T>
     {
@@ -21,7 +21,7 @@ public static class StoreReading
         return Decode(prefix, key, bytes, static (ref reader) => reader.Read<T>());
     }
 
-    /// <summary>Reads a stored value with the words of an error that names where it lies.</summary>
+    /// <summary>Decodes a stored value. A failure throws a <see cref="MonitorStoreException"/> that names the prefix and key.</summary>
     public static T Decode<T>(string prefix, string key, byte[] bytes, WireRead<T> read)
     {
         try

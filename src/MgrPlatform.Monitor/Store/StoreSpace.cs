@@ -1,11 +1,13 @@
 namespace MgrPlatform.Monitor.Store;
 
-/// <summary>The store of a monitor and the disk it lies on, in bytes.</summary>
+/// <summary>The size of a monitor's store, and the total and available space of its disk, in bytes.</summary>
 public sealed record StoreSpace(long StoreBytes, long DiskBytes, long AvailableBytes)
 {
     public static readonly StoreSpace Unknown = new(0, 0, 0);
 
-    /// <summary>As it is now. A disk that cannot be asked is not known; nobody's work depends on it.</summary>
+    /// <summary>
+    /// Measures the disk now. If that fails, the disk space is reported as unknown, because the monitor can run without it.
+    /// </summary>
     public static StoreSpace Of(string folder, long storeBytes)
     {
         try
@@ -19,6 +21,6 @@ public sealed record StoreSpace(long StoreBytes, long DiskBytes, long AvailableB
         }
     }
 
-    /// <summary>Of the disk, rounded down; 100 while nothing is known.</summary>
+    /// <summary>The available share of the disk, rounded down; 100 if the disk space is unknown.</summary>
     public int AvailablePercent => DiskBytes == 0 ? 100 : (int)(AvailableBytes * 100 / DiskBytes);
 }

@@ -3,14 +3,14 @@ using MgrPlatform.Wire.Maps.Mon;
 
 namespace MgrPlatform.Monitor.Store;
 
-/// <summary>The monmap by which the owner of a store goes when it starts.</summary>
+/// <summary>Finds the monmap that a monitor uses at startup.</summary>
 internal static class StoredMonMap
 {
     /// <summary>
-    /// What the quorum committed, or a newer one that this monitor was told of; before there is either, what mkfs left, or the backup of a
-    /// store that is being copied.
+    /// Returns the last committed monmap, or a newer one that this monitor learned from a peer. If neither exists, returns the
+    /// monmap from mkfs, or else the backup that was saved when a store sync began.
     /// </summary>
-    /// <exception cref="MonitorStoreException">There is none.</exception>
+    /// <exception cref="MonitorStoreException">The store has no monmap.</exception>
     public static MonMap Read(IMonitorStore store)
     {
         var last = store.GetNumber(StoreKeys.MonMap, StoreKeys.LastCommitted);

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary>The commands <c>auth …</c>.</summary>
+/// <summary>The <c>auth …</c> commands.</summary>
 internal static class AuthCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(AuthService auth) => new CommandHandlers()
@@ -88,7 +88,7 @@ internal static class AuthCommands
         return new CommandResult(0, output, "installed auth entries:\n");
     }
 
-    // The monitors' own key lives in their keyrings: it is shown to who asks for it by name, and cannot be taken away.
+    // The mon. key belongs to the monitors' keyring files. It is shown only when it is requested by name, and cannot be removed.
     private static IEnumerable<KeyValuePair<EntityName, EntityAuth>> Listed(AuthService auth) =>
         auth.Keys.Entities.Where(static entity => entity.Key.Type != EntityType.Monitor);
 
@@ -110,7 +110,7 @@ internal static class AuthCommands
             CheckType(auth, entity.Key);
             if (name == call.Session.Name)
             {
-                CapsCheck.CheckFile(entity.Caps); // It could not take them back.
+                CapsCheck.CheckFile(entity.Caps); // With invalid caps, the caller would lock itself out.
             }
         }
 
@@ -177,7 +177,9 @@ internal static class AuthCommands
         return CommandOutcome.AfterCommit(Created(call, name, entity, keyOnly));
     }
 
-    /// <summary>The entity may be on its way still; what a client is told must be committed.</summary>
+    /// <summary>
+    /// Replies at once if the entity is committed, and otherwise after the commit. A client must never get an uncommitted key.
+    /// </summary>
     private static CommandOutcome WhenCommitted(AuthService auth, EntityName name, EntityAuth entity, CommandResult result) =>
         auth.Keys.Entities.TryGetValue(name, out var committed) && committed == entity
             ? CommandOutcome.Reply(result)
@@ -247,7 +249,7 @@ internal static class AuthCommands
         return CommandOutcome.AfterCommit(CommandResult.FromStatus("updated"));
     }
 
-    // Ceph says it in one way to who reads, and in another to who writes.
+    // Ceph's error message for a bad name differs between read and write commands.
     public static EntityName Name(CommandCall call, string otherwise = "bad entity name") =>
         EntityName.TryParse(call.Arguments.String("entity"), out var name) ? name : throw new CommandException(Errno.Invalid, otherwise);
 
@@ -290,7 +292,7 @@ internal static class AuthCommands
         return existing.Caps.Keys.FirstOrDefault(service => !caps.ContainsKey(service));
     }
 
-    /// <summary>Pairs of a service and its caps, as they stand on the command line.</summary>
+    /// <summary>Parses the command's <c>caps</c> argument, which is a list of pairs of a service and its caps.</summary>
     private static IReadOnlyDictionary<string, string> Caps(CommandCall call, IReadOnlyDictionary<string, string>? fallback)
     {
         var words = call.Arguments.Strings("caps");

@@ -6,12 +6,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary>The health checks of 20.2.4 about keys of the type <c>aes</c>.</summary>
+/// <summary>Ceph 20.2.4's health checks for insecure <c>aes</c> keys, and the check for invalid caps.</summary>
 internal static class AuthHealth
 {
     private const int DetailLimit = 50;
 
-    // Towards a cluster that never wanted the new type (all of it aes) health is silent, as Pacific's monitors are.
+    // A cluster that allows only aes gets none of these checks, as with Pacific's monitors.
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(
         MonMap map,
         ImmutableSortedDictionary<EntityName, EntityAuth> entities,

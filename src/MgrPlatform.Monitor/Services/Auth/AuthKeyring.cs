@@ -7,13 +7,13 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary>Keyrings as monitors take and give them: every key has a name, every name a key.</summary>
+/// <summary>Parses and formats keyrings for the monitor. Every key must have an entity name, and every entity a key.</summary>
 public static class AuthKeyring
 {
     /// <inheritdoc cref="Parse(string)"/>
     public static IReadOnlyList<KeyValuePair<EntityName, EntityAuth>> Parse(ReadOnlySpan<byte> file) => Parse(ConfScanner.Decode(file));
 
-    /// <summary>An entity that is there twice is one.</summary>
+    /// <summary>Parses a keyring. Sections that name the same entity are merged.</summary>
     /// <exception cref="FormatException">The message names the line but omits its content, which may be a key.</exception>
     public static IReadOnlyList<KeyValuePair<EntityName, EntityAuth>> Parse(string text)
     {
@@ -26,7 +26,7 @@ public static class AuthKeyring
         ];
     }
 
-    /// <param name="withCaps"><c>auth get-or-create</c> shows the key alone.</param>
+    /// <param name="withCaps">False for <c>auth get-or-create</c>, which shows only the key.</param>
     public static void Append(StringBuilder text, EntityName name, EntityAuth auth, bool withCaps = true)
     {
         text.Append('[').Append(name).Append("]\n\tkey = ").Append(auth.Key.ToBase64()).Append('\n');
@@ -43,7 +43,7 @@ public static class AuthKeyring
         }
     }
 
-    /// <summary>The first keys, which <c>mkfs</c> has left.</summary>
+    /// <summary>Reads the initial keyring that <c>mkfs</c> wrote into the store.</summary>
     public static IReadOnlyList<KeyValuePair<EntityName, EntityAuth>> ReadSeed(IMonitorStore store)
     {
         try

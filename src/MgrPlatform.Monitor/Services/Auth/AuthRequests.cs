@@ -7,13 +7,16 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary>Answers what a client asks of cephx on a session that stands.</summary>
+/// <summary>Handles cephx requests on an established session: ticket renewals and requests for rotating keys.</summary>
 internal static class AuthRequests
 {
     private const uint Cephx = 2;
     private const int AccessDenied = -13;
 
-    /// <summary>Null for a malformed request or an invalid proof. The connection is closed, and the client reauthenticates.</summary>
+    /// <summary>
+    /// Returns null for a malformed request or an invalid proof. The caller then closes the connection, and the client
+    /// reauthenticates.
+    /// </summary>
     public static MAuthReply? Handle(KeyServer keys, MonitorSession session, MAuth request, UTime now, FillRandom random)
     {
         try
@@ -46,7 +49,7 @@ internal static class AuthRequests
             return null;
         }
 
-        // Keys and caps as they are now: an entity that was removed gets no more tickets.
+        // Use the current key and caps, so that an entity that was removed gets no more tickets.
         if (keys.Find(info.Ticket.Name) is not { } credentials)
         {
             return Reply(session, AccessDenied, new ServiceTicketsReply(AccessDenied, null));
@@ -59,7 +62,7 @@ internal static class AuthRequests
 
     private static MAuthReply GiveRotatingKeys(KeyServer keys, MonitorSession session, FillRandom random)
     {
-        // Only daemons have a service; a monitor's own keys are nobody else's.
+        // Only OSDs, MDS daemons and managers get rotating keys, each for its own service. The monitors' keys are never sent.
         if (session.Type is not (EntityType.Osd or EntityType.Mds or EntityType.Manager)
             || !keys.Rotating.TryGetValue(session.Type, out var rotating)
             || keys.Find(session.Name) is not { } credentials)

@@ -18,8 +18,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Auth;
 
 /// <summary>
-/// Who may do what: entities with their keys and caps, the services' rotating keys, and the limit of global ids. The values lie under
-/// prefixes of their own; a version only counts the changes.
+/// Stores the entities with their keys and caps, the rotating service keys, and the global ID limit. The keys are stored under
+/// separate prefixes, so a version has no value and only counts the changes.
 /// </summary>
 public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, "auth")
 {
@@ -27,7 +27,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
     public const string RotatingPrefix = "auth_rotating";
     private const string LimitKey = "max_global_id";
 
-    // Tools that set up daemons of these kinds use their keys.
+    // The daemon types that get a client.bootstrap-TYPE key, which deployment tools use to create such daemons.
     private static readonly string[] Bootstraps = ["mds", "mgr", "osd", "rbd", "rbd-mirror", "rgw"];
 
     private readonly GlobalIds _globalIds = new();
@@ -37,7 +37,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
     private ulong _pendingLimit;
     private KeyServer _keys = KeyServer.Empty;
 
-    /// <summary>The committed keys; may be read from any thread.</summary>
+    /// <summary>The committed keys. Any thread may read this.</summary>
     public KeyServer Keys => Volatile.Read(ref _keys);
 
     public override IReadOnlyList<MonitorCommand> Commands => [.. AuthCommands.Of(this), .. PendingKeys.Commands];
@@ -46,11 +46,11 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
 
     private PendingKeys PendingKeys => field ??= new PendingKeys(this, Monitor);
 
-    /// <summary>Entities as they will be when what is pending is committed.</summary>
+    /// <summary>Returns an entity as it will be after the pending changes are committed, or null if it will not exist.</summary>
     internal EntityAuth? FindPending(EntityName name) =>
         _pendingEntities.TryGetValue(name, out var pending) ? pending : Keys.Entities.GetValueOrDefault(name);
 
-    /// <summary>A new key of the type that the operator prefers.</summary>
+    /// <summary>Creates a key of the given type, or by default of the monmap's preferred type.</summary>
     internal CephxKey NewKey(KeyType? type = null)
     {
         var wanted = type ?? (KeyType)Monitor.MonMap.AuthPreferredCipher;
@@ -62,7 +62,10 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         return CephxKey.Create(wanted, Monitor.Now, Monitor.Random);
     }
 
-    /// <summary>Checks that every monitor will follow a new <c>mon.</c> key, and dates it so that they prefer it to the old one.</summary>
+    /// <summary>
+    /// Checks that every monitor can switch to a new <c>mon.</c> key. Returns the key with a creation time after that of the old
+    /// key, because monitors use the newer one.
+    /// </summary>
     internal CephxKey PrepareMonitorKey(CephxKey key, CephxKey old)
     {
         var metadata = Monitor.Service<MonmapService>().Metadata;
@@ -74,7 +77,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         return key.Created > old.Created ? key : key with { Created = old.Created with { Seconds = old.Created.Seconds + 1 } };
     }
 
-    /// <summary>The file systems that caps may name.</summary>
+    /// <summary>The names of the existing file systems.</summary>
     internal IReadOnlyCollection<string> Filesystems =>
         [.. Monitor.Service<FsMapService>().Map.Filesystems.Select(static filesystem => filesystem.MdsMap.FsName)];
 
@@ -90,7 +93,9 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         Propose();
     }
 
-    /// <summary>Replaces the services' keys at once, but not those of the monitors' own tickets: clients keep their global ids.</summary>
+    /// <summary>
+    /// Replaces all rotating keys except those of the auth service. Auth tickets stay valid, so clients keep their global IDs.
+    /// </summary>
     internal void WipeRotatingKeys()
     {
         foreach (var service in RotatingSecrets.Services.Where(static service => service != EntityType.Auth))
@@ -131,7 +136,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         Monitor.NoReply(operation);
         if (operation.Session.Type != EntityType.Monitor || operation.Message is not MMonGlobalId { OldMax: var known } || known < _limit)
         {
-            return UpdateOutcome.Done; // It has been raised since.
+            return UpdateOutcome.Done; // The request is invalid, or the limit has been raised since it was sent.
         }
 
         RaiseLimit();
@@ -176,7 +181,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
 
     protected override void UpdateFromStore()
     {
-        // A large cluster has a key for each of its OSDs, and most commits change one key or none.
+        // Reload only the changed keys, because a large cluster has one for each OSD, and most commits change one or none.
         var changed = ChangedKeys(EntitiesPrefix);
         var entities = (changed is null ? KeyServer.Empty : _keys).Entities.ToBuilder();
         foreach (var (key, value) in changed?.Select(key => (key, Store.Get(EntitiesPrefix, key))) ?? ReadAllEntities())
@@ -207,7 +212,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         Publish(entities.ToImmutable(), rotating.ToImmutable());
     }
 
-    // The policy is in the monmap.
+    // Publish again, because the allowed ciphers come from the monmap, which may have changed too.
     protected override void PostRefresh() => Publish(_keys.Entities, _keys.Rotating);
 
     protected override void CreatePending()
@@ -260,7 +265,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
 
     protected override IEnumerable<KeyValuePair<string, HealthCheck>> CheckHealth()
     {
-        // The pending monmap is encoded before this service's checks: services are encoded in order.
+        // The checks use the pending monmap. Services are encoded in order, so its changes are already in this transaction.
         var entities = Keys.Entities.ToBuilder();
         foreach (var (name, auth) in _pendingEntities)
         {
@@ -284,7 +289,9 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
             .Concat(AuthHealth.CheckCaps(entities));
     }
 
-    /// <summary>The policy has changed: its health checks are this service's.</summary>
+    /// <summary>
+    /// Called when the monmap's cipher settings change. A new version updates this service's health checks, which depend on them.
+    /// </summary>
     internal void OnPolicyChanged() => Propose();
 
     private KeyType ServiceCipher => (KeyType)Monitor.MonMap.AuthServiceCipher;
@@ -324,7 +331,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
             Monitor.Options.ServiceTicketLifetime,
             _globalIds));
 
-    // The option lets an operator back in whose key the monmap no longer allows.
+    // The emergency option lets an operator authenticate with a key type that the monmap no longer allows.
     private IEnumerable<KeyType> AllowedCiphers()
     {
         var names = Monitor.Config.Get(MonitorKeys.EmergencyCiphers).Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);

@@ -6,14 +6,14 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Auth;
 
 /// <summary>
-/// Whether capabilities are some: a text that a daemon cannot read gives its owner nothing there, and nobody would tell him. Pure.
+/// Validates caps before they are stored. A daemon grants nothing for caps that it cannot parse, and the user would get no error.
 /// </summary>
 internal static class CapsCheck
 {
-    // Health looks at every entity with each change of one.
+    // Caches each entity's errors, because the health check examines all entities at every auth commit.
     private static readonly ConditionalWeakTable<EntityAuth, string[]> Known = [];
 
-    /// <exception cref="CommandException">In Ceph's words.</exception>
+    /// <exception cref="CommandException">Some caps are invalid. The message is the same as Ceph's.</exception>
     public static void Check(IReadOnlyDictionary<string, string> caps)
     {
         foreach (var (service, text) in caps)
@@ -25,7 +25,7 @@ internal static class CapsCheck
         }
     }
 
-    /// <summary>In a keyring an empty text stands for no rights.</summary>
+    /// <summary>Validates caps from a keyring file, where empty text is valid and grants nothing.</summary>
     public static void CheckFile(IReadOnlyDictionary<string, string> caps) =>
         Check(caps.Where(static cap => cap.Value.Length > 0).ToDictionary());
 

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary>What the monitors keep of an entity: its key, and its caps by the name of the service they are for.</summary>
+/// <summary>An entity's stored credentials: its key, and its caps by service name.</summary>
 public sealed record EntityAuth(CephxKey Key, IReadOnlyDictionary<string, string> Caps) : IWireType<EntityAuth>
 {
     private const byte Version = 1;
@@ -11,7 +11,7 @@ public sealed record EntityAuth(CephxKey Key, IReadOnlyDictionary<string, string
 
     public static int MinimumSize => 6;
 
-    /// <summary>It logs in too, and takes the key's place once it has.</summary>
+    /// <summary>A second valid key, which replaces <see cref="Key"/> once a client has authenticated with it.</summary>
     public CephxKey? PendingKey { get; init; }
 
     public static EntityAuth Decode(ref WireReader reader)

@@ -3,21 +3,19 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary>
-/// <c>fs authorize</c>: from a file system and pairs of a path and what may be done below it, the caps of a client that mounts it. Pure.
-/// </summary>
+/// <summary>Builds a client's caps for <c>fs authorize</c>, from a file system and pairs of a path and its permissions.</summary>
 internal static class FsAuthorize
 {
     private const string RootSquash = "root_squash";
 
-    // What the metadata servers' grammar knows: to read, and to write, layouts and quotas, and snapshots, in that order.
+    // The permissions in the MDS grammar, in their required order: r (read), w (write), p (layouts and quotas), s (snapshots).
     private static readonly string[] Known = ["r", "rw", "rwp", "rws", "rwps"];
 
-    /// <param name="filesystems">The names of those that there are.</param>
+    /// <param name="filesystems">The names of the existing file systems.</param>
     /// <param name="words">
-    /// Path, permissions, perhaps <c>root_squash</c>; the next path, and so on. A last path without permissions is nothing.
+    /// For each path: the path, its permissions and an optional <c>root_squash</c>. A final path without permissions is ignored.
     /// </param>
-    /// <exception cref="CommandException">In Ceph's words.</exception>
+    /// <exception cref="CommandException">The arguments are invalid. The message is the same as Ceph's.</exception>
     public static IReadOnlyDictionary<string, string> Caps(
         IReadOnlyCollection<string> filesystems, string filesystem, IReadOnlyList<string> words)
     {

@@ -1,9 +1,12 @@
 namespace MgrPlatform.Monitor.Services.Auth;
 
 /// <summary>
-/// Assigns global IDs to authenticating clients. The quorum agrees on a limit; below it each member takes the numbers whose remainder is
-/// its rank, beginning above the limit that held when it first was in a quorum of this monmap: no number is assigned twice, even after
-/// crashes. Handshakes call this from their own threads.
+/// Assigns global IDs to authenticating clients. Handshakes call this from their own threads.
+/// <para>
+/// The quorum commits an upper limit. Below it, each monitor uses the IDs whose remainder modulo the number of monitors is its
+/// rank. After a restart or a monmap change, it starts above the limit that is committed at that time. No ID is therefore assigned
+/// twice, even after a crash.
+/// </para>
 /// </summary>
 public sealed class GlobalIds
 {
@@ -15,7 +18,7 @@ public sealed class GlobalIds
     private uint? _monmap;
     private bool _isOpen;
 
-    /// <summary>How many are left.</summary>
+    /// <summary>The number of IDs that this monitor can still assign.</summary>
     public ulong Left
     {
         get
@@ -27,7 +30,7 @@ public sealed class GlobalIds
         }
     }
 
-    /// <summary>Zero when none is left.</summary>
+    /// <summary>Returns the next ID, or zero if none is available.</summary>
     public ulong Next()
     {
         lock (_gate)
@@ -45,10 +48,10 @@ public sealed class GlobalIds
     }
 
     /// <summary>
-    /// A quorum has formed, and what was given out under other monmaps lies at or below <paramref name="limit"/>. Under the same monmap the
-    /// numbers that are left here are nobody else's, so nobody has to wait for the quorum to raise the limit.
+    /// Called when a quorum has formed. All IDs assigned so far are at most <paramref name="limit"/>. If the monmap is unchanged,
+    /// this monitor's unused IDs are still reserved for it, so clients need not wait for the limit to be raised.
     /// </summary>
-    /// <param name="monmap">Its epoch.</param>
+    /// <param name="monmap">The monmap's epoch.</param>
     internal void Begin(ulong limit, int rank, int members, uint monmap)
     {
         lock (_gate)
@@ -63,7 +66,7 @@ public sealed class GlobalIds
         }
     }
 
-    /// <summary>The quorum has raised the limit.</summary>
+    /// <summary>Called when the quorum has committed a higher limit.</summary>
     internal void Raise(ulong limit)
     {
         lock (_gate)
@@ -72,7 +75,7 @@ public sealed class GlobalIds
         }
     }
 
-    /// <summary>No quorum, no numbers.</summary>
+    /// <summary>Called when the quorum is lost. No IDs are assigned until <see cref="Begin"/>.</summary>
     internal void End()
     {
         lock (_gate)

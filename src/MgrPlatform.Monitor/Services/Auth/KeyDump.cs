@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary><c>auth dump-keys</c>: the type and age of every key, and no secret.</summary>
+/// <summary><c>auth dump-keys</c>: shows the type and creation time of every key, but no secrets.</summary>
 internal static class KeyDump
 {
     public static Func<CommandResult> Snapshot(AuthService auth, CommandCall call)
@@ -103,7 +103,7 @@ internal static class KeyDump
         json.WriteEndObject();
     }
 
-    // ceph-mon prints the encoded string, so its readers skip four characters.
+    // ceph-mon prints the encoded string with its length prefix, so tools that parse the output skip four characters.
     private static string WithLengthPrefix(string caps)
     {
         var writer = new WireWriter();

@@ -6,12 +6,11 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Auth;
 
 /// <summary>
-/// The committed keys at one moment, never changed. Handshakes use it from their own threads, while the monitor already works at the next
-/// one.
+/// An immutable snapshot of the committed keys. Handshakes use it from their own threads while the loop builds the next one.
 /// </summary>
-/// <param name="Entities">By name.</param>
-/// <param name="Rotating">By service.</param>
-/// <param name="AllowedTypes">Key types that may log in.</param>
+/// <param name="Entities">The entities by name.</param>
+/// <param name="Rotating">The rotating keys by service.</param>
+/// <param name="AllowedTypes">The key types that may authenticate.</param>
 public sealed record KeyServer(
     ImmutableSortedDictionary<EntityName, EntityAuth> Entities,
     ImmutableSortedDictionary<EntityType, RotatingKeys> Rotating,
@@ -26,7 +25,8 @@ public sealed record KeyServer(
         [], TimeSpan.Zero, TimeSpan.Zero, new GlobalIds());
 
     /// <summary>
-    /// Whether logins can be decided now. While not, connections are closed without an answer: a refusal is final for a daemon.
+    /// Whether clients can be authenticated now. If not, connections are closed without a reply, because a daemon treats a
+    /// rejection as final.
     /// </summary>
     public bool IsReady => Rotating.Count > 0 && GlobalIds.Left > 0;
 

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary>Keeps the keys of OSDs with those of all others, and those of their disks among the config-keys.</summary>
+/// <summary>Stores an OSD's cephx and lockbox keys in the auth service, and its dm-crypt key in the config-key store.</summary>
 internal sealed class OsdKeys(AuthService auth, KvService keys) : IOsdKeys
 {
     private static readonly SortedDictionary<string, string> Caps = new(StringComparer.Ordinal)

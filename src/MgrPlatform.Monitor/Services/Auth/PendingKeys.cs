@@ -7,12 +7,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
-/// <summary>Replaces a key without locking anybody out: both log in, until the new one has been used.</summary>
+/// <summary>Replaces a key without locking out its users. Both keys are valid until the new one has been used.</summary>
 internal sealed class PendingKeys(AuthService auth, MonitorContext monitor)
 {
     private const string UsedPendingPrefix = "auth used-pending";
 
-    // Keys are told apart by when they were made: the leader's audit log must not get one.
+    // The pending keys that clients have used. They are identified by creation time, so that no secret reaches the audit log.
     private readonly Dictionary<EntityName, UTime> _used = [];
 
     public IReadOnlyList<MonitorCommand> Commands => new CommandHandlers()
@@ -31,7 +31,9 @@ internal sealed class PendingKeys(AuthService auth, MonitorContext monitor)
         }
     }
 
-    /// <summary>Retries until the change is committed, even across leader changes.</summary>
+    /// <summary>
+    /// Promotes each used pending key. It retries at every tick until the change is committed, even across leader changes.
+    /// </summary>
     public void Tick()
     {
         foreach (var (name, stamp) in _used)

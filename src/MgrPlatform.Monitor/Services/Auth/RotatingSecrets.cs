@@ -4,19 +4,22 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Auth;
 
 /// <summary>
-/// When a service's keys change: three at a time, each a lifetime apart, so that daemons know the next one before it is used.
+/// Creates and rotates service keys. A service has three keys that expire one lifetime apart, so that daemons have the next key
+/// before it is used.
 /// </summary>
 internal static class RotatingSecrets
 {
-    /// <summary>The services whose daemons need keys, and the monitors' own for the tickets that prove who a client is.</summary>
+    /// <summary>
+    /// The services that have rotating keys. The keys of the auth service encrypt the tickets that prove a client's identity.
+    /// </summary>
     public static readonly IReadOnlyList<EntityType> Services =
         [EntityType.Monitor, EntityType.Mds, EntityType.Osd, EntityType.Manager, EntityType.Auth];
 
     private const int Kept = 3;
 
     /// <param name="newest">
-    /// The number of the last key that there was: none is given twice, or a ticket of before would be opened with another key. (Of another
-    /// type as well, that ends daemons of 16.2.15.)
+    /// The ID of the service's last key. IDs must never be reused, or an old ticket would be decrypted with the wrong key. If that
+    /// key also has another type, Ceph 16.2.15 daemons crash.
     /// </param>
     public static RotatingKeys Create(KeyType type, UTime now, TimeSpan lifetime, FillRandom random, ulong newest = 0)
     {
@@ -29,13 +32,16 @@ internal static class RotatingSecrets
         return new RotatingKeys(keys, newest);
     }
 
-    /// <summary>The key in use: the last one is the one to come, those before it are known for the tickets that they have sealed.</summary>
+    /// <summary>
+    /// Returns the key in use, which is the second newest. The newest is the next key, and older ones are kept to decrypt existing
+    /// tickets.
+    /// </summary>
     public static KeyValuePair<ulong, RotatingKey> Current(RotatingKeys keys) => keys.Keys.GetAt(Math.Max(0, keys.Keys.Count - 2));
 
-    /// <summary>The keys after those that have ended are replaced; null when none has.</summary>
+    /// <summary>Returns the keys after a rotation, or null if the current key has not expired.</summary>
     /// <param name="isForLogins">
-    /// Of the monitors' own tickets: after a sleep of days every key that may have sealed one stays known, for daemons that ran on come
-    /// back with such a ticket, and a refusal would be final.
+    /// True for the auth service. After the monitors were down for days, every key that may have encrypted a ticket is then kept.
+    /// Daemons that kept running reconnect with such a ticket, and treat a rejection as final.
     /// </param>
     public static RotatingKeys? Rotate(
         RotatingKeys keys, KeyType type, UTime now, TimeSpan lifetime, FillRandom random, bool isForLogins = false)
@@ -56,7 +62,7 @@ internal static class RotatingSecrets
         var kept = Kept;
         if (last <= now)
         {
-            // We slept, and nobody has ever used the one that was to come.
+            // The monitors were down for so long that even the next key has expired. It was never used, so it can be replaced.
             rotated.RemoveAt(rotated.Count - 1);
             rotated[++newest] = new RotatingKey(CephxKey.Create(type, now, random), last = After(now, lifetime));
             kept += isForLogins ? 1 : 0;

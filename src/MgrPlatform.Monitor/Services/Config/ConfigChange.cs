@@ -1,7 +1,7 @@
 namespace MgrPlatform.Monitor.Services.Config;
 
-/// <summary>What a change did to one option.</summary>
-/// <param name="Key">For whom and which: <c>osd/class:ssd/osd_max_backfills</c>.</param>
-/// <param name="Before">Null when it was not set.</param>
-/// <param name="After">Null when it is not set any more.</param>
+/// <summary>The change of one option in the configuration history.</summary>
+/// <param name="Key">The target and the option's name, such as <c>osd/class:ssd/osd_max_backfills</c>.</param>
+/// <param name="Before">The old value; null if the option was not set.</param>
+/// <param name="After">The new value; null if the option was removed.</param>
 internal sealed record ConfigChange(string Key, string? Before, string? After);

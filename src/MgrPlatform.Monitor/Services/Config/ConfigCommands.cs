@@ -47,14 +47,14 @@ internal static class ConfigCommands
         var (section, mask) = ConfigEntry.SplitWho(who);
         if (config.Find(section, mask, name)?.Value == value)
         {
-            return CommandOutcome.Reply(CommandResult.Done); // It holds already: no version of the history is spent on it.
+            return CommandOutcome.Reply(CommandResult.Done); // The value is unchanged, so no history version is created.
         }
 
         config.Set(who, name, value, Author(call));
         return CommandOutcome.AfterCommit(CommandResult.Done);
     }
 
-    /// <summary>The author recorded in the history. Daemons are named, operators are not.</summary>
+    /// <summary>The author to record in the history: a daemon's name, or empty for a client.</summary>
     internal static string Author(CommandCall call) =>
         call.Session.Name.Type == Wire.Primitives.EntityType.Client ? "" : call.Session.Name.ToString();
 
@@ -62,7 +62,7 @@ internal static class ConfigCommands
     {
         var name = call.Arguments.String("name").Trim().Replace(' ', '_');
 
-        // Earlier releases stored a target with its blanks, and such an entry must remain removable.
+        // Earlier releases stored a target without trimming its spaces, and such an entry must remain removable.
         var typed = ConfigEntry.SplitWho(call.Arguments.String("who"));
         var who = config.Find(typed.Section, typed.Mask, name)?.Who ?? Who(call);
         if (!config.CanChange)
@@ -93,7 +93,7 @@ internal static class ConfigCommands
             return CommandOutcome.Retry;
         }
 
-        // Back through the history: the oldest value that a later version replaced is the one that held.
+        // Walk the history from newest to oldest. Each option ends up with the value that it had at the requested version.
         var wanted = new SortedDictionary<string, string?>(StringComparer.Ordinal);
         foreach (var version in config.History(int.MaxValue).TakeWhile(version => version.Version > number))
         {
@@ -115,7 +115,7 @@ internal static class ConfigCommands
         return wanted.Count == 0 ? CommandOutcome.Reply(CommandResult.Done) : CommandOutcome.AfterCommit(CommandResult.Done);
     }
 
-    // What can be kept here leaves the file; what cannot, or holds here with another value, stays in it.
+    // Stores the options of a ceph.conf, and returns the rest: those that cannot be stored or are stored with another value.
     private static CommandOutcome Assimilate(ConfigService config, CommandCall call)
     {
         if (!config.CanChange)

@@ -3,28 +3,28 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Config;
 
-/// <summary>A value that the operator has set: for whom, and under what condition.</summary>
-/// <param name="Section"><c>global</c>, a kind of daemon (<c>osd</c>), or one of them (<c>osd.3</c>).</param>
-/// <param name="Mask">Empty, or <c>host:h</c>, <c>class:ssd</c>, <c>rack:r</c>, several with a slash between.</param>
+/// <summary>An entry of the configuration database: an option's value, and the daemons that it applies to.</summary>
+/// <param name="Section"><c>global</c>, a daemon type (<c>osd</c>), or one daemon (<c>osd.3</c>).</param>
+/// <param name="Mask">Empty, or conditions such as <c>host:h</c>, <c>class:ssd</c> or <c>rack:r</c>, separated by slashes.</param>
 public sealed record ConfigEntry(string Section, string Mask, string Name, string Value)
 {
     public const string Global = "global";
 
-    /// <summary>The <see cref="Rank"/> of one daemon's own.</summary>
+    /// <summary>The <see cref="Rank"/> of a section that names one daemon.</summary>
     public const int OwnRank = 2;
 
     private const string StorePrefix = "config/";
 
-    /// <summary>The key under which it is kept.</summary>
+    /// <summary>The entry's key in the config-key store.</summary>
     public string Key => StorePrefix + Who + "/" + Name;
 
-    /// <summary>As <c>config set</c> takes it: section and mask.</summary>
+    /// <summary>The section and mask, as <c>config set</c> takes them.</summary>
     public string Who => Mask.Length == 0 ? Section : Section + "/" + Mask;
 
-    /// <summary>0 for global, 1 for a kind, 2 for one daemon: the higher wins.</summary>
+    /// <summary>The section's precedence: 0 for global, 1 for a daemon type, and 2 for one daemon. The highest wins.</summary>
     public int Rank => Section == Global ? 0 : Section.Contains('.', StringComparison.Ordinal) ? OwnRank : 1;
 
-    /// <summary>Null for a key that is no option.</summary>
+    /// <summary>Returns null if the key is not that of an option.</summary>
     public static ConfigEntry? FromStore(string key, string value)
     {
         if (!key.StartsWith(StorePrefix, StringComparison.Ordinal)
@@ -38,14 +38,16 @@ public sealed record ConfigEntry(string Section, string Mask, string Name, strin
         return name.Length == 0 ? null : new ConfigEntry(section, string.Join('/', masks), name, value);
     }
 
-    /// <summary>What stands before the first slash, and what after it.</summary>
+    /// <summary>Splits a target at its first slash into the section and the mask.</summary>
     public static (string Section, string Mask) SplitWho(string who)
     {
         var slash = who.IndexOf('/', StringComparison.Ordinal);
         return slash < 0 ? (who, "") : (who[..slash], who[(slash + 1)..]);
     }
 
-    /// <summary>False for a section that is nobody's.</summary>
+    /// <summary>
+    /// Returns false if the section is not <c>global</c>, a daemon type or an entity name, or if the mask is malformed.
+    /// </summary>
     public static bool TryParseWho(string who, out string section, out string mask)
     {
         (section, mask) = SplitWho(who);
@@ -56,8 +58,8 @@ public sealed record ConfigEntry(string Section, string Mask, string Name, strin
     }
 
     /// <summary>
-    /// The entries that apply to an entity, by name. The entry for the fewest daemons wins: the entity's own section first, and then the
-    /// narrowest mask, whether it is in the global section or in that of a daemon type.
+    /// Returns the entries that apply to an entity, by option name. The most specific entry wins: first the entity's own section,
+    /// and then the narrowest mask, whether it is in the global section or in that of a daemon type.
     /// </summary>
     public static SortedDictionary<string, ConfigEntry> Resolve(
         IEnumerable<ConfigEntry> entries, EntityName entity, CrushMap? crush, string hostName = "")
@@ -79,7 +81,7 @@ public sealed record ConfigEntry(string Section, string Mask, string Name, strin
         return resolved;
     }
 
-    /// <summary>Whether it is for this entity, its mask aside.</summary>
+    /// <summary>Whether the entry's section matches the entity. The mask is not checked.</summary>
     public bool IsFor(EntityName entity) =>
         Section == Global || Section == entity.Type.ToName() || Section == entity.ToString()
         || (Rank == OwnRank && entity.ToString().StartsWith(Section + ".", StringComparison.Ordinal));

@@ -12,8 +12,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Config;
 
 /// <summary>
-/// The options that operators set for daemons. They lie in the key-value store under <c>config/</c>, and every change in its history; a
-/// version of this service is one change.
+/// The configuration database. The options are stored in the config-key store under <c>config/</c>, and their changes under
+/// <c>config-history/</c>. Each version of this service is one set of changes.
 /// </summary>
 public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor, "config")
 {
@@ -26,7 +26,7 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
 
     public override IReadOnlyList<MonitorCommand> Commands => [.. ConfigCommands.Of(this), .. ConfigShowCommands.Of(this)];
 
-    /// <summary>By section (global, kinds, daemons), then by name.</summary>
+    /// <summary>The committed entries, sorted by section (global, daemon types, daemons), and then by name.</summary>
     public IReadOnlyList<ConfigEntry> Entries => _entries;
 
     internal MonitorContext Context => Monitor;
@@ -45,7 +45,8 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
             options[name] = entry.Value;
         }
 
-        // Every client waits for one, even if nothing is set. Later ones come only when something is different.
+        // The first update is always sent, even if it is empty, because every client waits for it. Later ones are sent only if they
+        // differ.
         if (subscription.Sent is OrderedDictionary<string, string> sent && sent.SequenceEqual(options))
         {
             return;
@@ -55,11 +56,11 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         Monitor.Deliver(session, subscription, new MConfig(options), LastCommitted);
     }
 
-    /// <param name="hostName">As the daemon reports it; a mask may name that instead of the host in the CRUSH tree.</param>
+    /// <param name="hostName">The host name that the daemon reports. A mask may match that as well as the host in the CRUSH tree.</param>
     public SortedDictionary<string, ConfigEntry> Resolve(EntityName entity, string hostName = "") =>
         ConfigEntry.Resolve(_entries, entity, Osds?.Map.Client.Crush, hostName);
 
-    /// <summary>An OSD that was moved, or whose device has another class, may have other options now.</summary>
+    /// <summary>Reevaluates masks after each OSD map epoch, because an OSD's location or device class may have changed.</summary>
     public override void Tick()
     {
         if (Osds?.Map.Epoch is { } epoch && epoch != _judgedBy && Monitor.IsReadable)
@@ -72,11 +73,11 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         }
     }
 
-    /// <summary>The committed entry; null when it is not set.</summary>
+    /// <summary>Returns the committed entry, or null if the option is not set.</summary>
     public ConfigEntry? Find(string section, string mask, string name) =>
         _entries.FirstOrDefault(entry => entry.Section == section && entry.Mask == mask && entry.Name == name);
 
-    /// <summary>Changes of a version, the newest first, from the store.</summary>
+    /// <summary>Reads the changes of the last <paramref name="count"/> versions from the store, newest first.</summary>
     internal IEnumerable<(ulong Version, UTime Stamp, string Who, IReadOnlyList<ConfigChange> Changes)> History(int count)
     {
         for (var version = LastCommitted; version > 0 && count > 0; version--, count--)
@@ -107,7 +108,7 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         Propose();
     }
 
-    /// <summary>Whether both this service and the one that keeps the values may be changed now.</summary>
+    /// <summary>Whether both this service and the config-key service, which stores the values, are writeable.</summary>
     internal bool CanChange => IsWriteable && Kv.IsWriteable;
 
     protected override void UpdateFromStore()

@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Monitor.Services.Config;
 
 /// <summary>
-/// A configuration file of Ceph's: sections with options, whose names may have spaces for underscores. Of an option that is there twice the
-/// last one holds; what stands before the first section is global.
+/// Parses and writes Ceph configuration files. Option names may use spaces for underscores. The last value of a repeated option
+/// wins, and options before the first section are global.
 /// </summary>
 internal static class ConfigText
 {

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Config;
 
-/// <summary>Where a daemon is and on what device: by this it is judged for whom a masked option holds. Pure.</summary>
+/// <summary>A daemon's CRUSH location and device class, which determine whether a masked option applies to it.</summary>
 internal sealed class DaemonPlace
 {
     private const string Host = "host";
@@ -16,7 +16,7 @@ internal sealed class DaemonPlace
     private readonly string _hostName;
     private readonly string _deviceClass = "";
 
-    /// <param name="hostName">As the daemon itself calls its host; empty when it is not asked by one.</param>
+    /// <param name="hostName">The host name that the daemon reports; empty if the request does not come from that daemon.</param>
     public DaemonPlace(EntityName daemon, string hostName, CrushMap? crush)
     {
         (_crush, _hostName) = (crush, hostName);
@@ -28,13 +28,17 @@ internal sealed class DaemonPlace
         }
     }
 
-    /// <summary>Whether every part of a mask holds: <c>host:h0</c>, <c>rack:r0/class:ssd</c>. An empty one always does.</summary>
+    /// <summary>
+    /// Whether every part of a mask, such as <c>host:h0</c> or <c>rack:r0/class:ssd</c>, matches. An empty mask always matches.
+    /// </summary>
     public bool Fits(string mask) => Parts(mask).All(part => part.Kind == Class
         ? part.Value.Length == 0 || part.Value == _deviceClass
         : (_location.TryGetValue(part.Kind, out var place) && place == part.Value)
             || (part.Kind == Host && part.Value.Length > 0 && part.Value == _hostName));
 
-    /// <summary>How many a mask is for: a host is less than a rack, a rack than a class of devices, that than all.</summary>
+    /// <summary>
+    /// Returns how broad a mask is. From narrow to broad, the order is: CRUSH types (host before rack), a device class, no mask.
+    /// </summary>
     public int Width(string mask)
     {
         var types = _crush?.TypeNames.Count ?? 0;

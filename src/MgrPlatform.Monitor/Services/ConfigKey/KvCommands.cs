@@ -6,7 +6,7 @@ using MgrPlatform.Monitor.Services.Config;
 
 namespace MgrPlatform.Monitor.Services.ConfigKey;
 
-/// <summary>The commands <c>config-key …</c>.</summary>
+/// <summary>The <c>config-key …</c> commands.</summary>
 internal static class KvCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(KvService kv) => new CommandHandlers()
@@ -56,13 +56,13 @@ internal static class KvCommands
         var key = call.Arguments.String("key");
         if (kv.Find(key) is null)
         {
-            return CommandOutcome.Reply(CommandResult.FromStatus("key deleted")); // As Ceph says it, whether there was one or not.
+            return CommandOutcome.Reply(CommandResult.FromStatus("key deleted")); // Ceph reports this whether or not the key existed.
         }
 
         return Change(kv, call, key, null, "key deleted");
     }
 
-    // The options lie here, too: who changes one under its key has set it as if with "config set".
+    // The configuration database is stored here too. Changing one of its keys has the same effect as "config set" or "config rm".
     private static CommandOutcome Change(KvService kv, CommandCall call, string key, byte[]? value, string status)
     {
         if (ConfigEntry.FromStore(key, "") is { } option && kv.Options is { } options)
@@ -112,7 +112,7 @@ internal static class KvCommands
         },
         prettyByDefault: true);
 
-    // Certificates and keys are text; what is not is only measured.
+    // Text, such as a certificate, is shown as it is. For binary values only the length is shown.
     private static string Shown(byte[] value) =>
         Array.TrueForAll(value, static b => b is >= 0x20 and < 0x7f or (byte)'\n' or (byte)'\t' or (byte)'\r')
             ? Encoding.UTF8.GetString(value)

@@ -9,12 +9,12 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Services.ConfigKey;
 
 /// <summary>
-/// The key-value store that managers and operators keep things in (<c>config-key</c>). Values lie as they are in <c>mon_config_key</c>; a
-/// version is the change that made it, kept for a while so that subscribers that come back are told only what changed.
+/// The <c>config-key</c> store for managers and operators. The current values are stored under <c>mon_config_key</c>. Each version
+/// holds the changes of one commit, and recent versions are kept so that a reconnecting subscriber gets only what changed.
 /// </summary>
 public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "kv")
 {
-    /// <summary>Where the values lie in the store.</summary>
+    /// <summary>The store prefix of the current values.</summary>
     public const string ValuesPrefix = "mon_config_key";
 
     private const string SubscriptionPrefix = "kv:";
@@ -23,7 +23,7 @@ public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "k
         Codecs.String,
         new Codec<byte[]?>(static (ref r) => r.ReadOptional(Codecs.Blob), static (w, value) => w.WriteOptional(value, Codecs.Blob), 1));
 
-    /// <summary>By key the new value; null for a key that goes.</summary>
+    /// <summary>The pending changes by key. A null value removes the key.</summary>
     private readonly SortedDictionary<string, byte[]?> _pending = new(StringComparer.Ordinal);
 
     public override IReadOnlyList<MonitorCommand> Commands => KvCommands.Of(this);
@@ -50,7 +50,7 @@ public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "k
 
         if (isIncremental && values.Count == 0 && !subscription.IsOnce)
         {
-            subscription.Next = LastCommitted + 1; // Nothing of it is this client's.
+            subscription.Next = LastCommitted + 1; // None of the changes match this subscription's prefix.
             return;
         }
 
@@ -61,10 +61,10 @@ public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "k
 
     internal int MaximumValue => Monitor.Options.ConfigKeyMaxEntrySize;
 
-    /// <summary>The committed value; null for a key that does not exist.</summary>
+    /// <summary>Returns the committed value, or null if the key does not exist.</summary>
     public byte[]? Find(string key) => Store.Get(ValuesPrefix, key);
 
-    /// <summary>The committed entries whose keys begin with this.</summary>
+    /// <summary>Returns the committed entries whose keys start with the prefix.</summary>
     public IEnumerable<KeyValuePair<string, byte[]?>> Entries(string prefix = "")
     {
         foreach (var (key, value) in Store.Read(ValuesPrefix, prefix))
@@ -78,7 +78,7 @@ public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "k
         }
     }
 
-    /// <summary>Puts into the pending state. For commands and for other services, at the leader.</summary>
+    /// <summary>Changes a key in the pending state. Commands and other services call this on the leader.</summary>
     public void Set(string key, byte[] value)
     {
         _pending[key] = value;
@@ -97,7 +97,7 @@ public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "k
 
     protected override void UpdateFromStore()
     {
-        // The values are read from the store when they are wanted.
+        // Nothing is cached. Values are read from the store on demand.
     }
 
     protected override void PostRefresh() => Monitor.UpdateSubscribers(this);
@@ -106,7 +106,7 @@ public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "k
 
     protected override void CreateInitial()
     {
-        // Version 1 is empty: subscribers want a version to have.
+        // Version 1 is empty. It exists so that subscribers have a version to receive.
     }
 
     protected override void EncodePending(MonitorTransaction transaction)

@@ -32,7 +32,7 @@ internal static class DerivedMdsFields
         return hasDefaults ? MdsMap.PacificVersion : MdsMap.ReefVersion;
     }
 
-    // The members are the active daemons, and the one with the lowest rank leads. ceph-mon stores them in no particular order.
+    // The members are the active daemons, and the one with the lowest rank is the leader. ceph-mon stores them in any order.
     private static MdsMap UpdateQuiesceDatabase(MdsMap map)
     {
         var active = map.Daemons.Values.Where(static info => info.State == MdsState.Active).ToList();

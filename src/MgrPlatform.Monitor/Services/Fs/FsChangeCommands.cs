@@ -9,7 +9,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>Commands that make, change and remove file systems, and fail metadata servers.</summary>
+/// <summary>The commands that create, change and remove file systems, and that fail MDS daemons.</summary>
 internal sealed class FsChangeCommands(FsMapService service)
 {
     private const int PgCountMin = 15;
@@ -45,7 +45,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     {
         if (!service.Osds.IsWriteable)
         {
-            return CommandOutcome.Retry; // Its pools are marked in the same proposal.
+            return CommandOutcome.Retry; // The pools must be tagged in the same proposal.
         }
 
         var name = call.Arguments.String("fs_name");
@@ -87,7 +87,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         TuneMetadata(metadata);
         var created = Pending.Create(name, metadata, data, service.Options, id);
         settings.ForEach(change => Pending.ChangeFilesystem(created.Id, change));
-        StandbyChoice.Apply(Pending); // As in Ceph: with a standby at hand a new file system is never without a server.
+        StandbyChoice.Apply(Pending); // As in Ceph, an available standby gets rank 0 in the same epoch.
         return CommandOutcome.AfterCommit($"{BulkHint(data, dataName)}new fs with metadata pool {metadata} and data pool {data}");
     }
 
@@ -122,7 +122,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
         if (call.Arguments.Flag("recover"))
         {
-            // An MDS replays a failed rank. For a new rank, it would write an empty root directory over the existing one.
+            // Mark rank 0 as failed, so that an MDS replays it. For a new rank, it would overwrite the existing root directory.
             changes.Add(static map => map with { In = [0], Failed = [0], Flags = map.Flags | MdsMapFlags.NotJoinable });
         }
 
@@ -141,7 +141,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     private void CheckPool(long id, string name, FsPools.Use use, CommandCall call) =>
         FsPools.Check(id, name, service.Osds.Pending, use, call.Arguments.Flag("force"));
 
-    // As far as the manager has told.
+    // This relies on the manager's last PG digest, so it can be out of date.
     private bool HasObjects(long pool)
     {
         var digest = service.Context.Services.OfType<MgrStatService>().FirstOrDefault()?.Digest;
@@ -151,7 +151,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     private string? UserOf(long pool) => Pending.Map.Filesystems
         .FirstOrDefault(filesystem => filesystem.MdsMap.MetadataPool == pool || filesystem.MdsMap.DataPools.Contains(pool))?.MdsMap.FsName;
 
-    // Metadata are few and precious: more groups than their size asks for, and recovered first.
+    // As in Ceph, a metadata pool is recovered first, and gets more PGs than its small size would warrant.
     private void TuneMetadata(long id)
     {
         var osds = service.Osds.Pending;
@@ -260,7 +260,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         var changed = change(filesystem.MdsMap);
         if (!changed.Flags.HasFlag(MdsMapFlags.AllowStandbyReplay))
         {
-            // Daemons that follow a rank restart as standbys.
+            // Standby-replay daemons restart as ordinary standbys.
             foreach (var follower in filesystem.MdsMap.Daemons.Values.Where(static info => info.State == MdsState.StandbyReplay).ToList())
             {
                 service.Fail(follower.Gid);
@@ -345,7 +345,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         var who = call.Arguments.String("role_or_gid");
         if (PendingFsMap.Resolve(Pending.Map, who) is not { } info)
         {
-            // Pacific says it twice, without a blank between.
+            // Pacific prints both messages, without a space between them.
             return CommandOutcome.Reply(CommandResult.FromStatus(
                 $"MDS named '{who}' does not exist, or is not up"
                 + $"MDS named '{who}' does not exist, is not up or you lack the permission to see."));
@@ -402,7 +402,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         return CommandOutcome.AfterCommit($"removed failed mds.{filesystem.Id}:{rank}");
     }
 
-    // <rank>, or <file system's name or id>:<rank>.
+    // Parses a role: RANK, or FS:RANK, where FS is a file system's name or ID.
     private (Filesystem Filesystem, int Rank) Role(CommandCall call)
     {
         var role = call.Arguments.String("role");

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>Commands that show file systems and metadata servers.</summary>
+/// <summary>The commands that show file systems and MDS daemons.</summary>
 internal sealed class FsCommands(FsMapService service)
 {
     public static IReadOnlyList<MonitorCommand> Of(FsMapService service)
@@ -121,7 +121,7 @@ internal sealed class FsCommands(FsMapService service)
         });
     }
 
-    // An MDS was last seen when the first map without it was made.
+    // An MDS was last seen at the creation time of the first map that lacks it.
     private CommandResult LastSeen(CommandCall call)
     {
         ReleaseRequirement.Check(service.Context.Version.Release, ReleaseTraits.FileSystemBirthTime, "'mds last-seen'");

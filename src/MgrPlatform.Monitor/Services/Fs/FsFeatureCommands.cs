@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>What a file system asks of its servers and its clients, and where it is mirrored to.</summary>
+/// <summary>The commands for the features that a file system requires of MDS daemons and clients, and for its mirroring peers.</summary>
 internal sealed class FsFeatureCommands(FsMapService service)
 {
     private const int Bits = 64;

@@ -4,12 +4,12 @@ using MgrPlatform.Wire.Messages.Fs;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>What is wrong with file systems and metadata servers, in Ceph's words. Pure.</summary>
+/// <summary>Computes the health checks of file systems and MDS daemons, with Ceph's messages.</summary>
 internal static class FsHealth
 {
     private const string Damage = "MDS_DAMAGE";
 
-    // By Ceph's number of the complaint; from 13 on only servers of 18.2 and newer have them.
+    // The health check for each type of MDS health metric. Only Ceph 18.2 and later report the types from 13 on.
     private static readonly SortedDictionary<ushort, (string Code, string Summary)> Metrics = new()
     {
         [1] = ("MDS_TRIM", "{0} MDSs behind on trimming"),
@@ -30,7 +30,7 @@ internal static class FsHealth
         [16] = ("MDS_ESTIMATED_REPLAY_TIME", "{0} estimated journal replay time"),
     };
 
-    /// <param name="complaints">By global id what a server said last.</param>
+    /// <param name="complaints">The health metrics in each MDS's last beacon, by global ID.</param>
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(
         FsMap map, IReadOnlyDictionary<ulong, IReadOnlyList<MdsHealthMetric>> complaints)
     {
@@ -59,7 +59,7 @@ internal static class FsHealth
         }
     }
 
-    // A rank that nobody gets and a server that complains are told under one code: neither may hide the other.
+    // Damaged ranks and daemons that report damage share the code MDS_DAMAGE. They are merged, so that neither hides the other.
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckDamage(
         FsMap map, IReadOnlyList<KeyValuePair<string, HealthCheck>> complaints)
     {
@@ -100,7 +100,7 @@ internal static class FsHealth
                     + $"but wants {filesystem.MdsMap.MaxMds}")]);
         }
 
-        // Who follows a rank stands by for its own file system alone.
+        // A standby-replay daemon counts as a standby only for its own file system.
         var wanting = map.Filesystems.Select(filesystem => (
                 Have: map.Standbys.Count
                     + filesystem.MdsMap.Daemons.Values.Count(static info => info.State == MdsState.StandbyReplay),

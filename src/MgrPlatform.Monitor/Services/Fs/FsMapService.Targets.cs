@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Messages.Fs;
 namespace MgrPlatform.Monitor.Services.Fs;
 
 /// <summary>
-/// To which ranks a server will hand over directories. It does so only once the map says it: without an answer nothing is balanced or
-/// pinned, and a rank that is to stop never gets rid of what it has.
+/// Records an MDS's export targets: the ranks to which it wants to migrate directories. An MDS exports only to targets that are in
+/// the map. Without them, nothing is balanced or pinned, and a stopping rank can never hand over its directories.
 /// </summary>
 public sealed partial class FsMapService
 {
@@ -20,7 +20,7 @@ public sealed partial class FsMapService
             return false;
         }
 
-        Monitor.NoReply(operation); // The map is the answer.
+        Monitor.NoReply(operation); // The MDS needs no reply, because it waits for the map.
         return true;
     }
 

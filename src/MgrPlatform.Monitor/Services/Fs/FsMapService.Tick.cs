@@ -3,12 +3,12 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>What time brings: beacons that stay away, ranks that wait for a server.</summary>
+/// <summary>The periodic work: detects missed beacons, and assigns standbys to vacant ranks.</summary>
 public sealed partial class FsMapService
 {
     public override void OnRestart()
     {
-        _beacons.Clear(); // A new leader gives every server its whole time again.
+        _beacons.Clear(); // A new leader gives every MDS the full grace period again.
         _complaints.Clear();
     }
 
@@ -29,7 +29,7 @@ public sealed partial class FsMapService
 
         var changes = DropSilent();
         changes |= Osds.IsWriteable && StandbyChoice.Apply(Pending);
-        changes |= Pending.UpdateDerivedFields(Monitor.Release); // After an upgrade of Ceph, or of mgrp.
+        changes |= Pending.UpdateDerivedFields(Monitor.Release); // They can change after an upgrade of Ceph or mgrp.
         if (changes)
         {
             Propose();
@@ -39,7 +39,7 @@ public sealed partial class FsMapService
     private bool DropSilent()
     {
         var any = false;
-        // Who follows a rank comes before who has it: a silent one must not take it over.
+        // Check standby-replay daemons first, so that an unresponsive one is dropped before it can be chosen to take over a rank.
         foreach (var info in PendingFsMap.All(Pending.Map).OrderBy(static info => info.State == MdsState.StandbyReplay ? 0 : 1).ToList())
         {
             if (!_beacons.TryGetValue(info.Gid, out var beacon))
@@ -71,7 +71,7 @@ public sealed partial class FsMapService
                 return false;
             }
 
-            // Nobody could take its place: it may come back.
+            // No standby can replace it, so it is only marked as laggy and may still recover.
             Pending.ChangeMds(info.Gid, each => each with { LaggySince = Monitor.Now });
             return true;
         }

@@ -14,8 +14,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Fs;
 
 /// <summary>
-/// The map of file systems: which metadata server has which rank, who stands by. A version is the whole map. A server that misses its
-/// beacons is replaced by one that stands by, after the OSDs were told to refuse it.
+/// Maintains the FS map: the file systems, the MDS that holds each rank, and the standbys. Each version is a full map. An MDS that
+/// misses its beacons is blocklisted and replaced by a standby.
 /// </summary>
 public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(monitor, "mdsmap")
 {
@@ -31,7 +31,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     private PendingFsMap? _pending;
     private TimeSpan _lastTick;
 
-    /// <summary>The committed map; of epoch 0 before there is one.</summary>
+    /// <summary>The committed map. Its epoch is 0 before the first commit.</summary>
     public FsMap Map { get; private set; } = new();
 
     public override IReadOnlyList<MonitorCommand> Commands =>
@@ -53,17 +53,17 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
     internal OsdMapService Osds => Monitor.Service<OsdMapService>();
 
-    /// <summary>The next version. At the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
+    /// <summary>The next version. It may be used only on the leader, while <see cref="PaxosService.IsWriteable"/> is true.</summary>
     internal PendingFsMap Pending => _pending ?? throw new InvalidOperationException("the map of file systems has no pending changes here");
 
-    /// <summary>Whether a file system keeps anything in a pool.</summary>
+    /// <summary>Whether any file system uses the pool for data or metadata.</summary>
     internal bool Uses(long pool) => Map.Filesystems.Any(
         filesystem => filesystem.MdsMap.MetadataPool == pool || filesystem.MdsMap.DataPools.Contains(pool));
 
-    /// <summary>What a server told of itself when it started.</summary>
+    /// <summary>Returns the metadata that an MDS reported when it started.</summary>
     internal IReadOnlyDictionary<string, string>? FindMetadata(ulong gid) => _metadata.GetValueOrDefault(gid);
 
-    /// <summary>The map of an epoch; null for one that is no longer kept, or not made yet.</summary>
+    /// <summary>Returns the map of an epoch, or null if that epoch was trimmed or does not exist yet.</summary>
     internal FsMap? FindMap(ulong epoch) => epoch >= FirstCommitted && epoch <= LastCommitted && GetVersion(epoch) is not null
         ? LoadVersion<FsMap>(epoch)
         : null;
@@ -95,7 +95,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
         if (info.StateSequence > beacon.Sequence)
         {
-            Monitor.NoReply(operation); // Overtaken by a newer one.
+            Monitor.NoReply(operation); // A newer beacon has already been handled.
             return true;
         }
 
@@ -155,7 +155,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         return UpdateOutcome.AfterCommit(() => Acknowledge(operation, beacon));
     }
 
-    /// <summary>Takes a server out of the map, and locks it out of the data first if it had any to write.</summary>
+    /// <summary>Removes an MDS from the map. If it holds a rank, it may still be writing, so it is blocklisted too.</summary>
     internal void Fail(ulong gid)
     {
         if (Pending.FindMds(gid) is not { } info)
@@ -237,7 +237,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         return true;
     }
 
-    // It may have named a file system that was not made yet, and the operator may change his mind.
+    // Looked up for every beacon, because the named file system may be created later, and mds_join_fs may change.
     private static int Joins(FsMap map, MMDSBeacon beacon) =>
         map.Filesystems.FirstOrDefault(filesystem => filesystem.MdsMap.FsName == beacon.FsName)?.Id ?? -1;
 
@@ -277,7 +277,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
     private void Boot(MonitorSession session, MMDSBeacon beacon)
     {
-        // The same name under a new id is the same server, restarted.
+        // A known name with a new global ID means that the MDS has restarted.
         foreach (var former in PendingFsMap.All(Pending.Map).Where(info => info.Name == beacon.Name).ToList())
         {
             Fail(former.Gid);
@@ -301,7 +301,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         };
     }
 
-    // False for a beacon that is to go without an answer.
+    // Applies a beacon's state to the pending map. Returns false if the beacon must not be acknowledged.
     private bool Transition(MdsInfo info, MMDSBeacon beacon)
     {
         _complaints[beacon.GlobalId] = beacon.Health;
@@ -320,7 +320,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
             case MdsState.Boot:
                 return true;
             case MdsState.Absent:
-                Fail(info.Gid); // It stops, and says so.
+                Fail(info.Gid); // The MDS reports that it is shutting down.
                 return true;
             case MdsState.Stopped when info.State != MdsState.StandbyReplay:
                 Pending.Stop(info.Gid);
@@ -334,7 +334,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
             default:
                 if (info.State == MdsState.Stopping && beacon.State != MdsState.Stopping)
                 {
-                    return false; // It has not seen yet that it is to stop.
+                    return false; // The MDS has not yet seen the map that stops it.
                 }
 
                 if (IsValidTransition(info, beacon.State) && info.State != beacon.State)

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>Which pools a file system can live in, judged as by a monitor of 16.2.15, and how they are tagged.</summary>
+/// <summary>Checks whether a file system may use a pool, by the rules of ceph-mon 16.2.15, and tags the pools that it uses.</summary>
 internal static class FsPools
 {
     public const string Application = "cephfs";
@@ -18,13 +18,13 @@ internal static class FsPools
         Data,
     }
 
-    /// <exception cref="CommandException">It is none, and why.</exception>
+    /// <exception cref="CommandException">The pool cannot be used. The message gives the reason.</exception>
     public static void Check(long id, string name, PendingOsdMap map, Use use, bool isForced)
     {
         var pool = map.FindPool(id)!;
         Refuse.If(pool.TierOf >= 0, Errno.Invalid, $"pool '{name}' (id '{id}') is already in use as a cache tier.");
 
-        // By the flag: a pool that had one snapshot of its own keeps none that a file system makes.
+        // Check the flag too: a pool that has ever had a pool snapshot cannot hold the self-managed snapshots of a file system.
         if (pool.Snaps.Count > 0 || (pool.Flags & PoolFlags.PoolSnaps) != 0)
         {
             throw new CommandException(Errno.NotSupported, $"pool({id}) already has mon-managed snaps; can't attach pool to fs");

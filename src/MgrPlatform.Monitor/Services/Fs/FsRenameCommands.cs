@@ -30,7 +30,8 @@ internal static class FsRenameCommands
             newName.Length == 0 || !newName.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'),
             Errno.Invalid,
             $"'{newName}' is not a valid file system name; use letters, digits, '-', '_' and '.'");
-        CheckRenamable(filesystem, call, mustBeOffline: release >= Release.Squid); // Earlier releases rename it online.
+        // Releases before Squid can rename a file system while it is online.
+        CheckRenamable(filesystem, call, mustBeOffline: release >= Release.Squid);
         SetName(service, filesystem, newName);
         return CommandOutcome.AfterCommit($"renamed file system '{name}' to '{newName}'; authorize its clients for the new name");
     }
@@ -105,7 +106,7 @@ internal static class FsRenameCommands
         }
     }
 
-    // Neither has a daemon, so no role refers to the IDs.
+    // Neither file system has a daemon, so no entry of MdsRoles refers to these IDs.
     private static void SwapIds(PendingFsMap pending, int first, int second)
     {
         Filesystem[] swapped = [pending.Find(first)! with { Id = second }, pending.Find(second)! with { Id = first }];

@@ -7,22 +7,22 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>The variables of <c>fs set</c>: their values and the replies. Pure.</summary>
+/// <summary>Parses the variables of <c>fs set</c> into a change of the MDS map and a status message.</summary>
 internal static class FsSettings
 {
     private const int RankLimit = 256;
-    private const long MinFileSize = 64 * 1024; // A file's smallest stripe.
+    private const long MinFileSize = 64 * 1024; // The minimum stripe unit of a file.
     private const long MinSeconds = 30;
     private const MdsMapFlags LaterFlags =
         MdsMapFlags.RefuseClientSession | MdsMapFlags.RefuseStandbyForAnotherFs | MdsMapFlags.BalanceAutomate;
 
-    /// <param name="isMeant">Said with <c>--yes-i-really-really-mean-it</c>.</param>
+    /// <param name="isMeant">Whether <c>--yes-i-really-really-mean-it</c> was given.</param>
     /// <param name="release">The release that the monitor reports.</param>
-    /// <exception cref="CommandException">There is no such variable, or it does not take the value.</exception>
+    /// <exception cref="CommandException">The variable is unknown, or the value is invalid for it.</exception>
     public static (Func<MdsMap, MdsMap> Change, string Status) Read(
         MdsMap now, string variable, string value, bool isMeant, Release release)
     {
-        // Imported state can be changed even if the cluster's upgrade was not finished.
+        // A map that already uses these settings, as after an import, can change them even if the upgrade is not finished.
         var isNewInReef = variable
             is "refuse_client_session" or "refuse_standby_for_another_fs" or "balance_automate" or "bal_rank_mask" or "max_xattr_size";
         if (isNewInReef && now.StructVersion == MdsMap.PacificVersion && (now.Flags & LaterFlags) == 0)
@@ -95,7 +95,7 @@ internal static class FsSettings
         return map => map with { BalanceRankMask = value };
     }
 
-    // The required features are replaced by the one that marks the release; see 'fs feature ls'.
+    // Replaces the required client features with the one feature that marks the release; see 'fs feature ls'.
     private static Func<MdsMap, MdsMap> SetOldestClient(string value)
     {
         var features = OsdReleases.Find(value) switch

@@ -6,7 +6,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>Who wants which part of the map: managers all of it, clients the names, metadata servers and mounts one file system.</summary>
+/// <summary>
+/// Serves the FS map subscriptions. Managers get the whole map (<c>fsmap</c>), clients get the file system names
+/// (<c>fsmap.user</c>), and MDS daemons and mounts get one file system (<c>mdsmap</c>).
+/// </summary>
 internal static class FsSubscriptions
 {
     private const string All = "fsmap";
@@ -43,7 +46,7 @@ internal static class FsSubscriptions
         }
     }
 
-    /// <summary>A client whose caps name its file systems sees no others.</summary>
+    /// <summary>Filters the map for a session. A client whose caps name specific file systems sees no others.</summary>
     public static FsMap VisibleTo(MonitorSession session, FsMap map)
     {
         if (session.Caps.Filesystems is not { Count: > 0 } names)
@@ -67,7 +70,7 @@ internal static class FsSubscriptions
             return FindNamed(VisibleTo(session, whole), what.Length > One.Length ? what[(One.Length + 1)..] : "")?.MdsMap;
         }
 
-        // A server finds itself by its addresses: its session may be a new one.
+        // Find the MDS by its addresses, because it may have reconnected with a new session.
         var info = PendingFsMap.All(whole).FirstOrDefault(info => info.Addresses.Equals(session.Addresses));
         if (info is null)
         {
@@ -79,7 +82,7 @@ internal static class FsSubscriptions
             return whole.Filesystems.First(filesystem => filesystem.Id == fs).MdsMap;
         }
 
-        // One that stands by is shown itself, in a map of no file system.
+        // A standby gets a map that contains only itself and belongs to no file system.
         return new MdsMap
         {
             Epoch = whole.StandbyEpochs.TryGetValue(info.Gid, out var epoch) ? epoch : whole.Epoch,
@@ -88,7 +91,7 @@ internal static class FsSubscriptions
         };
     }
 
-    // Ceph's clients look a name up in fsmap.user, and then ask for the number that they found there.
+    // Ceph's clients look up a name in fsmap.user, and then subscribe with the ID that they found there.
     private static Filesystem? FindNamed(FsMap map, string which)
     {
         if (which.Length == 0)

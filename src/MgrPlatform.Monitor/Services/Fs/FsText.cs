@@ -4,9 +4,7 @@ using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>
-/// Maps of file systems as the monitors print them: <c>fs dump</c>, <c>fs get</c>, <c>mds stat</c>, and their lines in <c>status</c>.
-/// </summary>
+/// <summary>Formats FS maps as text for <c>fs dump</c>, <c>fs get</c>, <c>mds stat</c> and <c>status</c>.</summary>
 internal static class FsText
 {
     public static string Dump(FsMap map)
@@ -71,7 +69,7 @@ internal static class FsText
         return text.ToString();
     }
 
-    /// <summary><c>cephfs:1 {0=m=up:active} 1 up:standby</c>.</summary>
+    /// <summary>Returns the output of <c>mds stat</c>, such as <c>cephfs:1 {0=m=up:active} 1 up:standby</c>.</summary>
     public static string Stat(FsMap map)
     {
         List<string> parts = [];
@@ -106,7 +104,7 @@ internal static class FsText
         return string.Join(' ', parts) + (failed > 0 ? $", {failed} failed" : "");
     }
 
-    /// <summary>The line of <c>status</c> about metadata servers; null when there are none.</summary>
+    /// <summary>Returns the <c>mds</c> line of <c>status</c>, or null if there are no file systems and no standbys.</summary>
     public static string? Daemons(FsMap map)
     {
         if (map.Filesystems.Count == 0 && map.Standbys.Count == 0)
@@ -122,7 +120,7 @@ internal static class FsText
             + (map.Standbys.Count > 0 ? $", {map.Standbys.Count} standby" : "") + (replaying > 0 ? $", {replaying} hot standby" : "");
     }
 
-    /// <summary>The line of <c>status</c> about file systems; null when there are none.</summary>
+    /// <summary>Returns the <c>volumes</c> line of <c>status</c>, or null if there are no file systems.</summary>
     public static string? Volumes(FsMap map)
     {
         if (map.Filesystems.Count == 0)

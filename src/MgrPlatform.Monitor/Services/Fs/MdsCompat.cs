@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Maps;
 namespace MgrPlatform.Monitor.Services.Fs;
 
 /// <summary>
-/// The on-disk features of metadata servers: those that Pacific's monitors give to a new file system, who can write what, and how sets of
-/// them are printed.
+/// The MDS compat sets, which list on-disk features: Pacific's defaults for a new file system, the check whether an MDS may write
+/// to a file system, and their text forms.
 /// </summary>
 internal static class MdsCompat
 {
@@ -16,17 +16,20 @@ internal static class MdsCompat
         (10, "snaprealm v2"),
     ];
 
-    // Every server has it and some do not say so: it tells nobody apart.
+    // Every MDS supports this feature, but some do not report it, so CanWrite ignores it.
     private static readonly (ulong Number, string Name) InlineData = (7, "mds uses inline data");
 
-    private const ulong Always = 1; // Bit 0 stands for no feature.
+    private const ulong Always = 1; // Bit 0 is always set and is not a feature.
 
     public static readonly CompatSet Default = Of(Names);
 
-    /// <summary>Of a new file system, and of a server that is too old to say what it has.</summary>
+    /// <summary>The features of a new file system. They are also assumed for an MDS that is too old to report its own.</summary>
     public static readonly CompatSet NewFilesystem = Of([.. Names, InlineData]);
 
-    /// <summary>Whether who has these features may write what has those: it knows each that matters to writers and readers.</summary>
+    /// <summary>
+    /// Whether an MDS with <paramref name="features"/> may write to a file system with <paramref name="stored"/>. It must support
+    /// all of its incompat and ro-compat features.
+    /// </summary>
     public static bool CanWrite(CompatSet features, CompatSet stored)
     {
         var (has, needs) = (Known(features), Known(stored));
@@ -34,21 +37,23 @@ internal static class MdsCompat
             && (needs.ReadOnlyCompatible.Mask & ~(has.ReadOnlyCompatible.Mask | Always)) == 0;
     }
 
-    /// <summary>What either has.</summary>
+    /// <summary>Returns the union of two sets.</summary>
     public static CompatSet Merge(CompatSet left, CompatSet right) => new(
         Merge(left.Compatible, right.Compatible),
         Merge(left.ReadOnlyCompatible, right.ReadOnlyCompatible),
         Merge(left.Incompatible, right.Incompatible));
 
-    /// <summary><c>compat={},rocompat={},incompat={1=base v0.20,…}</c>.</summary>
+    /// <summary>Formats a set as <c>compat={},rocompat={},incompat={1=base v0.20,…}</c>.</summary>
     public static string Text(CompatSet set) =>
         $"compat={Text(set.Compatible)},rocompat={Text(set.ReadOnlyCompatible)},incompat={Text(set.Incompatible)}";
 
-    /// <summary><c>{c=[1],r=[1],i=[7ff]}</c>; bit 0 is always set.</summary>
+    /// <summary>Formats a set as <c>{c=[1],r=[1],i=[7ff]}</c>. Bit 0 is always set.</summary>
     public static string Masks(CompatSet set) =>
         $"{{c=[{set.Compatible.Mask | 1:x}],r=[{set.ReadOnlyCompatible.Mask | 1:x}],i=[{set.Incompatible.Mask | 1:x}]}}";
 
-    /// <summary>Servers of 16.2.4 and older start with an empty set.</summary>
+    /// <summary>
+    /// Replaces an empty set with the default one, because MDS daemons of 16.2.4 and older report an empty set at startup.
+    /// </summary>
     public static CompatSet Known(CompatSet set) => set == CompatSet.Empty ? NewFilesystem : set;
 
     private static CompatSet Of(IReadOnlyList<(ulong Number, string Name)> features) => new(

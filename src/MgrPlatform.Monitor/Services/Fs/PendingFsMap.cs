@@ -6,17 +6,17 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Fs;
 
 /// <summary>
-/// The next version of the map of file systems while it is changed: who stands by, who has which rank. Every change of a file system is
-/// dated with the map's next epoch. Pure.
+/// Builds the next epoch of the FS map, including its standbys and rank assignments. Each file system that changes is stamped with
+/// that epoch. This class does no I/O.
 /// </summary>
 internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
 {
     private const int Standby = -1;
 
-    /// <summary>The map with the changes so far, already of the next epoch.</summary>
+    /// <summary>The map with the changes so far. It already has the next epoch.</summary>
     public FsMap Map { get; private set; } = current with { Epoch = current.Epoch + 1 };
 
-    /// <summary>Anything changed at all.</summary>
+    /// <summary>Whether any change has been made.</summary>
     public bool IsChanged { get; private set; }
 
     public uint Epoch => Map.Epoch;
@@ -25,7 +25,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
 
     public Filesystem? Find(int id) => Map.Filesystems.FirstOrDefault(filesystem => filesystem.Id == id);
 
-    /// <summary>A metadata server wherever it is; null for an unknown one.</summary>
+    /// <summary>Finds an MDS among the standbys and all file systems. Returns null if it is unknown.</summary>
     public MdsInfo? FindMds(ulong gid) => Find(Map, gid);
 
     public static MdsInfo? Find(FsMap map, ulong gid)
@@ -107,7 +107,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         return Map;
     }
 
-    /// <summary>A server that has just started stands by.</summary>
+    /// <summary>Adds a newly started MDS as a standby.</summary>
     public void AddStandby(MdsInfo info) => Change(map => map with
     {
         Standbys = With(map.Standbys, info.Gid, info),
@@ -115,7 +115,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         MdsRoles = With(map.MdsRoles, info.Gid, Standby),
     });
 
-    /// <summary>Changes what is known of a server, where it is.</summary>
+    /// <summary>Changes an MDS's entry, whether it is a standby or in a file system.</summary>
     public void ChangeMds(ulong gid, Func<MdsInfo, MdsInfo> change)
     {
         if (Map.Standbys.TryGetValue(gid, out var standby))
@@ -135,7 +135,8 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
     }
 
     /// <summary>
-    /// Gives a rank to a server that stands by or has followed the one that had it. What it does first depends on what became of that one.
+    /// Assigns a rank to a standby or a standby-replay daemon. The daemon starts a stopped rank, replays an existing one, or
+    /// creates a new one.
     /// </summary>
     public void Promote(ulong gid, int fs, int rank)
     {
@@ -152,7 +153,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
             var ranked = info with { Rank = rank, State = state, Incarnation = (int)Epoch };
             return map with
             {
-                // Never back to less: what a newer server has written an older one cannot read.
+                // Features are only ever added, because an older MDS cannot read what a newer one has written.
                 Compat = MdsCompat.Merge(map.Compat, MdsCompat.Known(info.Compat)),
                 Daemons = With(map.Daemons, gid, ranked),
                 In = [.. map.In.Append(rank).Distinct().Order()],
@@ -164,7 +165,9 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         });
     }
 
-    /// <summary>Lets a server that stands by read along what the holder of a rank writes, so that it can take over at once.</summary>
+    /// <summary>
+    /// Makes a standby the standby-replay daemon of a rank. It follows the rank's journal, so that it can take over quickly.
+    /// </summary>
     public void Follow(ulong gid, int fs, int rank)
     {
         var info = Map.Standbys[gid] with { Rank = rank, State = MdsState.StandbyReplay };
@@ -177,8 +180,10 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         ChangeFilesystem(fs, map => map with { Daemons = With(map.Daemons, gid, info) });
     }
 
-    /// <summary>A server is gone. Its rank is failed, unless it had not begun or was done with it.</summary>
-    /// <param name="osdEpoch">The OSD map from which on it can no longer write; 0 for one that had nothing to write.</param>
+    /// <summary>
+    /// Removes an MDS. Its rank becomes failed, except that a creating rank is removed, and a starting rank becomes stopped again.
+    /// </summary>
+    /// <param name="osdEpoch">The OSD map epoch that blocklists the MDS; 0 if it held no rank and so could not write.</param>
     public void Fail(ulong gid, uint osdEpoch)
     {
         if (Map.Standbys.ContainsKey(gid))
@@ -201,7 +206,8 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         Change(map => map with { MdsRoles = Without(map.MdsRoles, gid) });
         if (info.State == MdsState.StandbyReplay)
         {
-            ChangeFilesystem(fs, map => map with { Daemons = Without(map.Daemons, gid) }); // The rank has lost nothing.
+            // A follower does not hold the rank, so the rank is unaffected.
+            ChangeFilesystem(fs, map => map with { Daemons = Without(map.Daemons, gid) });
             return;
         }
 
@@ -217,7 +223,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         });
     }
 
-    /// <summary>An MDS has released its rank cleanly. Its follower restarts.</summary>
+    /// <summary>Records that an MDS has stopped its rank cleanly. The rank's standby-replay daemon is removed, so it restarts.</summary>
     public void Stop(ulong gid)
     {
         if (!Map.MdsRoles.TryGetValue(gid, out var fs) || Find(fs) is not { } filesystem)
@@ -235,7 +241,10 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         });
     }
 
-    /// <summary>Marks a rank as damaged. It stays unassigned until an operator clears that; its holder and follower restart.</summary>
+    /// <summary>
+    /// Marks a rank as damaged. It stays unassigned until an operator runs <c>mds repaired</c>. Its MDS and its standby-replay
+    /// daemon are removed, so they restart.
+    /// </summary>
     public void Damage(int fs, int rank, uint osdEpoch)
     {
         if (Find(fs) is not { } filesystem)
@@ -256,7 +265,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         });
     }
 
-    /// <summary>Makes a file system. The first one is that of clients that name none.</summary>
+    /// <summary>Creates a file system. If there is no default file system, it becomes the default for clients that name none.</summary>
     public Filesystem Create(string name, long metadataPool, long dataPool, FsMapOptions options, int? wantedId)
     {
         var id = wantedId ?? (int)Map.NextFilesystemId;

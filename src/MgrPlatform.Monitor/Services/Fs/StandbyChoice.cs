@@ -2,14 +2,14 @@ using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>Which servers that stand by are given a rank or follow one, and which ranks are given back. Pure.</summary>
+/// <summary>Decides which standbys get a rank or become standby-replay daemons, and which ranks stop. This class does no I/O.</summary>
 internal static class StandbyChoice
 {
     private const ulong Frozen = 1;
 
     /// <summary>
-    /// Fills ranks that failed, grows or shrinks each file system to its number of servers, and lets those that are left follow a rank
-    /// where that is wanted. True when something changed.
+    /// Fills failed ranks, moves each file system toward its <c>max_mds</c>, and then assigns the remaining standbys to
+    /// standby-replay where that is enabled. Returns true if anything changed.
     /// </summary>
     public static bool Apply(PendingFsMap map)
     {
@@ -29,7 +29,7 @@ internal static class StandbyChoice
         return any;
     }
 
-    /// <summary>Who stands by and may be given a rank of a file system; null when there is nobody.</summary>
+    /// <summary>Returns the best standby for a file system, or null if none is eligible.</summary>
     public static MdsInfo? Find(FsMap map, int fs)
     {
         if (map.Filesystems.FirstOrDefault(filesystem => filesystem.Id == fs)?.MdsMap is not { } mds)
@@ -46,7 +46,10 @@ internal static class StandbyChoice
             .FirstOrDefault();
     }
 
-    /// <summary>Who takes over a rank: its follower, if it has one, for that one has read all that was written.</summary>
+    /// <summary>
+    /// Returns the MDS that should take over a rank. Its standby-replay daemon is preferred, because it has already read the
+    /// journal. If that daemon is laggy or frozen, there is no replacement.
+    /// </summary>
     public static MdsInfo? FindReplacement(FsMap map, int fs, int rank)
     {
         var follower = map.Filesystems.FirstOrDefault(filesystem => filesystem.Id == fs)?.MdsMap.Daemons.Values
@@ -54,7 +57,7 @@ internal static class StandbyChoice
         return follower is null ? Find(map, fs) : IsFit(follower) ? follower : null;
     }
 
-    /// <summary>A rank is failed, damaged, or on its way back to work.</summary>
+    /// <summary>Whether any rank is failed, damaged or recovering.</summary>
     public static bool IsDegraded(MdsMap map) =>
         map.Failed.Count > 0 || map.Damaged.Count > 0 || map.Daemons.Values.Any(static info => IsReturning(info.State));
 
@@ -62,7 +65,8 @@ internal static class StandbyChoice
 
     private static bool IsFit(MdsInfo info) => info.LaggySince.IsZero && (info.Flags & Frozen) == 0;
 
-    // One that does not know a feature of the file system would damage it; one that knows more would add it, and shut out the others.
+    // An MDS that lacks a feature of the file system would damage it. An MDS with extra features would add them and lock out the
+    // other daemons, so it may join only if the file system can be upgraded.
     private static bool CanServe(MdsMap map, MdsInfo info) =>
         MdsCompat.CanWrite(info.Compat, map.Compat) && (IsUpgradeable(map) || MdsCompat.CanWrite(map.Compat, info.Compat));
 
@@ -105,7 +109,7 @@ internal static class StandbyChoice
             return true;
         }
 
-        // The last rank goes first, and only when it serves.
+        // Stop the highest rank first, and only once it is active.
         if (mds.In.Count <= mds.MaxMds || !mds.Up.TryGetValue(mds.In.Max(), out var gid) || mds.Daemons[gid].State != MdsState.Active)
         {
             return false;
@@ -143,7 +147,8 @@ internal static class StandbyChoice
 
     private static bool IsJoinable(PendingFsMap map, int id) => !map.Find(id)!.MdsMap.Flags.HasFlag(MdsMapFlags.NotJoinable);
 
-    // While a rank comes or goes its journal may move: nobody may read along, and no other rank may come or go.
+    // While a rank is starting, stopping or recovering, its journal may move. No follower is assigned then, and no other rank is
+    // started or stopped.
     private static bool IsSettled(MdsMap map) => !IsDegraded(map)
         && !map.Daemons.Values.Any(static info => info.State is MdsState.Creating or MdsState.Starting or MdsState.Stopping);
 }

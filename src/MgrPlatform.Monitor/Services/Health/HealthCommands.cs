@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>The commands <c>health …</c>.</summary>
+/// <summary>The <c>health …</c> commands.</summary>
 internal static class HealthCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(HealthService health) => new CommandHandlers()

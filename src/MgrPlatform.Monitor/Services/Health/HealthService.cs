@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Services.Health;
 
 /// <summary>
-/// How the cluster is: the checks of all services together, the monitors' own (who is missing, whose clock is off, whose disk is full), and
-/// what the operator does not want to hear of.
+/// The cluster's health: the checks of all services, the checks of the monitors themselves (quorum, clock skew, disk space), and
+/// the operator's mutes.
 /// </summary>
 public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor, "health")
 {
@@ -24,7 +24,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     private string? _loggedStatus;
     private MemberReport _own = new(StoreSpace.Unknown, default, 0);
 
-    /// <summary>By name, what the members of our quorum have told us, the leader, of themselves.</summary>
+    /// <summary>On the leader: the latest report of each quorum member, by name.</summary>
     private readonly SortedDictionary<string, MemberReport> _members = new(StringComparer.Ordinal);
 
     public IReadOnlyDictionary<string, HealthMute> Mutes { get; private set; } = new SortedDictionary<string, HealthMute>();
@@ -37,14 +37,14 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
 
     internal SortedDictionary<string, HealthMute> PendingMutes => _pendingMutes;
 
-    /// <summary>All checks by code, muted ones too.</summary>
+    /// <summary>Returns all checks by code, including muted ones.</summary>
     public SortedDictionary<string, HealthCheck> Checks()
     {
         var all = new SortedDictionary<string, HealthCheck>(_leaderChecks.ToDictionary(), StringComparer.Ordinal);
         foreach (var (code, check) in Monitor.PaxosServices.Where(service => service != this)
             .SelectMany(static service => service.HealthChecks))
         {
-            // SLOW_OPS comes from the monitors and from the manager: neither may hide the other.
+            // Both the monitors and the manager raise SLOW_OPS. The checks are merged, so that neither hides the other.
             all[code] = all.TryGetValue(code, out var other)
                 ? check with { Detail = [.. check.Detail, .. other.Detail], Count = check.Count + other.Count }
                 : check;
@@ -54,16 +54,14 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         return all;
     }
 
-    /// <summary>The worst of the checks that are not muted.</summary>
+    /// <summary>Returns the highest severity of the checks that are not muted.</summary>
     public HealthSeverity Status() =>
         Checks().Where(check => !Mutes.ContainsKey(check.Key)).Select(static check => check.Value.Severity)
             .DefaultIfEmpty(HealthSeverity.Ok).Min();
 
     internal void MutesChanged() => Propose();
 
-    /// <summary>
-    /// What our store takes and what its disk has: the driver tells it now and then, and the leader must know it of every member.
-    /// </summary>
+    /// <summary>Records the driver's periodic measurement of the store and its disk, and reports it to the leader.</summary>
     internal void Measured(StoreSpace space)
     {
         _own = _own with { Space = space, Slow = SlowOperations.Of(Monitor) };
@@ -76,7 +74,8 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
 
     public override void Tick()
     {
-        // Their age alone can wait for the next measurement: each change of a check is a commit and a line in the log.
+        // A change in the age of slow ops alone waits for the next measurement, because each change of a check costs a commit and a
+        // log entry.
         var slow = SlowOperations.Of(Monitor);
         if (slow.Count != _own.Slow.Count || Disk.SyncMilliseconds != _own.SlowSyncMilliseconds)
         {
@@ -127,8 +126,8 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     }
 
     /// <summary>
-    /// Mutes end by time; those that are not sticky also when their check is gone,
-    /// counts more than it did at its best, or says something else.
+    /// Clears expired mutes. A mute that is not sticky is also cleared when its check is gone, when the check's count exceeds its
+    /// lowest value since the mute, or, for a check without a count, when its summary changes.
     /// </summary>
     private bool TrimMutes()
     {

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>Ceph's options that switch a health check off.</summary>
+/// <summary>Applies the Ceph options that disable individual health checks.</summary>
 internal static class HealthSwitches
 {
     private static readonly Dictionary<string, string> Options = new()

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>Health in Ceph's words, for <c>health</c>, <c>status</c> and the manager's digest.</summary>
+/// <summary>Formats health as Ceph does, for <c>health</c>, <c>status</c> and the manager's digest.</summary>
 public static class HealthText
 {
     public static string Name(HealthSeverity severity) => severity switch
@@ -63,7 +63,7 @@ public static class HealthText
         return text.ToString();
     }
 
-    /// <summary>The codes that are muted, with how long they still are.</summary>
+    /// <summary>Returns the muted codes, each with its remaining time if it has one.</summary>
     public static IEnumerable<string> Muted(HealthService health, UTime now) =>
         health.Mutes.Values.Select(mute => mute.Code + (Left(mute, now) is { Length: > 0 } left ? $"({left})" : ""));
 

@@ -7,10 +7,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>What a member tells the leader of its own health: a command among monitors, hidden from clients.</summary>
+/// <summary>A monitor's report of its own health to the leader. It is sent as an internal command that is hidden from clients.</summary>
 internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long SlowSyncMilliseconds)
 {
-    /// <summary>Members of 0.1.0 know it by this name, and neither send nor read more than the space.</summary>
+    /// <summary>The name is kept for mgrp 0.1.0 monitors, which send and read only the disk space.</summary>
     private const string Prefix = "mon space";
 
     public MMonCommand ToCommand(MonitorContext monitor) => new(0, monitor.Fsid, [

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>What can be wrong with the monitors themselves, in Ceph's codes and words.</summary>
+/// <summary>The health checks of the monitors themselves, mostly with Ceph's codes and messages.</summary>
 internal static class MonitorChecks
 {
     public static SortedDictionary<string, HealthCheck> Of(

@@ -10,16 +10,16 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>How a monitor describes itself and its quorum, in Ceph's JSON.</summary>
+/// <summary>Formats the status of a monitor and its quorum in Ceph's JSON format.</summary>
 public static class MonitorStatus
 {
-    /// <summary><c>mon_status</c>, which the manager's digest carries, too.</summary>
+    /// <summary>Returns the output of <c>mon_status</c>, which is also part of the manager's digest.</summary>
     public static string Json(MonitorContext monitor) => JsonBytes.Text(json => Write(json, monitor));
 
     public static string HealthJson(MonitorContext monitor) =>
         JsonBytes.Text(json => HealthText.Write(json, monitor.Service<HealthService>(), withDetail: true));
 
-    /// <summary>The answer to <c>ceph ping</c>.</summary>
+    /// <summary>Returns the reply to <c>ceph ping</c>.</summary>
     public static string PingJson(MonitorContext monitor) => JsonBytes.Text(json =>
     {
         json.WriteStartObject();

@@ -3,7 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>This monitor's part of <c>MON_DISK_SLOW</c>. The value changes seldom, because each change is a commit on that disk.</summary>
+/// <summary>
+/// Tracks this monitor's sync latency for <c>MON_DISK_SLOW</c>. The reported value changes rarely, because each change costs a
+/// commit on the slow disk.
+/// </summary>
 internal sealed class SlowDisk(MonitorContext monitor)
 {
     private static readonly TimeSpan Threshold = TimeSpan.FromMilliseconds(500);
@@ -12,7 +15,7 @@ internal sealed class SlowDisk(MonitorContext monitor)
     private long _milliseconds;
     private TimeSpan? _clearAt;
 
-    /// <summary>0 unless the disk is slow.</summary>
+    /// <summary>The sync latency; 0 unless the disk is slow.</summary>
     public long SyncMilliseconds => monitor.Elapsed >= _clearAt ? 0 : _milliseconds;
 
     public void Note(TimeSpan latency)
@@ -26,7 +29,7 @@ internal sealed class SlowDisk(MonitorContext monitor)
         var milliseconds = (long)latency.TotalMilliseconds;
         if (milliseconds > SyncMilliseconds * 2 || milliseconds < SyncMilliseconds / 2)
         {
-            // Also in the monitor's own log, because health checks need a quorum.
+            // Also write to the daemon's log, because health checks need a quorum.
             _milliseconds = milliseconds;
             monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, $"slow disk: a sync of the store takes {milliseconds} ms"));
         }

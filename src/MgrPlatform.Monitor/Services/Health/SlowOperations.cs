@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>The commands that clients have waited for at one monitor for <c>mon_op_complaint_time</c> or longer.</summary>
+/// <summary>The commands that have been waiting at one monitor for <c>mon_op_complaint_time</c> or longer.</summary>
 internal readonly record struct SlowOperations(long Count, long OldestSeconds)
 {
     public static SlowOperations Of(MonitorContext monitor)
@@ -16,7 +16,7 @@ internal readonly record struct SlowOperations(long Count, long OldestSeconds)
         return new SlowOperations(ages.Count, (long)ages.FirstOrDefault());
     }
 
-    /// <returns>Null when no member has any.</returns>
+    /// <returns>The <c>SLOW_OPS</c> check, or null if no monitor has slow ops.</returns>
     public static HealthCheck? Check(IReadOnlyDictionary<string, MemberReport> members)
     {
         var slow = members.Where(static member => member.Value.Slow.Count > 0)

@@ -6,10 +6,12 @@ using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>Detects an unfinished upgrade. Daemons are compared within their kind, because mgrp has its own versions.</summary>
+/// <summary>
+/// Detects an unfinished upgrade. Daemons are compared only with those of the same type, because mgrp has its own version numbers.
+/// </summary>
 internal sealed partial class VersionCheck(MonitorContext monitor)
 {
-    // It reads every daemon's metadata.
+    // The check runs rarely, because it reads every daemon's metadata.
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
 
     private TimeSpan _lookedAt;
@@ -52,7 +54,10 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
         }
     }
 
-    /// <summary>Monitors are compared by their mgrp version. Before 0.3, that is only the second number in their Ceph version.</summary>
+    /// <summary>
+    /// Monitors are compared by their mgrp version. Before mgrp 0.3, it appears only as the second version number in their Ceph
+    /// version string.
+    /// </summary>
     private static Version? VersionOf(string kind, string ceph, string? mgrp)
     {
         var number = kind == "mon" ? mgrp ?? Number().Match(ceph).NextMatch().Value : Number().Match(ceph).Value;

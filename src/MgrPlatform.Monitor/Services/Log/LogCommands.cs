@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Services.Log;
 
-/// <summary>The commands <c>log</c> and <c>log last</c>.</summary>
+/// <summary>The <c>log</c> and <c>log last</c> commands.</summary>
 internal static class LogCommands
 {
     private const int DefaultLines = 20;

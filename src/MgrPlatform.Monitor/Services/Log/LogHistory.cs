@@ -3,12 +3,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Log;
 
-/// <summary>The newest lines of each channel, for <c>log last</c>. A busy channel displaces only its own lines.</summary>
+/// <summary>The newest entries of each channel, for <c>log last</c>. A busy channel displaces only its own entries.</summary>
 internal sealed class LogHistory
 {
     public const int MaxLines = 10_000;
 
-    /// <summary>Senders choose channel names freely, so further channels share one history.</summary>
+    /// <summary>Senders can choose any channel name, so the number of histories is limited. Further channels share one history.</summary>
     private const int MaxOtherChannels = 8;
     private const int MaxMainCharacters = 4 << 20;
     private const int MaxOtherCharacters = 1 << 20;
@@ -39,8 +39,8 @@ internal sealed class LogHistory
         }
     }
 
-    /// <summary>The newest lines that match, in the order of the log.</summary>
-    /// <param name="channel">Null for all channels.</param>
+    /// <summary>Returns the newest entries that match, in log order.</summary>
+    /// <param name="channel">The channel; null for all channels.</param>
     public IEnumerable<LogEntry> Last(int count, Func<LogEntry, bool> matches, string? channel = null)
     {
         Ring[] rings = [_cluster, _audit, _auditOfReads, _auditOfModules, _overflow, .. _others.Values];
@@ -56,7 +56,7 @@ internal sealed class LogHistory
 
     private static int LengthOf(LogEntry entry) => entry.Message.Length + entry.Channel.Length;
 
-    /// <summary>The manager begins a module's line with <c>NAME: </c>. The wire format has no field for the module.</summary>
+    /// <summary>The manager starts a module's entries with <c>NAME: </c>. The wire format has no field for the module.</summary>
     private static bool IsFromModule(LogEntry entry)
     {
         var space = entry.Message.IndexOf(' ', StringComparison.Ordinal);
@@ -83,7 +83,7 @@ internal sealed class LogHistory
 
     private sealed record Ring(int MaxCharacters)
     {
-        /// <summary>The newest first, so that a search can stop early.</summary>
+        /// <summary>The entries, newest first, so that a search can stop early.</summary>
         public LinkedList<(long Position, LogEntry Entry)> Lines { get; } = [];
 
         public long Characters { get; set; }

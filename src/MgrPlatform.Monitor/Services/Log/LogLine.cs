@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Services.Log;
 
-/// <summary>A line of the cluster log as text.</summary>
+/// <summary>Formats a cluster log entry as text.</summary>
 public static class LogLine
 {
     public static string Format(LogEntry entry) =>

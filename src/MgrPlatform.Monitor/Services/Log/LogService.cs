@@ -10,7 +10,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Log;
 
-/// <summary>The cluster log: lines of daemons and of the monitors themselves, in one order for everybody.</summary>
+/// <summary>The cluster log. It stores the entries of all daemons and monitors in a single order.</summary>
 public sealed class LogService : PaxosService
 {
     private const string SubscriptionPrefix = "log-";
@@ -32,7 +32,7 @@ public sealed class LogService : PaxosService
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.Log];
 
-    /// <summary>The newest lines, the oldest first.</summary>
+    /// <summary>The recent entries, oldest first.</summary>
     public IEnumerable<LogEntry> Recent => History.Last(int.MaxValue, static _ => true);
 
     internal LogHistory History { get; private set; } = new();
@@ -46,7 +46,7 @@ public sealed class LogService : PaxosService
     {
         if (subscription.Next == 0)
         {
-            subscription.Next = LastCommitted + 1; // From now on.
+            subscription.Next = LastCommitted + 1; // Version 0 subscribes to future entries only.
             return;
         }
 
@@ -84,12 +84,12 @@ public sealed class LogService : PaxosService
         if (_pending.Count >= EntriesPerVersion)
         {
             Propose(immediately: true);
-            return UpdateOutcome.Retry; // Into the next version: what is acknowledged is in the log.
+            return UpdateOutcome.Retry; // This version is full. The entries are not dropped but go into the next one.
         }
 
         foreach (var entry in log.Entries)
         {
-            // A client that saw its connection break sends again what may have arrived.
+            // Skip duplicates. After a reconnect, a client resends entries that may already have arrived.
             var line = LogLineId.Of(entry);
             if (entry.Sequence == 0 || (!History.Contains(line) && _pendingLines.Add(line)))
             {
@@ -101,7 +101,10 @@ public sealed class LogService : PaxosService
         return UpdateOutcome.AfterCommit(() => Monitor.Reply(operation, new MLogAck(Monitor.Fsid, last.Sequence, last.Channel)));
     }
 
-    /// <summary>A line of this monitor. It becomes part of the log at the leader; a peon's are sent there.</summary>
+    /// <summary>
+    /// Logs an entry from this monitor. It is queued if the service is not writeable, and a peon's tick sends the queue to the
+    /// leader. Entries are dropped without a quorum, or if the queue is full.
+    /// </summary>
     private void Write(LogLevel level, string channel, string text)
     {
         if (!Monitor.IsInQuorum || _ours.Count >= EntriesPerVersion)
@@ -121,7 +124,7 @@ public sealed class LogService : PaxosService
         }
     }
 
-    /// <summary>A line that a command hands in, under the name of who gave it.</summary>
+    /// <summary>Logs an entry from the <c>log</c> command under the caller's name.</summary>
     internal void Write(MonitorSession session, LogLevel level, string channel, string text)
     {
         _pending.Add(new LogEntry(
@@ -163,7 +166,7 @@ public sealed class LogService : PaxosService
         {
             foreach (var entry in Entries(version))
             {
-                if (Monitor.IsInQuorum) // Not what it reads again at its start.
+                if (Monitor.IsInQuorum) // Do not write out old entries again when they are reloaded at startup.
                 {
                     Monitor.Effects.Add(new MonitorEffect.Logged(entry));
                 }

@@ -4,9 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
-/// <summary>
-/// The modules that managers of a release always run, by the number of the release, and those that a new cluster enables.
-/// </summary>
+/// <summary>The always-on manager modules of each Ceph release, by release number.</summary>
 internal static class AlwaysOnModules
 {
     private static readonly string[] SinceNautilus =
@@ -26,12 +24,12 @@ internal static class AlwaysOnModules
         [21] = SinceOctopus,
     };
 
-    /// <summary>For the release that this cluster's commands are those of.</summary>
+    /// <summary>The list that the <c>mgr module</c> commands use.</summary>
     public static IReadOnlyList<string> Current => SinceOctopus;
 
     /// <summary>
-    /// Whether a map from ceph-mon or an earlier mgrp should get the later releases now. Every ceph-mgr restarts when the list changes, so
-    /// that waits until no manager is active, or one of a later release has started.
+    /// Whether a map from ceph-mon or an earlier mgrp should now get the lists of later releases. Every ceph-mgr restarts when the
+    /// lists change, so the update waits until no manager is active, or until a manager of a later release has started.
     /// </summary>
     public static bool NeedUpdate(MgrMap map, Func<string, IReadOnlyDictionary<string, string>> metadata)
     {

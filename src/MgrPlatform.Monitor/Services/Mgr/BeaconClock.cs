@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Services.Mgr;
 
-/// <summary>When managers were last heard of, on the leader's steady clock, and whose session has ended.</summary>
+/// <summary>Tracks each manager's last beacon and open sessions, on the leader's monotonic clock.</summary>
 internal sealed class BeaconClock
 {
     private readonly SortedDictionary<ulong, TimeSpan> _lastSeen = [];
@@ -14,7 +14,9 @@ internal sealed class BeaconClock
         _lost.Remove(gid);
     }
 
-    /// <summary>A manager may have several sessions for a moment, at several monitors; it is lost when the last one ends.</summary>
+    /// <summary>
+    /// Counts a manager's sessions. It can briefly have several, at different monitors, and is lost only when the last one closes.
+    /// </summary>
     public void SessionChanged(ulong gid, bool isOpen, TimeSpan now)
     {
         var open = Math.Max(0, _open.GetValueOrDefault(gid) + (isOpen ? 1 : -1));
@@ -30,17 +32,19 @@ internal sealed class BeaconClock
         }
     }
 
-    /// <summary>Since the last beacon; one that was never heard of counts from now.</summary>
+    /// <summary>Returns the time since the last beacon. For an unknown manager, the time starts now.</summary>
     public TimeSpan Since(ulong gid, TimeSpan now)
     {
         _lastSeen.TryAdd(gid, now);
         return now - _lastSeen[gid];
     }
 
-    /// <summary>Since its last session ended; zero while it has one.</summary>
+    /// <summary>Returns the time since the manager's last session closed, or zero while it has one.</summary>
     public TimeSpan LostFor(ulong gid, TimeSpan now) => _lost.TryGetValue(gid, out var since) ? now - since : TimeSpan.Zero;
 
-    /// <summary>A leader that itself did not run for a while must not judge others by that time.</summary>
+    /// <summary>
+    /// Restarts all timeouts if the leader itself was stalled, so that it does not fail managers for the beacons that it missed.
+    /// </summary>
     public void Tick(TimeSpan now, TimeSpan longestGap)
     {
         if (_lastTick is { } last && now - last > longestGap)

@@ -5,7 +5,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
-/// <summary>What becomes of a mgrmap: pure, map in, map out. The same map comes back when nothing changes.</summary>
+/// <summary>
+/// Pure functions that apply beacons and failovers to a mgrmap. A beacon that changes nothing returns the same instance.
+/// </summary>
 internal static class MgrBeacons
 {
     private const ulong DownFlag = 1;
@@ -69,7 +71,7 @@ internal static class MgrBeacons
     public static MgrMap WithoutStandby(MgrMap map, ulong gid) => !map.Standbys.ContainsKey(gid) ? map
         : map with { Standbys = Sorted(map.Standbys.Where(standby => standby.Key != gid)) };
 
-    /// <summary>The standby with the lowest gid.</summary>
+    /// <summary>Activates the standby with the lowest gid.</summary>
     public static MgrMap Promote(MgrMap map, UTime now)
     {
         var next = map.Standbys.Values.MinBy(static standby => standby.Gid);

@@ -4,7 +4,7 @@ using MgrPlatform.Monitor.Services.Fs;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
-/// <summary>The commands <c>mgr …</c>.</summary>
+/// <summary>The <c>mgr …</c> commands.</summary>
 internal static class MgrCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(MgrService mgr) => new CommandHandlers()
@@ -64,7 +64,8 @@ internal static class MgrCommands
         Refuse.If(variable != "down", Errno.Invalid, $"unknown variable '{variable}'; only 'down' can be set");
         var isDown = FsSettings.IsTrue(call.Arguments.String("val"));
 
-        // The flag comes first, so that no standby takes over. Once it is cleared, the next tick or beacon promotes one.
+        // Set the flag before failing the active manager, so that no standby takes over. Once the flag is cleared, the next tick or
+        // beacon promotes one.
         mgr.Change(MgrBeacons.WithDown(mgr.Pending, isDown));
         return isDown && mgr.Fail("") is null ? CommandOutcome.Retry : CommandOutcome.AfterCommit(CommandResult.Done);
     }

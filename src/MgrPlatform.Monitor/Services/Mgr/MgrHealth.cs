@@ -4,14 +4,14 @@ using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
-/// <summary>That there is no manager, or none that serves.</summary>
+/// <summary>Computes <c>MGR_DOWN</c>, which is raised when no manager is active and available.</summary>
 internal static class MgrHealth
 {
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(
         MgrMap map, bool hasOsds, TimeSpan inactiveFor, TimeSpan age, MonitorOptions options)
     {
-        // A cluster that never had one needs none before it has OSDs, and is given time; one that has just taken over, as much as one that
-        // says nothing.
+        // A cluster that never had a manager needs none until it has OSDs and the mkfs grace has passed. A newly activated manager
+        // gets the beacon grace period to become available.
         var everHadOne = !map.ActiveChange.IsZero;
         var isMissed = everHadOne || (hasOsds && age >= options.ManagerMkfsGrace);
         if (map.Available || !isMissed || (map.ActiveGid != 0 && inactiveFor <= options.ManagerBeaconGrace))

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
-/// <summary>The commands <c>mgr module …</c>.</summary>
+/// <summary>The <c>mgr module …</c> commands.</summary>
 internal static class MgrModuleCommands
 {
     public static CommandResult List(MgrService mgr, CommandCall call) => call.Json(

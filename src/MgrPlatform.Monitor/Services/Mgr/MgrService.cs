@@ -16,8 +16,9 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Services.Mgr;
 
 /// <summary>
-/// Which manager is active, which stand by, and what the active one can do. A manager is judged by its beacons and, faster, by its session:
-/// when the active one's ends and it is nowhere back within a second or two, it is replaced.
+/// Maintains the mgrmap: the active manager, the standbys, and their modules and commands. The active manager is replaced if it
+/// misses its beacons. It is replaced sooner if its session closes and it does not reconnect to any monitor within
+/// <see cref="MonitorOptions.ManagerReturnGrace"/>.
 /// </summary>
 public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "mgr")
 {
@@ -30,7 +31,8 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private static readonly Codec<OrderedDictionary<string, string>> MetadataCodec = Codecs.Map(Codecs.String, Codecs.String);
     private static readonly Codec<MonCommand[]> CommandsCodec = Codecs.List(Codecs.Of<MonCommand>());
 
-    // For a cluster in which no manager has said yet what it can: the tool then waits for one instead of refusing the words.
+    // The command table until a manager has reported its own. With it, the ceph CLI waits for a manager instead of rejecting the
+    // command as unknown.
     private static readonly IReadOnlyList<MonCommand> FirstCommands =
         [.. CommandCatalog.Manager.Declarations.Select(static command => command.ToManagerCommand())];
 
@@ -40,11 +42,11 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private IReadOnlyList<MonCommand>? _pendingCommands;
     private TimeSpan _nextDigest;
     private TimeSpan? _inactiveSince;
-    private TimeSpan? _judgeAt; // When an active manager that lost its session should be back.
+    private TimeSpan? _judgeAt; // The deadline for the active manager to reconnect after it lost its session.
 
     public MgrMap Map { get; private set; } = new();
 
-    /// <summary>The active manager's commands; flag 8 is set, so that clients send them there.</summary>
+    /// <summary>The active manager's commands. They have the manager flag (8), so that clients send them to the manager.</summary>
     public IReadOnlyList<MonCommand> ManagerCommands { get; private set; } = FirstCommands;
 
     public override IReadOnlyList<MonitorCommand> Commands => [.. MgrCommands.Of(this), .. MgrSessions.Of(this)];
@@ -79,14 +81,14 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         }
     }
 
-    /// <summary>The map of an epoch (0: the newest); null when it is not kept.</summary>
+    /// <summary>Returns the map of an epoch, or the newest for 0. Returns null if the epoch is not stored.</summary>
     public MgrMap? Find(ulong epoch) =>
         epoch == 0 || epoch == Map.Epoch ? Map
         : GetVersion(epoch) is { } bytes ? StoreReading.Decode(
             Name, MonitorTransaction.Version(epoch), bytes, static (ref r) => r.Read<MgrMap>())
         : null;
 
-    /// <summary>What a manager said of itself; empty for one that is not known.</summary>
+    /// <summary>Returns the metadata that a manager reported; empty for an unknown manager.</summary>
     public IReadOnlyDictionary<string, string> Metadata(string name) =>
         Store.Get(MetadataPrefix, name) is { } bytes
             ? StoreReading.Decode(MetadataPrefix, name, bytes, static (ref r) => MetadataCodec.Read(ref r))
@@ -115,7 +117,8 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         {
             if (!TryEndTerm(before, out var epoch))
             {
-                return UpdateOutcome.Done; // The next beacon finds the OSD map ready.
+                // The OSD map is not writeable, so the old instance cannot be blocklisted. The next beacon tries again.
+                return UpdateOutcome.Done;
             }
 
             after = after with { LastFailureOsdEpoch = epoch };
@@ -153,7 +156,10 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             : UpdateOutcome.AfterCommit();
     }
 
-    /// <summary>Takes a manager out of the map; false when nobody is called that, null when it must be tried again. Leader only.</summary>
+    /// <summary>
+    /// Removes a manager from the map, on the leader. Returns false if no manager has this name or gid, and null if the caller must
+    /// retry because the OSD map is not writeable.
+    /// </summary>
     internal bool? Fail(string who)
     {
         var gid = who.Length == 0 ? _pending.ActiveGid
@@ -179,7 +185,10 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         return true;
     }
 
-    /// <summary>Null if a change from this term may be made. It waits for a pending failover, which an election could discard.</summary>
+    /// <summary>
+    /// Returns null if a change from this manager term may be made, and otherwise the command's outcome. While the term's end is
+    /// only pending, the command is retried and not rejected, because an election could discard that failover.
+    /// </summary>
     internal CommandOutcome? Fence(ManagerTerm term) =>
         ManagerTerm.Of(_pending) == term ? null
         : ManagerTerm.Of(Map) == term ? CommandOutcome.Retry
@@ -210,7 +219,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         _inactiveSince = null;
         if (Monitor.IsLeader)
         {
-            // Beacons of the time before the election are nobody's fault.
+            // Restart the timeouts, because beacons may have been lost during the election.
             _beacons.Restart(Monitor.Elapsed);
         }
     }
@@ -359,7 +368,10 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         }
     }
 
-    /// <summary>False when the OSD map cannot be changed at this moment: the two maps must say it together.</summary>
+    /// <summary>
+    /// Removes the active manager and promotes a standby. Returns false if the OSD map is not writeable, because the blocklist
+    /// entry must be committed together with the failover.
+    /// </summary>
     private bool DropActive(string reason = "")
     {
         if (!TryEndTerm(_pending, out var epoch))
@@ -435,7 +447,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
 
     private void Take(IReadOnlyList<MonCommand> commands)
     {
-        // A manager repeats a table that it changed, in case a beacon was lost.
+        // A manager resends a changed table in case a beacon was lost, so ignore a repeat.
         if (!commands.SequenceEqual(_pendingCommands ?? ManagerCommands))
         {
             _pendingCommands = commands;
@@ -447,7 +459,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         var known = _pendingMetadata.GetValueOrDefault(beacon.Name) ?? Metadata(beacon.Name);
         var metadata = new Dictionary<string, string>(beacon.Metadata);
 
-        // The manager reads this key back to confirm its table, so it changes only together with the table.
+        // The manager reads this key back to confirm that its command table was stored, so it changes only together with the table.
         const string Key = CommandDescriptions.VersionKey;
         if (!tookCommands && metadata.Remove(Key) && known.TryGetValue(Key, out var version))
         {

@@ -8,11 +8,12 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Mgr;
 
 /// <summary>
-/// Tells the leader at once when a manager's session begins or ends, wherever it is: a command among monitors, hidden from clients.
+/// Notifies the leader at once when a manager's session opens or closes at any monitor. Peons do this with an internal command that
+/// is hidden from clients.
 /// </summary>
 internal static class MgrSessions
 {
-    /// <summary>Of the command that clients are not told of.</summary>
+    /// <summary>The prefix of the internal command.</summary>
     public const string Prefix = "mgr session";
 
     public static IReadOnlyList<MonitorCommand> Of(MgrService mgr) =>
@@ -20,7 +21,7 @@ internal static class MgrSessions
 
     public static void Report(MgrService mgr, MonitorSession session, bool isOpen)
     {
-        // A manager's module clients log in under its name, too, with other ids.
+        // The clients of a manager's modules authenticate under its name too, but with other global IDs.
         var gid = session.GlobalId;
         var isListed = gid == mgr.Map.ActiveGid || mgr.Map.Standbys.ContainsKey(gid) || isOpen;
         if (session.Type != EntityType.Manager || gid == 0 || !isListed || !mgr.Context.IsInQuorum)

@@ -11,7 +11,7 @@ using MgrPlatform.Wire.Messages.Mgr;
 namespace MgrPlatform.Monitor.Services.Mgr;
 
 /// <summary>
-/// What the active manager tells the monitors: the digest of all placement groups, services, progress, and its modules' health checks.
+/// Stores what the active manager reports to the monitors: the PG digest, the service map, progress events and health checks.
 /// </summary>
 public sealed class MgrStatService(MonitorContext monitor) : PaxosService(monitor, "mgrstat")
 {
@@ -25,7 +25,7 @@ public sealed class MgrStatService(MonitorContext monitor) : PaxosService(monito
     private IReadOnlyDictionary<string, ProgressEvent> _pendingProgress = new OrderedDictionary<string, ProgressEvent>();
     private IReadOnlyDictionary<string, HealthCheck> _pendingChecks = new SortedDictionary<string, HealthCheck>();
 
-    /// <summary>Null while no manager has sent one.</summary>
+    /// <summary>The latest PG digest; null until a manager has sent one.</summary>
     public PgMapDigest? Digest { get; private set; }
 
     public ServiceMap Services { get; private set; } = NoServices;
@@ -110,6 +110,6 @@ public sealed class MgrStatService(MonitorContext monitor) : PaxosService(monito
 
     protected override IEnumerable<KeyValuePair<string, HealthCheck>> CheckHealth() => _pendingChecks;
 
-    // Every version is the whole state: the newest is all that is wanted.
+    // Each version holds the whole state, so old ones are not needed.
     protected override ulong TrimTo() => LastCommitted > 1 ? LastCommitted - 1 : 0;
 }

@@ -3,7 +3,7 @@ using MgrPlatform.Monitor.Commands;
 
 namespace MgrPlatform.Monitor.Services.Monmap;
 
-/// <summary>The commands that say which monitor should lead.</summary>
+/// <summary>The commands that control which monitors may become the leader.</summary>
 internal static class ElectionCommands
 {
     public const byte Classic = 1;

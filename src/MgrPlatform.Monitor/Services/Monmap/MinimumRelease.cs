@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Monmap;
 
-/// <summary>Decides <c>min_mon_release</c>, which cephadm checks before an upgrade. It never goes down.</summary>
+/// <summary>Computes <c>min_mon_release</c>, which cephadm checks before an upgrade. It never decreases.</summary>
 internal static class MinimumRelease
 {
     /// <param name="cluster">The cluster's <c>require_osd_release</c>.</param>

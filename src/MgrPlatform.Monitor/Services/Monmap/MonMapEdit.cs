@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Monmap;
 
-/// <summary>Changes to a monmap, as values.</summary>
+/// <summary>Pure functions that return a changed copy of a monmap.</summary>
 public static class MonMapEdit
 {
-    /// <summary>A new member has the last rank: those that are there keep theirs.</summary>
+    /// <summary>Adds a monitor with the highest rank, so that the existing monitors keep theirs.</summary>
     public static MonMap Add(MonMap map, string name, EntityAddressVector addresses, UTime now) => map with
     {
         Monitors = Sorted(map.Monitors.Append(new(name, new MonInfo
@@ -20,7 +20,7 @@ public static class MonMapEdit
         RemovedRanks = [.. map.RemovedRanks.Where(rank => rank != map.Ranks.Count)],
     };
 
-    /// <summary>Members after the one that goes move up a rank.</summary>
+    /// <summary>Removes a monitor. All higher ranks decrease by one.</summary>
     public static MonMap Remove(MonMap map, string name)
     {
         var rank = map.Ranks.ToList().IndexOf(name);

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Monmap;
 
-/// <summary>The commands that change who the monitors are, and what kinds of key may log in.</summary>
+/// <summary>The commands that change the monmap: its monitors, and the key types that may authenticate.</summary>
 internal static class MonmapChangeCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(MonmapService monmap) => new CommandHandlers()
@@ -44,7 +44,8 @@ internal static class MonmapChangeCommands
             throw new CommandException(Errno.Exists, $"mon.{other} already exists at address {monmap.Pending.Monitors[other].Addresses}");
         }
 
-        // The second one always costs the quorum until it runs. With more there is a choice: nobody has to add to what is half down.
+        // Adding the second monitor always breaks the quorum until it starts, so that is allowed. In a larger cluster the operator
+        // can avoid it, so an addition that would break the quorum is rejected.
         var members = monmap.Pending.Ranks.Count + 1;
         if (members > 2 && monmap.Context.Quorum.Count <= members / 2)
         {
@@ -74,7 +75,8 @@ internal static class MonmapChangeCommands
             throw new CommandException(Errno.Invalid, $"error: refusing removal of last monitor {name}");
         }
 
-        // Ceph does it. But then nobody can take it back; and one that has never joined could not even help out when it is started.
+        // Ceph allows this, but without a quorum the removal could not be undone. Starting a remaining monitor that has never
+        // joined would not restore the quorum either.
         if (!monmap.HasQuorumWithout(name))
         {
             throw new CommandException(
@@ -141,7 +143,7 @@ internal static class MonmapChangeCommands
         return location;
     }
 
-    /// <summary>A leader sets each feature as soon as all members have it: there is none that could be set and is not.</summary>
+    /// <summary>Never changes anything, because the leader sets each feature as soon as all monitors support it.</summary>
     private static CommandOutcome SetFeature(MonmapService monmap, string name) =>
         monmap.Pending.PersistentFeatures.ToNames().Contains(name)
         ? CommandOutcome.AfterCommit($"feature '{name}' is already set")
@@ -152,7 +154,7 @@ internal static class MonmapChangeCommands
         var auth = monmap.Context.Service<Auth.AuthService>();
         if (!auth.IsWriteable)
         {
-            return CommandOutcome.Retry; // Its health checks follow the policy: both are committed together.
+            return CommandOutcome.Retry; // The auth service's health checks depend on these settings, and must be committed with them.
         }
 
         var value = call.Arguments.String("value");
@@ -200,7 +202,9 @@ internal static class MonmapChangeCommands
             : throw new CommandException(Errno.NotFound, $"mon.{name} does not exist");
     }
 
-    /// <summary>What <c>mon add</c> takes: one address, whose protocol is msgr2 unless its port says otherwise, or a list.</summary>
+    /// <summary>
+    /// Parses the address of <c>mon add</c>: a single address, which is v2 unless it names a protocol, or an address vector.
+    /// </summary>
     private static EntityAddressVector Addresses(string text)
     {
         var addresses = Parse(text);
@@ -208,7 +212,9 @@ internal static class MonmapChangeCommands
         return addresses;
     }
 
-    /// <summary>A member that cannot listen where the map says is lost to the quorum, and may take it along.</summary>
+    /// <summary>
+    /// Rejects addresses that peers cannot connect to. Such a monitor would drop out of the quorum, and could break it.
+    /// </summary>
     private static void CheckReachable(EntityAddressVector addresses)
     {
         if (addresses.Msgr2?.EndPoint is not { Port: > 0 } end

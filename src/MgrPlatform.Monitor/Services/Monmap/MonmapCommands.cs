@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Monmap;
 
-/// <summary>The commands that show who the monitors are.</summary>
+/// <summary>The commands that show the monmap and the quorum.</summary>
 internal static class MonmapCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(MonmapService monmap) => new CommandHandlers()

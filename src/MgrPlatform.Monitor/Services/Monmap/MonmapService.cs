@@ -12,7 +12,7 @@ using MgrPlatform.Wire.Messages.Quorum;
 
 namespace MgrPlatform.Monitor.Services.Monmap;
 
-/// <summary>Who the monitors are. Its map is the only truth about that: a configuration names addresses to try, never members.</summary>
+/// <summary>Maintains the monmap. It alone determines the membership: configuration only supplies addresses to probe.</summary>
 public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor, "monmap")
 {
     private const string MetadataPrefix = "monitor_store";
@@ -25,11 +25,12 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
     private bool _isPendingChanged;
     private IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>>? _pendingMetadata;
 
-    /// <summary>The committed map, or the seed's while there is none.</summary>
+    /// <summary>The committed map, or the one from mkfs before the first commit.</summary>
     public MonMap Map { get; private set; } = new();
 
     /// <summary>
-    /// What the members said of themselves, by rank. Read when it is asked for: it changes without a new version of the map.
+    /// The metadata that the monitors reported, by rank. It is read from the store on each access, because it changes without a new
+    /// monmap epoch.
     /// </summary>
     public IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> Metadata =>
         Store.Get(MetadataPrefix, MetadataKey) is { } bytes
@@ -50,10 +51,12 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
 
     internal MonitorContext Context => Monitor;
 
-    /// <summary>What is pending while we lead, else the committed map: for health checks that are committed together with it.</summary>
+    /// <summary>
+    /// The pending map on the leader, and otherwise the committed map. It is for health checks that are committed together with it.
+    /// </summary>
     internal MonMap PendingOrMap => Monitor.IsLeader && _pending.Epoch >= Map.Epoch && _pending.Fsid == Map.Fsid ? _pending : Map;
 
-    /// <summary>The map as it will be when what is pending is committed.</summary>
+    /// <summary>The map as it will be after the pending changes are committed.</summary>
     internal MonMap Pending => _pending;
 
     public override bool Offers(string subscription) => subscription == "monmap";
@@ -66,24 +69,23 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
         }
     }
 
-    /// <summary>The map as a message.</summary>
     public MMonMap Message() => new(Map);
 
-    /// <summary>The map of an epoch; null when it is not kept.</summary>
+    /// <summary>Returns the map of an epoch, or the newest for 0. Returns null if the epoch is not stored.</summary>
     public MonMap? Find(ulong epoch) =>
         epoch == 0 || epoch == Map.Epoch ? Map
         : GetVersion(epoch) is { } bytes ? StoreReading.Decode(
             Name, MonitorTransaction.Version(epoch), bytes, static (ref r) => r.Read<MonMap>())
         : null;
 
-    /// <summary>Whether those who are in the quorum now are a majority of the map without this one.</summary>
+    /// <summary>Whether the current quorum would still be a majority if this monitor were removed from the map.</summary>
     internal bool HasQuorumWithout(string name)
     {
         var members = Map.Ranks.Count - 1;
         return members > 0 && Monitor.Quorum.Count(rank => Map.Ranks[rank] != name) > members / 2;
     }
 
-    /// <summary>A member has come: its own words about itself, for <c>mon metadata</c>. Leader only.</summary>
+    /// <summary>Stores the monitors' metadata for <c>mon metadata</c>. The leader calls this after an election.</summary>
     internal void SetMetadata(IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> metadata)
     {
         if (!IsWriteable || Same(metadata, Metadata))
@@ -104,7 +106,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
 
     public override bool TryReply(MonitorOperation operation)
     {
-        // It comes from monitors, but any client can send it.
+        // Check the caps: MMonJoin is meant for monitors, but any client can send it.
         if (operation.Session.May("mon", CapPermissions.Write | CapPermissions.Execute))
         {
             return false;
@@ -125,7 +127,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
 
         if (_pending.Monitors.Values.Any(monitor => monitor.Name != join.Name && monitor.Addresses.Equals(join.Addresses)))
         {
-            return UpdateOutcome.Done; // Another member listens there; an operator must say which of them is gone.
+            return UpdateOutcome.Done; // Another monitor has this address. The operator must remove that one first.
         }
 
         Change(MonMapEdit.Add(MonMapEdit.Remove(_pending, join.Name), join.Name, join.Addresses, Monitor.Now));
@@ -161,8 +163,8 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
     }
 
     /// <summary>
-    /// A leader that has all that was committed goes by a map that was not: an operator gave it to this monitor's store. Now the others,
-    /// and the clients, learn of it.
+    /// Commits the monmap in use if it is newer than the committed one, so that the other monitors and the clients receive it. A
+    /// recovered leader is in that state only if an operator injected the map into its store.
     /// </summary>
     private void CommitMapInForce()
     {
@@ -176,7 +178,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
 
     protected override void CreatePending()
     {
-        _pending = Map with { RemovedRanks = [] }; // They describe the change of one epoch.
+        _pending = Map with { RemovedRanks = [] }; // Removed ranks describe only the change of one epoch.
         _isPendingChanged = false;
         _pendingMetadata = null;
     }
@@ -195,7 +197,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
             PutVersion(transaction, WireWriter.Encode(map));
             if (LastCommitted == 0)
             {
-                transaction.EraseRange(MonitorSeed.Prefix, "", ""); // Its keyring is in this transaction, too.
+                transaction.EraseRange(MonitorSeed.Prefix, "", ""); // The auth service commits the initial keyring in this transaction too.
             }
         }
 

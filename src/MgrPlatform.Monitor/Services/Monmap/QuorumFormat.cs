@@ -6,14 +6,18 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Services.Monmap;
 
-/// <summary>A quorum writes for its oldest member, until the last one is upgraded: docs/decisions/0011.</summary>
+/// <summary>
+/// The store format that the quorum writes. It stays at that of the oldest monitor until all are upgraded; see docs/decisions/0011.
+/// </summary>
 internal static class QuorumFormat
 {
     public const MonFeatures Supported = MonFeatures.AllOfPacific | MonFeatures.CephxAes256k | MonFeatures.MgrpFormat2;
 
     public static long Of(MonMap map) => map.PersistentFeatures.HasFlag(MonFeatures.MgrpFormat2) ? 2 : 1;
 
-    /// <summary>For a new leader. A member that is down counts as old.</summary>
+    /// <summary>
+    /// Raises the format if all monitors support it. A new leader calls this. A monitor that is down counts as not upgraded.
+    /// </summary>
     public static void Raise(MonmapService monmap, IReadOnlyDictionary<int, MemberTraits> members)
     {
         var (monitor, map) = (monmap.Context, monmap.Pending);

@@ -18,10 +18,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Status;
 
-/// <summary><c>ceph report</c>: all maps and sums in one document, for support requests. It holds no keys.</summary>
+/// <summary><c>ceph report</c>: all maps and statistics in one document, for support requests. It contains no keys.</summary>
 internal static class ClusterReport
 {
-    /// <summary>The members that are small or read live state are written now; the returned work writes the large ones.</summary>
+    /// <summary>Writes the parts that are small or read live state now. The returned function writes the large parts.</summary>
     public static Func<CommandResult> Snapshot(MonitorContext monitor, CommandCall call)
     {
         var head = JsonBytes.Write(json => WriteHead(json, monitor, string.Join(' ', call.Arguments.Strings("tags"))));
@@ -112,7 +112,7 @@ internal static class ClusterReport
         }
     }
 
-    // Identifies the cluster without revealing its fsid. Ceph stores a random one; this needs no stored state.
+    // Identifies the cluster without revealing its fsid. Ceph stores a random fingerprint, but a hash needs no stored state.
     private static Guid Fingerprint(MonMap map) => new(SHA256.HashData(map.Fsid.ToByteArray()).AsSpan(0, 16));
 
     private static void WriteCleanEpochs(Utf8JsonWriter json, CleanEpochs epochs)

@@ -9,23 +9,23 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Status;
 
-/// <summary>All that <c>ceph status</c> shows, at one moment.</summary>
+/// <summary>A snapshot of everything that <c>ceph status</c> shows.</summary>
 internal sealed record ClusterStatus
 {
     public required Guid Fsid { get; init; }
 
     public required UTime Now { get; init; }
 
-    /// <summary><c>HEALTH_OK</c>.</summary>
+    /// <summary>The overall status, such as <c>HEALTH_OK</c>.</summary>
     public required string HealthName { get; init; }
 
     /// <summary>The summaries of the checks that are not muted.</summary>
     public required IReadOnlyList<string> HealthSummaries { get; init; }
 
-    /// <summary>The codes of those that are.</summary>
+    /// <summary>The codes of the muted checks.</summary>
     public IReadOnlyList<string> HealthMutes { get; init; } = [];
 
-    /// <summary>Writes the object <c>health</c>.</summary>
+    /// <summary>Writes the JSON object <c>health</c>.</summary>
     public required Action<Utf8JsonWriter> WriteHealth { get; init; }
 
     public required uint ElectionEpoch { get; init; }

@@ -5,9 +5,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Status;
 
-/// <summary>
-/// What the digest of the placement groups says of data, states and traffic: the sections <c>data</c> and <c>io</c> of <c>status</c>.
-/// </summary>
+/// <summary>Formats the PG digest's usage, PG states and I/O rates for the <c>data</c> and <c>io</c> sections of <c>status</c>.</summary>
 internal sealed class PgUsage(PgMapDigest digest)
 {
     private readonly ObjectStatSum _sum = digest.PoolSum.Stats;
@@ -16,7 +14,7 @@ internal sealed class PgUsage(PgMapDigest digest)
 
     public long Pools => digest.Pools.Count;
 
-    /// <summary>States with their numbers, the most frequent first.</summary>
+    /// <summary>The PG states with their counts, most frequent first.</summary>
     public IReadOnlyList<(string State, int Count)> States { get; } =
     [
         .. digest.PgsByState.OrderByDescending(static pair => pair.Value).ThenByDescending(static pair => pair.Key)
@@ -25,7 +23,7 @@ internal sealed class PgUsage(PgMapDigest digest)
 
     private long Inactive => digest.PgCount - digest.ActivePgCount - digest.UnknownPgCount;
 
-    /// <summary>The lines of the section <c>data</c>, all but that of the file systems.</summary>
+    /// <summary>Returns the lines of the <c>data</c> section, except the <c>volumes</c> line.</summary>
     public IEnumerable<string> DataLines()
     {
         yield return $"pools:   {Pools} pools, {digest.PgCount} pgs";
@@ -40,7 +38,7 @@ internal sealed class PgUsage(PgMapDigest digest)
         }
     }
 
-    /// <summary>The lines of the section <c>io</c>; none when nothing moves.</summary>
+    /// <summary>Returns the lines of the <c>io</c> section; none if there is no I/O.</summary>
     public IEnumerable<string> TrafficLines()
     {
         if (Client() is { Length: > 0 } client)
@@ -59,7 +57,7 @@ internal sealed class PgUsage(PgMapDigest digest)
         }
     }
 
-    /// <summary>The object <c>pgmap</c>.</summary>
+    /// <summary>Writes the JSON object <c>pgmap</c>.</summary>
     public void Write(Utf8JsonWriter json)
     {
         var statfs = digest.OsdSum.Statfs;
@@ -225,7 +223,7 @@ internal sealed class PgUsage(PgMapDigest digest)
     private bool IsRecovering() =>
         _seconds > 0 && Delta(ObjectStat.ObjectsRecovered) + Delta(ObjectStat.BytesRecovered) + Delta(ObjectStat.KeysRecovered) > 0;
 
-    // Counts that fall, because a group moved, are no traffic.
+    // A counter can decrease when a PG moves. That counts as no I/O.
     private long Delta(ObjectStat stat) => Math.Max(0, _delta[stat]);
 
     private long Rate(ObjectStat stat, long unit = 1) => _seconds > 0 ? (long)(Delta(stat) * unit / _seconds) : 0;

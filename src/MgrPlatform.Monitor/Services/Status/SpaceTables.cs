@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Status;
 
-/// <summary><c>ceph df</c>: how full the cluster is, by device class and by pool, as text.</summary>
+/// <summary>The text output of <c>ceph df</c>: the usage by device class and by pool.</summary>
 internal sealed class SpaceTables(OsdMap map, PgMapDigest digest, bool detail)
 {
     public string ToText() => $"--- RAW STORAGE ---\n{RawTable()} \n--- POOLS ---\n{PoolTable()}";
@@ -59,7 +59,7 @@ internal sealed class SpaceTables(OsdMap map, PgMapDigest digest, bool detail)
         return table;
     }
 
-    /// <summary>From the column STORED on.</summary>
+    /// <summary>Returns a pool's cells from the STORED column on.</summary>
     private string[] Cells(long id, PgPool pool)
     {
         var stat = digest.Pools.GetValueOrDefault((int)id) ?? PoolStat.Zero;

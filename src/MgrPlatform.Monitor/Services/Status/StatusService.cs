@@ -13,9 +13,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Status;
 
-/// <summary>
-/// What is shown of the cluster as a whole: <c>status</c>, <c>df</c>, and the same for librados. Keeps nothing of its own.
-/// </summary>
+/// <summary>Serves <c>status</c>, <c>df</c>, and the statfs and pool statistics requests of librados. It stores no state.</summary>
 public sealed class StatusService(MonitorContext monitor) : MonitorService(monitor)
 {
     private const ulong Kb = 1024;
@@ -98,7 +96,7 @@ public sealed class StatusService(MonitorContext monitor) : MonitorService(monit
             : call.Json(json => SpaceReport.Write(json, map, Digest, detail));
     }
 
-    // Of a single pool only what it holds is known; what is free is everybody's.
+    // For a single pool, only the used bytes and the object count are the pool's. Total and free space are the cluster's.
     private MStatfsReply Statfs(MStatfs request)
     {
         var digest = Digest;

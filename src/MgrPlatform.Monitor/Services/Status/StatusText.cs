@@ -8,10 +8,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Status;
 
-/// <summary><c>ceph status</c> for people, line by line as Pacific's monitors print it.</summary>
+/// <summary>The text output of <c>ceph status</c>, in the same format as Pacific's monitors.</summary>
 internal static class StatusText
 {
-    // What a service map lists beside: daemons that have maps of their own.
+    // These daemon types have their own maps, so their entries in the service map are not shown.
     private static readonly string[] CephDaemons = ["client", "mds", "mgr", "mon", "osd"];
 
     public static string Of(ClusterStatus status)
@@ -34,7 +34,7 @@ internal static class StatusText
         return text.Append(" \n").ToString();
     }
 
-    /// <summary><c>x(active, since 5m), standbys: y</c>.</summary>
+    /// <summary>Formats the managers, for example as <c>x(active, since 5m), standbys: y</c>.</summary>
     public static string Managers(MgrMap map, UTime now)
     {
         var since = map.ActiveChange.IsZero ? "" : $", since {CephAge.Since(map.ActiveChange, now)}";

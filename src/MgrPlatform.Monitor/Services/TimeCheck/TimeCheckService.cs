@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.TimeCheck;
 
 /// <summary>
-/// Whose clock is off. The leader asks every member of the quorum for its time, now and then; what it finds is for health and
-/// <c>time-sync-status</c>, and nothing is stored: leases do not depend on the wall clock.
+/// Measures clock skew. The leader periodically asks every quorum member for its time. The results are used only for the health
+/// check and <c>time-sync-status</c>, and are not stored. Leases do not depend on the wall clock.
 /// </summary>
 public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(monitor)
 {
@@ -16,13 +16,13 @@ public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(mo
     private TimeSpan? _next;
     private int _skewedRounds;
 
-    /// <summary>Seconds by rank; 0 for the leader. What a round trip cannot explain.</summary>
+    /// <summary>The skew in seconds by rank: the clock difference that exceeds the round-trip time. It is 0 for the leader.</summary>
     public SortedDictionary<int, double> Skews { get; } = [];
 
-    /// <summary>Seconds by rank, smoothed.</summary>
+    /// <summary>The smoothed round-trip time in seconds, by rank.</summary>
     public SortedDictionary<int, double> Latencies { get; } = [];
 
-    /// <summary>Odd while a round is under way.</summary>
+    /// <summary>The round counter. It is odd while a round is in progress.</summary>
     public ulong Round { get; private set; }
 
     public uint Epoch { get; private set; }
