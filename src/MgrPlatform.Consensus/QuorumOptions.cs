@@ -124,7 +124,7 @@ public sealed record QuorumOptions
     internal bool EnforcesLongLeases { get; init; } = true;
 
     /// <summary>
-    /// The largest monmap in which every majority contains every member; see <see cref="Witness"/>. Tests raise it to check that
+    /// The largest monmap in which every majority contains every member; see <c>Witness</c>. Tests raise it to check that
     /// the simulation detects the bug.
     /// </summary>
     internal int WitnessedMembers { get; init; } = 2;
