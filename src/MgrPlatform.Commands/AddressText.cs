@@ -9,7 +9,7 @@ public static class AddressText
 {
     private static readonly string[] Versions = ["v1:", "v2:", "any:"];
 
-    /// <returns>What is wrong with an address and perhaps a port; empty when nothing is.</returns>
+    /// <returns>The error message for an address with an optional port; empty if it is valid.</returns>
     internal static string Check(string word)
     {
         var version = Versions.FirstOrDefault(version => word.StartsWith(version, StringComparison.Ordinal)) ?? "";
@@ -21,14 +21,14 @@ public static class AddressText
         return isAddress && isPort ? "" : $"'{word}' is not an IP address; write 10.0.0.1, 10.0.0.1:6800 or [fe80::1]:6800";
     }
 
-    /// <returns>What is wrong with an address and perhaps a nonce after it.</returns>
+    /// <returns>The error message for an address with an optional port and nonce; empty if it is valid.</returns>
     public static string CheckEntity(string word)
     {
         var parts = word.Split('/');
         var address = parts[0];
         if (parts.Length == 2 && parts[1].EndsWith(']'))
         {
-            address += "]"; // Ceph writes the nonce inside the brackets in places.
+            address += "]"; // Ceph sometimes writes the nonce inside the brackets.
             parts[1] = parts[1][..^1];
         }
 
@@ -37,7 +37,9 @@ public static class AddressText
         return isNonce ? Check(address) : $"'{word}' has no number after /; write an address and its nonce as 10.0.0.1:0/123";
     }
 
-    /// <returns>What is wrong with one address or several in brackets, <c>[v2:10.0.0.1:3300,v1:10.0.0.1:6789]</c>.</returns>
+    /// <returns>
+    /// The error message for one address or a list such as <c>[v2:10.0.0.1:3300,v1:10.0.0.1:6789]</c>; empty if it is valid.
+    /// </returns>
     public static string CheckVector(string word)
     {
         var isList = word.StartsWith("[v", StringComparison.Ordinal) && word.EndsWith(']');
@@ -60,7 +62,7 @@ public static class AddressText
             return end < 0 ? ("", "") : (text[1..end], text[(end + 1)..]);
         }
 
-        // Without brackets an IPv6 address has no port: its colons are its own.
+        // An IPv6 address without brackets has no port, because all its colons belong to the address.
         var colon = text.Contains('.', StringComparison.Ordinal) ? text.IndexOf(':', StringComparison.Ordinal) : -1;
         return colon < 0 ? (text, "") : (text[..colon], text[colon..]);
     }

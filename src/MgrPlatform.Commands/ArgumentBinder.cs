@@ -7,7 +7,9 @@ public static class ArgumentBinder
 {
     private const int MaximumListed = 10;
 
-    /// <summary>Words with <c>--format json</c> (<c>-f json</c>) anywhere among them, which every command takes.</summary>
+    /// <summary>
+    /// Binds command-line arguments to a command. Every command accepts <c>--format</c> or <c>-f</c> at any position.
+    /// </summary>
     public static CommandBinding Bind(CommandTable table, IReadOnlyList<string> words)
     {
         var rest = TakeFormat(words, out var format, out var error);
@@ -22,7 +24,7 @@ public static class ArgumentBinder
             return binding;
         }
 
-        // Most commands take any format and do not say so; one that declares its own means it.
+        // Most commands accept any format without declaring it. If a command declares the argument, validate the value.
         var declared = binding.Entry!.Signature.Arguments.FirstOrDefault(static argument => argument.Name == "format");
         if (declared is not null && ArgumentText.Read(declared, format, partial: false, out error) is null)
         {
@@ -59,7 +61,7 @@ public static class ArgumentBinder
 
             if (match.Outcome is MatchOutcome.Missing or MatchOutcome.Wrong)
             {
-                break; // The right command with a wrong argument: what comes later is a worse guess.
+                break; // The command matches but an argument is wrong. Later candidates would be worse guesses.
             }
         }
 
@@ -68,7 +70,7 @@ public static class ArgumentBinder
             : CommandBinding.Refuse(null, Unknown(table, words));
     }
 
-    /// <summary>Says that there is no such command, and which one may have been meant.</summary>
+    /// <summary>Returns the error message for an unknown or incomplete command, with a suggestion if there is one.</summary>
     public static string Unknown(CommandTable table, IReadOnlyList<string> words)
     {
         if (words.Count == 0)
@@ -93,7 +95,8 @@ public static class ArgumentBinder
 
     /// <summary>The commands that fit best, those with the fewest required parts first.</summary>
     private static IEnumerable<CommandEntry> Candidates(CommandTable table, List<string> words) =>
-        Closest(table, words).OrderBy(static entry => entry.Signature.RequiredCount); // Stable: the table's order otherwise.
+        // The sort is stable, so ties keep the table's order.
+        Closest(table, words).OrderBy(static entry => entry.Signature.RequiredCount);
 
     /// <summary>The commands that fit best, in the table's order.</summary>
     internal static List<CommandEntry> Closest(CommandTable table, IReadOnlyList<string> words)
@@ -105,7 +108,7 @@ public static class ArgumentBinder
             double score = SignatureScore.Count(words, entry.Signature, partial: true);
             if (score >= Math.Floor(best) && score == SignatureScore.Count(words, entry.Signature, partial: false))
             {
-                score += 0.5; // What fits to the letter is better than what fits in part.
+                score += 0.5; // An exact match ranks above a partial one.
             }
 
             if (score > best)

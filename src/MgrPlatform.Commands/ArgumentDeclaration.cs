@@ -8,22 +8,22 @@ public sealed record ArgumentDeclaration(string Name, ArgumentType Type)
 {
     public bool IsRequired { get; init; } = true;
 
-    /// <summary>False: given as <c>--name value</c> only.</summary>
+    /// <summary>If false, the argument can be given only as <c>--name value</c>.</summary>
     public bool IsPositional { get; init; } = true;
 
-    /// <summary>How many values it takes (<c>n=2</c>); 1 when <see cref="IsRepeated"/>, which then is the least.</summary>
+    /// <summary>The number of values (<c>n=2</c>). With <see cref="IsRepeated"/> it is 1, and is the minimum.</summary>
     public int Count { get; init; } = 1;
 
-    /// <summary>One value or more, as a list (<c>n=N</c>).</summary>
+    /// <summary>Whether the argument takes a list of one or more values (<c>n=N</c>).</summary>
     public bool IsRepeated { get; init; }
 
     /// <summary>Limits of a <see cref="ArgumentType.Int"/> or <see cref="ArgumentType.Float"/>.</summary>
     public ArgumentRange? Range { get; init; }
 
-    /// <summary>The words that a <see cref="ArgumentType.Choices"/> takes.</summary>
+    /// <summary>The allowed values of a <see cref="ArgumentType.Choices"/>.</summary>
     public ImmutableArray<string> Choices { get; init; } = [];
 
-    /// <summary>What a <see cref="ArgumentType.String"/> may be made of; null for anything.</summary>
+    /// <summary>The allowed characters of a <see cref="ArgumentType.String"/>; null allows all.</summary>
     public GoodCharacters? GoodCharacters { get; init; }
 
     /// <summary>The value is a list in the command map.</summary>
@@ -40,7 +40,7 @@ public sealed record ArgumentDeclaration(string Name, ArgumentType Type)
         }
     }
 
-    /// <summary>As it stands in a declaration: <c>name=fs,type=CephString,req=false</c>.</summary>
+    /// <summary>Returns the declaration's text, such as <c>name=fs,type=CephString,req=false</c>.</summary>
     public override string ToString()
     {
         List<string> fields = [$"name={Name}", $"type={ArgumentTypeNames.Name(Type)}"];

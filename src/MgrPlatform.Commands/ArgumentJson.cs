@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Checks an argument of a command map that somebody else made, and gives it its declared type.</summary>
+/// <summary>Validates an argument in a command map from a client, and converts it to its declared type.</summary>
 internal static class ArgumentJson
 {
-    /// <summary>Numbers may come as text, a list of one as its element; what is text must come as text.</summary>
+    /// <summary>A number may be sent as a string, and a list of one as its element. A string argument must be a JSON string.</summary>
     internal static JsonNode? Read(ArgumentDeclaration argument, JsonNode given, out string error)
     {
         if (!argument.IsList)
@@ -49,7 +49,7 @@ internal static class ArgumentJson
                 error = "";
                 return given.DeepClone();
             case JsonValueKind.True or JsonValueKind.False when argument.Choices is [var word] && IsOptionWord(argument, word):
-                error = ""; // What 16.2 declares as the option's own word, later releases declare as CephBool.
+                error = ""; // 16.2 declares this flag as a choice with the single value --NAME. Later releases declare it as CephBool.
                 return given.DeepClone();
             case JsonValueKind.Number when argument.Type is ArgumentType.Int or ArgumentType.Float or ArgumentType.OsdName:
                 return ArgumentText.Read(argument, given.ToJsonString(), partial: false, out error);
@@ -59,7 +59,7 @@ internal static class ArgumentJson
         }
     }
 
-    // Clients older than CephBool send the option's own word.
+    // Clients that predate CephBool send a flag as the string "--NAME".
     private static bool IsOptionWord(ArgumentDeclaration argument, string text) =>
         text.StartsWith("--", StringComparison.Ordinal) && text[2..].Replace('-', '_') == argument.Name.Replace('-', '_');
 

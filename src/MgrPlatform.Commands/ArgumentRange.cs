@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>The numbers that an argument takes, both ends included; without a maximum there is no upper end.</summary>
+/// <summary>The inclusive range of a numeric argument. A null maximum means that there is no upper limit.</summary>
 public sealed record ArgumentRange(double Minimum, double? Maximum)
 {
     public bool Contains(double value) => value >= Minimum && (Maximum is not { } maximum || value <= maximum);
 
-    /// <summary>For people: <c>0 to 10</c>, <c>0 or more</c>.</summary>
+    /// <summary>Formats the range for messages: <c>0 to 10</c> or <c>0 or more</c>.</summary>
     public string Describe() => Maximum is { } maximum ? $"{Text(Minimum)} to {Text(maximum)}" : $"{Text(Minimum)} or more";
 
-    /// <summary>As Ceph's clients read it: <c>0|10</c>, <c>0</c>.</summary>
+    /// <summary>Formats the range for a declaration: <c>0|10</c> or <c>0</c>.</summary>
     public override string ToString() => Maximum is { } maximum ? $"{Text(Minimum)}|{Text(maximum)}" : Text(Minimum);
 
     /// <summary>Reads <c>0|10</c>, <c>0|</c> or <c>0</c>.</summary>
@@ -50,7 +50,7 @@ public sealed record ArgumentRange(double Minimum, double? Maximum)
         return double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
     }
 
-    // "R" would write 1E+16 for what a whole-number argument reads as digits.
+    // The format "R" would write a large integer as 1E+16, which is not valid in the range of a CephInt.
     private static string Text(double value) => double.IsInteger(value) && Math.Abs(value) < 1e18
         ? ((long)value).ToString(CultureInfo.InvariantCulture)
         : value.ToString("R", CultureInfo.InvariantCulture);

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Reads one argument's declaration from its fields, whichever way they were written.</summary>
+/// <summary>Parses one argument's declaration, from its text form or its JSON form.</summary>
 internal static class ArgumentReader
 {
     private const int MaximumCount = 1000;
@@ -26,7 +26,9 @@ internal static class ArgumentReader
     }
 
     /// <summary>Reads <c>{"name": "fs", "type": "CephString", "req": false}</c>. Fields that a newer server adds are skipped.</summary>
-    /// <remarks>As in Ceph's CLI, "req" is false unless it is true: a monitor of 16.2.15 describes one as "fasle".</remarks>
+    /// <remarks>
+    /// As in Ceph's CLI, a "req" that is not a boolean counts as false. ceph-mon 16.2.15 declares one argument with "fasle".
+    /// </remarks>
     internal static bool TryReadJson(JsonElement fields, out ArgumentDeclaration? argument, out string error)
     {
         var known = fields.EnumerateObject().Where(static field => Fields.Contains(field.Name))
@@ -35,7 +37,7 @@ internal static class ArgumentReader
         return TryRead(known, fields.GetRawText(), out argument, out error);
     }
 
-    /// <param name="where">The word that is read, quoted, for errors.</param>
+    /// <param name="where">The declaration that is being parsed, for error messages.</param>
     internal static bool TryRead(
         IEnumerable<KeyValuePair<string, string>> fields, string where, out ArgumentDeclaration? argument, out string error)
     {
@@ -173,7 +175,7 @@ internal static class ArgumentReader
             return argument.Choices.IsEmpty ? $"the field 'strings' is missing in {where}; list the choices as strings=a|b" : "";
         }
 
-        // Ceph's own declarations carry it on CephBool, where it says nothing.
+        // Ceph's own declarations also put 'strings' on CephBool, where it has no effect.
         return strings.Length > 0 && argument.Type != ArgumentType.Bool ? $"the field 'strings' in {where} needs type CephChoices" : "";
     }
 }

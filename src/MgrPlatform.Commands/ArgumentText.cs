@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Turns a word into an argument's value, or says why it is none.</summary>
+/// <summary>Parses one command-line argument as a value of its declared type.</summary>
 internal static class ArgumentText
 {
     private static readonly string[] EntityTypes = ["osd", "mon", "client", "mds", "mgr"];
 
-    /// <param name="partial">Accept the beginning of a choice.</param>
-    /// <param name="error">Empty, or what is wrong: <c>'x' is not a whole number</c>.</param>
+    /// <param name="partial">Whether to accept a prefix of a choice.</param>
+    /// <param name="error">Empty, or a message such as <c>'x' is not a whole number</c>.</param>
     /// <returns>The value for the command map, or null with an error.</returns>
     internal static JsonNode? Read(ArgumentDeclaration argument, string word, bool partial, out string error)
     {

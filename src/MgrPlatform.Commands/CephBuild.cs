@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Commands;
 
 /// <summary>A version of Ceph as its daemons print it: <c>ceph version 20.2.4 (7f79…) tentacle (stable)</c>.</summary>
-/// <param name="Number">For ordering; a vendor's or a development build's suffix does not count.</param>
+/// <param name="Number">The numeric version for comparisons, without the suffix of a vendor or a development build.</param>
 /// <param name="ShortVersion">The third word, such as <c>18.2.1-229.el9cp</c>.</param>
 public sealed partial record CephBuild(string Text, Version Number, string ShortVersion, string ReleaseName, string ReleaseType)
 {

@@ -7,10 +7,10 @@ public static class CephCliRefusal
 {
     private const int MaximumListed = 10;
 
-    /// <param name="table">All that the cluster described, read by <see cref="CommandDescriptions.FromJson"/>.</param>
-    /// <param name="words">Words that <see cref="ArgumentBinder.Bind"/> refused.</param>
+    /// <param name="table">All the cluster's commands, from <see cref="CommandDescriptions.FromJson"/>.</param>
+    /// <param name="words">The arguments that <see cref="ArgumentBinder.Bind"/> rejected.</param>
     /// <param name="isReef">
-    /// As the tools from 18.2 on write usage: <c>&lt;var:size|min_size&gt;</c> for what was <c>size|min_size</c>.
+    /// Formats usage as Ceph's CLI does from 18.2 on: <c>&lt;var:size|min_size&gt;</c> instead of <c>size|min_size</c>.
     /// </param>
     /// <returns>One or more whole lines.</returns>
     public static string Describe(CommandTable table, IReadOnlyList<string> words, bool isReef = false)
@@ -29,7 +29,7 @@ public static class CephCliRefusal
             : $"missing required parameter {(isOneWord ? type : $"{argument.Name}({type})")}";
     }
 
-    /// <summary>Null where the tool says what we say, in other words.</summary>
+    /// <summary>Returns the message of Ceph's CLI for an invalid value, or null if mgrp's own message is used instead.</summary>
     internal static string? Wrong(ArgumentDeclaration argument, string word) => argument.Type switch
     {
         ArgumentType.Choices => $"{word} not in {TypeText(argument)}",
@@ -53,7 +53,7 @@ public static class CephCliRefusal
                 case MatchOutcome.Missing:
                     return closest.Count == 1 ? entry : null;
                 default:
-                    break; // Other words, or too few of these: perhaps the next one.
+                    break; // The prefix differs or is incomplete, so try the next candidate.
             }
         }
 
@@ -112,7 +112,7 @@ public static class CephCliRefusal
         _ => "<CephFS fragment ID (0xvvv/bbb)>",
     };
 
-    /// <summary><c>[0-]</c>, <c>[0-1]</c>, or nothing.</summary>
+    /// <summary>Formats an argument's range as <c>[0-]</c> or <c>[0-1]</c>; empty if it has none.</summary>
     private static string Limits(ArgumentDeclaration argument)
     {
         var ends = argument.Range?.ToString().Split('|') ?? [];

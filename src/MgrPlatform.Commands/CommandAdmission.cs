@@ -1,11 +1,13 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>Holds a command against its declaration, and its sender against what the declaration asks for.</summary>
+/// <summary>Checks a command's arguments against its declaration, and the sender's caps against the declared permission.</summary>
 public static class CommandAdmission
 {
-    /// <param name="admitted">With its arguments as declared.</param>
-    /// <param name="passesMisfits">Arguments that are not as declared go on as they came, as to ceph-mgr's modules.</param>
-    /// <returns>The refusal, or null when it may be carried out.</returns>
+    /// <param name="admitted">The request with its arguments converted to their declared types.</param>
+    /// <param name="passesMisfits">
+    /// Passes on arguments that do not match the declaration unchanged, as ceph-mgr does for its modules.
+    /// </param>
+    /// <returns>The error reply, or null if the command may run.</returns>
     public static CommandResult? Refuse(
         CommandEntry entry, CommandRequest request, out CommandRequest admitted, bool passesMisfits = false)
     {
@@ -33,7 +35,7 @@ public static class CommandAdmission
 
         if (isAdmin && isRelayed)
         {
-            // A monitor passes a command on under its own name, which may do everything.
+            // A monitor relays a command under its own identity, which has all permissions, so the real sender cannot be checked.
             return CommandResult.Failure(
                 Errno.AccessDenied, $"send '{entry.Prefix}' directly to the manager, as the ceph CLI does, not through a monitor");
         }

@@ -2,18 +2,18 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>What words or a command map came to: a command and its map, or why not.</summary>
-/// <param name="Entry">The command that was meant, also when its arguments are wrong; null when none is known.</param>
+/// <summary>The result of matching arguments or a command map against a command: the typed command map, or an error.</summary>
+/// <param name="Entry">The intended command, even if its arguments are invalid; null if no command matches.</param>
 /// <param name="Command">The map to send, complete and typed; null when there is an error.</param>
-/// <param name="Error">A sentence for the caller, who gets EINVAL; empty when all is well.</param>
+/// <param name="Error">The error message, which the caller returns with EINVAL; empty on success.</param>
 public sealed record CommandBinding(CommandEntry? Entry, JsonObject? Command, string Error)
 {
     public bool IsBound => Command is not null;
 
-    /// <summary>The error as a command's answer.</summary>
+    /// <summary>The error as a command result.</summary>
     public CommandResult Failure => CommandResult.Failure(Errno.Invalid, Error);
 
-    /// <summary>The arguments as text, for capabilities that depend on them; only of a command that is bound.</summary>
+    /// <summary>The arguments as text, for caps that constrain them. Valid only if <see cref="IsBound"/> is true.</summary>
     public IReadOnlyDictionary<string, string> Arguments =>
         Command!.Where(static argument => argument.Key != "prefix" && argument.Value is not null)
             .ToDictionary(static argument => argument.Key, static argument => argument.Value!.ToString(), StringComparer.Ordinal);

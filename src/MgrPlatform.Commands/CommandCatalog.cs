@@ -20,24 +20,26 @@ public sealed class CommandCatalog
 
     public static CommandCatalog Monitor { get; } = new("monitor");
 
-    /// <summary><c>ceph tell mon.a …</c>, and its admin socket.</summary>
+    /// <summary>The commands of <c>ceph tell mon.a</c> and of a monitor's admin socket.</summary>
     public static CommandCatalog MonitorTell { get; } = new("monitor-tell");
 
-    /// <summary>What a manager answers without any module.</summary>
+    /// <summary>The commands that a manager handles without any module.</summary>
     public static CommandCatalog Manager { get; } = new("manager");
 
-    /// <summary><c>ceph tell mgr.x …</c>, and its admin socket.</summary>
+    /// <summary>The commands of <c>ceph tell mgr.x</c> and of a manager's admin socket.</summary>
     public static CommandCatalog ManagerTell { get; } = new("manager-tell");
 
     public static CommandCatalog ModuleHost { get; } = new("module-host");
 
-    /// <summary>What every admin socket answers.</summary>
+    /// <summary>The commands of every admin socket.</summary>
     public static CommandCatalog Socket { get; } = new("socket");
 
-    /// <summary>Of its commands in a <see cref="CommandTable"/>; no module can have this name.</summary>
+    /// <summary>The owner name of these commands in a <see cref="CommandTable"/>. No module can have this name.</summary>
     public string Owner => $"<{_name}>";
 
-    /// <summary>In the file's order: of commands that fit a mistyped one equally well, Ceph's tool shows the first ten.</summary>
+    /// <summary>
+    /// The commands in the file's order. The order matters, because Ceph's CLI lists the first ten of equally close matches.
+    /// </summary>
     public IReadOnlyList<CommandDeclaration> Declarations => _rows.Value.Values;
 
     public CommandTable Table => _table.Value;
@@ -50,7 +52,7 @@ public sealed class CommandCatalog
     {
         var rows = new OrderedDictionary<string, CommandDeclaration>(StringComparer.Ordinal);
         using var reader = new StreamReader(typeof(CommandCatalog).Assembly.GetManifestResourceStream($"{_name}.tsv")!);
-        reader.ReadLine(); // The headings.
+        reader.ReadLine(); // Skip the header row.
         while (reader.ReadLine() is { } line)
         {
             if (line.Split('\t') is not [var words, var service, var permission, var marks, var arguments, var help])

@@ -10,7 +10,9 @@ namespace MgrPlatform.Commands;
 /// <param name="Poll">Ceph's CLI repeats the command automatically (<c>--period</c>).</param>
 public sealed record CommandDeclaration(string Signature, string Description, string Permission, bool Poll = false)
 {
-    /// <summary>Ceph's word for the part of the cluster that answers it, which capabilities name; <c>mgr</c> for every module.</summary>
+    /// <summary>
+    /// The service name that caps use for this command, such as <c>osd</c>. It is <c>mgr</c> for every module's command.
+    /// </summary>
     public string Service { get; init; } = "mgr";
 
     public CommandFlags Flags { get; init; } = Poll ? CommandFlags.Poll : CommandFlags.None;
@@ -20,17 +22,17 @@ public sealed record CommandDeclaration(string Signature, string Description, st
     /// <summary>The arguments that its module has marked as secret. Only the manager knows them.</summary>
     public ImmutableArray<string> SecretNames { get; init; } = [];
 
-    /// <summary>Its words, also of a signature that <see cref="CommandSignature"/> would refuse.</summary>
+    /// <summary>The command's prefix. It is available even if <see cref="CommandSignature"/> would reject the signature.</summary>
     public string Prefix => string.Join(' ', Parts.Where(static part => !part.Contains('=', StringComparison.Ordinal)));
 
-    /// <summary>Words and arguments as they were written.</summary>
+    /// <summary>The prefix words and the argument declarations, unparsed.</summary>
     internal IEnumerable<string> Parts => Signature.Split(' ', StringSplitOptions.RemoveEmptyEntries).Where(static part => part != "--");
 
-    /// <summary>As a manager's beacon had it.</summary>
+    /// <summary>Converts a command from a manager's beacon.</summary>
     public static CommandDeclaration From(MonCommand command) =>
         new(command.Signature, command.Help, command.Permissions) { Service = command.Module, Flags = (CommandFlags)command.Flags };
 
-    /// <summary>For the monitors, which tell clients that the manager answers it.</summary>
+    /// <summary>Converts this command for the monitors, with the flag that directs clients to the manager.</summary>
     public MonCommand ToManagerCommand() =>
         new(Signature, Description, Service, Permission, MonCommand.Everywhere, (MonCommandFlags)(Flags | CommandFlags.Manager));
 }

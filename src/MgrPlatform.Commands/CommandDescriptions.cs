@@ -6,10 +6,10 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Writes and reads what Ceph's <c>get_command_descriptions</c> answers.</summary>
+/// <summary>Writes and reads the reply to Ceph's <c>get_command_descriptions</c>.</summary>
 public static class CommandDescriptions
 {
-    /// <summary>What clients ask of every daemon before they know a word; it needs no capabilities.</summary>
+    /// <summary>The command that clients send to a daemon before any other. It needs no caps.</summary>
     public const string Prefix = "get_command_descriptions";
 
     /// <summary>The key in a manager's metadata that identifies the command table that mgrp monitors have from it.</summary>
@@ -23,9 +23,10 @@ public static class CommandDescriptions
         Replies.GetValue(table, static table => CommandResult.Success(ToJson(table).ToJsonString()));
 
     /// <summary>
-    /// As a monitor tells them: every field as it was declared, understood or not, for a manager may be newer than its monitors.
+    /// Writes the descriptions as a monitor does. Fields are passed on without validation, because a manager may be newer than
+    /// its monitors.
     /// </summary>
-    /// <param name="isFull">With service, permission and flags; without them for what is told to one daemon.</param>
+    /// <param name="isFull">Includes the service, permission and flags, which the descriptions of <c>tell</c> commands omit.</param>
     public static void WriteVerbatim(Utf8JsonWriter json, IEnumerable<CommandDeclaration> commands, bool isFull)
     {
         json.WriteStartObject();
@@ -61,7 +62,7 @@ public static class CommandDescriptions
     }
 
     /// <param name="forReef">
-    /// Also say which arguments are given by name only. The tool of 16.2 fails on a field that it does not know.
+    /// Also writes the field <c>positional</c>. It must be left out for the CLI of 16.2, which fails on unknown fields.
     /// </param>
     public static JsonObject ToJson(CommandTable table, bool forReef = false)
     {
@@ -88,8 +89,8 @@ public static class CommandDescriptions
         return commands;
     }
 
-    /// <summary>Reads a server's answer as the cluster's commands. What cannot be read is left out, and said.</summary>
-    /// <param name="firstWord">Only commands that begin with it, which is quicker; null for all.</param>
+    /// <summary>Parses a server's descriptions as the cluster's commands. Invalid ones are skipped and returned as refusals.</summary>
+    /// <param name="firstWord">Parses only the commands that begin with this word, which is faster; null for all.</param>
     public static CommandTableChange FromJson(JsonElement descriptions, string? firstWord = null)
     {
         List<CommandEntry> entries = [];
@@ -133,7 +134,7 @@ public static class CommandDescriptions
             fields[pair[0]] = pair.ElementAtOrDefault(1) ?? "";
         }
 
-        fields.Remove("positional"); // The tool of 16.2 fails on it.
+        fields.Remove("positional"); // The CLI of 16.2 fails on this field.
         json.WriteStartObject();
         foreach (var (name, value) in fields)
         {

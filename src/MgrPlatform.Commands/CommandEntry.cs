@@ -1,6 +1,6 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>A command in a <see cref="CommandTable"/>: who owns it, what was declared, what that means.</summary>
+/// <summary>A command in a <see cref="CommandTable"/>, with its owner, its declaration and its parsed signature.</summary>
 /// <param name="Owner">A module's name, <see cref="CommandTable.HostOwner"/> or <see cref="CommandTable.ClusterOwner"/>.</param>
 public sealed record CommandEntry(string Owner, CommandDeclaration Declaration, CommandSignature Signature)
 {
@@ -8,14 +8,16 @@ public sealed record CommandEntry(string Owner, CommandDeclaration Declaration, 
 
     public string Service => Declaration.Service;
 
-    /// <summary>The module that owns it; empty for all other owners, whose names no module can have.</summary>
+    /// <summary>The module that owns the command; empty if the owner is not a module.</summary>
     public string Module => Owner.StartsWith('<') ? "" : Owner;
 
-    /// <summary>Its place in the list that it was read from; 0 for what was declared here.</summary>
+    /// <summary>
+    /// The command's position in the server's descriptions, starting at 1; 0 for a command that was declared locally.
+    /// </summary>
     public int Position { get; init; }
 
     public string Prefix => Signature.Prefix;
 
-    /// <summary>Help and completion offer it.</summary>
+    /// <summary>Whether help and completion list the command.</summary>
     public bool IsShown => (Flags & (CommandFlags.Obsolete | CommandFlags.Deprecated | CommandFlags.Hidden)) == 0;
 }

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>A command cannot be done: what its sender is told. Handlers throw it before they have changed anything.</summary>
+/// <summary>Fails a command with an errno and a message for its sender. A handler must throw it before it changes any state.</summary>
 public sealed class CommandException(int errno, string status) : Exception(status)
 {
     /// <summary>Positive; see <see cref="Commands.Errno"/>.</summary>

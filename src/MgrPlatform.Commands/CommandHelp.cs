@@ -2,13 +2,16 @@ using System.Text;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Writes what commands there are: usage on the left, what they do on the right, as <c>ceph -h</c> does.</summary>
+/// <summary>Formats command help as <c>ceph -h</c> does, with the usage on the left and the description on the right.</summary>
 public static class CommandHelp
 {
     private const int NarrowestWidth = 40;
     private const int ArgumentIndent = 4;
 
-    /// <param name="filterWords">Only commands that begin so, or else those with all these words; then each argument is explained.</param>
+    /// <param name="filterWords">
+    /// Selects the commands that begin with these words or, if there are none, that contain them all. With a filter, the
+    /// arguments are explained too.
+    /// </param>
     /// <param name="width">Columns of the terminal.</param>
     public static string Render(CommandTable table, IReadOnlyList<string> filterWords, int width = 80)
     {
@@ -41,7 +44,7 @@ public static class CommandHelp
 
     private static void AppendArguments(StringBuilder text, CommandEntry entry, int width)
     {
-        // For one word of any text, a row would only repeat the usage line.
+        // Skip plain positional strings, because their row would only repeat the usage line.
         var arguments = entry.Signature.Arguments.RemoveAll(static argument =>
             argument is { Type: ArgumentType.String, GoodCharacters: null, IsPositional: true, IsRepeated: false, Count: <= 1 });
         if (arguments.IsEmpty)

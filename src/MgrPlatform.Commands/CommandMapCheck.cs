@@ -4,18 +4,18 @@ using System.Text.Json.Nodes;
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// Reads strictly, as a manager does: checks a command map that came ready from a client, and gives its arguments their declared types.
-/// A monitor takes what <see cref="CommandArguments"/> can read.
+/// Validates a client's command map strictly, as the manager does, and converts its arguments to their declared types. Monitors
+/// are more lenient, and accept whatever <see cref="CommandArguments"/> can read.
 /// </summary>
 /// <remarks>
-/// Members that are not declared are passed on untouched: Ceph does so, its modules read <c>format</c>, <c>target</c> or
-/// <c>width</c> that way, and a newer client may send more than an older module declares.
+/// Undeclared members are passed on unchanged, as in Ceph. Its modules read <c>format</c>, <c>target</c> and <c>width</c> that
+/// way, and a newer client may send more than an older module declares.
 /// </remarks>
 public static class CommandMapCheck
 {
     public static CommandBinding Bind(CommandTable table, JsonObject command)
     {
-        // A prefix has more than one form only among the monitors' own commands.
+        // Only the monitors' own commands have several signatures for one prefix.
         CommandBinding? first = null;
         foreach (var entry in table.FindAll(PrefixOf(command) ?? ""))
         {
@@ -31,7 +31,7 @@ public static class CommandMapCheck
         return first ?? Unknown(table, command);
     }
 
-    /// <summary>The refusal of a command that the table does not have.</summary>
+    /// <summary>Returns the error for a command that is not in the table.</summary>
     public static CommandBinding Unknown(CommandTable table, JsonObject command) => CommandBinding.Refuse(
         null,
         PrefixOf(command) is { } prefix

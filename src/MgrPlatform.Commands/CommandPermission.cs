@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>What a caller's capabilities are asked about.</summary>
+/// <summary>The command and permission that are checked against a caller's caps.</summary>
 /// <param name="Module">The module that owns the command, or empty for the host's own.</param>
 public sealed record CommandPermission(
     string Module, string Prefix, IReadOnlyDictionary<string, string> Arguments, string Permission)

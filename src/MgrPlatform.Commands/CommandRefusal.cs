@@ -1,6 +1,6 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>A declared command that a <see cref="CommandTable"/> did not take, and why.</summary>
-/// <param name="Command">Its prefix, or the declaration when that cannot be read.</param>
-/// <param name="Reason">A sentence for the operator and the author.</param>
+/// <summary>A declared command that a <see cref="CommandTable"/> rejected, with the reason.</summary>
+/// <param name="Command">The command's prefix, or the whole declaration if it cannot be parsed.</param>
+/// <param name="Reason">An error message for the operator and the module's author.</param>
 public sealed record CommandRefusal(string Owner, string Command, string Reason);

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>A command's words and arguments, read from Ceph's declaration: <c>fs status name=fs,type=CephString,req=false</c>.</summary>
+/// <summary>
+/// A command's prefix and arguments, parsed from a declaration such as <c>fs status name=fs,type=CephString,req=false</c>.
+/// </summary>
 public sealed class CommandSignature
 {
     public const int MaximumLength = 8192;
@@ -16,12 +18,12 @@ public sealed class CommandSignature
         RequiredCount = words.Length + arguments.Count(static argument => argument.IsRequired);
     }
 
-    /// <summary>The literal words it starts with.</summary>
+    /// <summary>The literal words of the prefix.</summary>
     public ImmutableArray<string> Words { get; }
 
     public ImmutableArray<ArgumentDeclaration> Arguments { get; }
 
-    /// <summary><see cref="Words"/> with blanks between: what stands as <c>prefix</c> in a command map.</summary>
+    /// <summary><see cref="Words"/> joined with spaces, which is the <c>prefix</c> in a command map.</summary>
     public string Prefix { get; }
 
     /// <summary>The usage line: <c>fs status [&lt;fs&gt;]</c>.</summary>
@@ -30,14 +32,14 @@ public sealed class CommandSignature
     /// <summary>As it would be declared: <c>fs status name=fs,type=CephString,req=false</c>.</summary>
     public string Declaration => string.Join(' ', Words.Concat(Arguments.Select(static argument => argument.ToString())));
 
-    /// <summary>Words and required arguments together.</summary>
+    /// <summary>The number of prefix words plus the number of required arguments.</summary>
     internal int RequiredCount { get; }
 
     /// <exception cref="FormatException">The message names the invalid token and field.</exception>
     public static CommandSignature Parse(string text) =>
         TryParse(text, out var signature, out var error) ? signature! : throw new FormatException(error);
 
-    /// <param name="error">A sentence that names the word and the field.</param>
+    /// <param name="error">A message that names the invalid token and field.</param>
     public static bool TryParse(string text, out CommandSignature? signature, out string error)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -55,7 +57,7 @@ public sealed class CommandSignature
         {
             if (part == "--")
             {
-                positional = false; // What follows is given by name only.
+                positional = false; // The remaining arguments can be given only by name.
             }
             else if (part.AsSpan().ContainsAny(',', '='))
             {

@@ -3,16 +3,16 @@ using System.Collections.Immutable;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>All commands that can be sent, each with its owner. Never changes; a change makes a new table.</summary>
+/// <summary>An immutable table of the available commands and their owners.</summary>
 public sealed class CommandTable
 {
     /// <summary>Owner of the host's own commands.</summary>
     public const string HostOwner = "";
 
-    /// <summary>Owner of what the monitors answer; no module can have this name.</summary>
+    /// <summary>Owner of the monitors' commands. No module can have this name.</summary>
     public const string ClusterOwner = "<cluster>";
 
-    /// <summary>Owner of what some module answers that is not here.</summary>
+    /// <summary>Owner of the commands of a module that is missing on this manager.</summary>
     public const string MissingOwner = "<missing>";
 
     private readonly FrozenDictionary<string, ImmutableArray<CommandEntry>> _byPrefix;
@@ -29,13 +29,15 @@ public sealed class CommandTable
     /// <summary>Sorted by prefix.</summary>
     public ImmutableArray<CommandEntry> Entries { get; }
 
-    /// <summary>The command with exactly these words, or null.</summary>
+    /// <summary>Returns the command with exactly this prefix, or null.</summary>
     public CommandEntry? Find(string prefix) => _byPrefix.TryGetValue(prefix, out var entries) ? entries[0] : null;
 
-    /// <summary>Every form of a command: Ceph's monitors declare a few prefixes twice.</summary>
+    /// <summary>Returns all signatures of a prefix. Ceph's monitors declare a few prefixes twice.</summary>
     public ImmutableArray<CommandEntry> FindAll(string prefix) => _byPrefix.TryGetValue(prefix, out var entries) ? entries : [];
 
-    /// <summary>Replaces all commands of an owner. One that somebody else has is refused, and the others are kept.</summary>
+    /// <summary>
+    /// Replaces all commands of an owner. A command that is invalid or has another owner is refused, and the rest are added.
+    /// </summary>
     public CommandTableChange With(string owner, IEnumerable<CommandDeclaration> declarations)
     {
         var refusals = ImmutableArray.CreateBuilder<CommandRefusal>();
@@ -87,7 +89,7 @@ public sealed class CommandTable
         return new CommandTableChange(new CommandTable(entries), refusals.ToImmutable());
     }
 
-    /// <summary>Adds those of another table that nobody has here.</summary>
+    /// <summary>Adds the commands of another table whose prefixes are not in this one.</summary>
     public CommandTable Or(CommandTable others) =>
         new(Entries.Concat(others.Entries.Where(entry => !_byPrefix.ContainsKey(entry.Prefix))));
 
@@ -95,11 +97,11 @@ public sealed class CommandTable
 
     public CommandTable Without(string owner) => new(Entries.Where(entry => entry.Owner != owner));
 
-    /// <summary>The shown commands that these words begin, a word at the end perhaps only in part.</summary>
+    /// <summary>Returns the visible commands that begin with these words. The last word may be incomplete.</summary>
     public ImmutableArray<CommandEntry> BeginningWith(IReadOnlyList<string> words) =>
         [.. Entries.Where(entry => entry.IsShown && Begins(entry.Signature.Words, words))];
 
-    /// <summary>The shown command that somebody who typed this most likely meant, or null when nothing is near.</summary>
+    /// <summary>Returns the visible command that a mistyped one most likely means, or null if none is close.</summary>
     public CommandEntry? Nearest(IReadOnlyList<string> words) => NearestCommand.Find(Entries, words);
 
     private static bool Begins(ImmutableArray<string> command, IReadOnlyList<string> words)

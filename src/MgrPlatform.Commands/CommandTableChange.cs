@@ -2,5 +2,5 @@ using System.Collections.Immutable;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>The table after a change, and what of the change was refused.</summary>
+/// <summary>The table after a change, and the commands that were refused.</summary>
 public sealed record CommandTableChange(CommandTable Table, ImmutableArray<CommandRefusal> Refusals);

@@ -1,6 +1,8 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>Counts the typing mistakes between two texts: a letter missing, added or wrong, two swapped (Damerau, Levenshtein).</summary>
+/// <summary>
+/// The Damerau-Levenshtein distance: the number of insertions, deletions, substitutions and adjacent swaps between two texts.
+/// </summary>
 public static class EditDistance
 {
     public static int Between(string left, string right)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>Linux's errno values that commands answer with.</summary>
+/// <summary>The Linux errno values that commands return.</summary>
 public static class Errno
 {
     public const int PermissionDenied = 1;     // EPERM
@@ -27,6 +27,6 @@ public static class Errno
     public const int Stale = 116;              // ESTALE
     public const int Canceled = 125;           // ECANCELED
 
-    /// <summary>The C library's sentence for a value, as Ceph prints it: <c>Invalid argument</c>.</summary>
+    /// <summary>Returns the C library's message for an errno, such as <c>Invalid argument</c>.</summary>
     public static string Text(int errno) => System.Runtime.InteropServices.Marshal.GetPInvokeErrorMessage(Math.Abs(errno));
 }

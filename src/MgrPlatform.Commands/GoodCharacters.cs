@@ -3,7 +3,9 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>The characters that a text argument may be made of: those printable ASCII characters that the pattern matches.</summary>
+/// <summary>
+/// The allowed characters of a string argument (<c>goodchars</c>): the printable ASCII characters that match a pattern.
+/// </summary>
 public sealed class GoodCharacters : IEquatable<GoodCharacters>
 {
     private const int MatchAttempts = 3;
@@ -48,7 +50,7 @@ public sealed class GoodCharacters : IEquatable<GoodCharacters>
             var allowed = Printable().Where(c => Matches(expression, c)).ToFrozenSet();
             if (allowed.Count == 0)
             {
-                return false; // Nothing could ever be passed.
+                return false; // The pattern matches no character, so no value would be valid.
             }
 
             characters = new GoodCharacters(pattern, allowed);

@@ -18,7 +18,7 @@ public static partial class InstalledCeph
             .FirstOrDefault(static file => file.Exists);
         try
         {
-            // PREFIX/share/ceph/mgr/mgr_module.py
+            // The file is PREFIX/share/ceph/mgr/mgr_module.py, and the CLI is in PREFIX/bin.
             return found is null ? null : Read(Path.Combine((found.ResolveLinkTarget(true) ?? found).FullName, "../../../../bin"));
         }
         catch (IOException)
@@ -27,7 +27,7 @@ public static partial class InstalledCeph
         }
     }
 
-    /// <summary>The version of the first of Ceph's own <c>ceph</c> programs in a search path.</summary>
+    /// <summary>Returns the version of the first Ceph CLI in a search path, or in <c>/usr/bin</c>.</summary>
     public static CephBuild? FindInPath(string? path) =>
         (path ?? "").Split(':').Where(Path.IsPathRooted).Append("/usr/bin").Select(Read).FirstOrDefault(static build => build is not null);
 
@@ -55,7 +55,7 @@ public static partial class InstalledCeph
         }
     }
 
-    // Newer daemons append their build type, which the CLI's constants lack. Rook takes a different text for a different version.
+    // Newer daemons append their build type, which the CLI's constants lack. Rook treats a different text as a different version.
     private static CephBuild WithBuildType(CephBuild build, string directory)
     {
         try

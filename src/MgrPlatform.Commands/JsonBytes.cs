@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>JSON as Ceph writes it: nothing is escaped that need not be, for programs read it and no page holds it.</summary>
+/// <summary>Writes JSON as Ceph does, with minimal escaping. That is safe because the output is never embedded in HTML.</summary>
 public static class JsonBytes
 {
     private static readonly JsonWriterOptions Compact =

@@ -1,9 +1,9 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>Checks paths where the caller is; a daemon takes them as they come.</summary>
+/// <summary>Checks path arguments on the client. A daemon does not check them.</summary>
 internal static class LocalPath
 {
-    /// <summary>What is wrong with a path that must be readable or can be written; empty when nothing is.</summary>
+    /// <summary>Returns an error message unless the path or its parent directory exists; otherwise an empty string.</summary>
     internal static string CheckFile(string path)
     {
         var full = Path.GetFullPath(path.Length == 0 ? "." : path);
@@ -13,6 +13,6 @@ internal static class LocalPath
             : $"'{path}' cannot be created: directory {folder} does not exist";
     }
 
-    /// <summary>Whether it is a socket, and alive, shows when it is opened.</summary>
+    /// <summary>Checks only that the path exists. Whether it is a live socket is found out when it is opened.</summary>
     internal static string CheckSocket(string path) => File.Exists(path) ? "" : $"there is no socket '{path}'";
 }

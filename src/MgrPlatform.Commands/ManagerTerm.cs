@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Maps.Mgr;
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// Identifies the period in which one manager is active. A manager adds it to its changing commands, and mgrp monitors refuse those
-/// once the term has ended.
+/// Identifies the period in which one manager is active. A manager adds it to the commands that change state, and mgrp monitors
+/// refuse those once the term has ended.
 /// </summary>
 /// <param name="Id">The global ID and the time of activation, because a process can become active again with the same global ID.</param>
 public readonly record struct ManagerTerm(string Id)

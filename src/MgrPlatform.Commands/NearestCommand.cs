@@ -4,14 +4,15 @@ using System.Collections.Immutable;
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// Finds the command that is fewest typing mistakes away from what was typed. One that changes the cluster is never
-/// proposed: people follow such a hint without looking, and what they meant may not be there at all.
+/// Finds the command with the smallest edit distance to a mistyped one. A command that changes the cluster is never suggested,
+/// because users follow such hints without checking, and the intended command may not exist at all.
 /// </summary>
 internal static class NearestCommand
 {
     private const int MaxTypedLength = 200;
 
-    // Admin sockets declare no permissions, and some modules the wrong ones.
+    // Words that mark a command as harmful. The declared permission is not enough: admin sockets declare none, and some modules
+    // declare the wrong one.
     private static readonly FrozenSet<string> Harmful = FrozenSet.Create(
         StringComparer.Ordinal,
         "abort", "blacklist", "blocklist", "cancel", "clear", "deactivate", "deauthorize", "del", "delete", "destroy", "disable", "down",
@@ -23,7 +24,7 @@ internal static class NearestCommand
     {
         if (words is ["module", "restart", ..] && entries.FirstOrDefault(static entry => entry.Prefix == "module reload") is { } reload)
         {
-            return reload; // Another word for what was asked for, and no guess.
+            return reload; // A known synonym and not a guess, so it is safe to suggest.
         }
 
         CommandEntry? nearest = null;
@@ -36,7 +37,7 @@ internal static class NearestCommand
             }
 
             var distance = Distance(entry.Signature, words);
-            // As many mistakes as a third of the letters, but always one and never more than four.
+            // Allow one mistake per three letters, but at least one and at most four.
             var allowed = Math.Clamp(entry.Prefix.Length / 3, 1, 4);
             if (distance <= allowed && distance < minCount)
             {
@@ -51,7 +52,10 @@ internal static class NearestCommand
     private static bool IsHarmful(CommandSignature signature) =>
         signature.Words.Any(static word => word.Split('-', '_').Any(Harmful.Contains));
 
-    /// <summary>Compares as many words as the command has, for the rest are arguments; also one more or fewer, for a blank.</summary>
+    /// <summary>
+    /// Compares only as many words as the prefix has, because the rest are arguments. Also tries one word more or fewer, to catch
+    /// an extra or missing space.
+    /// </summary>
     private static int Distance(CommandSignature signature, IReadOnlyList<string> words)
     {
         var minCount = int.MaxValue;

@@ -36,13 +36,15 @@ public static class NumberText
         var digits = text.Trim();
         return TryRemoveUnderscores(ref digits)
             && double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out value)
-            && double.IsFinite(value); // JSON has no word for infinity.
+            && double.IsFinite(value); // JSON cannot represent infinity or NaN.
     }
 
-    /// <summary>A whole number that can be read as <c>int</c>, <c>long</c> or <c>double</c> alike.</summary>
+    /// <summary>Creates an integer node that can be read as <c>int</c>, <c>long</c> or <c>double</c>.</summary>
     public static JsonNode IntNode(long value) => JsonNode.Parse(value.ToString(CultureInfo.InvariantCulture))!;
 
-    /// <summary>A float that stays one: Ceph's daemons refuse <c>5</c> where they expect <c>5.0</c>.</summary>
+    /// <summary>
+    /// Creates a node that is written as a float, because Ceph's daemons reject <c>5</c> where they expect <c>5.0</c>.
+    /// </summary>
     public static JsonNode FloatNode(double value)
     {
         var text = value.ToString("R", CultureInfo.InvariantCulture);

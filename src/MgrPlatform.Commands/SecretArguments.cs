@@ -11,7 +11,10 @@ public static partial class SecretArguments
 
     private const int MaxValues = 16;
 
-    /// <summary>The value looks like names or numbers, and neither the command's name nor the argument's suggests a secret.</summary>
+    /// <summary>
+    /// Whether a value may be logged: it looks like names or numbers, and neither the command's name nor the argument's suggests
+    /// a secret.
+    /// </summary>
     public static bool IsHarmless(string prefix, string name, JsonNode? value)
     {
         var values = value is JsonArray list ? [.. list] : new[] { value };

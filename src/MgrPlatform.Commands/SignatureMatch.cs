@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>How far words fit a signature.</summary>
+/// <summary>How well the arguments match a signature.</summary>
 internal enum MatchOutcome
 {
     Fits,
@@ -12,7 +12,7 @@ internal enum MatchOutcome
     Wrong,
 }
 
-/// <summary>The result of laying words against one signature.</summary>
+/// <summary>The result of matching arguments against one signature.</summary>
 internal sealed record SignatureMatch(MatchOutcome Outcome, JsonObject? Command, string Error)
 {
     /// <summary>The message of Ceph's CLI for <see cref="Error"/>, if known.</summary>

@@ -4,10 +4,10 @@ using System.Text.RegularExpressions;
 namespace MgrPlatform.Commands;
 
 /// <summary>Matches arguments against one signature, in the order and with the tolerance of Ceph's CLI.</summary>
-/// <remarks>Used once per attempt: it keeps where it is.</remarks>
+/// <remarks>An instance holds the state of one match, so it can be run only once.</remarks>
 internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, CommandSignature signature)
 {
-    // Confirmations that were plain choices before there was CephBool.
+    // Confirmation flags that were declared as choices before CephBool existed.
     private static readonly string[] Confirmations =
     [
         "--yes-i-really-mean-it", "--yes-i-really-really-mean-it", "--yes-i-really-really-mean-it-not-faking", "--force",
@@ -66,7 +66,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
         {
             if (!TryNext(out var word))
             {
-                // Of a prefix that has begun, what is missing shows in the count at the end.
+                // If a later word of the prefix is missing, the count check in Run reports it.
                 return isFirst ? SignatureMatch.Fail(MatchOutcome.Missing, $"'{literal}' is missing") : null;
             }
 
@@ -98,7 +98,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
 
     private SignatureMatch? TakeArgument(ArgumentDeclaration argument)
     {
-        // A value given by name counts where it stood; here it is this argument's turn by position.
+        // Count only the values from here on. Values that were given by name earlier have already been stored.
         _seen[argument] = 0;
         while (argument.IsRepeated || _seen[argument] < argument.Count)
         {
@@ -156,7 +156,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
     private bool IsGiven(ArgumentDeclaration argument) =>
         _command[argument.Name] is { } value && (value is not JsonArray list || list.Count >= argument.Count);
 
-    /// <returns>True when the word was an option of this command, its value taken with it.</returns>
+    /// <returns>True if the word was an option of this command. Its value has then been consumed too.</returns>
     private bool TakeNamed(string word, out SignatureMatch? failure)
     {
         failure = null;
@@ -165,7 +165,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
         if (Confirmations.Contains(word)
             && !_byName.Values.Any(a => a.Type == ArgumentType.Bool && $"--{a.Name.Replace('_', '-')}" == word))
         {
-            return false; // The word is a value here, also where an argument is named like it.
+            return false; // The confirmation is a positional value here, even if an argument has the same name.
         }
 
         if (NameAndValue().Match(word) is { Success: true } both)
@@ -214,7 +214,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
             return;
         }
 
-        // By position after by name: a list of any length grows, one of a fixed length starts again.
+        // If positional values follow named ones, an n=N list is extended, and a list of fixed length starts again.
         var list = (argument.IsRepeated || seen > 0) && _command[argument.Name] is JsonArray begun ? begun : [];
         values.ForEach(value => list.Add(value));
         _command[argument.Name] = list;

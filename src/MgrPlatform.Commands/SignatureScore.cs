@@ -1,9 +1,9 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>Counts how many parts of a signature words match, to find the command that was meant.</summary>
+/// <summary>Counts how many parts of a signature the arguments match, to find the intended command.</summary>
 internal static class SignatureScore
 {
-    /// <param name="partial">The last word may be the beginning of what it stands for.</param>
+    /// <param name="partial">Whether the last argument may be incomplete.</param>
     internal static int Count(IReadOnlyList<string> words, CommandSignature signature, bool partial)
     {
         var next = 0;
@@ -35,7 +35,7 @@ internal static class SignatureScore
                         return score;
                     }
 
-                    break; // Perhaps it belongs to the next argument.
+                    break; // The value may belong to the next argument.
                 }
 
                 next++;

@@ -3,7 +3,10 @@ namespace MgrPlatform.Commands;
 /// <summary>Breaks text into lines no wider than a column.</summary>
 internal static class TextColumn
 {
-    /// <summary>Breaks at blanks and keeps line ends; a word wider than the column is cut. All lines but one start with a blank.</summary>
+    /// <summary>
+    /// Wraps at spaces, keeps line breaks, and splits a word that is wider than the column. Every line after the first is
+    /// indented by one space.
+    /// </summary>
     internal static List<string> Wrap(string text, int width)
     {
         List<string> lines = [];

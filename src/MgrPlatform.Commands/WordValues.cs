@@ -2,16 +2,16 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Reads the one or several values that a word gives to an argument.</summary>
+/// <summary>Parses one command-line word into the values of an argument.</summary>
 internal static class WordValues
 {
-    /// <param name="byName">The word came as <c>--name word</c>.</param>
+    /// <param name="byName">Whether the value was given as <c>--name value</c>.</param>
     internal static bool TryRead(
         ArgumentDeclaration argument, string word, bool byName, bool partial, out List<JsonNode> values, out string error)
     {
         values = [];
         error = "";
-        // A list may be given with commas, but text at its place may have commas of its own.
+        // A list may be separated by commas, except for a positional string, which may contain commas itself.
         var parts = argument.IsRepeated && (byName || argument.Type != ArgumentType.String) ? word.Split(',') : [word];
         foreach (var part in parts)
         {

@@ -5,14 +5,14 @@ using System.Xml;
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// <c>-f xml</c>, made of an answer's JSON. XML also names the whole and each item of a list: <c>Tables/xml-names.tsv</c> has what 16.2.15
-/// calls them, where an item is not its list without the s.
+/// Converts a JSON reply for <c>-f xml</c>. XML needs names for the root and for list items. An item is named after its list
+/// without the final "s", unless <c>Tables/xml-names.tsv</c> gives the name that Ceph 16.2.15 uses.
 /// </summary>
 public static class XmlReply
 {
     private static readonly Lazy<Dictionary<string, string[]>> Rows = new(Read);
 
-    /// <returns>The JSON itself for any other format.</returns>
+    /// <returns>The XML, or the unchanged JSON if the command asks for another format.</returns>
     public static ReadOnlyMemory<byte> IfAsked(CommandArguments command, ReadOnlyMemory<byte> json)
     {
         if (command.Find("format") is not (("xml" or "xml-pretty") and var format))
@@ -30,7 +30,7 @@ public static class XmlReply
             CheckCharacters = false,
         });
 
-        // Commands that list, asked for one.
+        // A command that normally returns a list has returned a single item, so the root gets the item's name.
         var isOne = document.RootElement.ValueKind == JsonValueKind.Object && items.ContainsKey(row[1]);
         Write(isOne ? items[row[1]] : row[1], document.RootElement);
         xml.Flush();

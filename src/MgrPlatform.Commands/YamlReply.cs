@@ -4,7 +4,7 @@ using YamlDotNet.Core.Events;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Prints a JSON answer as YAML that any YAML reader turns back into the same values.</summary>
+/// <summary>Converts a JSON reply to YAML that any YAML parser reads back as the same values.</summary>
 public static class YamlReply
 {
     public static string Render(JsonElement reply)
@@ -47,7 +47,7 @@ public static class YamlReply
                 emitter.Emit(Text(value.GetString() ?? ""));
                 break;
             default:
-                emitter.Emit(new Scalar(value.GetRawText())); // Numbers, true, false and null read the same in both.
+                emitter.Emit(new Scalar(value.GetRawText())); // Numbers, true, false and null are written the same way in YAML.
                 break;
         }
     }
@@ -60,7 +60,9 @@ public static class YamlReply
         : IsReadAsText(text) ? ScalarStyle.Any
         : ScalarStyle.DoubleQuoted;
 
-    /// <summary>Whether a reader takes the bare word for text: not for a number, a date, a boolean (YAML 1.1 has many) or null.</summary>
+    /// <summary>
+    /// Whether YAML parses the unquoted text as a string, and not as a number, a date, null or one of YAML 1.1's many booleans.
+    /// </summary>
     private static bool IsReadAsText(string text) =>
         text.Length > 0
         && (char.IsAsciiLetter(text[0]) || text[0] is '/' or '_')

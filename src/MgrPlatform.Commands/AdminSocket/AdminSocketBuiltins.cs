@@ -5,9 +5,9 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>The words that every daemon of Ceph answers by itself, at its admin socket and when it is told something by name.</summary>
+/// <summary>The commands that every Ceph daemon has, on its admin socket and through <c>tell</c>.</summary>
 /// <param name="cephVersion">As Ceph prints it: <c>ceph version 16.2.15 (618f…) pacific (stable)</c>.</param>
-/// <param name="table">What else there is to call.</param>
+/// <param name="table">Returns the daemon's other commands.</param>
 public sealed class AdminSocketBuiltins(Func<string> cephVersion, Func<CommandTable> table)
 {
     private const string ProtocolVersion = "2";
@@ -57,7 +57,7 @@ public sealed class AdminSocketBuiltins(Func<string> cephVersion, Func<CommandTa
         .DistinctBy(static entry => entry.Prefix)
         .Select(static entry => KeyValuePair.Create(entry.Prefix, (JsonNode?)entry.Declaration.Description)));
 
-    // As Ceph: indented and ended by a newline, unless plain JSON is asked for.
+    // As in Ceph, the JSON is indented and ends with a newline, unless the format is "json".
     private static CommandResult Write(CommandRequest request, JsonObject reply)
     {
         var isPretty = request.Format != "json";

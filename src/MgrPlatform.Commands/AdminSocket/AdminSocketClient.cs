@@ -12,11 +12,12 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
     private readonly AdminSocketClientOptions _options = options ?? new AdminSocketClientOptions();
 
     /// <summary>Sends one command over a connection of its own.</summary>
-    /// <param name="input">What <c>-i</c> gives. A real Ceph daemon has no place for it and passes over it.</param>
+    /// <param name="input">The content of the <c>-i</c> file. Ceph's own daemons ignore it.</param>
     /// <returns>
-    /// The result. A real Ceph daemon does not tell output from status: a failure's text is its status, all else output.
+    /// The result. Ceph's own daemons do not separate output from status, so the text of a failure becomes the status, and any
+    /// other text becomes the output.
     /// </returns>
-    /// <exception cref="IOException">Nobody answers, or not as agreed; the message says what to do.</exception>
+    /// <exception cref="IOException">The daemon is unreachable, times out, or sends a malformed reply.</exception>
     public async Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         var map = (JsonObject)command.DeepClone();
@@ -48,7 +49,7 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         }
     }
 
-    /// <summary>Asks for what the daemon can be told to do.</summary>
+    /// <summary>Fetches the daemon's command descriptions.</summary>
     /// <exception cref="IOException">As <see cref="SendAsync"/>.</exception>
     public async Task<CommandTable> GetTableAsync(CancellationToken cancellationToken)
     {
@@ -112,7 +113,7 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         }
         catch (IOException error) when (error.InnerException is SocketException)
         {
-            // It may have refused before it had read all: its answer is there to read.
+            // The daemon may have refused the request before reading all of it. Its reply can still be read.
         }
 
         var text = await ReadFrameAsync(stream, cancellationToken) ?? throw new EndOfStreamException();
@@ -120,7 +121,7 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         return AdminSocketReply.Decode(text, parts);
     }
 
-    /// <returns>Null when the daemon has nothing more to say.</returns>
+    /// <returns>Null if the daemon has closed the connection.</returns>
     private async Task<ReadOnlyMemory<byte>?> ReadFrameAsync(NetworkStream stream, CancellationToken cancellationToken)
     {
         var header = new byte[4];
@@ -133,7 +134,7 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         }
         catch (IOException error) when (error.InnerException is SocketException)
         {
-            return null; // Closed with some of our request unread.
+            return null; // The daemon closed the connection with part of the request unread.
         }
 
         var length = BinaryPrimitives.ReadUInt32BigEndian(header);

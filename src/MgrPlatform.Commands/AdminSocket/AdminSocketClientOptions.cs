@@ -1,11 +1,11 @@
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>How patient an <see cref="AdminSocketClient"/> is, and how much it takes.</summary>
+/// <summary>The timeouts and the reply size limit of an <see cref="AdminSocketClient"/>.</summary>
 public sealed record AdminSocketClientOptions
 {
     public TimeSpan ConnectTime { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>From the request sent to the answer read; longer than the longest deadline of a command.</summary>
+    /// <summary>The time from sending a request to reading its reply. It must exceed the longest deadline of any command.</summary>
     public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     public int MaximumReplyBytes { get; init; } = 256 * 1024 * 1024;

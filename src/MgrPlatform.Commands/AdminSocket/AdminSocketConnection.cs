@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>One client: reads one request, has it answered, writes the answer, and is done.</summary>
+/// <summary>Serves one client: reads one request, runs it, writes the reply and closes the connection.</summary>
 internal sealed partial class AdminSocketConnection(
     Socket socket,
     AdminSocketOptions options,
@@ -17,8 +17,8 @@ internal sealed partial class AdminSocketConnection(
     private const int LegacyLength = 4;
     private const int FirstRead = 4096;
 
-    /// <param name="closing">The server wants to stop: a request that is not here yet is not awaited.</param>
-    /// <param name="stopping">It has waited long enough: what is being answered should come to an end.</param>
+    /// <param name="closing">Cancelled when the server begins to stop. It aborts the wait for a request.</param>
+    /// <param name="stopping">Cancelled when the server's grace period has expired. It aborts a running command.</param>
     internal async Task RunAsync(CancellationToken closing, CancellationToken stopping)
     {
         try
@@ -26,7 +26,8 @@ internal sealed partial class AdminSocketConnection(
             var peer = AdminSocketPeer.Of(socket);
             var refusal = guard.FindRefusal(peer);
 
-            // Also read from a client that is refused: closing with unread data would reset the connection before it has the reason.
+            // Read the request even from a refused client. Closing with unread data would reset the connection before the client
+            // has read the reason.
             var request = await ReadRequestAsync(closing);
             if (request is not null)
             {
@@ -36,11 +37,11 @@ internal sealed partial class AdminSocketConnection(
         }
         catch (SocketException)
         {
-            // The client is gone.
+            // The client has disconnected.
         }
         catch (OperationCanceledException) when (closing.IsCancellationRequested)
         {
-            // Both sides know.
+            // The server is stopping, which is not an error.
         }
         catch (OperationCanceledException)
         {
@@ -52,7 +53,7 @@ internal sealed partial class AdminSocketConnection(
         }
     }
 
-    /// <summary>Answers without reading, and closes.</summary>
+    /// <summary>Replies with EAGAIN without reading the request, and closes the connection.</summary>
     internal async Task RefuseAsync(string reason)
     {
         try
@@ -61,7 +62,7 @@ internal sealed partial class AdminSocketConnection(
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
-            // It does not even want to know.
+            // The client disconnected or did not read the reply.
         }
         finally
         {
@@ -69,7 +70,7 @@ internal sealed partial class AdminSocketConnection(
         }
     }
 
-    /// <returns>Null when the client left before its request was whole: then nobody waits for an answer.</returns>
+    /// <returns>Null if the client disconnected before its request was complete.</returns>
     private async Task<AdminSocketRequest?> ReadRequestAsync(CancellationToken closing)
     {
         using var limit = new CancellationTokenSource(options.RequestTime, time);
@@ -115,11 +116,11 @@ internal sealed partial class AdminSocketConnection(
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer, clearArray: true); // Requests carry passwords.
+            ArrayPool<byte>.Shared.Return(buffer, clearArray: true); // Requests can contain passwords.
         }
     }
 
-    /// <summary>The request, once its end is there. Ceph's ends with the first NUL or newline.</summary>
+    /// <summary>Returns the request if it is complete, or null. As in Ceph, it ends at the first NUL or newline.</summary>
     private AdminSocketRequest? TryFind(ReadOnlySpan<byte> received, int from)
     {
         if (received[0] == 0)
@@ -149,7 +150,7 @@ internal sealed partial class AdminSocketConnection(
         {
             return CommandResult.Failure(Errno.Canceled, "the manager is stopping; send the command again when it is back");
         }
-#pragma warning disable CA1031 // The client gets an answer whatever the handler does, and the log the rest.
+#pragma warning disable CA1031 // The client gets a reply whatever the handler throws, and the exception is logged.
         catch (Exception error)
 #pragma warning restore CA1031
         {
@@ -158,7 +159,8 @@ internal sealed partial class AdminSocketConnection(
         }
     }
 
-    // Reading cannot tell: a client that has only shut down its sending side still waits for the reply. An empty write can.
+    // Probes with an empty write. End of input proves nothing, because a client may shut down its sending side and still wait for
+    // the reply.
     private bool HasClientGone()
     {
         try
@@ -172,7 +174,7 @@ internal sealed partial class AdminSocketConnection(
         }
     }
 
-    // Not under the stopping token: an answer that exists is sent, within its own limit.
+    // Ignores the stopping token, so that a finished reply is still sent. It has its own timeout.
     private async Task WriteAsync(ReadOnlyMemory<byte> reply)
     {
         using var limit = new CancellationTokenSource(options.ReplyTimeout, time);

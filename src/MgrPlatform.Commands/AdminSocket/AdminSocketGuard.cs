@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>Refuses the clients that a daemon does not want, and reports that without letting them flood the logs.</summary>
+/// <summary>Refuses unwanted clients, and logs the refusals at a limited rate.</summary>
 internal sealed partial class AdminSocketGuard(AdminSocketOptions options, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
@@ -10,7 +10,9 @@ internal sealed partial class AdminSocketGuard(AdminSocketOptions options, TimeP
     private readonly Lock _lock = new();
     private long? _lastReport;
 
-    /// <summary>Call it as soon as the client has connected, while its process is still there.</summary>
+    /// <summary>
+    /// Returns why a client is refused, or null. Call it as soon as the client has connected, while its process still exists.
+    /// </summary>
     public string? FindRefusal(AdminSocketPeer peer) => options.FindRefusal?.Invoke(peer);
 
     public CommandResult Refuse(AdminSocketPeer peer, string reason)

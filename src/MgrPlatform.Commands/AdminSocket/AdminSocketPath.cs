@@ -4,13 +4,13 @@ using System.Text;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>Puts a listening socket at a path so that nobody but its owner can ever reach it.</summary>
+/// <summary>Creates a listening socket that only its owner can connect to, from the first moment on.</summary>
 internal static class AdminSocketPath
 {
-    /// <summary>What Linux allows for a socket's path.</summary>
+    /// <summary>The longest socket path that Linux allows.</summary>
     internal const int MaximumBytes = 107;
 
-    /// <exception cref="IOException">When somebody answers there, or something else than a socket is there.</exception>
+    /// <exception cref="IOException">The path is too long, another daemon listens there, or it exists and is not a socket.</exception>
     internal static Socket Listen(string path, int backlog)
     {
         var full = Path.GetFullPath(path);
@@ -23,7 +23,8 @@ internal static class AdminSocketPath
 
         RefuseIfTaken(full);
 
-        // Bound in a folder that only we can enter, made private there, then moved to its place: at no moment can others connect.
+        // Bind the socket in a private directory, restrict its mode, and only then move it into place. Other users can thus never
+        // connect.
         var folder = Path.Combine(Path.GetDirectoryName(full)!, "." + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(2)));
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -33,7 +34,7 @@ internal static class AdminSocketPath
             socket.Bind(new UnixDomainSocketEndPoint(inside));
             File.SetUnixFileMode(inside, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             socket.Listen(backlog);
-            File.Move(inside, full, overwrite: true); // Takes a stale socket's place in one step.
+            File.Move(inside, full, overwrite: true); // Atomically replaces a stale socket.
             return socket;
         }
         catch
@@ -61,7 +62,7 @@ internal static class AdminSocketPath
         }
         catch (SocketException error) when (error.SocketErrorCode == SocketError.ConnectionRefused && !IsRegularFile(path))
         {
-            return; // Nobody listens any more: a stale socket.
+            return; // A stale socket: no process listens on it.
         }
         catch (SocketException error) when (error.SocketErrorCode == SocketError.ConnectionRefused)
         {
@@ -89,7 +90,7 @@ internal static class AdminSocketPath
         }
         catch (UnauthorizedAccessException)
         {
-            return true; // Somebody else's: leave it alone.
+            return true; // It belongs to another user, so do not replace it.
         }
         catch (IOException)
         {

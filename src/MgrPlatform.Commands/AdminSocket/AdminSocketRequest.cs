@@ -4,11 +4,14 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>A request as it came: a command map with two members of our own taken out, or the answer to one that is none.</summary>
-/// <param name="WantsResult">The client asks for code and texts apart, after Ceph's answer.</param>
+/// <summary>
+/// A parsed request: its command map without mgrp's two extension members, or the error reply for an invalid request.
+/// </summary>
+/// <param name="WantsResult">Whether the client wants a second frame with the result code and the status.</param>
 internal sealed record AdminSocketRequest(JsonObject Command, ReadOnlyMemory<byte> Input, bool WantsResult, CommandResult? Refusal)
 {
-    // Text and flag: Ceph's daemons pass over members that they do not know, but refuse objects.
+    // These extension members are a string and a boolean, because Ceph's daemons ignore unknown members but reject nested
+    // objects.
     internal const string InputMember = "input_base64";
     internal const string ResultMember = "result_frame";
 
@@ -46,7 +49,7 @@ internal sealed record AdminSocketRequest(JsonObject Command, ReadOnlyMemory<byt
         return new AdminSocketRequest(command, input, wantsResult, null);
     }
 
-    /// <summary>Clients before Ceph 0.48 sent a number of four bytes.</summary>
+    /// <summary>Parses the legacy request of clients before Ceph 0.48, which is a 4-byte number.</summary>
     internal static AdminSocketRequest FromNumber(ReadOnlySpan<byte> number) => new(
         new JsonObject
         {

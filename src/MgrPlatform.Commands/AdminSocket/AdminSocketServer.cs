@@ -3,9 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>Answers commands over a Unix socket in Ceph's admin-socket protocol, so that <c>ceph daemon PATH …</c> works.</summary>
+/// <summary>Serves commands on a Unix socket with Ceph's admin socket protocol, so that <c>ceph daemon PATH …</c> works.</summary>
 /// <remarks>
-/// One request per connection, all connections at once. Only the owner can open the socket. A client that is not refused may do everything.
+/// Each connection carries one request, and connections are served concurrently. Only the owner can open the socket. A client
+/// that is not refused has all permissions.
 /// </remarks>
 public sealed partial class AdminSocketServer : IAsyncDisposable
 {
@@ -25,7 +26,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
     private int _isStopped;
 
     /// <param name="table">The available commands, queried for each <c>help</c> and <c>get_command_descriptions</c>.</param>
-    /// <param name="handler">Answers every command but those that each admin socket has; also words that it does not know.</param>
+    /// <param name="handler">Handles every command that is not built in, including unknown ones.</param>
     public AdminSocketServer(
         AdminSocketOptions options,
         Func<CommandTable> table,
@@ -42,10 +43,10 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
         _guard = new AdminSocketGuard(options, _time, logger);
     }
 
-    /// <summary>Clients that are connected now.</summary>
+    /// <summary>The number of connected clients.</summary>
     public int ConnectionCount => _connections.Count;
 
-    /// <summary>Listens from here on.</summary>
+    /// <summary>Starts listening.</summary>
     /// <exception cref="IOException">The path cannot be used; the message says why.</exception>
     public void Start()
     {
@@ -60,7 +61,10 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
         Log.Listening(_logger, _options.Path);
     }
 
-    /// <summary>Takes no more clients, lets those that are being answered finish for a while, then cancels them.</summary>
+    /// <summary>
+    /// Stops accepting clients, waits for running commands up to <see cref="AdminSocketOptions.StopTime"/>, and then cancels
+    /// them.
+    /// </summary>
     public async Task StopAsync()
     {
         if (Interlocked.Exchange(ref _isStopped, 1) != 0)
@@ -70,7 +74,8 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
 
         if (_listener is not null)
         {
-            // Gone before it is closed: what comes to lie there afterwards is somebody else's.
+            // Delete the path before closing the listener. After the close, another daemon may already have created its own
+            // socket there.
             File.Delete(_options.Path);
         }
 
@@ -86,7 +91,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
         {
             Log.StopOverdue(_logger, _options.Path, _connections.Count);
             await _stopping.CancelAsync();
-            await all; // Each ends at once but for sending its answer, which has a limit.
+            await all; // Each connection now only sends its reply, which has a timeout.
         }
     }
 
@@ -113,7 +118,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
                 }
                 else
                 {
-                    // On the pool: a handler that computes must not keep the next client waiting.
+                    // Run on the thread pool, so that a CPU-bound handler does not delay the next accept.
                     _connections.Run(() => connection.RunAsync(_closing.Token, _stopping.Token));
                 }
             }
@@ -123,7 +128,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
             }
             catch (SocketException error)
             {
-                // Out of file descriptors, most likely: others will be closed.
+                // The process is probably out of file descriptors. Wait for other connections to close.
                 Log.AcceptFailed(_logger, _options.Path, error);
                 await Task.Delay(DelayAfterError, _time, CancellationToken.None);
             }

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Commands.Caps;
 
-/// <summary>What an argument must be for a grant on a command to hold.</summary>
+/// <summary>A condition that an argument must meet for a command grant to apply.</summary>
 public sealed class ArgumentConstraint
 {
     private readonly Func<string, bool> _matches;
@@ -21,7 +21,8 @@ public sealed class ArgumentConstraint
         new("prefix " + prefix, text => text.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>
-    /// The whole argument must match. A pattern that cannot be run in linear time, or is none, matches nothing, as in Ceph.
+    /// The whole argument must match. As in Ceph, an invalid pattern matches nothing. Neither does one that cannot run in linear
+    /// time.
     /// </summary>
     /// <remarks>The pattern is compiled on first use, because that takes milliseconds and most patterns are never used.</remarks>
     public static ArgumentConstraint Fits(string pattern)

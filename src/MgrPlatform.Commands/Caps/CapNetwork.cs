@@ -2,7 +2,7 @@ using System.Net;
 
 namespace MgrPlatform.Commands.Caps;
 
-/// <summary>From where a grant may be used: <c>10.0.0.0/8</c>. Text that is no network matches nobody.</summary>
+/// <summary>The network from which a grant may be used, such as <c>10.0.0.0/8</c>. An invalid network matches no address.</summary>
 public sealed class CapNetwork(string text)
 {
     private readonly IPNetwork? _network = IPNetwork.TryParse(text, out var network) ? network
@@ -13,7 +13,7 @@ public sealed class CapNetwork(string text)
 
     public bool Contains(IPAddress? address) => address is not null && _network is { } network && network.Contains(address);
 
-    // Ceph's administrators write 10.1.2.3/8; the type wants the host's bits to be zero.
+    // Ceph accepts host bits, as in 10.1.2.3/8, but IPNetwork requires them to be zero.
     private static bool TryMask(string text, out IPNetwork network)
     {
         network = default;

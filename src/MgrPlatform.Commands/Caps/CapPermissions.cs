@@ -10,6 +10,6 @@ public enum CapPermissions
     Execute = 8,
     All = Read | Write | Execute,
 
-    /// <summary>The asterisk: all that there is and all that will be.</summary>
+    /// <summary><c>allow *</c>: all permissions, including any that are added later.</summary>
     Any = 0xff,
 }

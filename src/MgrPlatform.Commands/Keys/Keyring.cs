@@ -5,31 +5,33 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Commands.Keys;
 
 /// <summary>
-/// Keys of entities, as in a keyring file. People save them in other forms too: as JSON, or the key alone. Both are read, as they cannot be
-/// taken for anything else.
+/// The keys of entities, from a keyring file. JSON and a bare key are also accepted, because users often save keys that way and
+/// neither form is ambiguous.
 /// </summary>
 public sealed class Keyring
 {
     public const string MissingHeading = "there must be a heading such as [client.admin] above the first key";
 
     private const string CapsPrefix = "caps_";
-    private const int MaxKeyLength = 80; // aes256k has 60.
+    private const int MaxKeyLength = 80; // An aes256k key has 60 characters.
 
     private readonly OrderedDictionary<EntityName, KeyringEntry> _entries;
-    private readonly CephxKey? _nameless; // The file's only content: a key used for any entity.
+    private readonly CephxKey? _nameless; // Set if the file holds only a key, which is then used for any entity.
 
     private Keyring(OrderedDictionary<EntityName, KeyringEntry> entries, CephxKey? nameless = null) =>
         (_entries, _nameless) = (entries, nameless);
 
     public IReadOnlyList<KeyringEntry> Entries => _entries.Values;
 
-    /// <summary>It has a key, and does not say whose.</summary>
+    /// <summary>Whether the file holds a key without an entity name.</summary>
     public bool IsNameless => _nameless is not null;
 
     public KeyringEntry? Find(EntityName name) =>
         _entries.GetValueOrDefault(name) ?? (_nameless is null ? null : new KeyringEntry(name, _nameless, []));
 
-    /// <exception cref="ConfFormatException">The text is no keyring; the message names the line, and never a key.</exception>
+    /// <exception cref="ConfFormatException">
+    /// The text is not a keyring. The message names the line and never includes a key.
+    /// </exception>
     public static Keyring Parse(string text)
     {
         text = text.TrimStart('\uFEFF');
@@ -107,16 +109,19 @@ public sealed class Keyring
 
         if (ParseKey(item.Key.Split(' ')[^1]) is not null)
         {
-            throw item.Error("write key = before the key"); // It ends with a =, so it looked like an option itself.
+            throw item.Error("write key = before the key"); // A bare key ends with '=', so it was parsed as an option.
         }
 
-        return entry; // Other options are of older releases; Ceph passes them over too.
+        return entry; // Other options come from older releases. Ceph ignores them too.
     }
 
     public const string MalformedKey =
         "the key is malformed: it must be base64 of an aes (AQ…) or aes256k (Ag…) key, as `ceph auth get-key` prints it";
 
-    /// <summary>A double click marks a key without its <c>==</c>; its length says that they belong there.</summary>
+    /// <summary>
+    /// Parses a base64 key, or returns null. Missing padding is restored, because a double click selects a key without its
+    /// <c>==</c>.
+    /// </summary>
     public static CephxKey? ParseKey(string base64)
     {
         var letters = base64.Trim().Trim('"').TrimEnd('=');

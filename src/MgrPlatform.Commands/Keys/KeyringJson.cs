@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Commands.Keys;
 
 /// <summary>
-/// Keys as <c>ceph auth get -f json</c> and its like print them: a list of entities, the same below <c>auth_dump</c>, one entity, or a key
-/// alone.
+/// Parses the JSON output of commands such as <c>ceph auth get</c>: a list of entities, that list under <c>auth_dump</c>, one
+/// entity, or a key without a name.
 /// </summary>
 internal static class KeyringJson
 {
@@ -18,7 +18,7 @@ internal static class KeyringJson
         return text.StartsWith("{") || (text.StartsWith("[") && text[1..].TrimStart() is ['{' or ']', ..]);
     }
 
-    /// <exception cref="ConfFormatException">It is JSON of something else; the message never shows a key.</exception>
+    /// <exception cref="ConfFormatException">The JSON has none of these forms. The message never includes a key.</exception>
     public static IEnumerable<(EntityName? Name, string? Key, OrderedDictionary<string, string> Caps)> Read(string text)
     {
         try
@@ -30,7 +30,7 @@ internal static class KeyringJson
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException)
         {
-            // The cause is left out on purpose: some of them quote the text.
+            // The inner exception is dropped on purpose, because its message may quote a key.
             throw new ConfFormatException(
                 1, 1, "", "this JSON is not a list of keys; save the output of `ceph auth get NAME` there, with or without -f json");
         }
