@@ -12,7 +12,7 @@ namespace MgrPlatform.CephTool;
 /// </summary>
 public static class CephCommand
 {
-    /// <param name="templates">Null where nobody asks for any.</param>
+    /// <param name="templates">Renders Handlebars templates; null if the command line cannot contain one.</param>
     public static async Task<int> RunAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken)
     {
         try
@@ -21,7 +21,8 @@ public static class CephCommand
         }
         catch (IOException error)
         {
-            throw new CommandLineException($"ceph: {error.Message}", ExitCode.Failure); // Behind stdout there may be a disk that is full.
+            // For example, stdout may be a file on a full disk.
+            throw new CommandLineException($"ceph: {error.Message}", ExitCode.Failure);
         }
     }
 
@@ -53,7 +54,7 @@ public static class CephCommand
         }
 
         arguments = arguments.WithFormatFor(isTerminal: !Console.IsOutputRedirected);
-        _ = ReplyFormat.Parse(arguments.Format, arguments.Templates); // What is wrong here is said before anybody is asked.
+        _ = ReplyFormat.Parse(arguments.Format, arguments.Templates); // Report an invalid format before connecting to the cluster.
         if (ClusterChoice.Find(arguments) is { } connection)
         {
             return await ClusterCommand.RunAsync(arguments with { Connection = connection }, piped, cancellationToken);
@@ -72,7 +73,9 @@ public static class CephCommand
         return canRead ? await PipedCommands.OpenAsync(new StreamReader(Console.OpenStandardInput()), cancellationToken) : null;
     }
 
-    /// <summary>Over an admin socket there are only commands: of the dev cluster's manager, or of one daemon.</summary>
+    /// <summary>
+    /// Runs a command on an admin socket or another endpoint without monitors. Such an endpoint has no cluster log to watch.
+    /// </summary>
     public static async Task<int> AskSocketAsync(
         CephArguments arguments, ICommandEndpoint connection, CancellationToken cancellationToken)
     {
@@ -113,7 +116,7 @@ public static class CephCommand
     }
 
     /// <summary>
-    /// Repeats a command such as <c>iostat</c>, which wants to know the terminal's width and when to print its header again.
+    /// Repeats a polling command such as <c>iostat</c>, passing it the terminal's width and whether to print its header.
     /// </summary>
     private static async Task<int> PollAsync(
         ICommandEndpoint connection,

@@ -1,6 +1,6 @@
 namespace MgrPlatform.CephTool;
 
-/// <summary>The help of <c>mgrp ceph</c> itself; the cluster's commands are added when there is a cluster.</summary>
+/// <summary>The help text of <c>mgrp ceph</c> itself. The cluster's commands are appended if a cluster is reachable.</summary>
 internal static class CephUsage
 {
     public const string Text = """

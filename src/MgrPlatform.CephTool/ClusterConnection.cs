@@ -6,7 +6,7 @@ using MgrPlatform.Commands.AdminSocket;
 
 namespace MgrPlatform.CephTool;
 
-/// <summary>The way to the cluster that an operator means: the socket that was named, or the dev cluster of this folder.</summary>
+/// <summary>A connection to an admin socket: the one named on the command line, or that of a dev cluster or sidecar.</summary>
 internal sealed class ClusterConnection : ICommandEndpoint
 {
     private readonly AdminSocketClient _client;
@@ -18,7 +18,7 @@ internal sealed class ClusterConnection : ICommandEndpoint
         _leftOver = leftOver;
     }
 
-    /// <exception cref="CommandLineException">No cluster runs there.</exception>
+    /// <exception cref="CommandLineException">No cluster is running in the directory, or it belongs to another user.</exception>
     public static ClusterConnection Open(CephArguments arguments)
     {
         if (arguments.AdminSocket is { } socket)
@@ -50,10 +50,10 @@ internal sealed class ClusterConnection : ICommandEndpoint
             : throw new CommandLineException($"no cluster is running in {shown} ({file} not found); {start}", ExitCode.Failure);
     }
 
-    /// <exception cref="CommandLineException">No cluster answers.</exception>
+    /// <exception cref="CommandLineException">The daemon is unreachable or does not respond.</exception>
     public Task<CommandTable> DescribeAsync(CancellationToken cancellationToken) => ExplainAsync(_client.GetTableAsync(cancellationToken));
 
-    /// <exception cref="CommandLineException">No cluster answers.</exception>
+    /// <exception cref="CommandLineException">The daemon is unreachable or does not respond.</exception>
     public Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
         ExplainAsync(_client.SendAsync(command, input, cancellationToken));
 

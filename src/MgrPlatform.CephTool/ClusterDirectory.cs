@@ -1,11 +1,11 @@
 namespace MgrPlatform.CephTool;
 
-/// <summary>The directory of a dev cluster or a sidecar: where its socket, its log and its state are.</summary>
+/// <summary>The directory of a dev cluster or a sidecar, which holds its admin socket, log and state.</summary>
 public sealed record ClusterDirectory(string FullPath)
 {
     public const string DefaultName = ".mgrp";
 
-    /// <summary>The socket's place, unless the path is too long for one: then <see cref="ClusterFile"/> says where it is.</summary>
+    /// <summary>The default socket path. If it is too long for a Unix socket, <see cref="ClusterFile"/> has the actual path.</summary>
     public string AdminSocket => Path.Combine(FullPath, "mgr.x.asok");
 
     public string SidecarSocket => Path.Combine(FullPath, "sidecar.asok");
@@ -14,13 +14,13 @@ public sealed record ClusterDirectory(string FullPath)
 
     public string ClusterFile => Path.Combine(FullPath, "cluster.json");
 
-    /// <summary>Where the socket is, or would be when there is none.</summary>
+    /// <summary>Returns the path of the admin socket. The socket may not exist.</summary>
     public string FindAdminSocket() =>
         File.Exists(AdminSocket) ? AdminSocket
         : Directory.Exists(SidecarStore) ? SidecarSocket
         : CephTool.ClusterFile.TryRead(this)?.Socket ?? AdminSocket;
 
-    /// <summary>False when it is there and closed to this user: then nothing can be said of what runs in it.</summary>
+    /// <summary>False if the directory exists but this user cannot read it, so that its state is unknown.</summary>
     public bool IsReadable()
     {
         try
@@ -41,7 +41,8 @@ public sealed record ClusterDirectory(string FullPath)
     }
 
     /// <summary>
-    /// The nearest <c>.mgrp</c> if its cluster is running. A <c>module dev</c> in this folder comes before one that has stopped.
+    /// Returns the nearest <c>.mgrp</c> directory. If its cluster is not running, a <c>module dev</c> cluster that was started in
+    /// this directory takes precedence.
     /// </summary>
     public static ClusterDirectory? Find(string workingDirectory)
     {

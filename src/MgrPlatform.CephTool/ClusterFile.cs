@@ -4,16 +4,16 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.CephTool;
 
-/// <summary><c>cluster.json</c>: what other programs need to know of a running dev cluster.</summary>
+/// <summary>The file <c>cluster.json</c>, which describes a running dev cluster to other programs.</summary>
 /// <param name="Socket">The admin socket's absolute path.</param>
 /// <param name="ProcessId">The process that runs the cluster.</param>
-/// <param name="Version">Of <c>mgrp</c>.</param>
-/// <param name="Conf">The absolute path of its ceph.conf; null for a cluster that no client of Ceph can reach.</param>
+/// <param name="Version">The version of <c>mgrp</c> that runs the cluster.</param>
+/// <param name="Conf">The absolute path of the cluster's ceph.conf; null if Ceph clients cannot connect to the cluster.</param>
 public sealed record ClusterFile(string Socket, int ProcessId, string Version, string? Conf = null)
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
-    /// <summary>Tells the process from a later one with its number. Null in the file of an older <c>mgrp</c>.</summary>
+    /// <summary>The process's start time, which detects a reused PID. Null in a file that an older <c>mgrp</c> wrote.</summary>
     private long? Started { get; init; }
 
     public void Write(ClusterDirectory directory)
@@ -24,10 +24,10 @@ public sealed record ClusterFile(string Socket, int ProcessId, string Version, s
         };
         var temporary = directory.ClusterFile + ".new";
         File.WriteAllText(temporary, json.ToJsonString(Indented) + "\n");
-        File.Move(temporary, directory.ClusterFile, overwrite: true); // A reader sees the old one or the new one, whole.
+        File.Move(temporary, directory.ClusterFile, overwrite: true); // The rename is atomic, so readers never see a partial file.
     }
 
-    /// <summary>Writes it; disposing of the result deletes it.</summary>
+    /// <summary>Writes the file. Disposing the result deletes it.</summary>
     public IDisposable Publish(ClusterDirectory directory)
     {
         Write(directory);
@@ -52,21 +52,24 @@ public sealed record ClusterFile(string Socket, int ProcessId, string Version, s
         catch (Exception error)
             when (error is IOException or UnauthorizedAccessException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            return null; // Not there, or being made: then nothing is known.
+            return null; // The file is missing, unreadable or malformed.
         }
     }
 
-    /// <summary>Whether the process that wrote it still runs; one that was killed leaves its file behind.</summary>
+    /// <summary>Whether the process that wrote the file is still running. A killed process leaves its file behind.</summary>
     public bool IsRunning() => StartOf(ProcessId) is { } started && started == (Started ?? started);
 
     public static void Delete(ClusterDirectory directory) => File.Delete(directory.ClusterFile);
 
-    /// <summary>In clock ticks since the boot, which no change of the time of day moves; null when there is no such process.</summary>
+    /// <summary>
+    /// Returns a process's start time in clock ticks since boot, which changes to the system clock do not affect. Returns null if
+    /// there is no such process.
+    /// </summary>
     private static long? StartOf(int processId)
     {
         try
         {
-            // Field 22. The name in parentheses, field 2, may hold anything.
+            // The start time is field 22. Count from the last ')', because the process name in field 2 may contain any character.
             var stat = File.ReadAllText($"/proc/{processId}/stat");
             return long.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19], CultureInfo.InvariantCulture);
         }

@@ -7,10 +7,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.CephTool;
 
-/// <summary><c>mgrp ceph daemon {NAME|SOCKET} WORDS…</c>: asks one daemon of this machine, past the monitors.</summary>
+/// <summary>
+/// <c>mgrp ceph daemon {NAME|SOCKET} COMMAND…</c>: sends a command to a local daemon's admin socket, without the monitors.
+/// </summary>
 internal static class DaemonCommand
 {
-    /// <exception cref="CommandLineException">Words are missing, or there is no such socket.</exception>
+    /// <exception cref="CommandLineException">Arguments are missing, or the socket does not exist.</exception>
     public static Task<int> RunAsync(CephArguments arguments, CancellationToken cancellationToken)
     {
         if (arguments.Words is not ["daemon", var name, _, ..])

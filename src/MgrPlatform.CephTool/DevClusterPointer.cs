@@ -1,12 +1,13 @@
 namespace MgrPlatform.CephTool;
 
 /// <summary>
-/// Leads from the folder in which <c>module dev</c> was started to its cluster. It stands in the user's own cache, for that folder may be
-/// the plugin's, and counts only while its process lives: one that was killed misleads nobody.
+/// Records which cluster belongs to the directory in which <c>module dev</c> was started. The record is in the user's cache,
+/// because that directory may be the plugin's own. It is valid only while its process runs, so a killed process leaves no
+/// misleading record.
 /// </summary>
 public static class DevClusterPointer
 {
-    /// <returns>Null when there is no place for it.</returns>
+    /// <returns>An object that deletes the record when it is disposed; null if the record cannot be written.</returns>
     public static IDisposable? Raise(string workingDirectory, string cluster)
     {
         try

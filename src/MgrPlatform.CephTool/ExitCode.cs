@@ -1,16 +1,16 @@
 namespace MgrPlatform.CephTool;
 
-/// <summary>What <c>mgrp</c> exits with; <c>mgrp ceph</c> exits with the command's errno value instead, as Ceph's CLI does.</summary>
+/// <summary>The exit codes of <c>mgrp</c>. As in Ceph's CLI, <c>mgrp ceph</c> exits with a failed command's errno instead.</summary>
 public static class ExitCode
 {
     public const int Success = 0;
 
-    /// <summary>The work was done and its answer is no: a plugin with a fault, a cluster that does not start.</summary>
+    /// <summary>The command ran and failed, for example because a plugin has a fault or a cluster does not start.</summary>
     public const int Failure = 1;
 
-    /// <summary>The words on the command line make no sense.</summary>
+    /// <summary>The command line is invalid.</summary>
     public const int Usage = 2;
 
-    /// <summary>Ctrl-C, as shells count it: 128 and the signal's number.</summary>
+    /// <summary>Interrupted by Ctrl-C. By shell convention, this is 128 plus the number of SIGINT.</summary>
     public const int Interrupted = 130;
 }

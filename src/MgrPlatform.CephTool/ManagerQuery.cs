@@ -10,7 +10,7 @@ namespace MgrPlatform.CephTool;
 public static class ManagerQuery
 {
     /// <param name="options">Connection options of <c>mgrp ceph</c>, such as <c>--conf FILE</c>.</param>
-    /// <param name="timeout">For connecting and all commands together.</param>
+    /// <param name="timeout">The total time for connecting and for all commands.</param>
     /// <exception cref="CommandLineException">There is no cluster, or it does not respond in time.</exception>
     public static async Task<List<CommandResult>> SendAsync(
         string[] options, IEnumerable<JsonObject> commands, TimeSpan timeout, CancellationToken cancellationToken)

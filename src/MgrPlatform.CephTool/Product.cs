@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace MgrPlatform.CephTool;
 
-/// <summary>What this program is, in the words that it prints.</summary>
+/// <summary>The version of mgrp, as the program prints it.</summary>
 public static class Product
 {
     private const int ShortCommit = 12;

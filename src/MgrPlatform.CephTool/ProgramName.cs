@@ -1,6 +1,9 @@
 namespace MgrPlatform.CephTool;
 
-/// <summary>The name that this process was started by. Through a link with one of Ceph's names it takes that program's words.</summary>
+/// <summary>
+/// The name under which this process was started. Through a link named <c>ceph</c>, <c>ceph-mgr</c> or <c>ceph-mon</c>, it
+/// accepts that program's command line.
+/// </summary>
 public static class ProgramName
 {
     public const string Tool = "ceph";
@@ -11,12 +14,12 @@ public static class ProgramName
 
     public static bool IsCephs => Current is Tool or Manager or Monitor;
 
-    /// <summary>The command line as <c>mgrp</c> would have got it: Ceph's name is the verb.</summary>
+    /// <summary>Returns the equivalent <c>mgrp</c> arguments, in which Ceph's program name is the subcommand.</summary>
     public static string[] AsSubcommand(string[] args) => IsCephs ? [Current, .. args] : args;
 
     public static bool AsksCephsVersion(string[] subcommand) => Current == Tool && subcommand is [_, "--version" or "-v"];
 
-    // .NET gives the assembly's path in the place of argv[0].
+    // Read from /proc, because .NET replaces argv[0] with the assembly's path.
     private static string Read()
     {
         try

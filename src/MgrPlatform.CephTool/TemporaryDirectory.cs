@@ -12,7 +12,7 @@ public static class TemporaryDirectory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The message of .NET names neither the directory nor the variable.
+            // The exception's message names neither the directory nor TMPDIR.
             var parent = Path.TrimEndingDirectorySeparator(Path.GetTempPath());
             var reason = Directory.Exists(parent) ? error.Message.TrimEnd('.') : "it does not exist";
             throw new CommandLineException(

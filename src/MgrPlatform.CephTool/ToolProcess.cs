@@ -2,12 +2,15 @@ using MgrPlatform.CephTool.Replies;
 
 namespace MgrPlatform.CephTool;
 
-/// <summary>Runs a verb to its end or to Ctrl-C; turns every mistake of an operator into one line on stderr and an exit code.</summary>
+/// <summary>
+/// Runs a subcommand until it finishes or is interrupted. Turns a <see cref="CommandLineException"/> into a message on stderr and
+/// an exit code.
+/// </summary>
 public static class ToolProcess
 {
     public static async Task<int> RunAsync(Func<CancellationToken, Task<int>> subcommand, bool isDaemon = false)
     {
-        // Error messages quote modules and remote servers, and stderr is a terminal or a log.
+        // Filter control characters from stderr, because error messages quote text from modules and remote servers.
         Console.SetError(TerminalStream.OpenStandardError());
         using var interrupt = new Interrupt(isDaemon);
         try

@@ -1,9 +1,9 @@
 namespace MgrPlatform.CephTool;
 
-/// <summary>Where mgrp keeps for a user what may be deleted at any time.</summary>
+/// <summary>The user's mgrp cache directory, whose content may be deleted at any time.</summary>
 public static class UserCache
 {
-    /// <summary>Null for a user without a home.</summary>
+    /// <summary>Null if the user has no home directory.</summary>
     public static string? Folder
     {
         get

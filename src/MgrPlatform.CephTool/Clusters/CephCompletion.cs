@@ -5,10 +5,16 @@ using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool.Clusters;
 
-/// <summary>Completes the words of a cluster's command from the cluster's own descriptions; silent when there is no cluster.</summary>
+/// <summary>
+/// Shell completion for <c>mgrp ceph</c>, based on the cluster's command descriptions. It offers no commands if no cluster is
+/// reachable.
+/// </summary>
 public static class CephCompletion
 {
-    /// <summary>What the shells' scripts call: <c>mgrp __complete -- ceph fs st</c>; the last word is the one under the cursor.</summary>
+    /// <summary>
+    /// The hidden subcommand that the completion scripts call, as in <c>mgrp __complete -- ceph fs st</c>. The last argument is
+    /// the one under the cursor.
+    /// </summary>
     public const string Hidden = "__complete";
 
     private static readonly TimeSpan CompletionTimeout = TimeSpan.FromSeconds(1);
@@ -20,12 +26,12 @@ public static class CephCompletion
 
     private static readonly string[] Formats = ["json", "json-pretty", "plain", "scriban=", "template=", "yaml"];
 
-    /// <param name="words">What follows <see cref="Hidden"/>.</param>
-    /// <returns>What was typed after <c>mgrp ceph</c>; null when that is no word or another verb's.</returns>
+    /// <param name="words">The arguments after <see cref="Hidden"/>.</param>
+    /// <returns>The arguments after <c>mgrp ceph</c>; null if there are none, or if another subcommand is being completed.</returns>
     public static string[]? Typed(string[] words) =>
         words is ["--", "ceph", .. { Length: > 0 } marked] ? marked : words is ["ceph", .. { Length: > 0 } rest] ? rest : null;
 
-    /// <summary>Prints the candidates, one a line.</summary>
+    /// <summary>Prints the candidates, one per line.</summary>
     public static async Task<int> WriteAsync(string[] words, TextWriter output, CancellationToken cancellationToken)
     {
         foreach (var candidate in await CandidatesAsync(words, cancellationToken))
@@ -36,7 +42,7 @@ public static class CephCompletion
         return ExitCode.Success;
     }
 
-    /// <param name="words">What was typed after <c>mgrp ceph</c>; the last one, perhaps empty, is under the cursor.</param>
+    /// <param name="words">The arguments after <c>mgrp ceph</c>. The last one is under the cursor and may be empty.</param>
     public static async Task<IEnumerable<string>> CandidatesAsync(string[] words, CancellationToken cancellationToken)
     {
         var current = words[^1];
@@ -47,7 +53,7 @@ public static class CephCompletion
 
         if (words.Length > 1 && Files.Contains(words[^2]))
         {
-            return []; // The shell completes file names by itself.
+            return []; // The shell then completes file names.
         }
 
         try
@@ -107,7 +113,7 @@ public static class CephCompletion
             return signature.Arguments.Select(static argument => $"--{argument.Name}");
         }
 
-        // A value that stands behind its own name, or in its place.
+        // Complete a value: that of the preceding --name option, or that of the next positional argument.
         var argument = words[before - 1].StartsWith("--", StringComparison.Ordinal)
             ? signature.Arguments.FirstOrDefault(argument => $"--{argument.Name}" == words[before - 1])
             : signature.Arguments.Where(static argument => argument.IsPositional).ElementAtOrDefault(before - signature.Words.Length);

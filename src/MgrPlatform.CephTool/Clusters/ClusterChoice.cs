@@ -3,16 +3,17 @@ using MgrPlatform.CephTool.Words;
 namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>
-/// Which cluster words are for. A real one is named by an option such as <c>-c</c>; without one it is the dev cluster of this folder, then
-/// whatever CEPH_CONF and Ceph's own places say. Under the name <c>ceph</c> the working directory does not count.
+/// Selects the cluster that a command goes to. An option such as <c>-c</c> comes first, then the dev cluster of the working
+/// directory, then <c>CEPH_CONF</c> and Ceph's default paths. When the program is started as <c>ceph</c>, it ignores the working
+/// directory.
 /// </summary>
 internal static class ClusterChoice
 {
     private const string SystemConf = "/etc/ceph/ceph.conf";
 
     /// <returns>
-    /// The way to a cluster that is asked over Ceph's protocol, a dev cluster with monitors among them; null for an admin socket: the
-    /// recorded dev cluster's, or one that was named.
+    /// The connection options if the cluster is reached through its monitors, which includes a running dev cluster with a
+    /// ceph.conf. Null if the command goes to an admin socket.
     /// </returns>
     public static ConnectionArguments? Find(CephArguments arguments)
     {

@@ -9,10 +9,10 @@ namespace MgrPlatform.CephTool.Clusters;
 /// <summary><c>mgrp ceph</c> against a real cluster, with the commands, output and exit codes of Ceph's CLI.</summary>
 internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, Stream stdout, TextWriter stderr)
 {
-    /// <summary>Help should not wait for long for what is only an addition to it.</summary>
+    /// <summary>A short timeout, because the cluster's commands are only an addition to the help text.</summary>
     public static readonly TimeSpan HelpTimeout = TimeSpan.FromSeconds(5);
 
-    /// <param name="arguments">With words, or a watch, or both a cluster and the wish for help.</param>
+    /// <param name="arguments">A command, a watch option, or a request for help.</param>
     /// <param name="piped">The commands to run if the arguments have none.</param>
     public static async Task<int> RunAsync(CephArguments arguments, PipedCommands? piped, CancellationToken cancellationToken)
     {
@@ -21,7 +21,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
             throw new CommandLineException("\"ping\" requires a monitor name as argument: \"ping mon.<id>\"", ExitCode.Failure);
         }
 
-        // Not disposed of: the process ends now, and a goodbye to every daemon would take longer than the command.
+        // Not disposed: the process exits next, and closing each connection cleanly would take longer than the command.
         var cluster = await ConnectedCluster.ConnectAsync(
             arguments.Connection, arguments.Help ? HelpTimeout : null, Console.Error, cancellationToken);
         await using var stdout = TerminalStream.OpenStandardOutput();
@@ -134,7 +134,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
         }
         catch (OperationCanceledException)
         {
-            // Ctrl-C is how one stops looking.
+            // Ctrl-C is the normal way to stop watching.
         }
 
         return ExitCode.Success;
@@ -150,7 +150,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
         }
     }
 
-    /// <summary>All daemons of a kind, as Ceph's CLI finds them for <c>tell osd.*</c>.</summary>
+    /// <summary>Lists all daemons of a type, as Ceph's CLI does for <c>tell osd.*</c>.</summary>
     private async Task<CommandTarget[]> FindAllAsync(string type, CancellationToken cancellationToken)
     {
         var prefix = type switch

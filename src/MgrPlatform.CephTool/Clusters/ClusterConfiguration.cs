@@ -5,10 +5,13 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.CephTool.Clusters;
 
-/// <summary>Where the options of a real cluster come from: the command line, then CEPH_ARGS and CEPH_CONF, then Ceph's places.</summary>
+/// <summary>
+/// Builds a client's configuration source. The command line overrides <c>CEPH_ARGS</c> and <c>CEPH_CONF</c>, which override
+/// Ceph's default paths.
+/// </summary>
 internal static class ClusterConfiguration
 {
-    /// <exception cref="CommandLineException">The name is no entity.</exception>
+    /// <exception cref="CommandLineException">The client name is not a valid entity name.</exception>
     public static CephConfigurationSource Source(ConnectionArguments arguments)
     {
         var name = arguments.Name ?? "client.admin";
@@ -21,7 +24,8 @@ internal static class ClusterConfiguration
         var keyrings = EntityKeySearch.ToolKeyrings(entity.Type);
         if (arguments.Cluster is null && cluster != CephConfigurationSource.DefaultCluster)
         {
-            // "-c copy.conf" often describes the default cluster, whose keyrings Ceph's CLI would then not find.
+            // "-c copy.conf" implies the cluster name "copy", but the file often describes the default cluster. Unlike Ceph's
+            // CLI, also search that cluster's keyrings.
             var usual = keyrings.Replace("$cluster", CephConfigurationSource.DefaultCluster, StringComparison.Ordinal);
             keyrings = string.Join(',', keyrings.Split(',').Union(usual.Split(',')));
         }

@@ -7,26 +7,28 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Clusters;
 
-/// <summary>Asks a daemon what it knows, makes a command of words, and sends it.</summary>
-/// <param name="format">Sent with the command; null when the command decides.</param>
+/// <summary>
+/// Runs one command: fetches the target's command descriptions, matches the arguments against them, and sends the result.
+/// </summary>
+/// <param name="format">The <c>format</c> to send with the command; null for the command's default.</param>
 internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnlyMemory<byte> input, TextWriter stderr)
 {
     private const string Describe = "get_command_descriptions";
 
     /// <summary>
-    /// Commands without arguments that every release has had: they are sent at once, without the 50 to 100 KB of descriptions.
+    /// Commands without arguments that every release has. They are sent without first fetching the 50 to 100 KB of descriptions.
     /// </summary>
     private static readonly string[] Plain = ["status", "health", "fsid", "quorum_status"];
 
-    /// <summary>Shows what is sent.</summary>
+    /// <summary>Whether to print each command to stderr before it is sent.</summary>
     public bool IsVerbose { get; init; }
 
-    /// <summary>How often a command is repeated that asks for it; zero for once.</summary>
+    /// <summary>The interval at which a polling command is repeated; zero to run it once.</summary>
     public TimeSpan Period { get; init; }
 
     public TrailingOptions Trailing { get; init; } = TrailingOptions.None;
 
-    /// <summary>Prints what comes before the last answer of a command that is repeated.</summary>
+    /// <summary>Prints the intermediate replies of a repeated command. The final reply is returned instead.</summary>
     public required Func<CommandResult, CancellationToken, Task<int>> PrintAsync { get; init; }
 
     public async Task<CommandResult> RunAsync(TargetedCommand words, CommandTarget target, CancellationToken cancellationToken)
@@ -52,8 +54,8 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
             : refusal!;
     }
 
-    /// <summary>What a daemon describes, for help and completion.</summary>
-    /// <exception cref="CommandLineException">It does not.</exception>
+    /// <summary>Fetches a daemon's command descriptions, for help and completion.</summary>
+    /// <exception cref="CommandLineException">The daemon did not return valid descriptions.</exception>
     public static async Task<CommandTable> DescribeAsync(ICluster cluster, CommandTarget target, CancellationToken cancellationToken)
     {
         var described = await cluster.SendAsync(target, new JsonObject { ["prefix"] = Describe }, default, cancellationToken);
@@ -68,7 +70,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
         return CommandDescriptions.FromJson(descriptions.RootElement).Table;
     }
 
-    /// <exception cref="CommandLineException">The answer is no JSON.</exception>
+    /// <exception cref="CommandLineException">The reply is not valid JSON.</exception>
     private static JsonDocument Parse(CommandResult described)
     {
         try
@@ -92,7 +94,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
             return binding;
         }
 
-        // Whatever was meant begins otherwise, or is this but wrong: now all of them matter.
+        // No command with this first word matches. Parse all descriptions, so that the error can list the closest commands.
         var table = CommandDescriptions.FromJson(descriptions).Table;
         binding = ArgumentBinder.Bind(table, words);
         if (!binding.IsBound)
@@ -108,7 +110,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
 
     private Task<CommandResult> SendAsync(CommandTarget target, JsonObject command, CommandEntry entry, CancellationToken cancellationToken)
     {
-        // What a module answers is asked of the manager, if the monitors told of it.
+        // Send a command directly to the manager if the monitors describe it as a manager command.
         var isManagers = (entry.Flags & CommandFlags.Manager) != 0 && target == new CommandTarget("mon", "");
         target = isManagers ? TargetedCommand.Manager : target;
         return entry.Declaration.Poll ? PollAsync(target, command, cancellationToken)

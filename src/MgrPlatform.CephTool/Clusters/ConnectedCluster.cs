@@ -12,10 +12,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.CephTool.Clusters;
 
-/// <summary>A cluster that we are connected to over its own protocol.</summary>
+/// <summary>A cluster that is reached through Ceph's wire protocol.</summary>
 internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot options) : ICluster
 {
-    /// <summary>A timer cannot wait much longer.</summary>
+    /// <summary>Timers support little more than this, so a longer timeout is treated as none.</summary>
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24);
 
     /// <summary>A command has no timeout unless an option sets one; <see cref="SendAsync"/> applies that.</summary>
@@ -24,7 +24,9 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="warnings">Receives a line for each invalid value in the configuration, and for each warning of the client.</param>
-    /// <exception cref="CommandLineException">The cluster refuses us, nobody answers, or the configuration lacks something.</exception>
+    /// <exception cref="CommandLineException">
+    /// The cluster refuses the client, no monitor responds, or the configuration is incomplete.
+    /// </exception>
     public static async Task<ConnectedCluster> ConnectAsync(
         ConnectionArguments arguments, TimeSpan? limit, TextWriter warnings, CancellationToken cancellationToken)
     {
@@ -150,7 +152,7 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
     {
         var addressed = (JsonObject)command.DeepClone();
         addressed["pgid"] = id;
-        await client.Monitors.SubscribeAsync("osdmap"); // For as long as we live: what is told to an OSD wants the newest one.
+        await client.Monitors.SubscribeAsync("osdmap"); // The subscription stays open, because sending to an OSD needs the newest map.
         var map = await client.Monitors.WhenAsync(static maps => maps.OsdMap, cancellationToken);
         if (!PgId.TryParse(id, out var pg) || !map.Client.Pools.ContainsKey(pg.Pool))
         {

@@ -7,19 +7,19 @@ namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>Determines a command's target from its arguments, as Ceph's CLI does before it fetches command descriptions.</summary>
 /// <param name="Target">
-/// <c>mon</c> (id empty: any of them, who answer for the cluster), <c>mgr</c> (empty: the active one), <c>osd</c>, <c>mds</c>, or <c>pg</c>
-/// with its id. The id <c>*</c> stands for all daemons of that kind.
+/// The type <c>mon</c>, <c>mgr</c>, <c>osd</c>, <c>mds</c> or <c>pg</c>, and an ID. An empty ID means any monitor, or the active
+/// manager. The ID <c>*</c> means all daemons of the type.
 /// </param>
-/// <param name="Words">The command that is left.</param>
-/// <param name="IsTell">Whether it goes to that daemon itself.</param>
+/// <param name="Words">The command, without a leading <c>tell NAME</c>.</param>
+/// <param name="IsTell">Whether the command was given with <c>tell</c>.</param>
 internal sealed record TargetedCommand(CommandTarget Target, ImmutableArray<string> Words, bool IsTell)
 {
-    /// <summary>Commands that the monitors describe, and the manager answers.</summary>
+    /// <summary>The target of commands that the monitors describe but the manager handles.</summary>
     public static readonly CommandTarget Manager = new("mon-mgr", "");
 
     private static readonly string[] Types = ["osd", "mon", "client", "mds", "mgr"];
 
-    /// <exception cref="CommandLineException"><c>tell</c> is followed by something that is no daemon.</exception>
+    /// <exception cref="CommandLineException">The argument after <c>tell</c> is neither a daemon name nor a PG ID.</exception>
     public static TargetedCommand Find(ImmutableArray<string> words)
     {
         if (words is ["tell", var name, ..])
@@ -33,7 +33,7 @@ internal sealed record TargetedCommand(CommandTarget Target, ImmutableArray<stri
             : new TargetedCommand(new CommandTarget("mon", ""), words, IsTell: false);
     }
 
-    /// <summary><c>osd.3</c>, <c>mon.*</c>, <c>mgr</c>.</summary>
+    /// <summary>Parses a daemon name such as <c>osd.3</c>, <c>mon.*</c> or <c>mgr</c>.</summary>
     public static CommandTarget ReadName(string name)
     {
         if (name is "mgr" or "mon")

@@ -4,10 +4,12 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.CephTool.Replies;
 
 /// <summary>
-/// Prints answers byte for byte as Ceph's CLI does: the output to stdout or a file, with an empty line before JSON, the status to stderr.
+/// Prints replies byte for byte as Ceph's CLI does. The output goes to stdout or a file, and the status goes to stderr. JSON on
+/// stdout is preceded by an empty line.
 /// </summary>
 /// <param name="file">
-/// Open already, so that it is known to be writable before a command is sent; null for <paramref name="stdout"/>.
+/// The output file, or null for <paramref name="stdout"/>. The caller opens it before sending a command, so that an unwritable
+/// path fails first.
 /// </param>
 internal sealed class CephCliPrinter(ReplyFormat format, Stream? file, Stream stdout, TextWriter stderr, bool isTerminal)
 {
@@ -17,7 +19,9 @@ internal sealed class CephCliPrinter(ReplyFormat format, Stream? file, Stream st
     /// <summary>For a command from stdin, Ceph's CLI prints an empty line after the output instead of one before JSON.</summary>
     public bool IsPiped { get; init; }
 
-    /// <param name="name">Of the daemon, when several answer; then it stands before its answer.</param>
+    /// <param name="name">
+    /// The daemon's name, which is printed before its reply; null unless the command went to several daemons.
+    /// </param>
     /// <returns>The exit code.</returns>
     public async Task<int> PrintAsync(CommandResult result, string? name, CancellationToken cancellationToken)
     {
@@ -54,7 +58,7 @@ internal sealed class CephCliPrinter(ReplyFormat format, Stream? file, Stream st
         using var text = new MemoryStream();
         if (format.HasEmptyLine && !IsPiped)
         {
-            text.WriteByte((byte)'\n'); // Old Ceph had its status there, and scripts skip the first line.
+            text.WriteByte((byte)'\n'); // Old Ceph releases printed the status on this line, and scripts still skip it.
         }
 
         if (name is not null)

@@ -5,10 +5,10 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Replies;
 
-/// <summary>What <c>-f</c> asks for: what the cluster is asked to answer in, and what becomes of its answer here.</summary>
-/// <param name="Requested">The <c>format</c> sent with the command, or null when the command decides.</param>
-/// <param name="Rendering">What is done with the answer before it is printed.</param>
-/// <param name="Template">The text of <see cref="ReplyRendering.Template"/>.</param>
+/// <summary>The parsed value of <c>-f</c>: the format to request from the cluster, and how to convert the reply locally.</summary>
+/// <param name="Requested">The <c>format</c> to send with the command; null for the command's default.</param>
+/// <param name="Rendering">How the reply is converted before it is printed.</param>
+/// <param name="Template">The template text for <see cref="ReplyRendering.Template"/>.</param>
 public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, string Template = "")
 {
     private const string TemplatePrefix = "template=";
@@ -17,11 +17,11 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
     /// <summary>Ceph's CLI prints an empty line with JSON.</summary>
     internal bool HasEmptyLine => Rendering == ReplyRendering.AsIs && Requested is "json" or "json-pretty";
 
-    /// <summary>Fills in <see cref="Template"/>.</summary>
+    /// <summary>Renders <see cref="Template"/>.</summary>
     private TemplateRenderer? Templates { get; init; }
 
     /// <param name="text">The value of <c>-f</c>: <c>json</c>, <c>yaml</c>, <c>template={{status}}</c>, <c>template=@file</c>.</param>
-    /// <param name="templates">Null where nobody asks for any.</param>
+    /// <param name="templates">Renders Handlebars templates; null if the command line cannot contain one.</param>
     /// <exception cref="CommandLineException">No such format, or the template's file cannot be read.</exception>
     public static ReplyFormat Parse(string? text, TemplateRenderer? templates)
     {
@@ -45,9 +45,9 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
         };
     }
 
-    /// <summary>Makes of an answer what is to be printed.</summary>
+    /// <summary>Converts a reply's output to the bytes that are printed.</summary>
     /// <param name="note">A line for stderr, or empty.</param>
-    /// <exception cref="CommandLineException">The template does not work.</exception>
+    /// <exception cref="CommandLineException">The template is invalid or fails to render.</exception>
     internal ReadOnlyMemory<byte> Render(ReadOnlyMemory<byte> output, out string note)
     {
         note = "";

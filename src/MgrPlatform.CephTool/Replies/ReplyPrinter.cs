@@ -3,7 +3,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Replies;
 
-/// <summary>Prints an answer as it was asked for: the output to stdout or a file, the status to stderr.</summary>
+/// <summary>Prints a reply in the requested format. The output goes to stdout or a file, and the status goes to stderr.</summary>
 internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments)
 {
     /// <returns>The exit code: the command's errno, as in Ceph's CLI.</returns>
@@ -13,7 +13,7 @@ internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments)
         {
             await WriteAsync(result.Output, cancellationToken);
             await Console.Error.WriteLineAsync($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
-            return Math.Abs(result.Code) & 0xff; // An exit code has no more; errno values stay below.
+            return Math.Abs(result.Code) & 0xff; // An exit code has 8 bits, which is enough for every errno.
         }
 
         await WriteAsync(format.Render(result.Output, out var note), cancellationToken);
@@ -38,7 +38,7 @@ internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments)
             await stdout.WriteAsync(output, cancellationToken);
             if (output.Span[^1] != '\n' && (arguments.IsPiped || !Console.IsOutputRedirected))
             {
-                await stdout.WriteAsync("\n"u8.ToArray(), cancellationToken); // So that the prompt begins a line.
+                await stdout.WriteAsync("\n"u8.ToArray(), cancellationToken); // Keep the next prompt or reply on its own line.
             }
         }
     }

@@ -1,6 +1,6 @@
 namespace MgrPlatform.CephTool.Replies;
 
-/// <summary>What becomes of a command's answer before it is printed.</summary>
+/// <summary>How a command's reply is converted before it is printed.</summary>
 public enum ReplyRendering
 {
     AsIs,

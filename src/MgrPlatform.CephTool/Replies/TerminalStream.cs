@@ -78,7 +78,7 @@ public sealed partial class TerminalStream(Stream terminal) : Stream
         base.Dispose(disposing);
     }
 
-    // The sequences of Ceph's mgr_util.
+    // The color and style sequences that Ceph's mgr_util emits.
     [GeneratedRegex(@"\e\[(?:[014]|(?:[01];)?3[0-7])m")]
     private static partial Regex Style();
 }

@@ -5,7 +5,7 @@ using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool.Words;
 
-/// <summary>What the command line of <c>mgrp ceph</c> and <c>CEPH_ARGS</c> ask for.</summary>
+/// <summary>The parsed command line of <c>mgrp ceph</c>, including <c>CEPH_ARGS</c>.</summary>
 public sealed record CephArguments
 {
     internal static readonly CommandLineFlag[] Flags =
@@ -39,18 +39,18 @@ public sealed record CephArguments
     /// <summary>The dev cluster's directory; recognised only before the command.</summary>
     public string? Directory { get; private init; }
 
-    /// <summary>A socket to ask instead.</summary>
+    /// <summary>The admin socket that receives the command instead of the cluster.</summary>
     public string? AdminSocket { get; init; }
 
-    /// <summary>Which cluster is meant and who we are to it.</summary>
+    /// <summary>The options that select the cluster and the client identity.</summary>
     public ConnectionArguments Connection { get; init; } = new();
 
-    /// <summary>What of the cluster log is followed; null for a command.</summary>
+    /// <summary>The level and channel of the cluster log to follow; null unless a watch option was given.</summary>
     public WatchArguments? Watch { get; private init; }
 
     public string? Format { get; private init; }
 
-    /// <summary>What a format that is a template is given to; null where there is none.</summary>
+    /// <summary>Renders the Handlebars template of <c>-f template=…</c>; null if this executable cannot.</summary>
     public TemplateRenderer? Templates { get; init; }
 
     public string? InputFile { get; private init; }
@@ -66,14 +66,14 @@ public sealed record CephArguments
     /// <summary>How often a polling command is repeated; zero means once.</summary>
     public TimeSpan Period { get; private init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The command is a line of stdin.</summary>
+    /// <summary>Whether the command was read from stdin.</summary>
     public bool IsPiped { get; private init; }
 
     internal TrailingOptions Trailing { get; private init; } = TrailingOptions.None;
 
     private IReadOnlyList<CommandLineArgument> Given { get; init; } = [];
 
-    /// <summary>One value for each use of a flag on the command line.</summary>
+    /// <summary>Returns one value for each occurrence of a flag on the command line.</summary>
     public IEnumerable<string> ValuesOf(string flag) =>
         Given.Where(given => given.Kind == ArgumentKind.Flag && given.Name == flag).Select(static given => given.Value);
 
@@ -112,7 +112,10 @@ public sealed record CephArguments
             : throw new CommandLineException("ceph: each piped line must be a command, without -w or '-i -'");
     }
 
-    /// <summary><c>--watch</c> follows the cluster log, as in Ceph's CLI. Only after <c>module upgrade</c> is it that command's.</summary>
+    /// <summary>
+    /// Renames <c>--watch</c> after <c>module upgrade</c> to that command's <c>--watch-seconds</c>. Anywhere else it follows the
+    /// cluster log, as in Ceph's CLI.
+    /// </summary>
     private static List<string> RenameUpgradeWatch(IReadOnlyList<string> args)
     {
         List<string> renamed = [];

@@ -1,12 +1,12 @@
 namespace MgrPlatform.CephTool.Words;
 
-/// <summary>Reads what <c>-i</c> names.</summary>
+/// <summary>Reads the input file of <c>-i</c>.</summary>
 internal static class CommandInput
 {
-    private const int MaxBytes = 127 << 20; // With its command it fits a frame.
+    private const int MaxBytes = 127 << 20; // Leaves room for the command in a 128 MiB frame.
 
     /// <param name="file">Null for none, <c>-</c> for stdin.</param>
-    /// <exception cref="CommandLineException">It cannot be read.</exception>
+    /// <exception cref="CommandLineException">The file cannot be read or is too large.</exception>
     public static async Task<ReadOnlyMemory<byte>> ReadAsync(string? file, CancellationToken cancellationToken)
     {
         if (file is null)

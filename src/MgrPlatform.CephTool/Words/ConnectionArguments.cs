@@ -18,13 +18,13 @@ public sealed record ConnectionArguments
 
     public string? Cluster { get; private init; }
 
-    /// <summary><c>client.admin</c>.</summary>
+    /// <summary>The client's full name, such as <c>client.admin</c>.</summary>
     public string? Name { get; private init; }
 
     /// <summary>How long to look for a monitor; null for the configuration's <c>client_mount_timeout</c>.</summary>
     public TimeSpan? Timeout { get; private init; }
 
-    /// <summary>Options of ceph.conf that go before the file.</summary>
+    /// <summary>The option values that override ceph.conf.</summary>
     public ImmutableSortedDictionary<string, string> Overrides { get; private init; } = NoOptions;
 
     /// <summary>The values of <c>--default-NAME</c>, which ceph.conf overrides.</summary>
@@ -49,7 +49,8 @@ public sealed record ConnectionArguments
         }
 
         var isTimeout = option.Name is "client_mount_timeout" or "rados_mon_op_timeout" or "rados_osd_op_timeout";
-        return isTimeout && ConfigValue.TryParseDuration(option.Value, out _) ? null : option.Problem; // Unlike Ceph, it takes 0.5.
+        // Unlike Ceph, mgrp accepts fractions such as 0.5 for these timeouts.
+        return isTimeout && ConfigValue.TryParseDuration(option.Value, out _) ? null : option.Problem;
     }
 
     /// <summary>Keeps the values as a base that further arguments can override.</summary>
@@ -59,7 +60,7 @@ public sealed record ConnectionArguments
     internal ConnectionArguments ForDevCluster(string conf) =>
         this with { Conf = conf, Overrides = NamesMonitors ? Overrides : Overrides.Remove("mon_host") };
 
-    /// <exception cref="CommandLineException">The value makes no sense.</exception>
+    /// <exception cref="CommandLineException">The value is invalid.</exception>
     internal ConnectionArguments WithFlag(string flag, string value) => flag switch
     {
         "conf" => this with { Conf = value, NamesMonitors = true, NamesCluster = true },

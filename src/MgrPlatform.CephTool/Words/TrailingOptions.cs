@@ -19,7 +19,10 @@ internal sealed class TrailingOptions
 
     public bool HasProblem => _entries.Any(static entry => entry.Option.Problem is not null);
 
-    /// <summary>Commands often use these names, so a value that is invalid for the option is not an error yet.</summary>
+    /// <summary>
+    /// Whether an option's name is a single word, which a command may also use for an argument. An invalid value for such an
+    /// option is not an error until the command is known.
+    /// </summary>
     public static bool IsOrdinaryWord(string name) => !name.Contains('_', StringComparison.Ordinal);
 
     public static CommandLineException Invalid(string problem) => new($"ceph: {problem}; see 'mgrp ceph --help'", ExitCode.Failure);

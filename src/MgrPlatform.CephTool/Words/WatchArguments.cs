@@ -1,6 +1,6 @@
 namespace MgrPlatform.CephTool.Words;
 
-/// <summary>What of the cluster log <c>-w</c> follows.</summary>
+/// <summary>The level and channel of the cluster log that <c>-w</c> follows.</summary>
 public sealed record WatchArguments
 {
     private static readonly string[] Levels = ["debug", "info", "sec", "warn", "error"];
@@ -13,7 +13,9 @@ public sealed record WatchArguments
 
     private bool IsLevelGiven { get; init; }
 
-    /// <param name="option"><c>--watch</c>, or <c>--watch-LEVEL</c>; of several levels the highest counts, as in Ceph's CLI.</param>
+    /// <param name="option">
+    /// <c>--watch</c> or <c>--watch-LEVEL</c>. If several levels are given, the highest applies, as in Ceph's CLI.
+    /// </param>
     internal WatchArguments With(string option)
     {
         var level = option == "--watch" ? null : option["--watch-".Length..];
