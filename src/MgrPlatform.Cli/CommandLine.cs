@@ -7,7 +7,7 @@ using MgrPlatform.Cli.Sidecar;
 
 namespace MgrPlatform.Cli;
 
-/// <summary>The verbs of <c>mgrp</c>.</summary>
+/// <summary>The entry point of <c>mgrp</c>, which dispatches to its subcommands.</summary>
 internal static class CommandLine
 {
     public static Task<int> RunAsync(string[] args)

@@ -13,7 +13,7 @@ using MgrPlatform.Cli.Snapshots;
 
 namespace MgrPlatform.Cli;
 
-/// <summary>The tree of verbs with their options, help and examples.</summary>
+/// <summary>The tree of subcommands, with their options, help and examples.</summary>
 internal static partial class Subcommands
 {
     public static RootCommand CreateRoot()
@@ -65,7 +65,7 @@ internal static partial class Subcommands
     private static Task<int> InvokeAsync(ParseResult parsed, CancellationToken cancellationToken) => parsed.InvokeAsync(
         new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null }, cancellationToken);
 
-    /// <summary>The library writes what is possible line by line, and names .NET's types.</summary>
+    /// <summary>Shortens a System.CommandLine error, which lists the choices on separate lines and names .NET types.</summary>
     private static string OneLine(string message)
     {
         var lines = TypeName().Replace(message, "").TrimEnd('.')

@@ -5,7 +5,7 @@ using HandlebarsDotNet.IO;
 
 namespace MgrPlatform.Cli;
 
-/// <summary>Prints a JSON answer through a Handlebars template, without HTML escaping.</summary>
+/// <summary>Renders a JSON reply with a Handlebars template, without HTML escaping.</summary>
 internal static class TemplateReply
 {
     /// <exception cref="CommandLineException">The template is not a Handlebars template.</exception>
@@ -48,7 +48,7 @@ internal static class TemplateReply
 
     private static string FirstLine(string message) => message.ReplaceLineEndings("\n").Split('\n')[0].TrimEnd('.');
 
-    /// <summary>Prints <c>true</c> as JSON and Handlebars everywhere else do, not as .NET does.</summary>
+    /// <summary>Prints booleans in lowercase, as JSON does, instead of .NET's <c>True</c> and <c>False</c>.</summary>
     private sealed class BooleanFormatter : IFormatter, IFormatterProvider
     {
         public bool TryCreateFormatter(Type type, out IFormatter formatter)

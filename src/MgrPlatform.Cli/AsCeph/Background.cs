@@ -7,8 +7,9 @@ using MgrPlatform.Cli.Daemons;
 namespace MgrPlatform.Cli.AsCeph;
 
 /// <summary>
-/// Without <c>-f</c> Ceph's daemons fork, which .NET cannot. This starts the program once more in a session of its own, and stands in for
-/// systemd until that is ready; so what fails the start is still told, with its exit code.
+/// Starts a daemon in the background. Without <c>-f</c>, Ceph's daemons fork, which .NET cannot do. This class starts the program
+/// again in a new session and waits for its sd_notify message, as systemd would. A failed start therefore still reports its error
+/// and exit code.
 /// </summary>
 internal static class Background
 {
@@ -20,7 +21,7 @@ internal static class Background
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         socket.Bind(new UnixDomainSocketEndPoint('\0' + name));
 
-        // ProcessPath resolves the link mgrp-mon, which gives a monitor its process name.
+        // Under NativeAOT, avoid ProcessPath: it resolves the link mgrp-mon, from which a monitor gets its process name.
         var program = RuntimeFeature.IsDynamicCodeSupported
             ? Environment.ProcessPath!
             : Path.Combine(AppContext.BaseDirectory, SiblingProgram.For(subcommand));

@@ -46,7 +46,7 @@ internal abstract class CephDaemon(EntityType type, ObeyedOptions obeyed)
 
     protected abstract Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken);
 
-    /// <returns>What to do in the place of serving; null for nothing.</returns>
+    /// <returns>The action to run instead of the daemon, such as <c>--mkfs</c>; null to run the daemon.</returns>
     protected virtual Func<CancellationToken, Task<int>>? FindOneShot(DaemonArguments arguments, CephConfiguration configuration) => null;
 
     protected abstract Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken);
@@ -113,7 +113,8 @@ internal abstract class CephDaemon(EntityType type, ObeyedOptions obeyed)
         }
         catch (Exception error)
         {
-            log.Write(LogLevel.Warning, $"{configuration.Name} exits: {error.Message}"); // In the background nobody reads stderr.
+            // A background daemon's stderr is not read, so also log the error.
+            log.Write(LogLevel.Warning, $"{configuration.Name} exits: {error.Message}");
             throw;
         }
     }

@@ -9,7 +9,8 @@ namespace MgrPlatform.Cli.AsCeph;
 /// <summary>The manager under the name <c>ceph-mgr</c>.</summary>
 internal sealed class CephManager() : CephDaemon(EntityType.Manager, ManagerKeys.AsCeph)
 {
-    private const string SystemPython = "/usr/bin/python3"; // It has what Ceph's modules import, whichever is first in PATH.
+    // Ceph's modules need the system's Python packages, whichever python3 is first in PATH.
+    private const string SystemPython = "/usr/bin/python3";
 
     protected override string Usage => """
           --mgrp-plugin-path A,B               plugin directories, searched before mgr_module_path

@@ -10,7 +10,7 @@ namespace MgrPlatform.Cli.AsCeph;
 /// <summary><c>ceph-mon --mkfs</c>.</summary>
 internal static class CephMkfs
 {
-    /// <param name="installed">A new cluster starts at this release, as it does with Ceph's monitor.</param>
+    /// <param name="installed">The installed Ceph, if any. A new cluster starts at its release, as it would with ceph-mon.</param>
     public static async Task<int> RunAsync(
         CephConfiguration configuration, MonitorDirectory directory, CephBuild? installed, CancellationToken cancellationToken)
     {

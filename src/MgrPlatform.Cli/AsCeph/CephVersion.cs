@@ -14,20 +14,25 @@ internal static class CephVersion
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
-    /// <param name="version">Null for the release whose formats our monitors have.</param>
+    /// <param name="version">The Ceph version to print; null for 16.2.15, whose formats mgrp monitors use.</param>
     public static int Print(string? version)
     {
         Console.WriteLine($"{Choose(version)} {Product.VersionLine}");
         return ExitCode.Success;
     }
 
-    /// <summary>An mgrp monitor's version has one word too many. A build of Ceph without a version number is printed as it is.</summary>
+    /// <summary>
+    /// Returns the given version, even one of a Ceph build without a version number. Returns the default if there is none, or if
+    /// it is an mgrp monitor's version, which has one word more than orchestrators expect.
+    /// </summary>
     public static string Choose(string? version) =>
         version?.StartsWith("ceph version ", StringComparison.Ordinal) == true && CephBuild.Parse(version) is not { IsMgrp: true }
             ? version
             : Own;
 
-    /// <summary>Of the monitors; where they cannot be asked, as in a new container, of the Ceph that is installed.</summary>
+    /// <summary>
+    /// Prints the monitors' version. If they are unreachable, as in a new container, prints that of the installed Ceph.
+    /// </summary>
     public static async Task<int> PrintOfClusterAsync(DaemonArguments? arguments, CancellationToken cancellationToken) =>
         Print(await AskMonitorsAsync(arguments, cancellationToken)
             ?? InstalledCeph.FindInPath(Environment.GetEnvironmentVariable("PATH"))?.Text);

@@ -52,7 +52,7 @@ internal sealed class DaemonArguments
 
     public bool Has(string flag) => _flags.ContainsKey(flag);
 
-    /// <exception cref="CommandLineException">The name is not of this type.</exception>
+    /// <exception cref="CommandLineException">The name given with <c>--name</c> is not that of a daemon of this type.</exception>
     /// <exception cref="ClientException">The configuration cannot be read.</exception>
     public CephConfiguration Load(EntityType type, Func<string, string?> environment)
     {
@@ -70,7 +70,8 @@ internal sealed class DaemonArguments
             Path = this["conf"],
             Overrides = options,
             Defaults = Values(ArgumentKind.Default),
-            Environment = variable => variable == CephCommandLine.Variable ? null : environment(variable), // It is in the line already.
+            // CEPH_ARGS has already been merged into the command line.
+            Environment = variable => variable == CephCommandLine.Variable ? null : environment(variable),
         };
         return Has("no-config-file") ? CephConfiguration.From(CephConfFile.Empty, source) : CephConfiguration.Load(source);
     }

@@ -52,7 +52,7 @@ internal sealed record InitialMonitors(IReadOnlyList<(string Name, EntityAddress
                 ExitCode.Failure);
     }
 
-    /// <summary>This monitor's addresses by its options; empty if they do not give any.</summary>
+    /// <summary>Returns this monitor's addresses from its options; empty if they specify none.</summary>
     /// <exception cref="CommandLineException">An option is not an address.</exception>
     public static EntityAddressVector FindOwnAddresses(CephConfiguration configuration)
     {
@@ -94,7 +94,8 @@ internal sealed record InitialMonitors(IReadOnlyList<(string Name, EntityAddress
             ?? (address.EndPoint!.Port == MonitorHosts.DefaultPort ? AtDefaultPorts(address.EndPoint.Address, usesLegacy) : new([address]));
     }
 
-    // public_addr usually has no port, so an entry of mon_host with the monitor's name and IP address is its own on any port.
+    // Returns this monitor's index in mon_host, or -1. public_addr usually has no port, so an entry with this monitor's name and
+    // IP address matches on any port.
     private static int FindOwn(EntityAddressVector own, IReadOnlyList<EntityAddressVector> hosts, int rankByName)
     {
         var endPoint = own.Msgr2!.EndPoint!;

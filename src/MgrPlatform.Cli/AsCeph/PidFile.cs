@@ -5,7 +5,7 @@ namespace MgrPlatform.Cli.AsCeph;
 /// <summary>Ceph's <c>pid_file</c>.</summary>
 internal sealed class PidFile(FileStream file) : IDisposable
 {
-    /// <returns>Null without a path.</returns>
+    /// <returns>Null if the path is empty.</returns>
     /// <exception cref="CommandLineException">A running mgrp or Ceph daemon holds the file.</exception>
     public static PidFile? Take(string path)
     {

@@ -3,7 +3,7 @@ using MgrPlatform.CephTool.Clusters;
 
 namespace MgrPlatform.Cli.Completion;
 
-/// <summary>Prints a shell's completion script, and answers what that script asks.</summary>
+/// <summary>Prints a shell's completion script, and handles that script's requests.</summary>
 internal static class CompletionCommand
 {
     public static Command Create()
@@ -26,7 +26,7 @@ internal static class CompletionCommand
         return reader.ReadToEnd();
     }
 
-    /// <param name="words">What follows <see cref="CephCompletion.Hidden"/>.</param>
+    /// <param name="words">The arguments after <see cref="CephCompletion.Hidden"/>.</param>
     public static async Task<int> CompleteAsync(string[] words, TextWriter output, CancellationToken cancellationToken)
     {
         if (CephCompletion.Typed(words) is { } typed)
@@ -46,7 +46,8 @@ internal static class CompletionCommand
     {
         var current = words.Length == 0 ? "" : words[^1];
 
-        // As a line, not as words: the parser tells "before a word" from "in a word" by the blank at the end.
+        // Pass one line and not separate arguments, because the parser needs the trailing space to see that a new argument
+        // begins.
         var line = string.Join(' ', words.Select(static word => word.Contains(' ', StringComparison.Ordinal) ? $"\"{word}\"" : word));
         return Subcommands.CreateRoot().Parse(line).GetCompletions(line.Length)
             .Select(static item => item.InsertText ?? item.Label)

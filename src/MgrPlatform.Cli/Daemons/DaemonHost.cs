@@ -3,7 +3,7 @@ namespace MgrPlatform.Cli.Daemons;
 /// <summary>Runs the daemon of this process and reports its state to systemd.</summary>
 internal static class DaemonHost
 {
-    /// <param name="serve">Gives the exit code; it is told to stop by its token.</param>
+    /// <param name="serve">Runs the daemon until its token is cancelled, and returns the exit code.</param>
     public static async Task<int> RunAsync(Func<ServiceNotices, CancellationToken, Task<int>> serve, CancellationToken cancellationToken)
     {
         using var notices = new ServiceNotices();

@@ -2,7 +2,9 @@ using System.Net.Sockets;
 
 namespace MgrPlatform.Cli.Daemons;
 
-/// <summary>One message to a Unix socket of systemd's. No daemon waits or ends for one that is not taken.</summary>
+/// <summary>
+/// Sends one datagram to a Unix socket of systemd. It never blocks or throws, so a failed send cannot stop the daemon.
+/// </summary>
 internal static class Datagram
 {
     public static bool TrySend(string path, ReadOnlySpan<byte> message)

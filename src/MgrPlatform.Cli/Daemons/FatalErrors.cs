@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
 
-/// <summary>Logs the errors that end a daemon's process. For an unhandled exception, the runtime writes only to stderr.</summary>
+/// <summary>Logs the errors that terminate a daemon. For an unhandled exception, the runtime itself writes only to stderr.</summary>
 internal sealed partial class FatalErrors : IDisposable
 {
     private readonly ILogger _logger;

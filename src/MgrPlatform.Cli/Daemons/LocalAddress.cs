@@ -3,10 +3,10 @@ using System.Net.Sockets;
 
 namespace MgrPlatform.Cli.Daemons;
 
-/// <summary>Which of this machine's addresses faces a peer.</summary>
+/// <summary>Finds the local address through which this host reaches a peer.</summary>
 internal static class LocalAddress
 {
-    /// <summary>Asks the routing table; nothing is sent.</summary>
+    /// <summary>Only consults the routing table; no packet is sent.</summary>
     public static IPAddress Towards(IPEndPoint peer)
     {
         using var socket = new Socket(peer.AddressFamily, SocketType.Dgram, ProtocolType.Udp);

@@ -7,15 +7,19 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
 
-/// <summary>A manager as the one thing that a process does, until it is told to stop.</summary>
+/// <summary>Runs a manager as the process's main task, until it is stopped.</summary>
 internal static class ManagerService
 {
-    // Starting children and reading folders blocks threads; beacons must not wait for the pool to notice.
+    // Starting child processes and scanning directories blocks threads. With this minimum, beacons do not wait for the thread
+    // pool to grow.
     private const int Threads = 16;
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>A wrong key fails the start. Monitors that are down, as after a power cut, must not: it waits for them.</summary>
+    /// <summary>
+    /// How long readiness waits for the monitors. A wrong key must fail the start, but monitors that are down, as after a power
+    /// cut, must not. After this time the manager reports itself ready and keeps waiting.
+    /// </summary>
     private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(20);
 
     public static ManagerOptions OptionsOf(CephConfiguration configuration, IEnumerable<string> pluginPaths) => new()
@@ -24,12 +28,12 @@ internal static class ManagerService
         StateDirectory = Path.GetFullPath(configuration.Get("mgr_data", $"/var/lib/ceph/mgr/ceph-{configuration.Name.Id}")),
         PluginPaths = [.. pluginPaths.Select(Path.GetFullPath), Path.Combine(AppContext.BaseDirectory, "plugins")],
 
-        // Where it can be made; a manager does without, as its commands come over the wire.
+        // The admin socket is skipped if its directory is missing. The manager still receives commands over the network.
         AdminSocket =
             configuration.Find("admin_socket") is { Length: > 0 } path && Directory.Exists(Path.GetDirectoryName(path)) ? path : null,
     };
 
-    /// <param name="address">As given on the command line.</param>
+    /// <param name="address">The value of <c>--address</c>, if given.</param>
     public static Task<int> RunAsync(
         ManagerOptions options, string? address, ILoggerProvider log, LogLevel level, CancellationToken cancellationToken) =>
         DaemonHost.RunAsync((notices, stopping) => ServeAsync(options, address, log, level, notices, stopping), cancellationToken);
@@ -72,7 +76,7 @@ internal static class ManagerService
             host = await starting;
             notices.ReportReady(token => StatusAsync(host.Daemon, token));
             await host.Daemon.Running.WaitAsync(cancellationToken);
-            return ExitCode.Failure; // It never ends by itself but with an error.
+            return ExitCode.Failure; // The daemon stops without being cancelled only after an error.
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

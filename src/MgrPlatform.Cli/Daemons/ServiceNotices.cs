@@ -20,7 +20,9 @@ internal sealed class ServiceNotices : BackgroundService
         }
     }
 
-    /// <param name="askStatus">Is answered by the daemon's own loops: when one is stuck, the watchdog hears nothing.</param>
+    /// <param name="askStatus">
+    /// Returns the status line. It must go through the daemon's loops, so that a stuck loop stops the watchdog notifications.
+    /// </param>
     public void ReportReady(Func<CancellationToken, Task<string>> askStatus)
     {
         Notify("READY=1");

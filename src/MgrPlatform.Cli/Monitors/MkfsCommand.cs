@@ -10,7 +10,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Monitors;
 
-/// <summary><c>mgrp mon mkfs</c>: makes the store of a new monitor, and never touches one that is there.</summary>
+/// <summary><c>mgrp mon mkfs</c>: creates the store of a new monitor. It never changes an existing store.</summary>
 internal static class MkfsCommand
 {
     public static Command Create()
@@ -69,7 +69,8 @@ internal static class MkfsCommand
             if (!File.Exists(keyringPath))
             {
                 Directory.CreateDirectory(
-                    Path.GetDirectoryName(Path.GetFullPath(keyringPath))!); // /etc/ceph, where nothing of Ceph's is installed.
+                    // /etc/ceph does not exist on a host without Ceph's packages.
+                    Path.GetDirectoryName(Path.GetFullPath(keyringPath))!);
                 using var file = new FileStream(keyringPath, new FileStreamOptions
                 {
                     Mode = FileMode.CreateNew,

@@ -7,7 +7,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Monitors;
 
-/// <summary><c>mgrp mon map</c>: by which monmap a stopped monitor goes, and how it goes on without those that are lost.</summary>
+/// <summary>
+/// <c>mgrp mon map</c>: prints or edits the monmap of a stopped monitor, for example to recover after other monitors are lost.
+/// </summary>
 internal static class MonMapCommand
 {
     public static Command Create()

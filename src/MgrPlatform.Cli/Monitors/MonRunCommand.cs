@@ -20,8 +20,9 @@ namespace MgrPlatform.Cli.Monitors;
 /// <summary><c>mgrp mon run</c>: a monitor in the foreground.</summary>
 internal static class MonRunCommand
 {
-    // Read once by the runtime, at the first socket: what arrives is handled on the thread that waits for sockets, without another thread.
-    // It is for a process whose handlers hardly block: a monitor's wait for its disk, without which it has nothing to say anyway.
+    // Makes the runtime run socket completions on its polling thread, which saves a thread switch. The runtime reads this
+    // variable once, when the first socket is created. It suits only handlers that rarely block. A monitor's handlers block only
+    // on its disk, and it cannot reply before those writes finish anyway.
     private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 
     public static Command Create()
@@ -130,7 +131,7 @@ internal static class MonRunCommand
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            return ExitCode.Success; // It was asked to stop, and it has.
+            return ExitCode.Success; // A requested shutdown.
         }
         catch (AddressInUseException error)
         {

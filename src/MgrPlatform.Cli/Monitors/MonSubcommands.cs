@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace MgrPlatform.Cli.Monitors;
 
-/// <summary><c>mgrp mon</c>: monitors for a real installation.</summary>
+/// <summary><c>mgrp mon</c>: the subcommands that manage the monitors of a real cluster.</summary>
 internal static class MonSubcommands
 {
     public static Command Create() => new("mon", "Create, run, recover and migrate a monitor")

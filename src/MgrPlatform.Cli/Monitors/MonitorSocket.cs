@@ -7,15 +7,15 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.Monitors;
 
 /// <summary>
-/// A monitor's admin socket: <c>ceph daemon DIR/mon.asok mon_status</c> asks it also when it has no quorum, without which nobody can log
-/// in.
+/// A monitor's admin socket. <c>ceph daemon DIR/mon.asok mon_status</c> also works without a quorum, when clients cannot
+/// authenticate.
 /// </summary>
 internal static class MonitorSocket
 {
     private static readonly Action<ILogger, string, Exception?> Complain = LoggerMessage.Define<string>(
         LogLevel.Warning, new EventId(2007, "NoSocket"), "Cannot create the admin socket; the monitor runs without it: {Reason}");
 
-    /// <summary>Null when none can be had: a monitor does its work without.</summary>
+    /// <summary>Returns null if the socket cannot be created. The monitor then runs without it.</summary>
     public static AdminSocketServer? Start(string path, MonitorDaemon monitor, ILoggerFactory loggers)
     {
         var logger = loggers.CreateLogger<AdminSocketServer>();

@@ -23,7 +23,7 @@ internal sealed class RunningClusterCheck(ClusterClient client, MigrationReport 
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    // They describe one host, so they are expected in ceph.conf.
+    // These options describe one host, so they are expected in ceph.conf and cause no warning.
     private static readonly string[] LocalOptions =
     [
         "admin_socket", "fsid", "keyring", "log_file", "mon_data", "mon_host", "mon_initial_members", "pid_file", "public_addr", "run_dir",
@@ -47,7 +47,8 @@ internal sealed class RunningClusterCheck(ClusterClient client, MigrationReport 
 
     private static bool IsTooOld(JsonElement session)
     {
-        const Features Nautilus = Features.ServerNautilus | Features.ServerMimic; // Releases before Mimic used the first bit otherwise.
+        // Releases before Mimic used the ServerNautilus bit for another feature.
+        const Features Nautilus = Features.ServerNautilus | Features.ServerMimic;
         var features = (Features)session.GetProperty("con_features").GetUInt64();
         return features != Features.None && !features.HasFlag(Nautilus) && !features.IsOldKernel();
     }
@@ -60,7 +61,7 @@ internal sealed class RunningClusterCheck(ClusterClient client, MigrationReport 
 
     private async Task RunAsync()
     {
-        // Receiving a map decodes it.
+        // Subscribing also checks that mgrp can decode these maps.
         await client.Monitors.SubscribeAsync("mgrmap");
         await client.Monitors.SubscribeAsync("fsmap");
         await client.Monitors.SubscribeAsync("servicemap");

@@ -8,7 +8,7 @@ internal sealed class FileSet
     private const int MaxDepth = 32;
     private const int MaxLinks = 40;
 
-    /// <summary>By its path in the package, where each file is now.</summary>
+    /// <summary>Maps each path in the package to the file on disk.</summary>
     public Dictionary<string, string> Sources { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The path without symbolic links. A relative link starts from its real directory, which matters in pnpm's trees.</summary>
@@ -43,7 +43,7 @@ internal sealed class FileSet
 
     /// <summary>Adds a directory's contents. A package has no links, so a link's target is added in its place.</summary>
     /// <param name="below">The directory's path in the package.</param>
-    /// <param name="isLeftOut">Gets each entry with its path in the package.</param>
+    /// <param name="isLeftOut">Decides whether to skip an entry, given its path in the package.</param>
     /// <exception cref="CommandLineException">A link is broken, or a limit is exceeded.</exception>
     public void Add(string folder, string below, Func<string, FileSystemInfo, bool> isLeftOut)
     {
@@ -74,7 +74,7 @@ internal sealed class FileSet
         }
     }
 
-    /// <exception cref="CommandLineException">The package has no room for this path.</exception>
+    /// <exception cref="CommandLineException">The path would exceed the package's limit on files or directory depth.</exception>
     public void CheckLimits(string path)
     {
         if (Sources.Count >= PackageContents.MaxFiles || path.AsSpan().Count('/') >= MaxDepth)

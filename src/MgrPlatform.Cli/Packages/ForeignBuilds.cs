@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Cli.Packages;
 
-/// <summary>Recognizes the directories in which NuGet and npm libraries ship builds for platforms on which no manager runs.</summary>
+/// <summary>Recognizes the directories in which NuGet and npm libraries ship builds for platforms that mgrp does not run on.</summary>
 internal static partial class ForeignBuilds
 {
     /// <param name="path">A directory of a library or of the output of <c>dotnet publish</c>, by its path in the package.</param>
@@ -15,7 +15,8 @@ internal static partial class ForeignBuilds
             return false;
         }
 
-        // mgrp may have been built from source for this machine. A name that is not recognized is kept too.
+        // Keep the builds for this machine's platform, because mgrp may have been built from source for it. Unrecognized names
+        // are kept too.
         var own = RuntimeInformation.RuntimeIdentifier.Split('-');
         return parts[^1].Split('-', '.').Except(own).Any(ForeignWord().IsMatch);
     }

@@ -12,7 +12,7 @@ internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(stri
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <exception cref="CommandLineException">The cluster cannot be asked.</exception>
+    /// <exception cref="CommandLineException">The cluster is unreachable, or a query fails.</exception>
     public static async Task<InstalledModule> ReadAsync(string module, string? conf, CancellationToken cancellationToken)
     {
         JsonObject[] commands =

@@ -16,7 +16,7 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
     private readonly NodePackage _plugin = new(FileSet.RealPath(pluginFolder));
     private readonly Dictionary<string, Library[]> _dependencies = new(StringComparer.Ordinal);
 
-    /// <summary>By a library's path in the package, its real directory.</summary>
+    /// <summary>Maps each library's path in the package to its real directory.</summary>
     private readonly Dictionary<string, string> _placed = new(StringComparer.Ordinal);
     private readonly Queue<string> _unlinked = new();
 
@@ -29,11 +29,11 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
         Library[] declared = [.. Resolve(_plugin, _plugin.Names("dependencies", "optionalDependencies"))];
         Library[] installed = [.. Resolve(_plugin, InstalledNames())];
 
-        // A library that no package.json accounts for was put there by hand, so it is kept.
+        // A library that no package.json lists was added by hand, so it is kept.
         var development = Reachable(Resolve(_plugin, _plugin.Names("devDependencies").Concat(DevelopmentNamesOfNpm())));
         var needed = Reachable(declared.Concat(installed.Where(library => !development.Contains(library.Folder))));
 
-        // What was at the top stays there, because code often imports such a library without declaring it.
+        // A top-level library stays at the top level, because code often imports such a library without declaring it.
         foreach (var library in declared.Concat(installed.Where(library => needed.Contains(library.Folder))).Distinct())
         {
             Place($"{Modules}/{library.Name}", library.Folder);
@@ -115,7 +115,9 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
         return reached;
     }
 
-    /// <summary>A dependency goes to the top unless another version is in the way; then it goes inside the library that needs it.</summary>
+    /// <summary>
+    /// Places each dependency at the top level or, if another version would shadow it, inside the library that needs it.
+    /// </summary>
     private void PlaceDependencies(string path)
     {
         foreach (var (name, folder) in DependenciesOf(_placed[path]))
@@ -128,7 +130,9 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
         }
     }
 
-    /// <summary>The real directory of what an import from that path in the package would reach so far.</summary>
+    /// <summary>
+    /// Returns the real directory that an import from this package path resolves to, given the libraries placed so far.
+    /// </summary>
     private string? FindVisible(string path, string name)
     {
         for (var parent = path; parent is not null; parent = Path.GetDirectoryName(parent))

@@ -8,7 +8,7 @@ internal sealed class NodePackage(string folder)
 {
     public const string Modules = "node_modules";
 
-    /// <summary>The runner provides it.</summary>
+    /// <summary>The SDK's package name. It is never packed, because the runner provides it.</summary>
     public const string Sdk = "mgrp";
 
     private static readonly (string File, string Tool)[] LockFiles =

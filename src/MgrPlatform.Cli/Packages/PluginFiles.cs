@@ -4,7 +4,7 @@ using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Packages;
 
-/// <summary>What of a plugin goes into its package: its code and what that needs to run, brought by its language's own tool.</summary>
+/// <summary>Collects the files of a plugin's package: its code, and the dependencies that its language's own tools install.</summary>
 internal sealed class PluginFiles(Plugin plugin) : IDisposable
 {
     private readonly DirectoryInfo _scratch = TemporaryDirectory.Create("mgrp-pack-");
@@ -16,13 +16,13 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
     /// <summary>The version of a module that has no manifest.</summary>
     public string? Version { get; init; }
 
-    /// <summary>The plugin with the manifest that the package has.</summary>
+    /// <summary>The plugin with the manifest that goes into the package, which may have been generated.</summary>
     public Plugin Packed { get => field ?? plugin; private set; }
 
     /// <summary>A directory that exists until this is disposed.</summary>
     public string Scratch => _scratch.FullName;
 
-    /// <returns>By its path in the package, where each file is until this is disposed.</returns>
+    /// <returns>A map from each path in the package to the file on disk. It is valid until this object is disposed.</returns>
     /// <exception cref="CommandLineException">Something is missing; the message says how to get it.</exception>
     public async Task<IReadOnlyDictionary<string, string>> CollectAsync(string python, CancellationToken cancellationToken)
     {
@@ -49,12 +49,15 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         return _files.Sources;
     }
 
-    /// <summary>Of the author's machine only: <c>.git</c>, <c>.env</c>, caches, virtual environments, earlier packages.</summary>
+    /// <summary>
+    /// Whether an entry belongs only to the author's machine: dotfiles such as <c>.git</c> and <c>.env</c>, backups, caches,
+    /// virtual environments and earlier packages.
+    /// </summary>
     public static bool IsLocal(FileSystemInfo entry) =>
         entry.Name is ['.', ..] or [.., '~'] or "__pycache__" || entry.Extension == PackageContents.Extension
         || File.Exists(Path.Combine(entry.FullName, "pyvenv.cfg"));
 
-    /// <summary>Checks the collected files.</summary>
+    /// <summary>Scans the collected files for Ceph keys and private keys.</summary>
     /// <param name="allowed">Paths in the package that the author has declared harmless.</param>
     /// <exception cref="CommandLineException">A file contains a key.</exception>
     public void RefuseSecrets(IEnumerable<string> allowed)
@@ -85,7 +88,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         path.Split('/') is [PythonLibraries.Folder or NodePackage.Modules, _, ..]
         || (Path.GetExtension(path) == ".dll" && path != $"{plugin.Name}.dll");
 
-    /// <returns>The plugin's own, or one written for a module of ceph-mgr.</returns>
+    /// <returns>The path of the plugin's manifest, or of one that is generated for a ceph-mgr module.</returns>
     private string FindManifest()
     {
         if (plugin.Problem is { } problem)
@@ -136,7 +139,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             ? await new PythonLibraries(plugin, python, Scratch).InstallAsync(cancellationToken)
             : null;
 
-        // The scripts in bin name this machine's interpreter.
+        // Leave out bin, because its scripts contain the path of this machine's interpreter.
         _files.Add(installed ?? In(PythonLibraries.Folder), PythonLibraries.Folder, (path, entry) =>
             path == $"{PythonLibraries.Folder}/bin" || entry.Name == "__pycache__"
             || ignored.ExcludesFromLibrary(path, entry is DirectoryInfo));

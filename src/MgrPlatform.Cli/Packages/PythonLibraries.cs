@@ -18,7 +18,8 @@ internal sealed class PythonLibraries(Plugin plugin, string python, string scrat
             return null;
         }
 
-        // By way of wheels: `pip install` would leave only a link for `-e`, and would record this machine's paths.
+        // Build wheels first, because a direct `pip install` would leave only a link for `-e`, and would record this machine's
+        // paths.
         var wheels = Directory.CreateDirectory(Path.Combine(scratch, "wheels")).FullName;
         var target = Path.Combine(scratch, Folder);
         await PipAsync(["wheel", "-r", requirements, "-w", wheels, "--src", Path.Combine(scratch, "checkouts")], cancellationToken);
@@ -32,8 +33,10 @@ internal sealed class PythonLibraries(Plugin plugin, string python, string scrat
         return target;
     }
 
-    /// <summary>A library that is only a pointer to this machine would load here, and on no manager.</summary>
-    /// <exception cref="CommandLineException">There is one.</exception>
+    /// <summary>
+    /// Rejects editable installs. They point to a path on this machine, so they would load here but not on a manager.
+    /// </summary>
+    /// <exception cref="CommandLineException">The files contain an editable install.</exception>
     public static void RefuseEditable(FileSet files)
     {
         foreach (var (path, source) in files.Sources.Where(static file => Path.GetDirectoryName(file.Key) == Folder))

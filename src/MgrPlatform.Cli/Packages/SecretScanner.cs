@@ -17,8 +17,8 @@ internal static partial class SecretScanner
     /// <summary>The OID 1.2.840.113549.1.12.10.1, without its last number, which is the type of a PKCS #12 bag.</summary>
     private static ReadOnlySpan<byte> BagType => [0x06, 0x0b, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x0c, 0x0a, 0x01];
 
-    /// <summary>For a file that the author wrote.</summary>
-    /// <returns>The kind of secret that is anywhere in it; null when there is none.</returns>
+    /// <summary>Scans a file that the author wrote.</summary>
+    /// <returns>The kind of secret that the file contains; null if it has none.</returns>
     public static string? Find(string path)
     {
         if (IsSmall(path) && IsBinaryPrivateKey(File.ReadAllBytes(path)))
@@ -47,14 +47,14 @@ internal static partial class SecretScanner
         return null;
     }
 
-    /// <summary>For a file of a third-party library. Libraries ship published sample keys, so only a Ceph keyring counts.</summary>
+    /// <summary>Scans a file of a third-party library. Libraries ship published sample keys, so only a Ceph keyring counts.</summary>
     /// <inheritdoc cref="Find"/>
     public static string? FindInLibrary(string path) =>
         IsSmall(path) && Chunks(path).Any(static text => KeyringStart().IsMatch(text) && HasCephKey(text)) ? CephKey : null;
 
     private static bool IsSmall(string path) => new FileInfo(path).Length is > 0 and <= MaxKeyFileSize;
 
-    /// <summary>The file as overlapping pieces of text. A byte order mark is obeyed.</summary>
+    /// <summary>Reads the file as overlapping chunks of text. A byte order mark selects the encoding.</summary>
     private static IEnumerable<string> Chunks(string path)
     {
         var buffer = new char[Math.Clamp(new FileInfo(path).Length, 1, ChunkLength)];

@@ -86,7 +86,7 @@ internal sealed partial class HandlerTrial(ModuleHost host, Plugin plugin, Offli
         }
         else if (!isDenied && !hasThrown)
         {
-            // An error that the module returns on purpose, such as "not configured", is no fault.
+            // An error that the module returns on purpose, such as "not configured", is not a fault.
             Print(result.IsSuccess ? "ran" : "note", result.IsSuccess ? handler.Name : $"{handler.Name} returned: {result.Status}");
         }
         else if (!isDenied && offline.Denials > denials)

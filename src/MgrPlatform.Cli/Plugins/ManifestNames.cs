@@ -2,7 +2,10 @@ using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Cli.Plugins;
 
-/// <summary>The names under <c>capabilities</c> that grant nothing. A manager accepts them, and denies the call that was meant.</summary>
+/// <summary>
+/// Finds unknown names under <c>capabilities</c> in a manifest. A manager accepts such a name, but it grants nothing, so the
+/// intended call is denied.
+/// </summary>
 internal sealed class ManifestNames
 {
     private readonly List<string> _warnings = [];
@@ -15,7 +18,7 @@ internal sealed class ManifestNames
         names.Errors.AddRange(DocumentNames.FindUnknown(plugin.Capabilities).Select(InManifest));
         foreach (var unknown in plugin.Capabilities.Commands.Select(CommandNames.FindUnknown).OfType<UnknownCommand>())
         {
-            // A module that it requires may have any command.
+            // If the module requires other modules, the command may belong to one of them, so only warn.
             if (unknown.IsMisspelled && plugin.Manifest?.Requires.Modules is not [_, ..])
             {
                 names.Errors.Add(InManifest(unknown.Message));

@@ -4,7 +4,7 @@ using MgrPlatform.Cli.Scaffold;
 
 namespace MgrPlatform.Cli.Plugins;
 
-/// <summary><c>mgrp module new</c>: a plugin that works, to be changed into the one that is wanted.</summary>
+/// <summary><c>mgrp module new</c>: creates a working plugin as a starting point.</summary>
 internal static class NewCommand
 {
     public static Command Create()

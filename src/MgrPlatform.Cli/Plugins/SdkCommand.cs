@@ -3,7 +3,9 @@ using MgrPlatform.Cli.Scaffold;
 
 namespace MgrPlatform.Cli.Plugins;
 
-/// <summary><c>mgrp module sdk</c>: gives a plugin the copy of the SDK that <c>module new</c> writes and git leaves out.</summary>
+/// <summary>
+/// <c>mgrp module sdk</c>: copies the SDK into a plugin's <c>.sdk</c> directory, which <c>module new</c> creates and git ignores.
+/// </summary>
 internal static class SdkCommand
 {
     public static Command Create()

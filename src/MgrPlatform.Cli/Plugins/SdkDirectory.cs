@@ -1,6 +1,6 @@
 namespace MgrPlatform.Cli.Plugins;
 
-/// <summary>The SDKs as they lie beside <c>mgrp</c>.</summary>
+/// <summary>The directory next to <c>mgrp</c> that contains the SDKs.</summary>
 internal static class SdkDirectory
 {
     public static string FullPath { get; } = Path.Combine(AppContext.BaseDirectory, "sdk");

@@ -14,7 +14,7 @@ using MgrPlatform.Wire.Maps.Pg;
 namespace MgrPlatform.Cli.Snapshots;
 
 /// <summary>Reads a running cluster. It sends only commands that read, and never asks for a key or a <c>config-key</c> value.</summary>
-/// <param name="timeout">For each reply.</param>
+/// <param name="timeout">The timeout for each reply.</param>
 internal sealed class ClusterCapture(ClusterClient client, TimeSpan timeout, Action<string> progress)
 {
     private const string NeededCaps = "the key needs the capabilities mon 'allow r' mgr 'allow r'";
@@ -31,7 +31,7 @@ internal sealed class ClusterCapture(ClusterClient client, TimeSpan timeout, Act
 
     private readonly List<string> _omissions = [];
 
-    /// <summary>The result is not filtered yet.</summary>
+    /// <summary>Reads the cluster. Secrets and names have not been filtered from the result yet.</summary>
     /// <exception cref="CommandLineException">The OSD map or the statistics cannot be read.</exception>
     public async Task<CapturedCluster> ReadAsync(CancellationToken cancellationToken)
     {
@@ -188,7 +188,10 @@ internal sealed class ClusterCapture(ClusterClient client, TimeSpan timeout, Act
         return received;
     }
 
-    /// <summary>For the parts without which a snapshot is still useful. Returns null after it has recorded the omission.</summary>
+    /// <summary>
+    /// Runs a query whose result is optional for a snapshot. If it fails, records the omission and returns null; a timeout
+    /// throws.
+    /// </summary>
     private async Task<JsonNode?> QueryAsync(JsonObject command, CancellationToken cancellationToken)
     {
         var prefix = Text(command, "prefix");

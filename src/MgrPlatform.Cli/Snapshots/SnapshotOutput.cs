@@ -35,7 +35,7 @@ internal sealed class SnapshotOutput : IDisposable
         }
     }
 
-    /// <exception cref="CommandLineException">The disk is full, for example.</exception>
+    /// <exception cref="CommandLineException">The write fails, for example because the disk is full.</exception>
     public void Write(MemoryStream content)
     {
         try
