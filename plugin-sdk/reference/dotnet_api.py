@@ -7,9 +7,10 @@ from xml.etree import ElementTree
 
 from api_model import SDK, Api, Declaration, one_line
 
+DOCUMENTS = "MgrPlatform.PluginSdk.Documents"
 NAMESPACES = {
     "MgrPlatform.PluginSdk": "MgrPlatform.PluginSdk",
-    "MgrPlatform.PluginSdk.Documents": "MgrPlatform.PluginSdk/Documents",
+    DOCUMENTS: "MgrPlatform.PluginSdk/Documents",
     "MgrPlatform.PluginSdk.Placement": "MgrPlatform.PluginSdk/Placement",
     "MgrPlatform.PluginSdk.Testing": "MgrPlatform.PluginSdk.Testing",
 }
@@ -22,6 +23,8 @@ DOCUMENTED = re.compile(r"""
     (?P<accessors>[ ]\{[ ]get;.*?\})?
     (?P<default>[ ]=[ ](?:"\w+"|true|\d+)(?=;))?
 """, re.M | re.X)
+# The generator's description of a field that the schema does not describe. The property's name already shows it.
+KEY_ONLY = re.compile(r"The key `\w+`\.")
 TYPE = re.compile(r"\b(?:class|record struct|record|struct|enum|interface) (\w+(?:<.*?>)?)")
 
 
@@ -56,21 +59,44 @@ def description(comment: str, is_type: bool = False) -> str:
     return "\n\n".join([*paragraphs, "\n".join(details)]).strip()
 
 
+def signature_of(match: re.Match[str]) -> str:
+    signature = one_line(match["code"]) + (match["accessors"] or "") + (match["default"] or "")
+    return re.sub(r"(private|internal) (set|init); |\b(public|internal|async|partial) ", "", signature)
+
+
+def member_of(match: re.Match[str]) -> Declaration:
+    return Declaration("", signature_of(match), description(match["xml"]))
+
+
 def declarations(path: Path) -> Iterator[Declaration]:
     owner = None
     for match in DOCUMENTED.finditer(path.read_text(encoding="utf-8")):
         code = one_line(match["code"])
         is_public = code.startswith(("public ", "protected "))
-        signature = code + (match["accessors"] or "") + (match["default"] or "")
-        signature = re.sub(r"(private|internal) (set|init); |\b(public|internal|async|partial) ", "", signature)
         if not match["indent"]:
-            owner = Declaration(TYPE.findall(code)[0], signature, description(match["xml"], is_type=True)) if is_public else None
-            if owner:
+            owner = None
+            if is_public:
+                owner = Declaration(TYPE.findall(code)[0], signature_of(match), description(match["xml"], is_type=True))
                 yield owner
         elif owner and len(match["indent"]) == 4 and (is_public or owner.signature.startswith(("enum ", "interface "))):
-            owner.members.append(Declaration("", signature, description(match["xml"])))
+            owner.members.append(member_of(match))
+
+
+def document_types() -> Iterator[Declaration]:
+    folder = SDK / "dotnet" / NAMESPACES[DOCUMENTS]
+    for path in sorted(folder.glob("Generated/*.cs")):
+        for found in list(declarations(path)):  # The members are added after a type is yielded.
+            for member in found.members:
+                member.signature = member.signature.partition(" { get;")[0]
+                member.doc = "" if KEY_ONLY.fullmatch(member.doc) else member.doc
+            other_part = folder / path.name
+            if other_part.exists():
+                found.members += [member_of(match) for match in DOCUMENTED.finditer(other_part.read_text(encoding="utf-8"))]
+            yield found
 
 
 def read() -> Api:
-    return {namespace: [found for path in sorted((SDK / "dotnet" / folder).glob("*.cs")) for found in declarations(path)]
-            for namespace, folder in NAMESPACES.items()}
+    api = {namespace: [found for path in sorted((SDK / "dotnet" / folder).glob("*.cs")) for found in declarations(path)]
+           for namespace, folder in NAMESPACES.items()}
+    api[DOCUMENTS] += document_types()
+    return api

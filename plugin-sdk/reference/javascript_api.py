@@ -40,7 +40,7 @@ def declarations(path: Path) -> Iterator[Declaration]:
 
 def read() -> Api:
     root = SDK / "javascript"
-    files = [root / "index.d.ts", *sorted(root.glob("types/*.d.ts"))]
+    files = [root / "index.d.ts", root / "documents.d.ts", *sorted(root.glob("types/*.d.ts"))]
     return {
         "mgrp": [found for path in files for found in declarations(path)],
         "mgrp/testing": list(declarations(root / "testing.d.ts")),

@@ -100,7 +100,15 @@ class Source:
         return Declaration(re.split(r"[:=]", code)[0].strip(), code, doc or "")
 
     def attributes(self, constructor: ast.FunctionDef) -> Iterator[Declaration]:
-        return self.declarations([node for node in constructor.body if self.lines[node.lineno - 1].lstrip().startswith(("self.", '"'))])
+        """An attribute that only stores the parameter of the same name gets that parameter's type."""
+        parameters = {arg.arg: arg.annotation for arg in constructor.args.args + constructor.args.kwonlyargs}
+        body = [node for node in constructor.body if self.lines[node.lineno - 1].lstrip().startswith(("self.", '"'))]
+        statements = {ast.unparse(node) for node in body}
+        for found in self.declarations(body):
+            annotation = parameters.get(found.name)
+            if annotation and f"self.{found.name} = {found.name}" in statements:
+                found.signature = f"{found.name}: {ast.unparse(annotation)}"
+            yield found
 
 
 @cache

@@ -9,11 +9,11 @@ class CommandResult:
     """Receives the reply of `send_command`. `wait()` returns (retval, stdout, stderr)."""
 
     def __init__(self, tag: Optional[str] = None):
-        self.ev = threading.Event()
-        self.outs = ""
-        self.outb = ""
-        self.r = 0
-        self.tag = tag or ""
+        self.ev: threading.Event = threading.Event()
+        self.outs: str = ""
+        self.outb: str = ""
+        self.r: int = 0
+        self.tag: str = tag or ""
 
     def complete(self, r: int, outb: str, outs: str) -> None:
         self.r, self.outb, self.outs = r, outb, outs

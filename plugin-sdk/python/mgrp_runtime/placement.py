@@ -93,16 +93,15 @@ class PlacementPool:
         self.is_erasure: bool = data["is_erasure"]
         self.free: Optional[int] = data["free"]
         """What clients can write after all pending backfill until one of its OSDs is full."""
-        self.rule = rule.name
+        self.rule: str = rule.name
         """The name of its CRUSH rule."""
-        self.unsupported = rule.unsupported
+        self.unsupported: Optional[str] = rule.unsupported
         """Why the rule is not understood, so that no shard can move; otherwise None."""
-        self.allowed = rule.allowed
+        self.allowed: List[FrozenSet[int]] = rule.allowed
         """By shard position, the set of OSDs that are up, in, and have weight in the rule's root and class."""
-        self.limits = rule.limits
-        """A `PlacementLimit` for each level of the rule above the OSDs."""
-        self.pgs = [PlacementPg(self, seed, row, states) for seed, row in enumerate(data["pgs"])]
-        """A list of `PlacementPg`."""
+        self.limits: List[PlacementLimit] = rule.limits
+        """One limit for each level of the rule above the OSDs."""
+        self.pgs: List[PlacementPg] = [PlacementPg(self, seed, row, states) for seed, row in enumerate(data["pgs"])]
 
 
 class PlacementPg:
@@ -177,8 +176,7 @@ class ShardMove:
 
 class WhatIfResult:
     def __init__(self, data: Mapping[str, Any]) -> None:
-        self.moves = [ShardMove(row) for row in data["moves"]]
-        """A list of `ShardMove`."""
+        self.moves: List[ShardMove] = [ShardMove(row) for row in data["moves"]]
         self.moved_bytes: Optional[int] = data["moved_bytes"]
         self.projected: Dict[int, Optional[int]] = {int(osd): used for osd, used in data["projected"].items()}
         """The used bytes of every OSD after all backfill."""
@@ -210,8 +208,7 @@ class PlacementModel:
         self.buckets: Dict[str, PlacementBucket] = {bucket["name"]: PlacementBucket(bucket) for bucket in data["buckets"]}
         self.pools: Dict[str, PlacementPool] = {
             pool["name"]: PlacementPool(pool, rules[pool["rule"]], data["states"]) for pool in data["pools"]}
-        self.pgs = [pg for pool in self.pools.values() for pg in pool.pgs]
-        """A list of `PlacementPg`."""
+        self.pgs: List[PlacementPg] = [pg for pool in self.pools.values() for pg in pool.pgs]
 
     def what_if(self, *, out: Iterable[int] = (), reweights: Optional[Mapping[int, float]] = None,
                 rules: Optional[Mapping[str, str]] = None,

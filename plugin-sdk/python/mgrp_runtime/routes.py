@@ -31,7 +31,7 @@ class Request:
         self.query: dict[str, list[str]] = params.get("query") or {}
         self.headers: dict[str, str] = params.get("headers") or {}
         """The names are in lowercase."""
-        self.body = _body_of(params)
+        self.body: bytes = _body_of(params)
         """The body as bytes."""
         self.caller: str = params.get("caller") or ""
         """The name of the API key."""
@@ -63,8 +63,8 @@ class Response:
             raise TypeError("the body of a Response must be str or bytes, not %s; pass other values as json=" % type(body).__name__)
         if not 200 <= status <= 599:
             raise ValueError("the status of a Response must be from 200 to 599, not %r" % status)
-        self.status = int(status)
-        self.headers = {name.lower(): str(value) for name, value in (headers or {}).items()}
+        self.status: int = int(status)
+        self.headers: dict[str, str] = {name.lower(): str(value) for name, value in (headers or {}).items()}
         self._content = body
         self._json = json
 

@@ -54,7 +54,7 @@ class Table:
     """
 
     def __init__(self, columns: Iterable[Column | str], rows: Iterable[Sequence[Any] | Mapping[str, Any]] = ()):
-        self.columns = [column if isinstance(column, Column) else Column(column) for column in columns]
+        self.columns: list[Column] = [column if isinstance(column, Column) else Column(column) for column in columns]
         keys = [column.key for column in self.columns]
         if not keys or len(set(keys)) != len(keys):
             raise ValueError("a Table needs at least one column, and each needs its own key; got %r" % keys)

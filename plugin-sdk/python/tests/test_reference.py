@@ -10,12 +10,13 @@ sys.path.append(str(SDK / "reference"))
 
 import dotnet_api  # noqa: E402
 import javascript_api  # noqa: E402
+import python_api  # noqa: E402
 import sdk_pages  # noqa: E402
 
 # Records generate these, or they only override a member of the framework.
 IMPLICIT = re.compile(r"^~?override |operator |<Clone>|\.(Equals|Deconstruct|PrintMembers|EqualityContract)\b|^#")
-# The page leaves out the document types, and the classes with which a host runs a module.
-LEFT_OUT = re.compile(r"\.(HealthDocument|Hosting)\.")
+# The page leaves out the classes with which a host runs a module.
+LEFT_OUT = re.compile(r"\.Hosting\.")
 
 
 def signatures(api):
@@ -41,10 +42,23 @@ class Reference(unittest.TestCase):
             with self.subTest(line):
                 self.assertRegex(types[owner], rf"\b{member}\b")
 
+    def test_every_field_of_a_dotnet_document_has_its_type(self):
+        types = {found.name: found for found in dotnet_api.read()[dotnet_api.DOCUMENTS]}
+        shipped = "".join(path.read_text(encoding="utf-8-sig") for path in (SDK / "dotnet").glob("*.PluginSdk/**/PublicAPI.*.txt"))
+        fields = re.findall(r"^MgrPlatform\.PluginSdk\.Documents\.(\w+)\.(\w+)\.init ", shipped, re.M)
+        self.assertGreater(len(fields), 300)
+        for owner, name in fields:
+            self.assertRegex("\n".join(member.signature for member in types[owner].members), rf"(?m)^\S.* {name}$", owner)
+
+    def test_every_field_of_the_python_placement_model_has_its_type(self):
+        types = [found for found in python_api.read()["mgrp"] if found.name.startswith(("Placement", "WhatIf", "ShardMove"))]
+        self.assertEqual(8, len(types))
+        self.assertEqual([], [member.name for found in types for member in found.members if member.signature == member.name])
+
     def test_every_javascript_export_and_member_is_found(self):
         found = set(re.findall(r"\w+", " ".join(signatures(javascript_api.read()).values())))
         root = SDK / "javascript"
-        for path in [root / "index.d.ts", root / "testing.d.ts", *root.glob("types/*.d.ts")]:
+        for path in [root / "index.d.ts", root / "documents.d.ts", root / "testing.d.ts", *root.glob("types/*.d.ts")]:
             text = path.read_text(encoding="utf-8")
             exports = re.findall(r"^export (?:abstract )?\w+ (\w+)", text, re.M)
             members = re.findall(r"^  (?:readonly |static )?(\w+)[?:(<]", text, re.M)
