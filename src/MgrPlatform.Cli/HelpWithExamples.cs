@@ -26,7 +26,13 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ],
         ["module show"] = ["mgrp module show hello-0.2.0.mgrp", "mgrp module show hello-0.2.0.mgrp --against hello-0.1.0.mgrp"],
         ["module index"] = ["mgrp module index /srv/www/modules"],
-        ["run"] = ["mgrp run fs status", "mgrp run --id mgrp --module ./hello hello Ada", "mgrp run --from report.json osd status"],
+        ["run"] =
+        [
+            "mgrp run fs status",
+            "mgrp run --id mgrp --module ./hello hello Ada",
+            "mgrp run --module ./hello --option greeting=Hi hello Ada",
+            "mgrp run --from report.json osd status",
+        ],
         ["sidecar"] = ["mgrp sidecar --dir ~/sidecar --id mgrp", "mgrp ceph --dir ~/sidecar module install -i hello-0.1.0.mgrp"],
         ["snapshot"] =
         [

@@ -25,7 +25,7 @@ internal static class RunCommand
     private static readonly CommandLineFlag[] Flags =
     [
         new("act"), CommandLineFlag.WithValue("module"), CommandLineFlag.WithValue("from"),
-        CommandLineFlag.WithValue("python"), CommandLineFlag.WithValue("node"),
+        CommandLineFlag.WithValue("python"), CommandLineFlag.WithValue("node"), CommandLineFlag.WithValue("option"),
     ];
 
     /// <summary>For help and completion.</summary>
@@ -35,6 +35,10 @@ internal static class RunCommand
         {
             new Argument<string[]>("command") { Description = "The command, after the options", Arity = ArgumentArity.OneOrMore },
             new Option<string[]>("--module") { Description = "A plugin directory or a package; can be repeated", HelpName = "path" },
+            new Option<string[]>("--option")
+            {
+                Description = "Set an option of the module for this run; can be repeated", HelpName = "name=value",
+            },
             new Option<string>("--from") { Description = "Use a snapshot or the output of 'ceph report'", HelpName = "file" },
             new Option<bool>("--act") { Description = "Send the module's changes to the cluster instead of listing them" },
             new Option<string>("--format", "-f") { Description = "The output format, as in 'mgrp ceph'", HelpName = "format" },
@@ -83,6 +87,7 @@ internal static class RunCommand
     private static async Task<int> RunAsync(CephArguments arguments, string scratch, CancellationToken cancellationToken)
     {
         ThreadPool.SetMinThreads(SidecarCommand.Threads, SidecarCommand.Threads);
+        GivenOption[] given = [.. arguments.ValuesOf("option").Select(GivenOption.Parse)];
         var finder = new ModuleFinder(arguments.ValuesOf("module"), arguments.Words, Path.Combine(scratch, "modules"));
         var host = new ModuleHostOptions
         {
@@ -105,7 +110,7 @@ internal static class RunCommand
         {
             var snapshot = SnapshotReader.Read(file);
             await using var offline = await SidecarHost.StartAsync(ToCluster(snapshot), options, loggers, cancellationToken);
-            var found = await StartModuleAsync(offline, finder, cancellationToken);
+            var found = await StartModuleAsync(offline, finder, given, cancellationToken);
             foreach (var omission in snapshot.Omissions)
             {
                 Console.Error.WriteLine($"mgrp: {file}: {omission}");
@@ -118,15 +123,21 @@ internal static class RunCommand
         var timeout = arguments.Connection.Timeout ?? ConnectTimeout;
         await using var client = await ClusterClient.ConnectAsync(configuration, timeout, loggers, cancellationToken);
         await using var sidecar = await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
-        var module = await StartModuleAsync(sidecar, finder, cancellationToken);
+        var module = await StartModuleAsync(sidecar, finder, given, cancellationToken);
         ClusterLogin.PrintWarnings(client.Warnings, Console.Error);
         return await CephCommand.AskSocketAsync(arguments, module, cancellationToken);
     }
 
     /// <summary>Warnings are printed only after this, so that the first line of a failed start is its cause.</summary>
-    private static async Task<SingleModule> StartModuleAsync(SidecarHost sidecar, ModuleFinder finder, CancellationToken cancellationToken)
+    private static async Task<SingleModule> StartModuleAsync(
+        SidecarHost sidecar, ModuleFinder finder, GivenOption[] given, CancellationToken cancellationToken)
     {
         var module = await finder.FindAsync(sidecar.Modules, cancellationToken);
+        foreach (var option in given)
+        {
+            await option.ApplyAsync(sidecar, module, cancellationToken);
+        }
+
         await sidecar.RunOnlyAsync(module, cancellationToken);
         var status = sidecar.Modules.Modules.Single(known => known.Name == module);
         if (status.State != ModuleState.Running)

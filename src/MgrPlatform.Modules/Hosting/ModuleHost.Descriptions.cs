@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules.Hosting;
 
@@ -49,6 +50,9 @@ public sealed partial class ModuleHost
         var problem = agent.Plugin?.Problem ?? await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken);
         return (agent.Declarations.Commands, problem);
     }
+
+    /// <summary>The options of a module that has been loaded.</summary>
+    public OptionTable OptionsOf(string module) => new(module, _modules.Find(module)?.Declarations.Options ?? []);
 
     /// <summary>Begins when no module is coming up: they go first.</summary>
     private void DescribeDisabled()
