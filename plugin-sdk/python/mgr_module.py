@@ -24,17 +24,40 @@ from enum import IntEnum
 from typing import TYPE_CHECKING, Any, ClassVar, Dict, List, Mapping, Optional, Sequence, Tuple, Type, Union, cast, overload
 
 import ceph_module
-from mgrp_runtime.command_result import CommandResult  # noqa: F401
-from mgrp_runtime.commands import (CLICheckNonemptyFileInput, CLICommand, CLICommandBase, CLIReadCommand,  # noqa: F401
-                                   CLIWriteCommand, Command, ERROR_MSG_EMPTY_INPUT_FILE, ERROR_MSG_NO_INPUT_FILE,
-                                   HandleCommandResult, HandlerFuncType)
-from mgrp_runtime.errors import HostError, NoClusterAccess  # noqa: F401
+
+# `X as X` exports a name to `mypy --strict`. An `__all__` would change what `from mgr_module import *` provides.
+from mgrp_runtime.command_result import CommandResult as CommandResult
+from mgrp_runtime.commands import (
+    CLICheckNonemptyFileInput as CLICheckNonemptyFileInput,
+    CLICommand as CLICommand,
+    CLICommandBase as CLICommandBase,
+    CLIReadCommand as CLIReadCommand,
+    CLIWriteCommand as CLIWriteCommand,
+    Command as Command,
+    ERROR_MSG_EMPTY_INPUT_FILE as ERROR_MSG_EMPTY_INPUT_FILE,
+    ERROR_MSG_NO_INPUT_FILE as ERROR_MSG_NO_INPUT_FILE,
+    HandleCommandResult as HandleCommandResult,
+    HandlerFuncType as HandlerFuncType,
+)
+from mgrp_runtime.errors import HostError as HostError, NoClusterAccess as NoClusterAccess
 from mgrp_runtime.helpers import Helpers
 from mgrp_runtime.host import by_labels, current
-from mgrp_runtime.names import (API, CephReleases, CLIRequiresDB, MgrDBNotAllowed, MgrDBNotReady, MgrModuleRecoverDB,  # noqa: F401
-                                MonCommandFailed, NFS_GANESHA_SUPPORTED_FSALS, NFS_POOL_NAME, NotifyType, OptionLevel, PG_STATES)
-from mgrp_runtime.options import Option, OptionValue, to_text, with_common
-from mgrp_runtime.osdmap import CRUSHMap, OSDMap, OSDMapIncremental  # noqa: F401
+from mgrp_runtime.names import (
+    API as API,
+    CephReleases as CephReleases,
+    CLIRequiresDB as CLIRequiresDB,
+    MgrDBNotAllowed as MgrDBNotAllowed,
+    MgrDBNotReady as MgrDBNotReady,
+    MgrModuleRecoverDB as MgrModuleRecoverDB,
+    MonCommandFailed as MonCommandFailed,
+    NFS_GANESHA_SUPPORTED_FSALS as NFS_GANESHA_SUPPORTED_FSALS,
+    NFS_POOL_NAME as NFS_POOL_NAME,
+    NotifyType as NotifyType,
+    OptionLevel as OptionLevel,
+    PG_STATES as PG_STATES,
+)
+from mgrp_runtime.options import Option as Option, OptionValue as OptionValue, to_text, with_common
+from mgrp_runtime.osdmap import CRUSHMap as CRUSHMap, OSDMap as OSDMap, OSDMapIncremental as OSDMapIncremental
 
 if TYPE_CHECKING:
     from typing import Literal

@@ -33,7 +33,7 @@ from mgrp_runtime.runner import _call_command, _construct
 from mgrp_runtime.testing import arguments as _arguments, routing, rules as _rules
 from mgrp_runtime.testing.manifest import Manifest
 from mgrp_runtime.testing.scheduler import Scheduler, Schedules
-from mgrp_runtime.testing.snapshot import Snapshot, SnapshotError  # noqa: F401
+from mgrp_runtime.testing.snapshot import Snapshot, SnapshotError as SnapshotError
 from mgrp_runtime.wire import decode, encode
 
 _SDK = os.path.dirname(os.path.abspath(__file__))

@@ -23,6 +23,27 @@ public sealed class GeneratedPluginTests
 
     [Fact]
     [Trait("matrix", "full")]
+    public async Task Pytest_finds_the_SDK_and_the_module_for_an_added_test()
+    {
+        PluginScaffold.Write(_folder, "python", SdkDirectory.Of("python"));
+        File.WriteAllText(
+            Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "checks")).FullName, "test_added.py"),
+            """
+            from mgr_module import MgrModule
+            from module import Module
+
+            def test_imports():
+                assert issubclass(Module, MgrModule)
+            """);
+
+        var run = await ToolRun.RunAsync(_folder, "pytest");
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains("4 passed", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
     public async Task The_javascript_tests_pass()
     {
         PluginScaffold.Write(_folder, "javascript", SdkDirectory.Of("javascript"));
