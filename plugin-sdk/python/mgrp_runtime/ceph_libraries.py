@@ -19,10 +19,20 @@ def _version_of(file: str) -> tuple[int, int] | None:
     return status.st_ino, status.st_ctime_ns
 
 
+def prefer_standard_distutils() -> None:
+    """Where setuptools is installed, `import distutils` loads all of it, which is nine tenths of the start of Ceph's `volumes` module."""
+    redirection = sys.modules.get("_distutils_hack")
+    # Python 3.12 has no distutils, and Debian packages most of it separately.
+    is_installed = os.path.exists(os.path.join(os.path.dirname(os.__file__), "distutils", "util.py"))
+    if is_installed and redirection is not None and hasattr(redirection, "remove_shim"):
+        redirection.remove_shim()
+
+
 class CephLibraries:
     """Imports them from the same places as a runner whose plugin is in `directory`."""
 
     def __init__(self, directory: str, sdk: str):
+        prefer_standard_distutils()
         known, path = set(sys.modules), sys.path[:]
         sys.path[:] = [directory, *(entry for entry in path if entry != sdk), sdk, os.path.join(sdk, "standins")]
         for name in _COMMON:
