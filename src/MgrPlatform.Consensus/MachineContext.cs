@@ -39,10 +39,10 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
 
     public TimeSpan Now { get; private set; }
 
-    public Transition Wanted { get; private set; }
+    public Transition PendingTransition { get; private set; }
 
     /// <summary>The reason for the most recently requested transition, for logs and status output.</summary>
-    public string WantedReason { get; private set; } = "";
+    public string TransitionReason { get; private set; } = "";
 
     public void BeginStep(TimeSpan now, ICollection<QuorumEffect> effects)
     {
@@ -73,7 +73,8 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     }
 
     /// <summary>
-    /// Writes the transaction and calls <paramref name="then"/> once it is on disk, unless <see cref="Forget"/> is called first.
+    /// Writes the transaction and calls <paramref name="then"/> once it is on disk, unless <see cref="CancelWriteCallbacks"/> is
+    /// called first.
     /// </summary>
     public void WriteDurably(StoreTransaction transaction, Action then) => _waiting.Enqueue((WriteDurably(transaction), then));
 
@@ -99,7 +100,7 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     /// Cancels the callbacks that wait for durable writes, because the role that registered them has ended. The writes still
     /// complete.
     /// </summary>
-    public void Forget() => _waiting.Clear();
+    public void CancelWriteCallbacks() => _waiting.Clear();
 
     public void SetTimer(QuorumTimer timer, TimeSpan wait)
     {
@@ -110,7 +111,7 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     /// <summary>
     /// Sets a timeout for a response from other members, scaled by the load factor or the backoff, whichever is larger.
     /// </summary>
-    public void AwaitOthers(QuorumTimer timer, TimeSpan wait, int steps = RoundTimeouts.MaxSteps) =>
+    public void SetPeerTimeout(QuorumTimer timer, TimeSpan wait, int steps = RoundTimeouts.MaxSteps) =>
         BeginRound(timer, wait * Math.Max(Peers.TimeoutFactor, Rounds.Backoff(timer)), steps);
 
     /// <summary>
@@ -127,7 +128,7 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     public void FailRound(QuorumTimer timer, string reason)
     {
         Rounds.BackOff(timer);
-        Want(Transition.Bootstrap, reason);
+        RequestTransition(Transition.Bootstrap, reason);
     }
 
     public void CancelRoleTimers()
@@ -175,16 +176,16 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     /// <summary>
     /// Requests a role change. It is applied at the end of the step, so that a handler never sees the role change under it.
     /// </summary>
-    public void Want(Transition transition, string reason)
+    public void RequestTransition(Transition transition, string reason)
     {
-        if (transition > Wanted)
+        if (transition > PendingTransition)
         {
-            Wanted = transition;
-            WantedReason = reason;
+            PendingTransition = transition;
+            TransitionReason = reason;
         }
     }
 
-    public void WantNothing() => Wanted = Transition.None;
+    public void ClearTransition() => PendingTransition = Transition.None;
 
     public void Pass(Failpoint failpoint)
     {
@@ -198,5 +199,5 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
 
     public long Drops(DropReason reason) => _drops[(int)reason];
 
-    public byte[] Number(ulong number) => Codec.EncodeNumber(number);
+    public byte[] EncodeNumber(ulong number) => Codec.EncodeNumber(number);
 }

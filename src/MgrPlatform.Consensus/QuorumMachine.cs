@@ -115,13 +115,13 @@ public sealed class QuorumMachine
     /// </summary>
     public bool IsReadable(ulong version, TimeSpan now)
     {
-        var isQuiet = Role switch
+        var phaseAllowsReads = Role switch
         {
             QuorumRole.Leader => _leader.Phase is PaxosPhase.Active or PaxosPhase.Updating,
             QuorumRole.Peon => _peon.Phase == PaxosPhase.Active,
             _ => false,
         };
-        return isQuiet && _log.Last > 0 && version <= _log.Last && _lease.IsValid(now);
+        return phaseAllowsReads && _log.Last > 0 && version <= _log.Last && _lease.IsValid(now);
     }
 
     /// <summary>
@@ -177,14 +177,14 @@ public sealed class QuorumMachine
                 break;
             case QuorumInput.MapChanged changed when changed.Map.Epoch > _context.Map.Epoch:
                 _context.Map = changed.Map;
-                _context.Want(Transition.Bootstrap, "the monmap changed");
+                _context.RequestTransition(Transition.Bootstrap, "the monmap changed");
                 break;
             case QuorumInput.SyncForced:
                 _requester.Force();
                 break;
             case QuorumInput.StepDownRequested:
                 _elections.AnnounceStepDown();
-                _context.Want(Transition.Bootstrap, "'quorum exit' was requested");
+                _context.RequestTransition(Transition.Bootstrap, "'quorum exit' was requested");
                 break;
             case QuorumInput.StopRequested:
                 _elections.AnnounceStepDown();
@@ -214,11 +214,11 @@ public sealed class QuorumMachine
             _context.Send(peon, victory);
         }
 
-        var mustWait = _holders.MayRemain(Epoch, Quorum);
-        _holders.Began(Epoch);
+        var mustWait = _holders.MayExistOutside(Epoch, Quorum);
+        _holders.OnQuorumStarted(Epoch);
         if (!mustWait)
         {
-            _holders.WaitedOut(Epoch, Quorum);
+            _holders.OnOldLeasesExpired(Epoch, Quorum);
         }
 
         Announce();
@@ -230,7 +230,7 @@ public sealed class QuorumMachine
         EnterQuorum(QuorumRole.Peon, leader);
         _traits = victory.Traits;
         _leaderCommands = victory.Commands;
-        _holders.Began(Epoch);
+        _holders.OnQuorumStarted(Epoch);
         Announce();
         _peon.Start(Epoch, leader);
     }
@@ -284,7 +284,7 @@ public sealed class QuorumMachine
         if (isInFullSync)
         {
             _context.Emit(new QuorumEffect.Cleared());
-            _requester.ClearAgain();
+            _requester.ClearPartialCopy();
         }
 
         if (!_membership.Load(isInFullSync))
@@ -301,13 +301,13 @@ public sealed class QuorumMachine
         }
 
         _context.SetTimer(QuorumTimer.Ping, _context.Options.PingInterval);
-        _context.Want(Transition.Bootstrap, "started");
+        _context.RequestTransition(Transition.Bootstrap, "started");
     }
 
     private void OnReceived(string from, QuorumMessage message)
     {
         var rank = _context.Map.RankOf(from);
-        var isBack = rank != QuorumMap.NoRank && rank != _context.Rank && _context.Peers.MarkSeen(from, _context.Now);
+        var becameReachable = rank != QuorumMap.NoRank && rank != _context.Rank && _context.Peers.MarkSeen(from, _context.Now);
         switch (message)
         {
             case ProbeMessage probe:
@@ -329,7 +329,7 @@ public sealed class QuorumMachine
                 break; // The monmap service handles join requests.
         }
 
-        if (isBack && Role == QuorumRole.Probing)
+        if (becameReachable && Role == QuorumRole.Probing)
         {
             _context.SendTo(from, _probes.Message(ProbeOperation.Probe));
         }
@@ -339,7 +339,7 @@ public sealed class QuorumMachine
     {
         if (message.Epoch > Epoch && from != QuorumMap.NoRank && IsInQuorum)
         {
-            _context.Want(Transition.Bootstrap, "Paxos is in a later epoch");
+            _context.RequestTransition(Transition.Bootstrap, "Paxos is in a later epoch");
         }
         else if (message.Epoch != Epoch)
         {
@@ -353,11 +353,11 @@ public sealed class QuorumMachine
         {
             if (message.Operation == PaxosOperation.Begin)
             {
-                _holders.WaitedOut(Epoch, Quorum);
+                _holders.OnOldLeasesExpired(Epoch, Quorum);
             }
 
             _peon.OnMessage(message);
-            _membership.Join();
+            _membership.MarkJoined();
         }
         else
         {
@@ -373,7 +373,7 @@ public sealed class QuorumMachine
                 _watch.OnPingTime(late);
                 break;
             case QuorumTimer.Probe:
-                _context.Want(Transition.Bootstrap, "no quorum found");
+                _context.RequestTransition(Transition.Bootstrap, "no quorum found");
                 break;
             case QuorumTimer.Election or QuorumTimer.Settle:
                 _elections.OnTimer(timer);
@@ -381,7 +381,7 @@ public sealed class QuorumMachine
             case QuorumTimer.LeaseRenew or QuorumTimer.LeaseGrant or QuorumTimer.OldLease when Role == QuorumRole.Leader:
                 if (timer == QuorumTimer.OldLease)
                 {
-                    _holders.WaitedOut(Epoch, Quorum);
+                    _holders.OnOldLeasesExpired(Epoch, Quorum);
                 }
 
                 _leader.OnTimer(timer);
@@ -399,7 +399,7 @@ public sealed class QuorumMachine
                 _context.FailRound(timer, "the sync provider did not respond in time");
                 break;
             case QuorumTimer.SyncRetry:
-                _context.Want(Transition.Bootstrap, "retrying the sync");
+                _context.RequestTransition(Transition.Bootstrap, "retrying the sync");
                 break;
             case QuorumTimer.ProviderSweep:
                 _provider.Sweep();
@@ -416,17 +416,17 @@ public sealed class QuorumMachine
             return;
         }
 
-        if (Role == QuorumRole.Leader && _context.Wanted == Transition.None)
+        if (Role == QuorumRole.Leader && _context.PendingTransition == Transition.None)
         {
-            _membership.Join();
+            _membership.MarkJoined();
         }
 
         // A transition may request another one. The limit of 8 is far above the longest possible chain.
-        for (var round = 0; _context.Wanted != Transition.None && round < 8 && Role != QuorumRole.Stopped; round++)
+        for (var round = 0; _context.PendingTransition != Transition.None && round < 8 && Role != QuorumRole.Stopped; round++)
         {
-            var wanted = _context.Wanted;
-            _context.WantNothing();
-            if (wanted == Transition.Bootstrap)
+            var transition = _context.PendingTransition;
+            _context.ClearTransition();
+            if (transition == Transition.Bootstrap)
             {
                 Bootstrap();
             }
@@ -445,7 +445,7 @@ public sealed class QuorumMachine
     {
         LeaveRole();
         Role = QuorumRole.Probing;
-        _membership.Judge(_requester.IsInFullSync);
+        _membership.Refresh(_requester.IsInFullSync);
         _context.Rank = _context.Map.RankOf(_context.Identity.Address);
         if (_context.Rank == QuorumMap.NoRank && HasJoined && _context.Map.RankOfName(_context.Identity.Name) != QuorumMap.NoRank)
         {
@@ -455,13 +455,13 @@ public sealed class QuorumMachine
 
         if (_ownRank is { } before && before != _context.Rank)
         {
-            _elector.ForgetEarly();
+            _elector.ClearEarlyProposals();
             _context.Emit(new QuorumEffect.DropConnections());
         }
 
         _ownRank = _context.Rank;
         _context.Peers.KeepOnly(_context.Map.Members.Select(static member => member.Address).ToHashSet());
-        Announce(_context.WantedReason);
+        Announce(_context.TransitionReason);
         if (_context.Map.Members.Count == 1 && _context.Rank == 0 && !_requester.IsInFullSync)
         {
             _elector.WinAlone();
@@ -479,14 +479,14 @@ public sealed class QuorumMachine
         _context.CancelRoleTimers();
         Role = role;
         Leader = leader;
-        _promise.EnterQuorum(_holders.MayRemain(Epoch, Quorum));
-        _prober.InQuorum();
-        _elector.ForgetEarly();
+        _promise.EnterQuorum(_holders.MayExistOutside(Epoch, Quorum));
+        _prober.ResetBackoff();
+        _elector.ClearEarlyProposals();
     }
 
     private void LeaveRole()
     {
-        _context.Forget();
+        _context.CancelWriteCallbacks();
         _context.CancelRoleTimers();
         _leader.Stop();
         _peon.Stop();
@@ -494,7 +494,7 @@ public sealed class QuorumMachine
         _promise.LeaveQuorum();
         _requester.Abort();
         _elector.Reset();
-        _proposals.GiveUp();
+        _proposals.AbortAll();
         Leader = QuorumMap.NoRank;
         _traits = MemberTraits.None;
         _leaderCommands = [];

@@ -7,7 +7,7 @@ namespace MgrPlatform.Messenger;
 /// run concurrently.
 /// <para>
 /// Nothing is read from a connection while one of its calls is running, so a slow handler applies backpressure to that peer only.
-/// The peer's keepalives get no reply meanwhile, and it disconnects after its <see cref="MessengerOptions.KeepaliveLimit"/>.
+/// The peer's keepalives get no reply meanwhile, and it disconnects after its <see cref="MessengerOptions.KeepaliveTimeout"/>.
 /// </para>
 /// <para>
 /// If a call throws <see cref="Wire.Encoding.WireFormatException"/>, the connection is closed as a protocol error of the peer. Any

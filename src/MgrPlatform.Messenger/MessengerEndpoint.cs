@@ -24,25 +24,25 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _stopped = new();
     private readonly Task _ticking;
-    private LocalEntity _us;
+    private LocalEntity _self;
     private bool _isStopped;
 
-    /// <param name="us">The local entity. Leave its addresses empty, unless it has some besides those that it will listen on.</param>
+    /// <param name="self">The local entity. Leave its addresses empty, unless it has some besides those that it will listen on.</param>
     public MessengerEndpoint(
-        LocalEntity us, MessengerOptions options, ITransport transport, TimeProvider time, ILogger<MessengerEndpoint> logger)
+        LocalEntity self, MessengerOptions options, ITransport transport, TimeProvider time, ILogger<MessengerEndpoint> logger)
     {
-        _us = us;
+        _self = self;
         _transport = transport;
-        var desk = new SessionRegistry(us, options, RandomNumberGenerator.Fill);
+        var registry = new SessionRegistry(self, options, RandomNumberGenerator.Fill);
         var tasks = new RunningTasks(error => Log.TaskFailed(logger, error));
         _context = new LinkContext(
-            options, time, logger, new GlobalSequence((ulong)time.GetUtcNow().ToUnixTimeMilliseconds()), desk, tasks);
+            options, time, logger, new GlobalSequence((ulong)time.GetUtcNow().ToUnixTimeMilliseconds()), registry, tasks);
         _halfOpen = new HalfOpenConnections(options);
         _ticking = TickAsync();
     }
 
     /// <summary>The identity that peers see. It includes the addresses once the endpoint is listening.</summary>
-    public LocalEntity Us => Volatile.Read(ref _us);
+    public LocalEntity Self => Volatile.Read(ref _self);
 
     /// <summary>Accepted connections that have no session yet.</summary>
     public int HalfOpen => _halfOpen.Count;
@@ -58,7 +58,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     {
         lock (_gate)
         {
-            _us = _us with { Number = number };
+            _self = _self with { Number = number };
         }
     }
 
@@ -95,21 +95,21 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
         {
             ObjectDisposedException.ThrowIf(_isStopped, this);
             var real = bound.Select(
-                listener => new EntityAddress(EntityAddressType.Msgr2, _us.Nonce, (IPEndPoint)listener.EndPoint));
-            _us = _us with { Addresses = advertised ?? new EntityAddressVector([.. _us.Addresses.Addresses, .. real]) };
-            if (!_context.Registry.TryMove(_us))
+                listener => new EntityAddress(EntityAddressType.Msgr2, _self.Nonce, (IPEndPoint)listener.EndPoint));
+            _self = _self with { Addresses = advertised ?? new EntityAddressVector([.. _self.Addresses.Addresses, .. real]) };
+            if (!_context.Registry.TryMove(_self))
             {
                 throw new InvalidOperationException("there are lossless sessions already, whose peers know us by other addresses");
             }
 
             foreach (var listener in bound)
             {
-                var acceptor = new Acceptor(_context, listener, options, _halfOpen, () => Us);
+                var acceptor = new Acceptor(_context, listener, options, _halfOpen, () => Self);
                 _acceptors.Add(acceptor);
                 _context.Tasks.Run(() => acceptor.RunAsync(_stopping.Token));
             }
 
-            return _us.Addresses;
+            return _self.Addresses;
         }
     }
 
@@ -140,7 +140,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
             connection = _context.Registry.Connect(target, options.PeerName, Create);
         }
 
-        connection.ConnectBy(new Connector(_context, _transport, connection, options, () => Us));
+        connection.ConnectBy(new Connector(_context, _transport, connection, options, () => Self));
         return connection;
 
         PeerConnection Create(Session session) => new(_context, session, target, options.Handler) { Tag = options.Tag };
@@ -148,7 +148,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
 
     /// <summary>
     /// Stops accepting, sends the queued messages, closes all connections and notifies their handlers. Connections that are still
-    /// open after <see cref="MessengerOptions.StopLimit"/> are aborted. A handler must not await this call, because the call waits
+    /// open after <see cref="MessengerOptions.StopTimeout"/> are aborted. A handler must not await this call, because the call waits
     /// for the handlers.
     /// </summary>
     public async ValueTask DisposeAsync()
@@ -178,7 +178,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
 
         try
         {
-            await _context.Tasks.WhenAllAsync().WaitAsync(_context.Options.StopLimit, _context.Time);
+            await _context.Tasks.WhenAllAsync().WaitAsync(_context.Options.StopTimeout, _context.Time);
             _context.Tasks.ThrowIfAnyFailed();
         }
         catch (TimeoutException)

@@ -8,13 +8,13 @@ public sealed record MessengerOptions
     public static readonly MessengerOptions Default = new();
 
     /// <summary>The timeout for the handshake, up to an established session. The TCP connect has the same timeout.</summary>
-    public TimeSpan HandshakeLimit { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>A keepalive is sent to a peer that has been silent for this long.</summary>
     public TimeSpan KeepaliveInterval { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>A peer that has been silent for this long is disconnected. Time spent in the local handler does not count.</summary>
-    public TimeSpan KeepaliveLimit { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan KeepaliveTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The initial delay before a lossless session reconnects. It doubles after each failure, with 25% random jitter.</summary>
     public TimeSpan ReconnectDelay { get; init; } = TimeSpan.FromSeconds(0.1);
@@ -23,13 +23,13 @@ public sealed record MessengerOptions
     public TimeSpan ReconnectDelayLimit { get; init; } = TimeSpan.FromSeconds(3.2);
 
     /// <summary>How long a lossless session that the peer opened is kept while waiting for the peer to reconnect.</summary>
-    public TimeSpan SessionKeep { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>How long a closing connection may take to send its queued messages.</summary>
-    public TimeSpan CloseLimit { get; init; } = TimeSpan.FromSeconds(2);
+    public TimeSpan CloseTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a stopping endpoint waits for its connections and handlers.</summary>
-    public TimeSpan StopLimit { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The interval at which timeouts and limits are checked.</summary>
     public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(250);

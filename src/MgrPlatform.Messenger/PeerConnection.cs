@@ -178,7 +178,7 @@ public sealed partial class PeerConnection
 
     /// <summary>
     /// Closes the connection gracefully. No more messages are accepted or delivered, but queued ones are still sent within
-    /// <see cref="MessengerOptions.CloseLimit"/>. Returns immediately; <see cref="IPeerHandler.OnClosedAsync"/> reports completion.
+    /// <see cref="MessengerOptions.CloseTimeout"/>. Returns immediately; <see cref="IPeerHandler.OnClosedAsync"/> reports completion.
     /// The peer of a lossless session learns of the close when it reconnects.
     /// </summary>
     public void Close(string reason) => End(new CloseReason(CloseKind.ClosedByUs, reason), isGraceful: true);
@@ -313,7 +313,7 @@ public sealed partial class PeerConnection
     /// </summary>
     internal async Task NotifyFailedAsync(CloseReason failure)
     {
-        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var notified = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (Gate)
         {
             if (_link is not null || _closing is not null)
@@ -321,11 +321,11 @@ public sealed partial class PeerConnection
                 return;
             }
 
-            _notifying = told.Task;
+            _notifying = notified.Task;
         }
 
         await NotifyAsync(() => Handler.OnInterruptedAsync(this, failure));
-        told.SetResult();
+        notified.SetResult();
     }
 
     internal void EndReplaced() => Finish(new CloseReason(CloseKind.Replaced, "the peer started a new session"), isGraceful: false);
@@ -342,7 +342,7 @@ public sealed partial class PeerConnection
         {
             link.Tick();
         }
-        else if (!IsOurs && !IsClosing && _context.Time.GetElapsedTime(Volatile.Read(ref _interruptedAt)) > _context.Options.SessionKeep)
+        else if (!IsOurs && !IsClosing && _context.Time.GetElapsedTime(Volatile.Read(ref _interruptedAt)) > _context.Options.SessionTimeout)
         {
             End(new CloseReason(CloseKind.TimedOut, "the peer did not reconnect in time"), isGraceful: false);
         }

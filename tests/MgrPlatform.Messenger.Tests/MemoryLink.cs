@@ -114,7 +114,7 @@ internal sealed class MemoryLink : IDisposable
             ServerEffects.AddRange(effects);
             if (effects.OfType<ConnectionEffect.SessionWanted>().SingleOrDefault() is { } wanted)
             {
-                _server.Reply(_decide(wanted.Request, _server), _fromServer, ServerEffects);
+                _server.ApplyDecision(_decide(wanted.Request, _server), _fromServer, ServerEffects);
                 again = true;
             }
         }

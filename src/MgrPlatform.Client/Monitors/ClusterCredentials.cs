@@ -88,18 +88,18 @@ public sealed class ClusterCredentials
     /// <summary>A rejected peer may be valid and the local keys stale, so a rejection triggers a key refresh.</summary>
     private sealed class DoubtingVerifier(IServerAuthenticator inner, Action doubt) : IServerAuthenticator
     {
-        public ServerAuthReply Begin(AuthRequest request) => Pass(inner.Begin(request));
+        public ServerAuthStep Begin(AuthRequest request) => Pass(inner.Begin(request));
 
-        public ServerAuthReply Continue(byte[] payload) => Pass(inner.Continue(payload));
+        public ServerAuthStep Continue(byte[] payload) => Pass(inner.Continue(payload));
 
-        private ServerAuthReply Pass(ServerAuthReply reply)
+        private ServerAuthStep Pass(ServerAuthStep step)
         {
-            if (reply is ServerAuthReply.Refused)
+            if (step is ServerAuthStep.Refused)
             {
                 doubt();
             }
 
-            return reply;
+            return step;
         }
     }
 }

@@ -15,16 +15,16 @@ internal sealed class LoginAuthenticator(IClientAuthenticator inner) : IClientAu
 
     public byte[] Begin() => inner.Begin();
 
-    public ClientAuthReply Continue(byte[] payload) => inner.Continue(payload);
+    public ClientAuthStep Continue(byte[] payload) => inner.Continue(payload);
 
-    public ClientAuthReply Finish(AuthDone done)
+    public ClientAuthStep Finish(AuthDone done)
     {
-        var reply = inner.Finish(done);
-        if (reply is ClientAuthReply.Established established)
+        var step = inner.Finish(done);
+        if (step is ClientAuthStep.Established established)
         {
             GlobalId = established.Result.GlobalId;
         }
 
-        return reply;
+        return step;
     }
 }

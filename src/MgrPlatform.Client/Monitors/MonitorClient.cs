@@ -46,7 +46,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         _time = time;
         _logger = logger;
         _started = time.GetTimestamp();
-        _machine = new MonitorClientMachine(options, endpoint.Us.Addresses, RandomNumberGenerator.Fill);
+        _machine = new MonitorClientMachine(options, endpoint.Self.Addresses, RandomNumberGenerator.Fill);
         _links = new MonitorLinks(endpoint, PostAsync);
         _reloader = new OptionsReloader(options, Post, logger);
         Credentials = new ClusterCredentials(

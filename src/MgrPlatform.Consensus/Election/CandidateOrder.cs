@@ -23,9 +23,9 @@ internal sealed class CandidateOrder(MachineContext context)
 
     public void Note(int rank, uint epoch, int silent) => _reported[rank] = (epoch, silent);
 
-    public int Best(IEnumerable<int> ranks) => ranks.MinBy(Place);
+    public int Best(IEnumerable<int> ranks) => ranks.MinBy(SortKey);
 
-    public bool IsBefore(int rank, int other) => Place(rank).CompareTo(Place(other)) < 0;
+    public bool IsBefore(int rank, int other) => SortKey(rank).CompareTo(SortKey(other)) < 0;
 
     public bool MayBeBeaten(int candidate) => Others.Any(rank => IsReachable(rank) && IsBefore(rank, candidate));
 
@@ -34,8 +34,8 @@ internal sealed class CandidateOrder(MachineContext context)
     /// <summary>
     /// Returns the sort key of a candidate. A member that has not proposed in this epoch is assumed to reach all others.
     /// </summary>
-    private (bool IsDisallowed, int Silent, int Rank) Place(int rank) => (
+    private (bool IsDisallowed, int Silent, int Rank) SortKey(int rank) => (
         context.Map.Members.ElementAtOrDefault(rank) is not { } member || context.Map.DisallowedLeaders.Contains(member.Name),
-        _reported.TryGetValue(rank, out var told) && told.Epoch == _epoch ? told.Silent : 0,
+        _reported.TryGetValue(rank, out var report) && report.Epoch == _epoch ? report.Silent : 0,
         rank);
 }

@@ -20,7 +20,7 @@ internal sealed class ElectionRoutes(
     public void Start()
     {
         elector.Start();
-        machine.Announce(context.WantedReason);
+        machine.Announce(context.TransitionReason);
         WinIf(elector.TryWin());
     }
 
@@ -64,7 +64,7 @@ internal sealed class ElectionRoutes(
     {
         if (elector.HasVotedFor(rank) && rank != context.Rank)
         {
-            context.Want(Transition.Bootstrap, "the candidate is unreachable");
+            context.RequestTransition(Transition.Bootstrap, "the candidate is unreachable");
             return;
         }
 
@@ -83,7 +83,7 @@ internal sealed class ElectionRoutes(
         if (message.Map is { } map && map.Epoch > context.Map.Epoch && machine.Role != QuorumRole.Synchronizing)
         {
             membership.Adopt(map);
-            context.Want(Transition.Bootstrap, "an election message carried a newer monmap");
+            context.RequestTransition(Transition.Bootstrap, "an election message carried a newer monmap");
             return;
         }
 
@@ -138,7 +138,7 @@ internal sealed class ElectionRoutes(
         elector.Order.Note(from, propose.Epoch, propose.Silent.Count);
         if (machine.Role == QuorumRole.Probing)
         {
-            elector.Remember(from, propose.Epoch);
+            elector.SaveEarlyProposal(from, propose.Epoch);
             return;
         }
 
@@ -177,12 +177,12 @@ internal sealed class ElectionRoutes(
     {
         if (machine.IsInQuorum && !machine.Quorum.Contains(from))
         {
-            context.Want(Transition.Elect, $"mon.{context.Map.Members[from].Name} wants to join");
+            context.RequestTransition(Transition.Elect, $"mon.{context.Map.Members[from].Name} wants to join");
         }
         else
         {
             context.Drop(DropReason.WrongEpoch);
-            elector.ReplyLate(from);
+            elector.ResendProposal(from);
         }
     }
 
@@ -192,7 +192,7 @@ internal sealed class ElectionRoutes(
         {
             context.Rounds.BackOff(QuorumTimer.Settle);
             context.Rounds.BackOff(QuorumTimer.Election);
-            context.Want(Transition.Elect, $"the vote of mon.{context.Map.Members[from].Name} came late");
+            context.RequestTransition(Transition.Elect, $"the vote of mon.{context.Map.Members[from].Name} came late");
         }
         else if (machine.Role != QuorumRole.Electing || ack.Epoch != elector.Epoch)
         {
@@ -222,10 +222,10 @@ internal sealed class ElectionRoutes(
     {
         // Record the released lease in any role. Another member may have received the step-down first and already started an
         // election.
-        holders.Released(address, stepDown.Epoch);
+        holders.OnLeaseReleased(address, stepDown.Epoch);
         if (machine.Role == QuorumRole.Electing && stepDown.Epoch + 1 == elector.Epoch)
         {
-            context.Peers.Lost(address);
+            context.Peers.MarkLost(address);
             OnUnreachable(from);
             return;
         }
@@ -236,10 +236,10 @@ internal sealed class ElectionRoutes(
             return;
         }
 
-        context.Peers.Lost(address);
+        context.Peers.MarkLost(address);
         if (from == machine.Leader || machine.Role == QuorumRole.Leader)
         {
-            context.Want(Transition.Elect, $"{context.NameOf(address)} stops");
+            context.RequestTransition(Transition.Elect, $"{context.NameOf(address)} stops");
         }
     }
 

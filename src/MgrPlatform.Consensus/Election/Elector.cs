@@ -18,9 +18,9 @@ internal sealed class Elector(MachineContext context)
     private const int CandidateSettleSteps = RoundTimeouts.MaxSteps - 1;
 
     private readonly SortedDictionary<int, MemberTraits> _acks = []; // Empty unless this member is a candidate.
-    private readonly SortedDictionary<int, uint> _early = [];        // By rank, the epochs proposed while this member was probing.
+    private readonly SortedDictionary<int, uint> _earlyProposals = [];        // By rank, the epochs proposed while this member was probing.
     private int? _vote;
-    private int? _held;
+    private int? _deferredVote;
     private bool _isVoteStored;
 
     public CandidateOrder Order { get; } = new(context);
@@ -35,7 +35,7 @@ internal sealed class Elector(MachineContext context)
 
     private bool IsElecting => Epoch % 2 == 1;
 
-    private bool IsStanding => _acks.Count > 0;
+    private bool IsCandidate => _acks.Count > 0;
 
     public void Load() => Epoch = (uint)context.Store.GetNumber(StoreKeys.Monitor, StoreKeys.ElectionEpoch);
 
@@ -44,41 +44,41 @@ internal sealed class Elector(MachineContext context)
     {
         _acks.Clear();
         _vote = null;
-        _held = null;
+        _deferredVote = null;
         _isVoteStored = false;
         Quorum = [];
         Metadata = new Dictionary<int, MemberTraits>();
     }
 
     /// <summary>Saves a proposal that arrived during probing. Ceph drops it, and both members then wait for a timeout.</summary>
-    public void Remember(int from, uint epoch)
+    public void SaveEarlyProposal(int from, uint epoch)
     {
         if (epoch % 2 == 1)
         {
-            _early[from] = epoch;
+            _earlyProposals[from] = epoch;
         }
     }
 
-    public void ForgetEarly() => _early.Clear();
+    public void ClearEarlyProposals() => _earlyProposals.Clear();
 
     /// <summary>Starts a new election, or joins one that started while this member was probing.</summary>
     public void Start()
     {
         Reset();
         var next = IsElecting ? Epoch + 2 : Epoch + 1;
-        var early = _early.Count > 0 ? _early.Values.Max() : 0;
+        var early = _earlyProposals.Count > 0 ? _earlyProposals.Values.Max() : 0;
         Epoch = Math.Max(next, early);
-        var proposers = _early.Where(pair => pair.Value == Epoch).Select(static pair => pair.Key).ToList();
-        _early.Clear();
+        var proposers = _earlyProposals.Where(pair => pair.Value == Epoch).Select(static pair => pair.Key).ToList();
+        _earlyProposals.Clear();
         Order.Begin(Epoch);
         var best = Order.Best([context.Rank, .. proposers]);
         if (best == context.Rank)
         {
-            Stand();
+            BecomeCandidate();
             return;
         }
 
-        context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
+        context.SetPeerTimeout(QuorumTimer.Election, context.Options.ElectionTimeout);
         Consider(best);
     }
 
@@ -98,7 +98,7 @@ internal sealed class Elector(MachineContext context)
         Reset();
         Epoch = epoch;
         Order.Begin(epoch);
-        context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
+        context.SetPeerTimeout(QuorumTimer.Election, context.Options.ElectionTimeout);
     }
 
     /// <summary>Handles another member's proposal for the current epoch.</summary>
@@ -116,9 +116,9 @@ internal sealed class Elector(MachineContext context)
 
         if (Order.IsBefore(context.Rank, from))
         {
-            if (!IsStanding)
+            if (!IsCandidate)
             {
-                Stand();
+                BecomeCandidate();
             }
             else if (!_acks.ContainsKey(from) && _isVoteStored)
             {
@@ -134,7 +134,7 @@ internal sealed class Elector(MachineContext context)
     /// <summary>Records a vote. Returns true if it wins the election; the caller must then take the leader role.</summary>
     public bool OnAcked(int from, MemberTraits traits)
     {
-        if (!IsStanding || !IsElecting)
+        if (!IsCandidate || !IsElecting)
         {
             context.Drop(DropReason.WrongRole);
             return false;
@@ -172,27 +172,27 @@ internal sealed class Elector(MachineContext context)
             return false;
         }
 
-        if (IsStanding && _acks.Count >= context.Map.Majority)
+        if (IsCandidate && _acks.Count >= context.Map.Majority)
         {
-            Declare();
+            DeclareVictory();
             return true;
         }
 
-        if (_held is { } held && (_vote is null || _vote == context.Rank))
+        if (_deferredVote is { } deferred && (_vote is null || _vote == context.Rank))
         {
-            Vote(held);
+            Vote(deferred);
         }
 
         return false;
     }
 
     /// <summary>Called when the election times out. Wins and returns true if a majority has voted for this member.</summary>
-    public bool OnTimeout() => IsElecting && IsStanding && _acks.Count >= context.Map.Majority && Win();
+    public bool OnTimeout() => IsElecting && IsCandidate && _acks.Count >= context.Map.Majority && Win();
 
     /// <summary>Wins and returns true if a majority, including every reachable member, has voted for this member.</summary>
     public bool TryWin()
     {
-        if (!IsElecting || !IsStanding || _acks.Count < context.Map.Majority)
+        if (!IsElecting || !IsCandidate || _acks.Count < context.Map.Majority)
         {
             return false;
         }
@@ -216,9 +216,9 @@ internal sealed class Elector(MachineContext context)
     /// </summary>
     public void Reconsider()
     {
-        if (IsElecting && _held is { } held)
+        if (IsElecting && _deferredVote is { } deferred)
         {
-            Consider(held);
+            Consider(deferred);
         }
     }
 
@@ -226,9 +226,9 @@ internal sealed class Elector(MachineContext context)
     /// Handles a proposal for an older epoch. If this member is a candidate, the sender has missed its proposal, so it is sent
     /// again.
     /// </summary>
-    public void ReplyLate(int from)
+    public void ResendProposal(int from)
     {
-        if (IsElecting && IsStanding && _isVoteStored && !_acks.ContainsKey(from))
+        if (IsElecting && IsCandidate && _isVoteStored && !_acks.ContainsKey(from))
         {
             context.Send(from, Message(ElectionOperation.Propose));
         }
@@ -246,22 +246,22 @@ internal sealed class Elector(MachineContext context)
 
     private bool Win()
     {
-        Declare();
+        DeclareVictory();
         return true;
     }
 
-    private void Stand()
+    private void BecomeCandidate()
     {
         _vote = context.Rank;
         _acks[context.Rank] = context.Identity.Traits;
-        context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
-        context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime, CandidateSettleSteps);
+        context.SetPeerTimeout(QuorumTimer.Election, context.Options.ElectionTimeout);
+        context.SetPeerTimeout(QuorumTimer.Settle, context.Options.SettleTime, CandidateSettleSteps);
         context.WriteDurably(EpochWrite(), Propose);
     }
 
     private void Propose()
     {
-        if (!IsStanding)
+        if (!IsCandidate)
         {
             return; // This member voted for a better candidate while the write was in progress.
         }
@@ -294,10 +294,10 @@ internal sealed class Elector(MachineContext context)
             return;
         }
 
-        _held = Order.Best([_held ?? from, from]);
-        if (!IsStanding)
+        _deferredVote = Order.Best([_deferredVote ?? from, from]);
+        if (!IsCandidate)
         {
-            context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime / 2, VoterSettleSteps);
+            context.SetPeerTimeout(QuorumTimer.Settle, context.Options.SettleTime / 2, VoterSettleSteps);
         }
     }
 
@@ -306,11 +306,11 @@ internal sealed class Elector(MachineContext context)
         // A member can safely withdraw its vote for itself, because no other member counts it. A vote that was sent must never
         // change.
         _acks.Clear();
-        _held = null;
+        _deferredVote = null;
         _vote = candidate;
         _isVoteStored = false;
         context.CancelTimer(QuorumTimer.Settle);
-        context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout * 1.2);
+        context.SetPeerTimeout(QuorumTimer.Election, context.Options.ElectionTimeout * 1.2);
         var epoch = Epoch;
         context.WriteDurably(EpochWrite(), () => SendAck(candidate, epoch));
     }
@@ -324,13 +324,13 @@ internal sealed class Elector(MachineContext context)
         }
     }
 
-    private void Declare()
+    private void DeclareVictory()
     {
         Quorum = [.. _acks.Keys];
         Metadata = new SortedDictionary<int, MemberTraits>(_acks);
         _acks.Clear();
         _vote = null;
-        _held = null;
+        _deferredVote = null;
         Epoch++;
 
         // This write need not be durable: no other member can win this epoch, and after a crash the next election starts above it.
@@ -339,5 +339,5 @@ internal sealed class Elector(MachineContext context)
 
     /// <summary>The epoch is written even if it is unchanged, so that a member whose store fails cannot propose or vote.</summary>
     private StoreTransaction EpochWrite() =>
-        new([new StoreOperation(StoreOperationKind.Put, StoreKeys.Monitor, StoreKeys.ElectionEpoch, context.Number(Epoch))]);
+        new([new StoreOperation(StoreOperationKind.Put, StoreKeys.Monitor, StoreKeys.ElectionEpoch, context.EncodeNumber(Epoch))]);
 }

@@ -14,20 +14,20 @@ internal sealed class Membership(MachineContext context, PaxosLog log, Elector e
     public bool HasJoined { get; private set; }
 
     /// <summary>Whether the store holds any of the cluster's history. Probe messages report this as <c>has_ever_joined</c>.</summary>
-    public bool HasPast => !_isInFullSync && (HasJoined || _hasCaughtUp || log.Last > 0 || log.Pending is not null);
+    public bool HasHistory => !_isInFullSync && (HasJoined || _hasCaughtUp || log.Last > 0 || log.Pending is not null);
 
     /// <summary>
     /// Whether this member may vote in an existing cluster. A member with an empty store that has never voted may have lost its
     /// store. It must not form a majority with members that lack the values it has lost. A stored election epoch is enough for
     /// trust, because everything that the member accepted after that election is on its disk.
     /// </summary>
-    public bool IsTrusted => !_isInFullSync && (HasPast || elector.Epoch > 0);
+    public bool IsTrusted => !_isInFullSync && (HasHistory || elector.Epoch > 0);
 
     /// <summary>Loads the membership state and the monmap from the store. Returns false if the store has no monmap.</summary>
     public bool Load(bool isInFullSync)
     {
         HasJoined = context.Store.Get(StoreKeys.Monitor, StoreKeys.Joined) is not null;
-        Judge(isInFullSync);
+        Refresh(isInFullSync);
         if (FindMap(isInFullSync) is not { } map)
         {
             return false;
@@ -38,8 +38,8 @@ internal sealed class Membership(MachineContext context, PaxosLog log, Elector e
         return true;
     }
 
-    /// <summary>Refreshes the inputs of <see cref="HasPast"/> and <see cref="IsTrusted"/>, which a sync may have changed.</summary>
-    public void Judge(bool isInFullSync)
+    /// <summary>Refreshes the inputs of <see cref="HasHistory"/> and <see cref="IsTrusted"/>, which a sync may have changed.</summary>
+    public void Refresh(bool isInFullSync)
     {
         _isInFullSync = isInFullSync;
         _hasCaughtUp = context.Store.Get(StoreKeys.Monitor, StoreKeys.CaughtUp) is not null;
@@ -55,12 +55,12 @@ internal sealed class Membership(MachineContext context, PaxosLog log, Elector e
         context.Emit(new QuorumEffect.MapAdopted(map));
     }
 
-    public void Join()
+    public void MarkJoined()
     {
         if (!HasJoined && log.Last > 0)
         {
             HasJoined = true;
-            context.Write(new StoreTransactionBuilder().Put(StoreKeys.Monitor, StoreKeys.Joined, context.Number(1)).Build());
+            context.Write(new StoreTransactionBuilder().Put(StoreKeys.Monitor, StoreKeys.Joined, context.EncodeNumber(1)).Build());
         }
     }
 

@@ -11,7 +11,7 @@ namespace MgrPlatform.Consensus.Members;
 internal sealed class Witness(MachineContext context, PaxosLog log, Membership membership)
 {
     /// <summary>Whether the empty member at this address may sync from this member as if it were a quorum.</summary>
-    public bool VouchesTo(string address)
+    public bool CanProvideFor(string address)
     {
         var rank = context.Map.RankOf(address);
         return rank != QuorumMap.NoRank && rank != context.Rank && IsInEveryMajority && KnowsOfNoOtherMap;

@@ -13,9 +13,9 @@ internal sealed class LeaseHolders(MachineContext context)
     private uint _epoch;
 
     /// <summary>
-    /// Records the start of a quorum. Until <see cref="WaitedOut"/> is called, any member outside it may still hold a lease.
+    /// Records the start of a quorum. Until <see cref="OnOldLeasesExpired"/> is called, any member outside it may still hold a lease.
     /// </summary>
-    public void Began(uint epoch)
+    public void OnQuorumStarted(uint epoch)
     {
         _epoch = epoch;
         _holders = null;
@@ -23,7 +23,7 @@ internal sealed class LeaseHolders(MachineContext context)
     }
 
     /// <summary>Records that all older leases have expired, so only members of this quorum can hold one.</summary>
-    public void WaitedOut(uint epoch, IReadOnlyList<int> quorum)
+    public void OnOldLeasesExpired(uint epoch, IReadOnlyList<int> quorum)
     {
         if (epoch == _epoch && _holders is null)
         {
@@ -32,7 +32,7 @@ internal sealed class LeaseHolders(MachineContext context)
     }
 
     /// <summary>Records that a member of this epoch's quorum has stepped down and given up its lease.</summary>
-    public void Released(string address, uint epoch)
+    public void OnLeaseReleased(string address, uint epoch)
     {
         if (epoch == _epoch)
         {
@@ -41,7 +41,7 @@ internal sealed class LeaseHolders(MachineContext context)
     }
 
     /// <summary>Whether a member outside the new quorum may still hold a lease.</summary>
-    public bool MayRemain(uint epoch, IReadOnlyList<int> quorum)
+    public bool MayExistOutside(uint epoch, IReadOnlyList<int> quorum)
     {
         var isNext = _epoch > 0 && epoch == _epoch + NextQuorum;
         return context.Map.Members

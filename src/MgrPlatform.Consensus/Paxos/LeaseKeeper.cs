@@ -14,7 +14,7 @@ namespace MgrPlatform.Consensus.Paxos;
 internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
 {
     private readonly Dictionary<int, TimeSpan> _promisedUntil = []; // By peon, on the leader's clock.
-    private readonly Dictionary<int, TimeSpan> _lastWord = [];      // When each peon sent its latest reply, on that peon's clock.
+    private readonly Dictionary<int, TimeSpan> _lastReplyTime = [];      // When each peon sent its latest reply, on that peon's clock.
     private IReadOnlyList<int> _peons = [];
     private bool _isLeader;
 
@@ -37,7 +37,7 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
     public void Reset()
     {
         _promisedUntil.Clear();
-        _lastWord.Clear();
+        _lastReplyTime.Clear();
         _peons = [];
         _isLeader = false;
         End = TimeSpan.Zero;
@@ -57,23 +57,23 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
     public void Grant(TimeSpan end) => End = end;
 
     /// <summary>
-    /// Records a peon's promise. The leader sent the request at <paramref name="asked"/> on its own clock, and the peon replied at
-    /// <paramref name="said"/> on the peon's clock. Returns false if the times are invalid or this member is not the leader.
+    /// Records a peon's promise. The leader sent the request at <paramref name="requestedAt"/> on its own clock, and the peon replied at
+    /// <paramref name="repliedAt"/> on the peon's clock. Returns false if the times are invalid or this member is not the leader.
     /// </summary>
-    public bool Promised(int peon, TimeSpan asked, TimeSpan said, TimeSpan length)
+    public bool RecordPromise(int peon, TimeSpan requestedAt, TimeSpan repliedAt, TimeSpan length)
     {
-        if (!_isLeader || asked < TimeSpan.Zero || asked > context.Now || said < TimeSpan.Zero)
+        if (!_isLeader || requestedAt < TimeSpan.Zero || requestedAt > context.Now || repliedAt < TimeSpan.Zero)
         {
             return false;
         }
 
         // The leader makes the same promise itself, because it may be the only member that this quorum shares with the next.
-        var until = asked + Durations.Max(promise.Make(length), context.Options.Lease);
+        var until = requestedAt + Durations.Max(promise.Make(length), context.Options.Lease);
         _promisedUntil[peon] = Durations.Max(until, _promisedUntil.GetValueOrDefault(peon));
 
-        if (!_lastWord.TryGetValue(peon, out var word) || said > word)
+        if (!_lastReplyTime.TryGetValue(peon, out var replyTime) || repliedAt > replyTime)
         {
-            _lastWord[peon] = said;
+            _lastReplyTime[peon] = repliedAt;
         }
 
         if (_peons.Count > 0 && _peons.All(_promisedUntil.ContainsKey))
@@ -88,6 +88,6 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
     public TimeSpan GrantFor(int peon)
     {
         var left = End - context.Now;
-        return left > TimeSpan.Zero && _lastWord.TryGetValue(peon, out var word) ? word + left : TimeSpan.Zero;
+        return left > TimeSpan.Zero && _lastReplyTime.TryGetValue(peon, out var replyTime) ? replyTime + left : TimeSpan.Zero;
     }
 }

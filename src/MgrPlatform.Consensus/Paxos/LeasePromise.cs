@@ -111,7 +111,7 @@ internal sealed class LeasePromise(MachineContext context)
         _previousBound = Durations.Min(DurableBound, bound);
         _writtenBound = bound;
         var write = new StoreTransactionBuilder();
-        var value = context.Number((ulong)Math.Ceiling(bound.TotalMilliseconds));
+        var value = context.EncodeNumber((ulong)Math.Ceiling(bound.TotalMilliseconds));
         return bound > TimeSpan.Zero
             ? write.Put(StoreKeys.Monitor, StoreKeys.MaxLeaseMilliseconds, value).Build()
             : write.Erase(StoreKeys.Monitor, StoreKeys.MaxLeaseMilliseconds).Build();

@@ -64,7 +64,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     public void OnMessage(int from, PaxosMessage message)
     {
         if (message.Operation is PaxosOperation.Last or PaxosOperation.Accept or PaxosOperation.LeaseAck
-            && !lease.Promised(from, message.Lease, message.Sent, message.LeaseLength))
+            && !lease.RecordPromise(from, message.Lease, message.Sent, message.LeaseLength))
         {
             context.Drop(DropReason.Malformed);
             return;
@@ -121,22 +121,22 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         _peerLast.Clear();
         _uncommitted.Clear();
         _previous = null;
-        log.ChooseNumber(floor, AskWhatIsAccepted);
+        log.ChoosePn(floor, SendCollect);
         context.Pass(Failpoint.Paxos1CollectChosen);
         if (_peons.Count > 0)
         {
-            context.AwaitOthers(QuorumTimer.AcceptTimeout, context.Options.AcceptTimeout);
+            context.SetPeerTimeout(QuorumTimer.AcceptTimeout, context.Options.AcceptTimeout);
         }
     }
 
-    private void AskWhatIsAccepted()
+    private void SendCollect()
     {
         foreach (var peon in _peons)
         {
             context.Send(peon, log.Message(_epoch, PaxosOperation.Collect));
         }
 
-        promise.AfterHold(log.UnderThisNumber(() => FinishCollect(context.Rank)));
+        promise.AfterHold(log.IfPnUnchanged(() => FinishCollect(context.Rank)));
     }
 
     private void OnLast(int from, PaxosMessage last)
@@ -149,7 +149,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
 
         if (last.FirstCommitted > log.Last + 1)
         {
-            context.Want(Transition.Bootstrap, "a peon has trimmed versions that this monitor needs");
+            context.RequestTransition(Transition.Bootstrap, "a peon has trimmed versions that this monitor needs");
             return;
         }
 
@@ -166,7 +166,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
 
         if (log.Last < last.LastCommitted)
         {
-            context.Want(Transition.Bootstrap, "a peon did not send all missing versions");
+            context.RequestTransition(Transition.Bootstrap, "a peon did not send all missing versions");
             return;
         }
 
@@ -206,7 +206,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         {
             if (log.First > 1 && peerLast + 1 < log.First)
             {
-                context.Want(Transition.Bootstrap, "a peon needs versions that this monitor has trimmed");
+                context.RequestTransition(Transition.Bootstrap, "a peon needs versions that this monitor has trimmed");
                 return false;
             }
 
@@ -220,9 +220,9 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         return true;
     }
 
-    private void FinishCollect(int replied)
+    private void FinishCollect(int rank)
     {
-        _replied.Add(replied);
+        _replied.Add(rank);
         if (_replied.Count < _quorum.Count)
         {
             return;
@@ -243,10 +243,10 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             return;
         }
 
-        BeActive();
+        BecomeActive();
     }
 
-    private void BeActive()
+    private void BecomeActive()
     {
         Phase = PaxosPhase.Active;
         if (IsWaitingForOldLease && !context.IsSet(QuorumTimer.OldLease))
@@ -286,7 +286,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         var value = new StoreTransactionBuilder();
         if (log.Last == 0)
         {
-            value.Put(StoreKeys.Paxos, StoreKeys.FirstCommitted, context.Number(1));
+            value.Put(StoreKeys.Paxos, StoreKeys.FirstCommitted, context.EncodeNumber(1));
         }
 
         proposals.TakeInto(value);
@@ -321,7 +321,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             context.Send(peon, begin);
         }
 
-        context.AwaitOthers(QuorumTimer.AcceptTimeout, context.Options.AcceptTimeout);
+        context.SetPeerTimeout(QuorumTimer.AcceptTimeout, context.Options.AcceptTimeout);
         context.Pass(Failpoint.Paxos4BeginSent);
     }
 
@@ -428,7 +428,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         ScheduleRenewal();
         if (!context.IsSet(QuorumTimer.LeaseAckTimeout))
         {
-            context.AwaitOthers(QuorumTimer.LeaseAckTimeout, context.Options.LeaseAckTimeout);
+            context.SetPeerTimeout(QuorumTimer.LeaseAckTimeout, context.Options.LeaseAckTimeout);
         }
 
         context.Pass(Failpoint.Paxos10LeaseSent);

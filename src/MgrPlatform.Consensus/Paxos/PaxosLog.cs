@@ -71,16 +71,16 @@ internal sealed class PaxosLog(MachineContext context)
     /// Chooses a proposal number above all that this member has promised and above <paramref name="floor"/>, and stores it as a
     /// promise. Calls <paramref name="then"/> once it is on disk.
     /// </summary>
-    public void ChooseNumber(ulong floor, Action then)
+    public void ChoosePn(ulong floor, Action then)
     {
         LastPn = (((Math.Max(Math.Max(LastPn, AcceptedPn), floor) / PnStep) + 1) * PnStep) + (ulong)context.Rank;
         AcceptedPn = LastPn;
         context.WriteDurably(
             new StoreTransactionBuilder()
-                .Put(StoreKeys.Paxos, StoreKeys.LastPn, context.Number(LastPn))
-                .Put(StoreKeys.Paxos, StoreKeys.AcceptedPn, context.Number(AcceptedPn))
+                .Put(StoreKeys.Paxos, StoreKeys.LastPn, context.EncodeNumber(LastPn))
+                .Put(StoreKeys.Paxos, StoreKeys.AcceptedPn, context.EncodeNumber(AcceptedPn))
                 .Build(),
-            UnderThisNumber(then));
+            IfPnUnchanged(then));
     }
 
     /// <summary>Stores a promise for a leader's proposal number, and calls <paramref name="then"/> once it is on disk.</summary>
@@ -88,8 +88,8 @@ internal sealed class PaxosLog(MachineContext context)
     {
         AcceptedPn = pn;
         context.WriteDurably(
-            new StoreTransactionBuilder().Put(StoreKeys.Paxos, StoreKeys.AcceptedPn, context.Number(pn)).Build(),
-            UnderThisNumber(then));
+            new StoreTransactionBuilder().Put(StoreKeys.Paxos, StoreKeys.AcceptedPn, context.EncodeNumber(pn)).Build(),
+            IfPnUnchanged(then));
     }
 
     /// <summary>
@@ -102,10 +102,10 @@ internal sealed class PaxosLog(MachineContext context)
         context.WriteDurably(
             new StoreTransactionBuilder()
                 .Put(StoreKeys.Paxos, Key(Last + 1), bytes)
-                .Put(StoreKeys.Paxos, StoreKeys.PendingVersion, context.Number(Last + 1))
-                .Put(StoreKeys.Paxos, StoreKeys.PendingPn, context.Number(AcceptedPn))
+                .Put(StoreKeys.Paxos, StoreKeys.PendingVersion, context.EncodeNumber(Last + 1))
+                .Put(StoreKeys.Paxos, StoreKeys.PendingPn, context.EncodeNumber(AcceptedPn))
                 .Build(),
-            UnderThisNumber(then));
+            IfPnUnchanged(then));
     }
 
     /// <summary>
@@ -116,7 +116,7 @@ internal sealed class PaxosLog(MachineContext context)
     {
         var pending = Pending ?? throw new InvalidOperationException("nothing is pending");
         var write = NewCommit();
-        write.Put(StoreKeys.Paxos, StoreKeys.LastCommitted, context.Number(pending.Version)).Append(pending.Transaction);
+        write.Put(StoreKeys.Paxos, StoreKeys.LastCommitted, context.EncodeNumber(pending.Version)).Append(pending.Transaction);
         context.Write(write.Build());
         Advance(pending.Version);
         return new QuorumEffect.Committed(pending.Version, pending.Transaction);
@@ -154,7 +154,7 @@ internal sealed class PaxosLog(MachineContext context)
 
         if (committed.Count > 0)
         {
-            write.Put(StoreKeys.Paxos, StoreKeys.LastCommitted, context.Number(version));
+            write.Put(StoreKeys.Paxos, StoreKeys.LastCommitted, context.EncodeNumber(version));
             context.Write(write.Build());
             Advance(version);
         }
@@ -177,7 +177,7 @@ internal sealed class PaxosLog(MachineContext context)
             value.Erase(StoreKeys.Paxos, Key(version));
         }
 
-        value.Put(StoreKeys.Paxos, StoreKeys.FirstCommitted, context.Number(end));
+        value.Put(StoreKeys.Paxos, StoreKeys.FirstCommitted, context.EncodeNumber(end));
     }
 
     public static string Key(ulong version) => version.ToString(CultureInfo.InvariantCulture);
@@ -197,7 +197,7 @@ internal sealed class PaxosLog(MachineContext context)
     /// Wraps a callback so that it runs only if the promised proposal number is still the current one. Otherwise a deferred reply
     /// would carry a newer number that may not be on disk yet. The newer request gets its own reply.
     /// </summary>
-    public Action UnderThisNumber(Action then)
+    public Action IfPnUnchanged(Action then)
     {
         var pn = AcceptedPn;
         return () =>
@@ -225,7 +225,7 @@ internal sealed class PaxosLog(MachineContext context)
     /// </summary>
     private StoreTransactionBuilder NewCommit() =>
         Last == 0
-            ? new StoreTransactionBuilder().Put(StoreKeys.Paxos, StoreKeys.FirstCommitted, context.Number(1))
+            ? new StoreTransactionBuilder().Put(StoreKeys.Paxos, StoreKeys.FirstCommitted, context.EncodeNumber(1))
             : new StoreTransactionBuilder();
 
     private ulong Read(string key) => context.Store.GetNumber(StoreKeys.Paxos, key);

@@ -16,7 +16,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         _leader = leader;
         Phase = PaxosPhase.Recovering;
         lease.Reset();
-        AwaitLeader();
+        ResetLeaseTimeout();
     }
 
     public void Stop() => Phase = PaxosPhase.Inactive;
@@ -50,13 +50,13 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
     {
         if (collect.FirstCommitted > log.Last + 1)
         {
-            context.Want(Transition.Bootstrap, "the leader has trimmed versions that this monitor needs");
+            context.RequestTransition(Transition.Bootstrap, "the leader has trimmed versions that this monitor needs");
             return;
         }
 
         Phase = PaxosPhase.Recovering;
         lease.Grant(TimeSpan.Zero);
-        AwaitLeader();
+        ResetLeaseTimeout();
         if (collect.Pn > log.AcceptedPn)
         {
             log.Promise(collect.Pn, () =>
@@ -71,7 +71,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         }
     }
 
-    private void ReplyToCollect(PaxosMessage collect) => promise.AfterHold(log.UnderThisNumber(() => SendLast(collect)));
+    private void ReplyToCollect(PaxosMessage collect) => promise.AfterHold(log.IfPnUnchanged(() => SendLast(collect)));
 
     private PaxosMessage Reply(PaxosOperation operation, PaxosMessage request) =>
         log.Message(_epoch, operation) with { Lease = request.Sent, LeaseLength = promise.Make(promise.WantedLength) };
@@ -93,7 +93,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
     {
         if (begin.Pn != log.AcceptedPn)
         {
-            Distrust(begin.Pn < log.AcceptedPn);
+            OnUnexpectedPn(begin.Pn < log.AcceptedPn);
             return;
         }
 
@@ -106,7 +106,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
 
         if (begin.LastCommitted != log.Last)
         {
-            context.Want(Transition.Bootstrap, "the leader proposed a version out of sequence");
+            context.RequestTransition(Transition.Bootstrap, "the leader proposed a version out of sequence");
             return;
         }
 
@@ -119,7 +119,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         // Give up the lease. From now on the leader may commit the value without this peon's knowledge, so reads could be stale.
         lease.Grant(TimeSpan.Zero);
         Phase = PaxosPhase.Updating;
-        AwaitLeader();
+        ResetLeaseTimeout();
         log.Accept(bytes, transaction, () =>
         {
             context.Pass(Failpoint.Paxos5BeginAccepted);
@@ -158,14 +158,14 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
 
         if (commit.LastCommitted > log.Last)
         {
-            context.Want(Transition.Bootstrap, "a commit message was lost");
+            context.RequestTransition(Transition.Bootstrap, "a commit message was lost");
             return;
         }
 
-        AwaitLeader();
+        ResetLeaseTimeout();
         if (commit.Pn == log.AcceptedPn && commit.LastCommitted == log.Last && Phase == PaxosPhase.Updating && log.Pending is null)
         {
-            BeReadable(commit.Lease);
+            BecomeReadable(commit.Lease);
         }
     }
 
@@ -173,13 +173,13 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
     {
         if (grant.LastCommitted > log.Last)
         {
-            context.Want(Transition.Bootstrap, "the leader has commits that this monitor lacks");
+            context.RequestTransition(Transition.Bootstrap, "the leader has commits that this monitor lacks");
             return;
         }
 
         if (grant.Pn != log.AcceptedPn)
         {
-            Distrust(grant.Pn < log.AcceptedPn);
+            OnUnexpectedPn(grant.Pn < log.AcceptedPn);
             return;
         }
 
@@ -190,12 +190,12 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
             return;
         }
 
-        AwaitLeader();
+        ResetLeaseTimeout();
         context.Send(_leader, Reply(PaxosOperation.LeaseAck, grant));
-        BeReadable(grant.Lease);
+        BecomeReadable(grant.Lease);
     }
 
-    private void BeReadable(TimeSpan end)
+    private void BecomeReadable(TimeSpan end)
     {
         Phase = PaxosPhase.Active;
         lease.Grant(end);
@@ -205,7 +205,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         }
     }
 
-    private void Distrust(bool isOld)
+    private void OnUnexpectedPn(bool isOld)
     {
         if (isOld)
         {
@@ -213,9 +213,9 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         }
         else
         {
-            context.Want(Transition.Bootstrap, "the leader used an unexpected proposal number");
+            context.RequestTransition(Transition.Bootstrap, "the leader used an unexpected proposal number");
         }
     }
 
-    private void AwaitLeader() => context.AwaitOthers(QuorumTimer.LeaseTimeout, context.Options.LeaseAckTimeout);
+    private void ResetLeaseTimeout() => context.SetPeerTimeout(QuorumTimer.LeaseTimeout, context.Options.LeaseAckTimeout);
 }

@@ -43,7 +43,7 @@ internal sealed class ProposalQueue(MachineContext context)
         _inFlight.Clear();
     }
 
-    public void GiveUp()
+    public void AbortAll()
     {
         foreach (var ticket in _inFlight)
         {

@@ -60,20 +60,20 @@ internal sealed class PeerTracker(QuorumOptions options)
 
     public void MarkSent(string address, TimeSpan now) => _lastSent[address] = now;
 
-    public void Lost(string address) => _lastSeen.Remove(address);
+    public void MarkLost(string address) => _lastSeen.Remove(address);
 
     public bool IsReachable(string address, TimeSpan now) =>
         _lastSeen.TryGetValue(address, out var seen) && now - seen <= (options.PingGrace * TimeoutFactor) + RoundTrip(address);
 
     /// <summary>Whether nothing has been sent to the peer for most of a ping interval.</summary>
     public bool NeedsPing(string address, TimeSpan now) =>
-        !_lastSent.TryGetValue(address, out var told) || now - told >= options.PingInterval * 0.8;
+        !_lastSent.TryGetValue(address, out var sent) || now - sent >= options.PingInterval * 0.8;
 
     /// <summary>
     /// Treats all known peers as just seen. Called after this process was paused, when their messages may still be waiting to be
     /// read.
     /// </summary>
-    public void Excuse(TimeSpan now)
+    public void MarkAllSeen(TimeSpan now)
     {
         foreach (var address in _lastSeen.Keys.ToList())
         {

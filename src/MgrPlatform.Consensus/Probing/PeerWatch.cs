@@ -57,7 +57,7 @@ internal sealed class PeerWatch(
 
     public void OnReset(string address)
     {
-        context.Peers.Lost(address);
+        context.Peers.MarkLost(address);
         OnUnreachable(address, "has closed its connection");
     }
 
@@ -65,13 +65,13 @@ internal sealed class PeerWatch(
     {
         if (late > context.Options.PingInterval)
         {
-            context.Peers.Excuse(context.Now);
+            context.Peers.MarkAllSeen(context.Now);
         }
 
         var peers = context.Map.Members.Select(static member => member.Address).Where(peer => peer != context.Identity.Address).ToList();
         foreach (var peer in peers.Where(peer => !context.Peers.IsReachable(peer, context.Now)))
         {
-            context.Peers.Lost(peer); // Otherwise the next late ping timer would mark it as seen again.
+            context.Peers.MarkLost(peer); // Otherwise the next late ping timer would mark it as seen again.
             OnUnreachable(peer, "timed out");
         }
 
@@ -144,7 +144,7 @@ internal sealed class PeerWatch(
             case QuorumRole.Peon when rank == machine.Leader:
             case QuorumRole.Leader when rank != context.Rank && machine.Quorum.Contains(rank):
             case QuorumRole.Synchronizing when requester.IsProvider(address):
-                context.Want(Transition.Bootstrap, $"{context.NameOf(address)} {what}");
+                context.RequestTransition(Transition.Bootstrap, $"{context.NameOf(address)} {what}");
                 break;
             case QuorumRole.Electing when rank != QuorumMap.NoRank:
                 elections.OnUnreachable(rank);

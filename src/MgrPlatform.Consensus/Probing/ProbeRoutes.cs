@@ -21,7 +21,7 @@ internal sealed class ProbeRoutes(
     /// The highest version that this member has ever had, for a sync request. It is 0 if the member may have lost its store; only a
     /// provider that has every acknowledged value serves such a request.
     /// </summary>
-    private ulong EverHad => membership.IsTrusted || membership.HasJoined ? Math.Max(log.Last, Math.Max(requester.Floor, 1)) : 0;
+    private ulong HighestVersionEver => membership.IsTrusted || membership.HasJoined ? Math.Max(log.Last, Math.Max(requester.Floor, 1)) : 0;
 
     public ProbeMessage Message(ProbeOperation operation) => new()
     {
@@ -31,7 +31,7 @@ internal sealed class ProbeRoutes(
         Map = operation == ProbeOperation.Reply ? context.Map : null,
         Quorum = operation == ProbeOperation.Reply ? machine.Quorum : [],
         Leader = machine.Leader,
-        HasEverJoined = membership.HasPast,
+        HasEverJoined = membership.HasHistory,
         PaxosFirst = log.First,
         PaxosLast = log.Last,
         RequiredFeatures = context.Options.RequiredFeatures,
@@ -49,7 +49,7 @@ internal sealed class ProbeRoutes(
         switch (probe.Operation)
         {
             case ProbeOperation.Probe:
-                OnQuestion(from, rank, probe);
+                OnProbeRequest(from, rank, probe);
                 break;
             case ProbeOperation.Reply:
                 prober.NoteJoined(from, probe.HasEverJoined);
@@ -66,7 +66,7 @@ internal sealed class ProbeRoutes(
         }
     }
 
-    private void OnQuestion(string from, int rank, ProbeMessage probe)
+    private void OnProbeRequest(string from, int rank, ProbeMessage probe)
     {
         if (probe.Release < context.Options.MinRelease)
         {
@@ -83,18 +83,18 @@ internal sealed class ProbeRoutes(
         if (machine.IsInQuorum && rank != QuorumMap.NoRank && rank != context.Rank && machine.Quorum.Contains(rank))
         {
             // A probing member has left the quorum. It may have lost its store, and then must not copy from and join this quorum.
-            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} has restarted probing");
+            context.RequestTransition(Transition.Bootstrap, $"{context.NameOf(from)} has restarted probing");
             context.SendTo(from, Message(ProbeOperation.Reply) with { Quorum = [], Leader = QuorumMap.NoRank });
         }
         else if (machine.IsInQuorum && probe.HasEverJoined && log.Last + 1 < probe.PaxosFirst)
         {
-            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} is too far ahead; a full sync is required");
+            context.RequestTransition(Transition.Bootstrap, $"{context.NameOf(from)} is too far ahead; a full sync is required");
         }
         else if (machine.Role != QuorumRole.Synchronizing && (membership.IsTrusted || !prober.KnowsOfQuorum))
         {
             // To an empty member, a witness presents itself as a quorum, so that the member may sync from it.
             var reply = Message(ProbeOperation.Reply);
-            context.SendTo(from, !machine.IsInQuorum && !probe.HasEverJoined && witness.VouchesTo(from)
+            context.SendTo(from, !machine.IsInQuorum && !probe.HasEverJoined && witness.CanProvideFor(from)
                 ? reply with { Quorum = [context.Rank], Leader = context.Rank }
                 : reply);
         }
@@ -110,7 +110,7 @@ internal sealed class ProbeRoutes(
         if (reply.Map is { } map && IsBetter(map, reply.HasEverJoined))
         {
             membership.Adopt(map);
-            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} has a newer monmap");
+            context.RequestTransition(Transition.Bootstrap, $"{context.NameOf(from)} has a newer monmap");
             return;
         }
 
@@ -143,7 +143,8 @@ internal sealed class ProbeRoutes(
     private bool IsBetter(QuorumMap map, bool hasEverJoined) =>
         hasEverJoined
         && map.Members.Count > 0
-        && (map.Epoch > context.Map.Epoch || (!membership.HasPast && map.Epoch == context.Map.Epoch && !map.HasSameMembers(context.Map)));
+        && (map.Epoch > context.Map.Epoch
+            || (!membership.HasHistory && map.Epoch == context.Map.Epoch && !map.HasSameMembers(context.Map)));
 
     /// <summary>
     /// Starts a sync from the sender if one is needed and allowed. Returns true if the reply must not be used to form a quorum.
@@ -174,7 +175,7 @@ internal sealed class ProbeRoutes(
 
         if (log.Last + 1 < reply.PaxosFirst && reply.PaxosFirst > 1)
         {
-            StartSync(from, isFull: true, EverHad);
+            StartSync(from, isFull: true, HighestVersionEver);
             return true;
         }
 
@@ -199,7 +200,7 @@ internal sealed class ProbeRoutes(
         var mayProvide = reply.PaxosLast > 0 && (membership.HasJoined ? reply.PaxosLast >= requester.Floor : reply.Quorum.Count > 0);
         if (mayProvide)
         {
-            StartSync(from, isFull: true, EverHad);
+            StartSync(from, isFull: true, HighestVersionEver);
         }
 
         return true;
@@ -225,10 +226,10 @@ internal sealed class ProbeRoutes(
             {
                 AskToJoin(reply);
             }
-            else if (prober.MayDisturb())
+            else if (prober.MayCallElection())
             {
-                prober.Disturbed();
-                context.Want(Transition.Elect, "joining the existing quorum");
+                prober.OnElectionCalled();
+                context.RequestTransition(Transition.Elect, "joining the existing quorum");
             }
 
             return;
@@ -237,7 +238,7 @@ internal sealed class ProbeRoutes(
         // Every reply counts towards a majority, because a member whose vote cannot be trusted does not reply.
         if (rank != QuorumMap.NoRank && context.Rank != QuorumMap.NoRank && prober.AddOutside(rank))
         {
-            context.Want(Transition.Elect, "a majority of monitors is reachable");
+            context.RequestTransition(Transition.Elect, "a majority of monitors is reachable");
         }
         else if (rank == QuorumMap.NoRank)
         {

@@ -81,15 +81,15 @@ internal sealed class Prober(MachineContext context)
     /// Whether this member may call an election to join an established quorum. Failed attempts back off exponentially, because the
     /// leader may be unable to reach this member and each election pauses the quorum.
     /// </summary>
-    public bool MayDisturb() => context.Now >= _notBefore;
+    public bool MayCallElection() => context.Now >= _notBefore;
 
-    public void Disturbed()
+    public void OnElectionCalled()
     {
         _notBefore = context.Now + (context.Options.ElectionTimeout * 0.5 * (1 << Math.Min(_failures, MaxBackoffDoublings)));
         _failures++;
     }
 
-    public void InQuorum()
+    public void ResetBackoff()
     {
         _failures = 0;
         _notBefore = TimeSpan.Zero;

@@ -20,8 +20,8 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         context.CancelTimer(QuorumTimer.ProviderSweep);
     }
 
-    /// <param name="knowsAll">Whether this member is guaranteed to have every value that any monitor has acknowledged.</param>
-    public void OnCookieAsked(string from, SyncMessage message, uint epoch, bool canProvide, bool knowsAll)
+    /// <param name="isUpToDate">Whether this member is guaranteed to have every value that any monitor has acknowledged.</param>
+    public void OnCookieRequest(string from, SyncMessage message, uint epoch, bool canProvide, bool isUpToDate)
     {
         context.Pass(Failpoint.SyncProvider1CookieAsked);
         var isFull = message.Operation == SyncOperation.GetCookieFull;
@@ -29,7 +29,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         // An empty member may have lost its store. Only a fully up-to-date provider can restore all that it promised to keep.
         var isRefused = !canProvide
             || log.Last == 0
-            || (isFull ? message.LastCommitted == 0 && !knowsAll : message.LastCommitted + 1 < log.First)
+            || (isFull ? message.LastCommitted == 0 && !isUpToDate : message.LastCommitted + 1 < log.First)
             || _sessions.Count >= MaxSessions;
         if (isRefused)
         {
@@ -49,7 +49,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         context.SendTo(from, new SyncMessage { Operation = SyncOperation.Cookie, Cookie = cookie, LastCommitted = log.Last });
     }
 
-    public void OnChunkAsked(string from, SyncMessage message)
+    public void OnChunkRequest(string from, SyncMessage message)
     {
         context.Pass(Failpoint.SyncProvider2ChunkAsked);
         if (!_sessions.TryGetValue(message.Cookie, out var session)
@@ -68,7 +68,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         var keys = context.Options.SyncMaxPayloadKeys;
         if (session.IsFull && message.LastCommitted == 0)
         {
-            chunk.Put(StoreKeys.Paxos, StoreKeys.FirstCommitted, context.Number(log.First));
+            chunk.Put(StoreKeys.Paxos, StoreKeys.FirstCommitted, context.EncodeNumber(log.First));
         }
 
         AddVersions(session, chunk, ref left, ref keys);

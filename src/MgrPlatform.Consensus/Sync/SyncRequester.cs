@@ -46,7 +46,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
     public void Force()
     {
         _forcedUntil = context.Now + (context.Options.SyncTimeout * context.Peers.TimeoutFactor);
-        context.Want(Transition.Bootstrap, "a full sync was requested");
+        context.RequestTransition(Transition.Bootstrap, "a full sync was requested");
     }
 
     /// <param name="known">The last version to report to the provider, or 0 if this member may have lost its store.</param>
@@ -61,7 +61,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
             Operation = isFull ? SyncOperation.GetCookieFull : SyncOperation.GetCookieRecent,
             LastCommitted = known,
         });
-        context.AwaitOthers(QuorumTimer.Sync, context.Options.SyncTimeout);
+        context.SetPeerTimeout(QuorumTimer.Sync, context.Options.SyncTimeout);
         context.Pass(Failpoint.SyncRequester2CookieAsked);
     }
 
@@ -94,7 +94,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
     }
 
     /// <summary>Clears the partial copy that a crash during a full sync left behind.</summary>
-    public void ClearAgain() => Clear();
+    public void ClearPartialCopy() => Clear();
 
     private void OnCookie(SyncMessage message)
     {
@@ -111,28 +111,28 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         if (_isFull)
         {
             _forcedUntil = null;
-            Flag();
+            WriteSyncFlag();
             Clear();
         }
 
-        AskForChunk(new SyncMessage { Operation = SyncOperation.Chunk });
+        RequestChunk(new SyncMessage { Operation = SyncOperation.Chunk });
     }
 
     private void BackOff(string reason)
     {
         RetryAt = context.Now + _backoff;
         _backoff = 2 * _backoff < context.Options.ProbeTimeout ? 2 * _backoff : context.Options.ProbeTimeout;
-        context.Want(Transition.Bootstrap, reason);
+        context.RequestTransition(Transition.Bootstrap, reason);
     }
 
-    private void Flag()
+    private void WriteSyncFlag()
     {
         // The floor includes the provider's last version. Values that this member accepted and is about to discard are committed on
         // the provider, but another provider may lack them.
         context.Write(new StoreTransactionBuilder()
             .Put(StoreKeys.MonSync, StoreKeys.LatestMonMap, context.Map.Encoded)
-            .Put(StoreKeys.MonSync, StoreKeys.InSync, context.Number(1))
-            .Put(StoreKeys.MonSync, StoreKeys.LastCommittedFloor, context.Number(Math.Max(Math.Max(Floor, log.Last), _start)))
+            .Put(StoreKeys.MonSync, StoreKeys.InSync, context.EncodeNumber(1))
+            .Put(StoreKeys.MonSync, StoreKeys.LastCommittedFloor, context.EncodeNumber(Math.Max(Math.Max(Floor, log.Last), _start)))
             .Build());
         context.Pass(Failpoint.SyncRequester4Flagged);
         context.Emit(new QuorumEffect.Cleared());
@@ -149,12 +149,12 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         clear.EraseRange(StoreKeys.Paxos, "", "");
         if (log.LastPn > 0)
         {
-            clear.Put(StoreKeys.Paxos, StoreKeys.LastPn, context.Number(log.LastPn));
+            clear.Put(StoreKeys.Paxos, StoreKeys.LastPn, context.EncodeNumber(log.LastPn));
         }
 
         if (log.AcceptedPn > 0)
         {
-            clear.Put(StoreKeys.Paxos, StoreKeys.AcceptedPn, context.Number(log.AcceptedPn));
+            clear.Put(StoreKeys.Paxos, StoreKeys.AcceptedPn, context.EncodeNumber(log.AcceptedPn));
         }
 
         context.Write(clear.Build());
@@ -168,7 +168,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         if (!context.Codec.TryDecode(message.Chunk, out var chunk) || !chunk.Operations.All(IsAllowed))
         {
             context.Drop(DropReason.Malformed);
-            context.Want(Transition.Bootstrap, "cannot decode a sync chunk");
+            context.RequestTransition(Transition.Bootstrap, "cannot decode a sync chunk");
             return;
         }
 
@@ -189,7 +189,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         if (log.StoreState(values, message.LastCommitted) is not { } committed)
         {
             context.Drop(DropReason.Malformed);
-            context.Want(Transition.Bootstrap, "cannot decode a synced version");
+            context.RequestTransition(Transition.Bootstrap, "cannot decode a synced version");
             return;
         }
 
@@ -206,7 +206,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         context.Pass(Failpoint.SyncRequester7ChunkApplied);
         if (!isLast)
         {
-            AskForChunk(chunk);
+            RequestChunk(chunk);
             return;
         }
 
@@ -218,7 +218,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         else
         {
             context.Pass(Failpoint.SyncRequester10Done);
-            context.Want(Transition.Bootstrap, "the sync is complete");
+            context.RequestTransition(Transition.Bootstrap, "the sync is complete");
         }
     }
 
@@ -232,14 +232,14 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         {
             if (log.Blob(version) is not { } bytes || !context.Codec.TryDecode(bytes, out var transaction))
             {
-                context.Want(Transition.Bootstrap, "the sync is missing version " + PaxosLog.Key(version));
+                context.RequestTransition(Transition.Bootstrap, "the sync is missing version " + PaxosLog.Key(version));
                 return;
             }
 
             versions.Append(transaction);
         }
 
-        versions.Put(StoreKeys.Paxos, StoreKeys.LastCommitted, context.Number(last));
+        versions.Put(StoreKeys.Paxos, StoreKeys.LastCommitted, context.EncodeNumber(last));
         context.Write(versions.Build());
         context.Pass(Failpoint.SyncRequester9VersionsApplied);
         context.WriteDurably(
@@ -247,7 +247,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
                 .Erase(StoreKeys.MonSync, StoreKeys.InSync)
                 .Erase(StoreKeys.MonSync, StoreKeys.ForceSync)
                 .Erase(StoreKeys.MonSync, StoreKeys.LastCommittedFloor)
-                .Put(StoreKeys.Monitor, StoreKeys.CaughtUp, context.Number(1))
+                .Put(StoreKeys.Monitor, StoreKeys.CaughtUp, context.EncodeNumber(1))
                 .Build(),
             () =>
             {
@@ -259,14 +259,14 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
                 }
 
                 context.Emit(new QuorumEffect.Reloaded(log.Last));
-                context.Want(Transition.Bootstrap, "the sync is complete");
+                context.RequestTransition(Transition.Bootstrap, "the sync is complete");
             });
     }
 
     /// <summary>Requests the next chunk, and reports the position at which the previous one ended.</summary>
-    private void AskForChunk(SyncMessage before)
+    private void RequestChunk(SyncMessage before)
     {
-        context.AwaitOthers(QuorumTimer.Sync, context.Options.SyncTimeout);
+        context.SetPeerTimeout(QuorumTimer.Sync, context.Options.SyncTimeout);
         context.SendTo(_provider, before with { Operation = SyncOperation.GetChunk, Cookie = _cookie, Chunk = [] });
     }
 

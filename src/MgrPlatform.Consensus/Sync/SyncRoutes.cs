@@ -18,10 +18,10 @@ internal sealed class SyncRoutes(
         switch (message.Operation)
         {
             case SyncOperation.GetCookieFull or SyncOperation.GetCookieRecent:
-                OnCookieAsked(from, message);
+                OnCookieRequest(from, message);
                 break;
             case SyncOperation.GetChunk:
-                provider.OnChunkAsked(from, message);
+                provider.OnChunkRequest(from, message);
                 break;
             case SyncOperation.Cookie or SyncOperation.Chunk or SyncOperation.LastChunk or SyncOperation.NoCookie
                 when machine.Role == QuorumRole.Synchronizing && requester.IsProvider(from):
@@ -36,18 +36,18 @@ internal sealed class SyncRoutes(
         }
     }
 
-    private void OnCookieAsked(string from, SyncMessage message)
+    private void OnCookieRequest(string from, SyncMessage message)
     {
         var canProvide = machine.Role != QuorumRole.Synchronizing && membership.IsTrusted;
-        if (machine.IsInQuorum || !witness.VouchesTo(from))
+        if (machine.IsInQuorum || !witness.CanProvideFor(from))
         {
-            provider.OnCookieAsked(from, message, machine.Epoch, canProvide, machine.IsReadable(0, context.Now));
+            provider.OnCookieRequest(from, message, machine.Epoch, canProvide, machine.IsReadable(0, context.Now));
             return;
         }
 
         // The requester records this member's last version as its floor and refuses any provider below it. There is no quorum to
         // restore commits that a crash here would lose, so flush them to disk before replying.
         context.WriteDurably(
-            StoreTransaction.Empty, () => provider.OnCookieAsked(from, message, machine.Epoch, canProvide, knowsAll: true));
+            StoreTransaction.Empty, () => provider.OnCookieRequest(from, message, machine.Epoch, canProvide, isUpToDate: true));
     }
 }

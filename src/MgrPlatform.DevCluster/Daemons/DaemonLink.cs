@@ -33,7 +33,7 @@ internal sealed class DaemonLink : IAsyncDisposable
 
     public ManagerClient Manager => _manager!;
 
-    public EntityAddressVector Addresses => _endpoint.Us.Addresses;
+    public EntityAddressVector Addresses => _endpoint.Self.Addresses;
 
     /// <summary>Listens, logs in at the monitors, and follows the active manager.</summary>
     /// <param name="handler">Owns the connections of those who come to us.</param>

@@ -25,9 +25,9 @@ internal sealed partial class FleetOsd : ISimulatedOsd
     private static readonly MessengerOptions Options = MessengerOptions.Default with
     {
         Tick = TimeSpan.FromSeconds(10),
-        HandshakeLimit = TimeSpan.FromMinutes(1),
+        HandshakeTimeout = TimeSpan.FromMinutes(1),
         KeepaliveInterval = TimeSpan.FromMinutes(2),
-        KeepaliveLimit = TimeSpan.FromMinutes(10),
+        KeepaliveTimeout = TimeSpan.FromMinutes(10),
     };
 
     private readonly OsdFleet _fleet;
@@ -63,7 +63,7 @@ internal sealed partial class FleetOsd : ISimulatedOsd
 
     public Task<string> Completion => _ended.Task;
 
-    private EntityAddressVector Addresses => _endpoint.Us.Addresses;
+    private EntityAddressVector Addresses => _endpoint.Self.Addresses;
 
     /// <summary>Listens on loopback. Safe from any thread.</summary>
     public static async Task<FleetOsd> ListenAsync(OsdIdentity identity, OsdFleet fleet, CancellationToken cancellationToken)

@@ -18,29 +18,29 @@ public sealed class CephxMonitorAuthenticator(
 
     public byte[] Begin() => WireWriter.Encode(new MonitorLogin(name, earlier?.GlobalId ?? 0));
 
-    public ClientAuthReply Continue(byte[] payload)
+    public ClientAuthStep Continue(byte[] payload)
     {
         var reader = new WireReader(payload);
         var server = reader.Read<Challenge>();
         var client = Challenge.Create(random);
-        var reply = Challenge.Reply(key, server.Value, client.Value);
-        return new ClientAuthReply.Send(
-            WireWriter.Encode(new Authenticate(client.Value, reply, earlier?.Auth.Blob ?? TicketBlob.None, services)));
+        var response = Challenge.ComputeResponse(key, server.Value, client.Value);
+        return new ClientAuthStep.Send(
+            WireWriter.Encode(new Authenticate(client.Value, response, earlier?.Auth.Blob ?? TicketBlob.None, services)));
     }
 
-    public ClientAuthReply Finish(AuthDone done)
+    public ClientAuthStep Finish(AuthDone done)
     {
         var reader = new WireReader(done.Payload);
         var reply = reader.Read<AuthenticateReply>();
         if (reply.Status != 0)
         {
-            return new ClientAuthReply.Failed($"the monitor rejected {name} with error {reply.Status}");
+            return new ClientAuthStep.Failed($"the monitor rejected {name} with error {reply.Status}");
         }
 
         if (reply.AuthTicket.Tickets is not [var sealedAuth, ..]
             || !sealedAuth.TryOpen(key, earlier?.Auth.Grant.SessionKey, out var auth))
         {
-            return new ClientAuthReply.Failed($"cannot decrypt the monitor's reply: the monitor has a different key for {name}");
+            return new ClientAuthStep.Failed($"cannot decrypt the monitor's reply: the monitor has a different key for {name}");
         }
 
         var session = auth.Grant.SessionKey;
@@ -48,7 +48,7 @@ public sealed class CephxMonitorAuthenticator(
         if (reply.SealedConnectionSecret.Length > 0
             && !Envelope.TryOpen<ConnectionSecret>(session, KeyUsage.ConnectionSecret, reply.SealedConnectionSecret, out secret))
         {
-            return new ClientAuthReply.Failed("cannot decrypt the monitor's connection secret with the session key");
+            return new ClientAuthStep.Failed("cannot decrypt the monitor's connection secret with the session key");
         }
 
         var tickets = new Dictionary<EntityType, ServiceTicket>();
@@ -56,13 +56,13 @@ public sealed class CephxMonitorAuthenticator(
         {
             if (!sealedTicket.TryOpen(session, earlier?.Services.GetValueOrDefault(sealedTicket.Service)?.Grant.SessionKey, out var ticket))
             {
-                return new ClientAuthReply.Failed($"cannot decrypt the {sealedTicket.Service.ToName()} ticket with the session key");
+                return new ClientAuthStep.Failed($"cannot decrypt the {sealedTicket.Service.ToName()} ticket with the session key");
             }
 
             tickets[ticket.Service] = ticket;
         }
 
         Tickets = new ClientTickets(done.GlobalId, auth, tickets);
-        return new ClientAuthReply.Established(new AuthResult(done.GlobalId, done.Mode, session, secret ?? ConnectionSecret.None));
+        return new ClientAuthStep.Established(new AuthResult(done.GlobalId, done.Mode, session, secret ?? ConnectionSecret.None));
     }
 }

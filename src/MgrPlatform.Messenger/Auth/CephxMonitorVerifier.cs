@@ -16,7 +16,7 @@ public sealed class CephxMonitorVerifier(
     private Challenge? _challenge;
     private ulong? _newId;
 
-    public ServerAuthReply Begin(AuthRequest request)
+    public ServerAuthStep Begin(AuthRequest request)
     {
         if (_choice.Refuse(request, out _mode) is { } refused)
         {
@@ -27,12 +27,12 @@ public sealed class CephxMonitorVerifier(
         var reader = new WireReader(request.Payload);
         _login = reader.Read<MonitorLogin>();
         _challenge = Challenge.Create(random);
-        return new ServerAuthReply.Send(WireWriter.Encode(_challenge));
+        return new ServerAuthStep.Send(WireWriter.Encode(_challenge));
     }
 
     public ulong ReserveGlobalId() => _login is { GlobalId: not 0 and var kept } ? kept : _newId ??= keys.NewGlobalId();
 
-    public ServerAuthReply Continue(byte[] payload)
+    public ServerAuthStep Continue(byte[] payload)
     {
         if (_login is not { } login || _challenge is not { } challenge)
         {
@@ -54,7 +54,8 @@ public sealed class CephxMonitorVerifier(
             return _choice.Deny($"{login.Name} does not exist, or its key type is not allowed");
         }
 
-        bool IsProved(CephxKey key) => Challenge.Reply(key, challenge.Value, authenticate.ClientChallenge) == authenticate.Reply;
+        bool IsProved(CephxKey key) =>
+            Challenge.ComputeResponse(key, challenge.Value, authenticate.ClientChallenge) == authenticate.ChallengeResponse;
         credentials = credentials.PendingKey is { } pending && IsProved(pending)
             ? credentials with { Key = pending }
             : credentials with { PendingKey = null };
@@ -67,7 +68,7 @@ public sealed class CephxMonitorVerifier(
         {
             return ReserveGlobalId() is var globalId and not 0
                 ? Accept(login.Name, globalId, credentials, authenticate.Services, null)
-                : new ServerAuthReply.NotNow("no global id is available for a new client yet");
+                : new ServerAuthStep.NotNow("no global id is available for a new client yet");
         }
 
         if (OldSession(login, authenticate.OldTicket) is { } oldSession)
@@ -79,7 +80,7 @@ public sealed class CephxMonitorVerifier(
         // the client retry instead.
         return authenticate.OldTicket.KeyId > keys.CurrentKey(EntityType.Auth).Id
             && keys.FindKey(EntityType.Auth, authenticate.OldTicket.KeyId) is null
-            ? new ServerAuthReply.NotNow("the ticket is encrypted with a key that this monitor does not have yet")
+            ? new ServerAuthStep.NotNow("the ticket is encrypted with a key that this monitor does not have yet")
             : _choice.Deny($"attempt to reclaim global id {login.GlobalId} without a valid ticket");
     }
 
@@ -91,7 +92,7 @@ public sealed class CephxMonitorVerifier(
             ? info.SessionKey
             : null;
 
-    private ServerAuthReply.Established Accept(
+    private ServerAuthStep.Established Accept(
         EntityName name, ulong globalId, EntityCredentials credentials, EntityType wanted, CephxKey? oldSession)
     {
         var auth = _issuer.Issue(EntityType.Auth, name, globalId, credentials);
@@ -103,7 +104,7 @@ public sealed class CephxMonitorVerifier(
             new SealedTickets([SealedTicket.Seal(auth, credentials.Key, oldSession, random)]),
             Envelope.Seal(session, KeyUsage.ConnectionSecret, secret, random),
             tickets.Tickets.Count > 0 ? tickets : null);
-        return new ServerAuthReply.Established(
+        return new ServerAuthStep.Established(
             new AuthResult(globalId, _mode, session, secret),
             new AuthenticatedPeer(name, globalId, AllowAll: false, credentials.Caps.GetValueOrDefault(EntityType.Monitor, ""))
             {

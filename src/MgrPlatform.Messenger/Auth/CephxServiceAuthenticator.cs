@@ -13,25 +13,25 @@ public sealed class CephxServiceAuthenticator(ulong globalId, ServiceTicket tick
 
     private CephxKey SessionKey => ticket.Grant.SessionKey;
 
-    public byte[] Begin() => Authorize(reply: null);
+    public byte[] Begin() => Authorize(response: null);
 
-    public ClientAuthReply Continue(byte[] payload) =>
+    public ClientAuthStep Continue(byte[] payload) =>
         Envelope.TryOpen<Challenge>(SessionKey, KeyUsage.AuthorizerChallenge, payload, out var challenge)
-            ? new ClientAuthReply.Send(Authorize(unchecked(challenge.Value + 1)))
-            : new ClientAuthReply.Failed("cannot decrypt the daemon's challenge with the session key");
+            ? new ClientAuthStep.Send(Authorize(unchecked(challenge.Value + 1)))
+            : new ClientAuthStep.Failed("cannot decrypt the daemon's challenge with the session key");
 
-    public ClientAuthReply Finish(AuthDone done)
+    public ClientAuthStep Finish(AuthDone done)
     {
         var reader = new WireReader(done.Payload);
         if (!Envelope.TryOpen<AuthorizerReply>(SessionKey, KeyUsage.AuthorizerReply, reader.ReadBlobSpan(), out var reply)
             || reply.NoncePlusOne != unchecked(_nonce + 1))
         {
-            return new ClientAuthReply.Failed("the daemon failed to prove its identity: it could not decrypt the ticket");
+            return new ClientAuthStep.Failed("the daemon failed to prove its identity: it could not decrypt the ticket");
         }
 
-        return new ClientAuthReply.Established(new AuthResult(globalId, done.Mode, SessionKey, reply.Secret ?? ConnectionSecret.None));
+        return new ClientAuthStep.Established(new AuthResult(globalId, done.Mode, SessionKey, reply.Secret ?? ConnectionSecret.None));
     }
 
-    private byte[] Authorize(ulong? reply) =>
-        WireWriter.Encode(Authorizer.Create(globalId, ticket, new AuthorizerProof(_nonce, reply), random));
+    private byte[] Authorize(ulong? response) =>
+        WireWriter.Encode(Authorizer.Create(globalId, ticket, new AuthorizerProof(_nonce, response), random));
 }

@@ -17,16 +17,16 @@ public sealed class CephxServiceVerifier(
     private ConnectionMode _mode;
     private Challenge? _challenge;
 
-    public ServerAuthReply Begin(AuthRequest request)
+    public ServerAuthStep Begin(AuthRequest request)
     {
         _challenge = null;
         return _choice.Refuse(request, out _mode) ?? Verify(request.Payload);
     }
 
-    public ServerAuthReply Continue(byte[] payload) =>
+    public ServerAuthStep Continue(byte[] payload) =>
         _challenge is null ? _choice.Deny("unexpected challenge response") : Verify(payload);
 
-    private ServerAuthReply Verify(byte[] payload)
+    private ServerAuthStep Verify(byte[] payload)
     {
         var reader = new WireReader(payload);
         var authorizer = reader.Read<Authorizer>();
@@ -55,21 +55,21 @@ public sealed class CephxServiceVerifier(
         {
             // A fresh challenge prevents the replay of a recorded authorizer.
             _challenge = Challenge.Create(random);
-            return new ServerAuthReply.Send(Envelope.Seal(info.SessionKey, KeyUsage.AuthorizerChallenge, _challenge, random));
+            return new ServerAuthStep.Send(Envelope.Seal(info.SessionKey, KeyUsage.AuthorizerChallenge, _challenge, random));
         }
 
-        return proof.Reply == unchecked(_challenge.Value + 1)
+        return proof.ChallengeResponse == unchecked(_challenge.Value + 1)
             ? Accept(info, proof)
             : _choice.Deny("wrong challenge response");
     }
 
-    private ServerAuthReply.Established Accept(TicketInfo info, AuthorizerProof proof)
+    private ServerAuthStep.Established Accept(TicketInfo info, AuthorizerProof proof)
     {
         var secret = _mode == ConnectionMode.Secure ? ConnectionSecret.Create(random) : null;
         var reply = new AuthorizerReply(unchecked(proof.Nonce + 1), secret);
         var writer = new WireWriter();
         writer.WriteBlob(Envelope.Seal(info.SessionKey, KeyUsage.AuthorizerReply, reply, random));
-        return new ServerAuthReply.Established(
+        return new ServerAuthStep.Established(
             new AuthResult(info.Ticket.GlobalId, _mode, info.SessionKey, secret ?? ConnectionSecret.None),
             new AuthenticatedPeer(info.Ticket.Name, info.Ticket.GlobalId, info.Ticket.AllowAll, info.Ticket.CapsText),
             writer.ToArray());

@@ -11,8 +11,8 @@ public interface IClientAuthenticator
     byte[] Begin();
 
     /// <summary>Handles the payload of AUTH_REPLY_MORE, such as a challenge.</summary>
-    ClientAuthReply Continue(byte[] payload);
+    ClientAuthStep Continue(byte[] payload);
 
     /// <summary>Handles AUTH_DONE. The server has accepted the client, and the client now verifies the server's reply.</summary>
-    ClientAuthReply Finish(AuthDone done);
+    ClientAuthStep Finish(AuthDone done);
 }

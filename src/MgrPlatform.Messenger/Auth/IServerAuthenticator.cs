@@ -6,10 +6,10 @@ namespace MgrPlatform.Messenger.Auth;
 public interface IServerAuthenticator
 {
     /// <summary>Handles AUTH_REQUEST. A rejected client may send another on the same connection.</summary>
-    ServerAuthReply Begin(AuthRequest request);
+    ServerAuthStep Begin(AuthRequest request);
 
     /// <summary>Handles the client's response to a challenge.</summary>
-    ServerAuthReply Continue(byte[] payload);
+    ServerAuthStep Continue(byte[] payload);
 
     /// <summary>
     /// Returns the global ID that the client will get if it is accepted. In msgr v1, the ID is sent with the challenge.

@@ -13,7 +13,7 @@ public sealed class ModeChoice(AuthMethod method, IReadOnlyList<ConnectionMode> 
     /// Selects the first of the client's modes that the server accepts. Returns null on success, or the rejection if the auth
     /// method or all modes are unacceptable.
     /// </summary>
-    public ServerAuthReply.Refused? Refuse(AuthRequest request, out ConnectionMode mode)
+    public ServerAuthStep.Refused? Refuse(AuthRequest request, out ConnectionMode mode)
     {
         mode = request.Modes.Select(static offered => (ConnectionMode)offered).FirstOrDefault(modes.Contains);
         return request.Method != method ? Refusal(request.Method, NotSupported, $"auth method {request.Method} offered, {method} required")
@@ -24,8 +24,8 @@ public sealed class ModeChoice(AuthMethod method, IReadOnlyList<ConnectionMode> 
     /// <summary>
     /// Rejects the client with EACCES. The client cannot distinguish a wrong key, an unknown entity and a disallowed key type.
     /// </summary>
-    public ServerAuthReply.Refused Deny(string reason) => Refusal(method, NotPermitted, reason);
+    public ServerAuthStep.Refused Deny(string reason) => Refusal(method, NotPermitted, reason);
 
-    private ServerAuthReply.Refused Refusal(AuthMethod asked, int result, string reason) =>
+    private ServerAuthStep.Refused Refusal(AuthMethod asked, int result, string reason) =>
         new(new AuthBadMethod(asked, result, [(uint)method], [.. modes.Select(static mode => (uint)mode)]), reason);
 }

@@ -15,10 +15,10 @@ public sealed class NoneClientAuthenticator(EntityName name, ulong globalId, boo
         ? WireWriter.Encode(new MonitorLogin(name, globalId))
         : WireWriter.Encode(new NoneAuthorizer(name, globalId));
 
-    public ClientAuthReply Continue(byte[] payload) =>
-        new ClientAuthReply.Failed("the server sent a challenge, although the auth method is none");
+    public ClientAuthStep Continue(byte[] payload) =>
+        new ClientAuthStep.Failed("the server sent a challenge, although the auth method is none");
 
-    public ClientAuthReply Finish(AuthDone done) => done.Mode == ConnectionMode.Secure
-        ? new ClientAuthReply.Failed("the server chose secure mode, which needs cephx")
-        : new ClientAuthReply.Established(new AuthResult(done.GlobalId, done.Mode, null, ConnectionSecret.None));
+    public ClientAuthStep Finish(AuthDone done) => done.Mode == ConnectionMode.Secure
+        ? new ClientAuthStep.Failed("the server chose secure mode, which needs cephx")
+        : new ClientAuthStep.Established(new AuthResult(done.GlobalId, done.Mode, null, ConnectionSecret.None));
 }

@@ -11,7 +11,7 @@ public sealed class NoneServerAuthenticator(Func<EntityName, ulong> newGlobalId)
 {
     private readonly ModeChoice _choice = new(AuthMethod.None, [ConnectionMode.Crc]);
 
-    public ServerAuthReply Begin(AuthRequest request)
+    public ServerAuthStep Begin(AuthRequest request)
     {
         if (_choice.Refuse(request, out var mode) is { } refused)
         {
@@ -20,13 +20,13 @@ public sealed class NoneServerAuthenticator(Func<EntityName, ulong> newGlobalId)
 
         var (name, known) = Read(request.Payload);
         var globalId = known != 0 ? known : newGlobalId(name);
-        return new ServerAuthReply.Established(
+        return new ServerAuthStep.Established(
             new AuthResult(globalId, mode, null, ConnectionSecret.None),
             new AuthenticatedPeer(name, globalId, AllowAll: true, Caps: ""),
             []);
     }
 
-    public ServerAuthReply Continue(byte[] payload) => _choice.Deny("unexpected authentication data for the auth method none");
+    public ServerAuthStep Continue(byte[] payload) => _choice.Deny("unexpected authentication data for the auth method none");
 
     /// <summary>Decodes either payload format: the one for monitors or the one for other daemons.</summary>
     private static (EntityName Name, ulong GlobalId) Read(byte[] payload)

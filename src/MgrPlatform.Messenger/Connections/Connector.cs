@@ -135,7 +135,7 @@ internal sealed partial class Connector(
 
     private async Task<ConnectionContext> OpenAsync(EntityAddress target)
     {
-        using var limit = new CancellationTokenSource(context.Options.HandshakeLimit, context.Time);
+        using var limit = new CancellationTokenSource(context.Options.HandshakeTimeout, context.Time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, connection.Closed);
         try
         {
@@ -143,7 +143,7 @@ internal sealed partial class Connector(
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            throw new TimeoutException($"no connection within {context.Options.HandshakeLimit.TotalSeconds:0.###} s");
+            throw new TimeoutException($"no connection within {context.Options.HandshakeTimeout.TotalSeconds:0.###} s");
         }
     }
 

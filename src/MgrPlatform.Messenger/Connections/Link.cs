@@ -170,9 +170,10 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         var options = context.Options;
         if (Volatile.Read(ref _writer) is not { } writer)
         {
-            if (context.Time.GetElapsedTime(_started) > options.HandshakeLimit)
+            if (context.Time.GetElapsedTime(_started) > options.HandshakeTimeout)
             {
-                Stop(new CloseReason(CloseKind.TimedOut, $"handshake not completed within {options.HandshakeLimit.TotalSeconds:0.###} s"));
+                Stop(new CloseReason(
+                    CloseKind.TimedOut, $"handshake not completed within {options.HandshakeTimeout.TotalSeconds:0.###} s"));
             }
 
             return;
@@ -186,13 +187,13 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
             return;
         }
 
-        if (silent > options.KeepaliveLimit)
+        if (silent > options.KeepaliveTimeout)
         {
             Stop(new CloseReason(CloseKind.TimedOut, $"nothing received for {silent.TotalSeconds:0.#} s"));
         }
         else if (_lastAsked == 0 || context.Time.GetElapsedTime(_lastAsked) >= options.KeepaliveInterval)
         {
-            AskKeepalive(writer);
+            SendKeepalive(writer);
         }
     }
 
@@ -215,14 +216,14 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         writer.Wake();
     }
 
-    private void AskKeepalive(LinkWriter writer)
+    private void SendKeepalive(LinkWriter writer)
     {
         _lastAsked = context.Time.GetTimestamp();
         lock (_gate)
         {
             if (Reason is null && writer.Replies.Length < RepliesLimit)
             {
-                machine.AskKeepalive(UTime.From(context.Time.GetUtcNow()), writer.Replies);
+                machine.SendKeepalive(UTime.From(context.Time.GetUtcNow()), writer.Replies);
             }
         }
 
@@ -437,7 +438,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 return;
             }
 
-            server.Reply(resolution.Decision, Output, _effects);
+            server.ApplyDecision(resolution.Decision, Output, _effects);
         }
 
         await PassOnAsync();
@@ -473,7 +474,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         var closing = transport.DisposeAsync().AsTask();
         try
         {
-            await closing.WaitAsync(context.Options.CloseLimit, context.Time);
+            await closing.WaitAsync(context.Options.CloseTimeout, context.Time);
         }
         catch (TimeoutException)
         {

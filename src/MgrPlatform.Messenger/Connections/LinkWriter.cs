@@ -68,7 +68,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
 
     public void Tick()
     {
-        if (Volatile.Read(ref _finishing) is { } reason && context.Time.GetElapsedTime(_finishStarted) > context.Options.CloseLimit)
+        if (Volatile.Read(ref _finishing) is { } reason && context.Time.GetElapsedTime(_finishStarted) > context.Options.CloseTimeout)
         {
             link.Stop(reason);
         }
@@ -188,7 +188,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     private void StopStalled(TimeSpan time)
     {
         var options = context.Options;
-        var limit = options.KeepaliveLimit + TimeSpan.FromSeconds((double)Volatile.Read(ref _flushing) / options.SlowestPeer);
+        var limit = options.KeepaliveTimeout + TimeSpan.FromSeconds((double)Volatile.Read(ref _flushing) / options.SlowestPeer);
         if (time > limit && link.Reason is null)
         {
             link.CutOff(new CloseReason(CloseKind.TimedOut, $"the peer did not read its messages within {limit.TotalSeconds:0.#} s"));

@@ -53,8 +53,8 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
     {
         lock (_gate)
         {
-            var peer = request is SessionRequest.TakeUp takeUp
-                ? takeUp.Reconnect.Addresses
+            var peer = request is SessionRequest.Resume resume
+                ? resume.Reconnect.Addresses
                 : ((SessionRequest.Open)request).Ident.Addresses;
             var existing = _table.Find(peer) is { } session ? _holders[session] : null;
             if (existing is null)

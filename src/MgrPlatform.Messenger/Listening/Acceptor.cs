@@ -10,7 +10,7 @@ namespace MgrPlatform.Messenger.Listening;
 
 /// <summary>The accept loop of one listening address.</summary>
 internal sealed partial class Acceptor(
-    LinkContext context, IConnectionListener listener, AcceptOptions options, HalfOpenConnections halfOpen, Func<LocalEntity> us)
+    LinkContext context, IConnectionListener listener, AcceptOptions options, HalfOpenConnections halfOpen, Func<LocalEntity> self)
 {
     private static readonly TimeSpan DelayAfterFailure = TimeSpan.FromSeconds(0.1);
 
@@ -71,12 +71,12 @@ internal sealed partial class Acceptor(
         var seen = new EntityAddress(EntityAddressType.Msgr2, 0, new IPEndPoint(address, remote.Port));
 
         // With public_bind_addr, the advertised address has another IP address than the listener, but the same v1 port.
-        var advertised = us().Addresses.Addresses;
+        var advertised = self().Addresses.Addresses;
         var ours = advertised.FirstOrDefault(known => EndPoint.Equals(known.EndPoint))
             ?? advertised.FirstOrDefault(known => known.EndPoint?.Port == (EndPoint as IPEndPoint)?.Port);
         IServerMachine machine = ours is { Type: EntityAddressType.Legacy }
-            ? new LegacyServerMachine(us(), ours, seen, authenticator)
-            : new ServerMachine(us(), seen, authenticator, options.PolicyFor, context.Sequence);
+            ? new LegacyServerMachine(self(), ours, seen, authenticator)
+            : new ServerMachine(self(), seen, authenticator, options.PolicyFor, context.Sequence);
         var link = new Link(context, accepted, machine, owner: null)
         {
             BecameReady = halfOpen.Remove,

@@ -10,17 +10,17 @@ namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>The connecting side of msgr v2. It opens the given session, or resumes it if it was open before.</summary>
 public sealed class ClientMachine(
-    LocalEntity us, ClientOptions options, IClientAuthenticator authenticator, Session session, GlobalSequence connections)
-    : ConnectionMachine(us)
+    LocalEntity self, ClientOptions options, IClientAuthenticator authenticator, Session session, GlobalSequence connections)
+    : ConnectionMachine(self)
 {
     private readonly Session _session = session;
-    private EntityAddressVector _ourAddresses = us.Addresses;
+    private EntityAddressVector _ourAddresses = self.Addresses;
     private AuthResult? _auth;
     private ulong _globalSequence;
 
     private protected override FrameLimits MessageLimits => FrameLimits.Replies;
 
-    private protected override void OnBanner(IBufferWriter<byte> output) => Channel.Write(output, new Hello(Us.Type, options.Target));
+    private protected override void OnBanner(IBufferWriter<byte> output) => Channel.Write(output, new Hello(Self.Type, options.Target));
 
     private protected override void OnFrame(in Frame frame, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
@@ -33,7 +33,7 @@ public sealed class ClientMachine(
                 OnBadMethod(frame.Payload<AuthBadMethod>(), effects);
                 break;
             case (ConnectionPhase.Authentication, FrameTag.AuthReplyMore):
-                OnAuthReply(authenticator.Continue(frame.Payload<AuthReplyMore>().Payload), output, effects);
+                OnAuthStep(authenticator.Continue(frame.Payload<AuthReplyMore>().Payload), output, effects);
                 break;
             case (ConnectionPhase.Authentication, FrameTag.AuthDone):
                 OnAuthDone(frame.Payload<AuthDone>(), output, effects);
@@ -85,7 +85,7 @@ public sealed class ClientMachine(
         if (_ourAddresses.Addresses.Count == 0)
         {
             var seen = hello.PeerAddress.EndPoint?.Address ?? IPAddress.Any;
-            _ourAddresses = new EntityAddressVector([new EntityAddress(EntityAddressType.Any, Us.Nonce, new IPEndPoint(seen, 0))]);
+            _ourAddresses = new EntityAddressVector([new EntityAddress(EntityAddressType.Any, Self.Nonce, new IPEndPoint(seen, 0))]);
         }
 
         Phase = ConnectionPhase.Authentication;
@@ -101,17 +101,17 @@ public sealed class ClientMachine(
             effects,
             refusal);
 
-    private void OnAuthReply(ClientAuthReply reply, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    private void OnAuthStep(ClientAuthStep step, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
-        switch (reply)
+        switch (step)
         {
-            case ClientAuthReply.Send send:
+            case ClientAuthStep.Send send:
                 Channel.Write(output, new AuthRequestMore(send.Payload));
                 break;
-            case ClientAuthReply.Established established:
+            case ClientAuthStep.Established established:
                 OnEstablished(established.Result, output, effects);
                 break;
-            case ClientAuthReply.Failed failed:
+            case ClientAuthStep.Failed failed:
                 Refuse(RefusalKind.Authentication, failed.Reason, effects);
                 break;
         }
@@ -121,7 +121,7 @@ public sealed class ClientMachine(
     {
         if (options.Modes.Contains(done.Mode))
         {
-            OnAuthReply(authenticator.Finish(done), output, effects);
+            OnAuthStep(authenticator.Finish(done), output, effects);
         }
         else
         {
@@ -139,7 +139,7 @@ public sealed class ClientMachine(
 
         _auth = result;
         Phase = ConnectionPhase.Signature;
-        Channel.Protect(output, result, weAreServer: false);
+        Channel.Protect(output, result, isServer: false);
     }
 
     private void OnSignature(AuthSignature signature, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
@@ -177,9 +177,9 @@ public sealed class ClientMachine(
             new ClientIdent(
                 _ourAddresses,
                 options.Target,
-                Us.Number ?? (long)_auth!.GlobalId,
+                Self.Number ?? (long)_auth!.GlobalId,
                 _globalSequence,
-                Us.Supported,
+                Self.Supported,
                 options.Policy.Required,
                 _session.IsLossy ? IdentFlags.Lossy : IdentFlags.None,
                 _session.ClientCookie));
@@ -187,11 +187,11 @@ public sealed class ClientMachine(
 
     private void OnServerIdent(ServerIdent ident, ICollection<ConnectionEffect> effects)
     {
-        var weLack = ident.Required & ~Us.Supported;
-        var itLacks = options.Policy.Required & ~ident.Supported;
-        if (weLack != Features.None || itLacks != Features.None)
+        var missingLocally = ident.Required & ~Self.Supported;
+        var missingOnPeer = options.Policy.Required & ~ident.Supported;
+        if (missingLocally != Features.None || missingOnPeer != Features.None)
         {
-            Refuse(RefusalKind.Features, $"feature mismatch: mgrp lacks {weLack}; the server lacks {itLacks}", effects);
+            Refuse(RefusalKind.Features, $"feature mismatch: mgrp lacks {missingLocally}; the server lacks {missingOnPeer}", effects);
             return;
         }
 
@@ -210,7 +210,7 @@ public sealed class ClientMachine(
         _session.Resume(receivedByPeer: 0);
         BecomeReady(
             _session,
-            new PeerEntity(options.PeerType, ident.Addresses, ident.Supported & Us.Supported, ident.GlobalId, _auth!.Mode, null),
+            new PeerEntity(options.PeerType, ident.Addresses, ident.Supported & Self.Supported, ident.GlobalId, _auth!.Mode, null),
             effects);
     }
 

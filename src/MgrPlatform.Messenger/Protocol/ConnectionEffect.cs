@@ -11,7 +11,7 @@ public abstract record ConnectionEffect
     }
 
     /// <summary>
-    /// Server only: the driver must decide on the client's session request and call <c>Reply</c>. No input is read until then.
+    /// Server only: the driver must decide on the client's session request and call <c>ApplyDecision</c>. No input is read until then.
     /// </summary>
     public sealed record SessionWanted(SessionRequest Request) : ConnectionEffect;
 

@@ -17,7 +17,7 @@ namespace MgrPlatform.Messenger.Protocol;
 public abstract class ConnectionMachine : ILinkMachine
 {
     // Limits the effects of one Receive call, so that a flood of small messages cannot exhaust memory.
-    private const int EffectsAtOnce = 256;
+    private const int MaxEffectsPerCall = 256;
 
     // A handshake takes at most eight frames. This leaves a rejected client a limited number of retries.
     private const int FramesBeforeReady = 32;
@@ -31,9 +31,9 @@ public abstract class ConnectionMachine : ILinkMachine
     private ulong _acknowledged;
     private long _owedBytes;
 
-    private protected ConnectionMachine(LocalEntity us)
+    private protected ConnectionMachine(LocalEntity self)
     {
-        Us = us;
+        Self = self;
     }
 
     public ConnectionPhase Phase { get; private protected set; } = ConnectionPhase.Banner;
@@ -44,7 +44,7 @@ public abstract class ConnectionMachine : ILinkMachine
     /// <summary>Null until the connection is ready.</summary>
     public Session? Session { get; private protected set; }
 
-    private protected LocalEntity Us { get; }
+    private protected LocalEntity Self { get; }
 
     private protected FrameChannel Channel { get; } = new();
 
@@ -63,7 +63,7 @@ public abstract class ConnectionMachine : ILinkMachine
         var isMore = false;
         while (Phase is not (ConnectionPhase.Deciding or ConnectionPhase.Closed) && !isMore && TryReadOne(ref input, output, effects))
         {
-            isMore = effects.Count >= EffectsAtOnce;
+            isMore = effects.Count >= MaxEffectsPerCall;
         }
 
         WriteAcknowledgement(output);
@@ -110,7 +110,7 @@ public abstract class ConnectionMachine : ILinkMachine
     }
 
     /// <summary>Sends a keepalive. The peer's reply produces <see cref="ConnectionEffect.KeepaliveAcknowledged"/>.</summary>
-    public void AskKeepalive(UTime now, IBufferWriter<byte> output)
+    public void SendKeepalive(UTime now, IBufferWriter<byte> output)
     {
         // The kernel client treats a keepalive from the server as a protocol error. It sends its own every ten seconds.
         if (Phase == ConnectionPhase.Ready && Session?.Peer?.Features.IsKernel() != true)

@@ -72,7 +72,7 @@ internal sealed class FrameChannel : IDisposable
     /// <summary>
     /// Completes authentication: enables encryption in secure mode, and writes the signature over the bytes received so far.
     /// </summary>
-    public void Protect(IBufferWriter<byte> output, AuthResult auth, bool weAreServer)
+    public void Protect(IBufferWriter<byte> output, AuthResult auth, bool isServer)
     {
         var signature = SessionSignature.Compute(auth.SessionKey, _received!.Written);
         _expectedSignature = SessionSignature.Compute(auth.SessionKey, _written!.Written);
@@ -80,8 +80,8 @@ internal sealed class FrameChannel : IDisposable
         _written = null;
         if (auth.Mode == ConnectionMode.Secure)
         {
-            _writeCipher = weAreServer ? auth.Secret.CreateServerCipher() : auth.Secret.CreateClientCipher();
-            _readCipher = weAreServer ? auth.Secret.CreateClientCipher() : auth.Secret.CreateServerCipher();
+            _writeCipher = isServer ? auth.Secret.CreateServerCipher() : auth.Secret.CreateClientCipher();
+            _readCipher = isServer ? auth.Secret.CreateClientCipher() : auth.Secret.CreateServerCipher();
             _encoder.UseCipher(_writeCipher);
             _decoder.UseCipher(_readCipher);
         }

@@ -18,5 +18,5 @@ internal interface ILinkMachine : IDisposable
 
     bool WriteOwedAcknowledgement(IBufferWriter<byte> output);
 
-    void AskKeepalive(UTime now, IBufferWriter<byte> output);
+    void SendKeepalive(UTime now, IBufferWriter<byte> output);
 }

@@ -10,5 +10,5 @@ internal interface IServerMachine : ILinkMachine
 
     PeerPolicy Policy { get; }
 
-    void Reply(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects);
+    void ApplyDecision(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects);
 }

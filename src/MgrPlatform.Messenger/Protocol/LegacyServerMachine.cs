@@ -15,10 +15,10 @@ namespace MgrPlatform.Messenger.Protocol;
 /// The monitor's side of msgr v1, for clients only. In v1, authentication uses ordinary messages. This machine handles them itself,
 /// so that the owner sees only authenticated clients, as with v2. It performs no I/O.
 /// </summary>
-internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, EntityAddress seen, IServerAuthenticator authenticator)
+internal sealed class LegacyServerMachine(LocalEntity self, EntityAddress ours, EntityAddress seen, IServerAuthenticator authenticator)
     : IServerMachine
 {
-    private const int EffectsAtOnce = 256;
+    private const int MaxEffectsPerCall = 256;
     private const int ItemsBeforeReady = 32;
     private const int AccessDenied = -13;
 
@@ -27,7 +27,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
 
     private ConnectionPhase _phase = ConnectionPhase.Banner;
     private LegacyGreeting? _greeting;
-    private MAuthReply? _welcome;
+    private MAuthReply? _authReply;
     private int _items;
     private ulong _sent;
     private ulong _received;
@@ -42,16 +42,16 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
     private EntityAddressVector Addresses =>
         new([new EntityAddress(EntityAddressType.Any, _greeting!.Nonce, new IPEndPoint(seen.EndPoint!.Address, 0))]);
 
-    public void Start(IBufferWriter<byte> output) => LegacyGreeting.WriteWelcome(output, ours.EndPoint!, seen.EndPoint!);
+    public void Start(IBufferWriter<byte> output) => LegacyGreeting.WriteServerGreeting(output, ours.EndPoint!, seen.EndPoint!);
 
     public bool Receive(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         if (_phase == ConnectionPhase.Banner)
         {
-            Greet(ref input, output, effects);
+            ReadGreeting(ref input, output, effects);
         }
 
-        for (var taken = 0; taken < EffectsAtOnce; taken++)
+        for (var taken = 0; taken < MaxEffectsPerCall; taken++)
         {
             if (_phase is not (ConnectionPhase.Authentication or ConnectionPhase.Ready) || !TryRead(ref input, output, effects))
             {
@@ -67,7 +67,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
         return true;
     }
 
-    public void Reply(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    public void ApplyDecision(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         if (decision is not SessionDecision.Open { Session: var session })
         {
@@ -77,10 +77,10 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
 
         session.Resume(receivedByPeer: 0);
         session.Peer = new PeerEntity(
-            _greeting!.Type, Addresses, _greeting.Features & (us.Supported | Features.SincePacific), (long)Client!.GlobalId,
+            _greeting!.Type, Addresses, _greeting.Features & (self.Supported | Features.SincePacific), (long)Client!.GlobalId,
             ConnectionMode.Crc, Client);
         (Session, _phase) = (session, ConnectionPhase.Ready);
-        Write(output, _welcome!);
+        Write(output, _authReply!);
         effects.Add(new ConnectionEffect.Ready(session.Peer));
     }
 
@@ -110,14 +110,14 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
         return true;
     }
 
-    public void AskKeepalive(UTime now, IBufferWriter<byte> output)
+    public void SendKeepalive(UTime now, IBufferWriter<byte> output)
     {
         // The kernel client treats a keepalive from the server as a protocol error. Clients send their own every ten seconds.
     }
 
     public void Dispose() => _phase = ConnectionPhase.Closed;
 
-    private void Greet(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    private void ReadGreeting(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         if ((_greeting = LegacyGreeting.Read(input.Slice(0, Math.Min(input.Length, LegacyGreeting.Size)).ToArray())) is null)
         {
@@ -127,7 +127,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
         input = input.Slice(LegacyGreeting.Size);
         var verdict = _greeting.ProtocolVersion != LegacyGreeting.MonitorProtocol ? LegacyTag.BadProtocolVersion
             : _greeting.Features.HasFlag(Required) || _greeting.Features.IsOldKernel() ? LegacyTag.Ready : LegacyTag.MissingFeatures;
-        _greeting.WriteReply(output, verdict, verdict == LegacyTag.Ready ? us.Supported : _greeting.Features | Required);
+        _greeting.WriteReply(output, verdict, verdict == LegacyTag.Ready ? self.Supported : _greeting.Features | Required);
         _phase = ConnectionPhase.Authentication;
         if (verdict != LegacyTag.Ready)
         {
@@ -175,35 +175,35 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
         }
         else if (message.Header.Type == (ushort)MessageType.Auth && message.Decode() is MAuth request)
         {
-            var reply = request.Protocol == 0 ? Begin(LegacyLogin.Read(request.Payload)) : authenticator.Continue(request.Payload);
-            OnAuthReply(reply, output, effects);
+            var step = request.Protocol == 0 ? Begin(LegacyLogin.Read(request.Payload)) : authenticator.Continue(request.Payload);
+            OnAuthStep(step, output, effects);
         }
     }
 
-    private ServerAuthReply Begin(LegacyLogin offer) => authenticator.Begin(new AuthRequest(
+    private ServerAuthStep Begin(LegacyLogin offer) => authenticator.Begin(new AuthRequest(
         offer.Methods.Contains((uint)AuthMethod.Cephx) ? AuthMethod.Cephx : AuthMethod.None,
         [(uint)ConnectionMode.Crc],
         WireWriter.Encode(offer.Login)));
 
-    private void OnAuthReply(ServerAuthReply reply, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    private void OnAuthStep(ServerAuthStep step, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         static MAuthReply Reply(int result, ulong id, byte[] payload) => new((uint)AuthMethod.Cephx, result, id, payload, "");
-        switch (reply)
+        switch (step)
         {
-            case ServerAuthReply.Send send:
+            case ServerAuthStep.Send send:
                 Write(output, Reply(0, authenticator.ReserveGlobalId(), send.Payload));
                 break;
-            case ServerAuthReply.Established { Peer.Name.Type: not (EntityType.Monitor or EntityType.Osd or EntityType.Mds) } done:
-                (Client, _welcome, _phase) = (done.Peer, Reply(0, done.Peer.GlobalId, done.Payload), ConnectionPhase.Deciding);
+            case ServerAuthStep.Established { Peer.Name.Type: not (EntityType.Monitor or EntityType.Osd or EntityType.Mds) } done:
+                (Client, _authReply, _phase) = (done.Peer, Reply(0, done.Peer.GlobalId, done.Payload), ConnectionPhase.Deciding);
                 effects.Add(new ConnectionEffect.SessionWanted(new SessionRequest.Open(
                     new ClientIdent(Addresses, ours, (long)Client.GlobalId, 0, _greeting!.Features, Features.None, IdentFlags.Lossy, 0))));
                 break;
-            case ServerAuthReply.NotNow notNow:
+            case ServerAuthStep.NotNow notNow:
                 Refuse(RefusalKind.NotNow, notNow.Reason, effects);
                 break;
             default:
                 Write(output, Reply(AccessDenied, 0, []));
-                Deny((reply as ServerAuthReply.Refused)?.Reason ?? "daemons must use msgr v2: put the v2 address in mon_host", effects);
+                Deny((step as ServerAuthStep.Refused)?.Reason ?? "daemons must use msgr v2: put the v2 address in mon_host", effects);
                 break;
         }
     }
@@ -217,7 +217,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
     private void Write(IBufferWriter<byte> output, Frame frame)
     {
         var header = new WireReader(frame.Head.Span).Read<MessageHeader>() with { Sequence = ++_sent };
-        new LegacyMessage(header, frame.Front, frame.Middle, frame.Data).Write(output, new EntityInstance(us.Type, us.Number ?? 0));
+        new LegacyMessage(header, frame.Front, frame.Middle, frame.Data).Write(output, new EntityInstance(self.Type, self.Number ?? 0));
     }
 
     private void Deny(string reason, ICollection<ConnectionEffect> effects)

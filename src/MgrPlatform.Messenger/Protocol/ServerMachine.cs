@@ -11,12 +11,12 @@ namespace MgrPlatform.Messenger.Protocol;
 /// <param name="clientAddress">The client's address as the server sees it, which the hello frame reports to the client.</param>
 /// <param name="policyFor">Returns the policy for a client's entity type.</param>
 public sealed class ServerMachine(
-    LocalEntity us,
+    LocalEntity self,
     EntityAddress clientAddress,
     IServerAuthenticator authenticator,
     Func<EntityType, PeerPolicy> policyFor,
     GlobalSequence connections)
-    : ConnectionMachine(us), IServerMachine
+    : ConnectionMachine(self), IServerMachine
 {
     private EntityType _clientType;
     private AuthResult? _auth;
@@ -35,7 +35,7 @@ public sealed class ServerMachine(
     /// Delivers the decision for <see cref="ConnectionEffect.SessionWanted"/>. Afterwards, call <c>Receive</c> again with the
     /// remaining input.
     /// </summary>
-    public void Reply(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    public void ApplyDecision(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
         Phase = ConnectionPhase.Ident; // Unless it is accepted or closed below, the client may send another request.
         switch (decision, _request)
@@ -43,16 +43,16 @@ public sealed class ServerMachine(
             case (SessionDecision.Open open, SessionRequest.Open request):
                 Open(open.Session, request.Ident, output, effects);
                 break;
-            case (SessionDecision.Resume resume, SessionRequest.TakeUp request):
+            case (SessionDecision.Resume resume, SessionRequest.Resume request):
                 Resume(resume.Session, request.Reconnect, output, effects);
                 break;
-            case (SessionDecision.Reset reset, SessionRequest.TakeUp):
+            case (SessionDecision.Reset reset, SessionRequest.Resume):
                 Channel.Write(output, new SessionReset(reset.Full));
                 break;
-            case (SessionDecision.Retry retry, SessionRequest.TakeUp):
+            case (SessionDecision.Retry retry, SessionRequest.Resume):
                 Channel.Write(output, new SessionRetry(retry.ConnectSequence));
                 break;
-            case (SessionDecision.RetryGlobal retry, SessionRequest.TakeUp):
+            case (SessionDecision.RetryGlobal retry, SessionRequest.Resume):
                 Channel.Write(output, new SessionRetryGlobal(retry.GlobalSequence));
                 break;
             case (SessionDecision.Wait, _):
@@ -70,7 +70,7 @@ public sealed class ServerMachine(
         }
     }
 
-    private protected override void OnBanner(IBufferWriter<byte> output) => Channel.Write(output, new Hello(Us.Type, clientAddress));
+    private protected override void OnBanner(IBufferWriter<byte> output) => Channel.Write(output, new Hello(Self.Type, clientAddress));
 
     private protected override void OnFrame(in Frame frame, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
@@ -81,10 +81,10 @@ public sealed class ServerMachine(
                 Phase = ConnectionPhase.Authentication;
                 break;
             case (ConnectionPhase.Authentication, FrameTag.AuthRequest):
-                OnAuthReply(authenticator.Begin(frame.Payload<AuthRequest>()), output, effects);
+                OnAuthStep(authenticator.Begin(frame.Payload<AuthRequest>()), output, effects);
                 break;
             case (ConnectionPhase.Authentication, FrameTag.AuthRequestMore):
-                OnAuthReply(authenticator.Continue(frame.Payload<AuthRequestMore>().Payload), output, effects);
+                OnAuthStep(authenticator.Continue(frame.Payload<AuthRequestMore>().Payload), output, effects);
                 break;
             case (ConnectionPhase.Signature, FrameTag.AuthSignature):
                 OnSignature(frame.Payload<AuthSignature>(), effects);
@@ -93,31 +93,31 @@ public sealed class ServerMachine(
                 OnClientIdent(frame.Payload<ClientIdent>(), output, effects);
                 break;
             case (ConnectionPhase.Ident, FrameTag.SessionReconnect):
-                Ask(new SessionRequest.TakeUp(frame.Payload<SessionReconnect>()), effects);
+                RequestDecision(new SessionRequest.Resume(frame.Payload<SessionReconnect>()), effects);
                 break;
             default:
                 throw Unexpected(frame);
         }
     }
 
-    private void OnAuthReply(ServerAuthReply reply, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    private void OnAuthStep(ServerAuthStep step, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
-        switch (reply)
+        switch (step)
         {
-            case ServerAuthReply.Send send:
+            case ServerAuthStep.Send send:
                 Channel.Write(output, new AuthReplyMore(send.Payload));
                 break;
-            case ServerAuthReply.Established established:
+            case ServerAuthStep.Established established:
                 _auth = established.Result;
                 Client = established.Peer;
                 Channel.Write(output, new AuthDone(_auth.GlobalId, _auth.Mode, established.Payload));
                 Phase = ConnectionPhase.Signature;
-                Channel.Protect(output, _auth, weAreServer: true);
+                Channel.Protect(output, _auth, isServer: true);
                 break;
-            case ServerAuthReply.NotNow notNow:
+            case ServerAuthStep.NotNow notNow:
                 Refuse(RefusalKind.NotNow, notNow.Reason, effects);
                 break;
-            case ServerAuthReply.Refused refused:
+            case ServerAuthStep.Refused refused:
                 Channel.Write(output, refused.BadMethod);
                 effects.Add(new ConnectionEffect.Denied(refused.Reason));
                 break;
@@ -138,19 +138,19 @@ public sealed class ServerMachine(
 
     private void OnClientIdent(ClientIdent ident, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
-        var itLacks = Policy.Required & ~ident.Supported;
-        if (itLacks != Features.None)
+        var missingOnPeer = Policy.Required & ~ident.Supported;
+        if (missingOnPeer != Features.None)
         {
-            Channel.Write(output, new IdentMissingFeatures(itLacks));
-            Refuse(RefusalKind.Features, $"the client lacks required features: {itLacks}", effects);
+            Channel.Write(output, new IdentMissingFeatures(missingOnPeer));
+            Refuse(RefusalKind.Features, $"the client lacks required features: {missingOnPeer}", effects);
         }
         else if (ident.Addresses.Addresses.Count == 0 || !IsOurs(ident.Target))
         {
-            Refuse(RefusalKind.WrongPeer, $"the client expected {ident.Target}, but this daemon is {Us.Addresses}", effects);
+            Refuse(RefusalKind.WrongPeer, $"the client expected {ident.Target}, but this daemon is {Self.Addresses}", effects);
         }
         else
         {
-            Ask(new SessionRequest.Open(ident), effects);
+            RequestDecision(new SessionRequest.Open(ident), effects);
         }
     }
 
@@ -159,9 +159,9 @@ public sealed class ServerMachine(
     /// learns that it is gone.
     /// </summary>
     private bool IsOurs(EntityAddress target) =>
-        Us.Addresses.Addresses.Any(ours => ours.Nonce == target.Nonce && Equals(ours.EndPoint, target.EndPoint));
+        Self.Addresses.Addresses.Any(ours => ours.Nonce == target.Nonce && Equals(ours.EndPoint, target.EndPoint));
 
-    private void Ask(SessionRequest request, ICollection<ConnectionEffect> effects)
+    private void RequestDecision(SessionRequest request, ICollection<ConnectionEffect> effects)
     {
         _request = request;
         Phase = ConnectionPhase.Deciding;
@@ -173,10 +173,10 @@ public sealed class ServerMachine(
         Channel.Write(
             output,
             new ServerIdent(
-                Us.Addresses,
-                Us.Number ?? 0,
+                Self.Addresses,
+                Self.Number ?? 0,
                 connections.Next(),
-                Us.Supported,
+                Self.Supported,
                 Policy.Required,
                 session.IsLossy ? IdentFlags.Lossy : IdentFlags.None,
                 session.ServerCookie));
@@ -185,7 +185,7 @@ public sealed class ServerMachine(
         BecomeReady(
             session,
             new PeerEntity(
-                _clientType, ident.Addresses, ident.Supported & (Us.Supported | Features.SincePacific), ident.GlobalId, _auth!.Mode,
+                _clientType, ident.Addresses, ident.Supported & (Self.Supported | Features.SincePacific), ident.GlobalId, _auth!.Mode,
                 Client),
             effects);
     }

@@ -11,5 +11,5 @@ public abstract record SessionRequest
 
     public sealed record Open(ClientIdent Ident) : SessionRequest;
 
-    public sealed record TakeUp(SessionReconnect Reconnect) : SessionRequest;
+    public sealed record Resume(SessionReconnect Reconnect) : SessionRequest;
 }

@@ -13,7 +13,7 @@ namespace MgrPlatform.Messenger.Protocol;
 /// The maximum number of sessions. Beyond it, new incoming sessions are lossy, so their peers may lose the messages in flight when
 /// a connection fails.
 /// </param>
-public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capacity, FillRandom random)
+public sealed class SessionTable(LocalEntity self, SessionLimits limits, int capacity, FillRandom random)
 {
     private readonly Dictionary<EntityAddressVector, Entry> _entries = [];
 
@@ -43,7 +43,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
     public SessionDecision Decide(SessionRequest request, PeerPolicy policy, EntityName? name) => request switch
     {
         SessionRequest.Open open => Decide(open.Ident, policy, name),
-        SessionRequest.TakeUp takeUp => Decide(takeUp.Reconnect, name),
+        SessionRequest.Resume resume => Decide(resume.Reconnect, name),
         _ => throw new ArgumentOutOfRangeException(nameof(request)),
     };
 
@@ -152,7 +152,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
     {
         // Ceph compares the in-memory bytes of the addresses. Their encodings sort in the same order.
         var theirs = WireWriter.Encode(peer.Msgr2 ?? peer.Legacy);
-        var ours = WireWriter.Encode(us.Addresses.Msgr2 ?? us.Addresses.Legacy);
+        var ours = WireWriter.Encode(self.Addresses.Msgr2 ?? self.Addresses.Legacy);
         return theirs.AsSpan().SequenceCompareTo(ours) < 0;
     }
 

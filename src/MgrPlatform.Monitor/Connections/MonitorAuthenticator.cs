@@ -15,7 +15,7 @@ internal sealed class MonitorAuthenticator(
 {
     private IServerAuthenticator? _inner;
 
-    public ServerAuthReply Begin(AuthRequest request)
+    public ServerAuthStep Begin(AuthRequest request)
     {
         if (request.Payload is [Authorizer.Version, ..])
         {
@@ -25,27 +25,27 @@ internal sealed class MonitorAuthenticator(
         var current = keys();
         if (!current.IsReady)
         {
-            return new ServerAuthReply.NotNow("cannot authenticate clients without a quorum");
+            return new ServerAuthStep.NotNow("cannot authenticate clients without a quorum");
         }
 
         _inner = new CephxMonitorVerifier(current, modes, now(), random);
         return _inner.Begin(request);
     }
 
-    public ServerAuthReply Continue(byte[] payload) =>
-        _inner?.Continue(payload) ?? new ServerAuthReply.NotNow("the peer continued an authentication that it had not started");
+    public ServerAuthStep Continue(byte[] payload) =>
+        _inner?.Continue(payload) ?? new ServerAuthStep.NotNow("the peer continued an authentication that it had not started");
 
     public ulong ReserveGlobalId() => _inner?.ReserveGlobalId() ?? 0;
 
     // A ticket does not identify the mon. key that encrypted it, so each accepted key is tried.
-    private ServerAuthReply BeginWithMonitor(AuthRequest request)
+    private ServerAuthStep BeginWithMonitor(AuthRequest request)
     {
-        ServerAuthReply? reply = null;
+        ServerAuthStep? reply = null;
         foreach (var key in peers.Accepted)
         {
             _inner = new CephxServiceVerifier(EntityType.Monitor, id => id == PeerKeys.KeyId ? key : null, modes, now(), random);
             reply = _inner.Begin(request);
-            if (reply is ServerAuthReply.Send)
+            if (reply is ServerAuthStep.Send)
             {
                 break;
             }

@@ -5,10 +5,11 @@ namespace MgrPlatform.Wire.Cephx;
 
 /// <summary>A client's response to a monitor's challenge.</summary>
 /// <param name="ClientChallenge">A random number chosen by the client.</param>
-/// <param name="Reply">The proof of the key; see <see cref="Challenge.Reply"/>.</param>
+/// <param name="ChallengeResponse">The proof of the key; see <see cref="Challenge.ComputeResponse"/>.</param>
 /// <param name="OldTicket">The previous AUTH ticket of a reconnecting client that wants to keep its global ID.</param>
 /// <param name="Services">The services for which the reply should include tickets.</param>
-public sealed record Authenticate(ulong ClientChallenge, ulong Reply, TicketBlob OldTicket, EntityType Services) : IWireType<Authenticate>
+public sealed record Authenticate(ulong ClientChallenge, ulong ChallengeResponse, TicketBlob OldTicket, EntityType Services)
+    : IWireType<Authenticate>
 {
     private const byte Version = 3;
 
@@ -24,10 +25,10 @@ public sealed record Authenticate(ulong ClientChallenge, ulong Reply, TicketBlob
 
         var version = reader.ReadByte();
         var clientChallenge = reader.ReadUInt64();
-        var reply = reader.ReadUInt64();
+        var response = reader.ReadUInt64();
         var oldTicket = reader.Read<TicketBlob>();
         var services = version >= 2 ? (EntityType)reader.ReadUInt32() : EntityType.None;
-        return new Authenticate(clientChallenge, reply, oldTicket, services);
+        return new Authenticate(clientChallenge, response, oldTicket, services);
     }
 
     public void Encode(WireWriter writer)
@@ -35,7 +36,7 @@ public sealed record Authenticate(ulong ClientChallenge, ulong Reply, TicketBlob
         writer.WriteUInt16((ushort)RequestType.Authenticate);
         writer.WriteByte(Version);
         writer.WriteUInt64(ClientChallenge);
-        writer.WriteUInt64(Reply);
+        writer.WriteUInt64(ChallengeResponse);
         writer.Write(OldTicket);
         writer.WriteUInt32((uint)Services);
     }

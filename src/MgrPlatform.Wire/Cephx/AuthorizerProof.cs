@@ -6,8 +6,8 @@ namespace MgrPlatform.Wire.Cephx;
 /// Proves that the sender of an authorizer has the session key. The second authorizer of a handshake also responds to the service's
 /// challenge, which rules out a replay.
 /// </summary>
-/// <param name="Reply">The service's challenge plus one, or null if no challenge has been received.</param>
-public sealed record AuthorizerProof(ulong Nonce, ulong? Reply) : IWireType<AuthorizerProof>
+/// <param name="ChallengeResponse">The service's challenge plus one, or null if no challenge has been received.</param>
+public sealed record AuthorizerProof(ulong Nonce, ulong? ChallengeResponse) : IWireType<AuthorizerProof>
 {
     private const byte Version = 2;
 
@@ -20,16 +20,16 @@ public sealed record AuthorizerProof(ulong Nonce, ulong? Reply) : IWireType<Auth
             return new AuthorizerProof(nonce, null);
         }
 
-        var hasReply = reader.ReadBool();
-        var reply = reader.ReadUInt64();
-        return new AuthorizerProof(nonce, hasReply ? reply : null);
+        var hasResponse = reader.ReadBool();
+        var response = reader.ReadUInt64();
+        return new AuthorizerProof(nonce, hasResponse ? response : null);
     }
 
     public void Encode(WireWriter writer)
     {
         writer.WriteByte(Version);
         writer.WriteUInt64(Nonce);
-        writer.WriteBool(Reply is not null);
-        writer.WriteUInt64(Reply ?? 0);
+        writer.WriteBool(ChallengeResponse is not null);
+        writer.WriteUInt64(ChallengeResponse ?? 0);
     }
 }

@@ -36,7 +36,7 @@ public sealed record Challenge(ulong Value) : IWireType<Challenge>
     /// <summary>
     /// Computes the response to a monitor's challenge from both sides' random numbers. It proves possession of the key.
     /// </summary>
-    public static ulong Reply(CephxKey key, ulong server, ulong client)
+    public static ulong ComputeResponse(CephxKey key, ulong server, ulong client)
     {
         var both = new ChallengePair(server, client);
         Span<byte> words = stackalloc byte[HMACSHA256.HashSizeInBytes];

@@ -42,7 +42,7 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
     }
 
     /// <summary>Writes the server's banner and both addresses, which it sends without waiting for the client.</summary>
-    public static void WriteWelcome(IBufferWriter<byte> output, IPEndPoint server, IPEndPoint client)
+    public static void WriteServerGreeting(IBufferWriter<byte> output, IPEndPoint server, IPEndPoint client)
     {
         var writer = new WireWriter();
         writer.WriteBytes(Banner);

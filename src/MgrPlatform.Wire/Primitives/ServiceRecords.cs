@@ -17,7 +17,7 @@ public static class ServiceRecords
     /// </summary>
     public static IReadOnlyList<string> Read(ReadOnlySpan<byte> reply)
     {
-        List<(int Priority, string Place)> found = [];
+        List<(int Priority, string Target)> found = [];
         try
         {
             var at = HeaderBytes;
@@ -42,7 +42,7 @@ public static class ServiceRecords
             return [];
         }
 
-        return [.. found.OrderBy(static record => record.Priority).Select(static record => record.Place)];
+        return [.. found.OrderBy(static record => record.Priority).Select(static record => record.Target)];
     }
 
     private static int Number(ReadOnlySpan<byte> reply, int at) => BinaryPrimitives.ReadUInt16BigEndian(reply[at..]);

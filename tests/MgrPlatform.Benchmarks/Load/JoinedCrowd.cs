@@ -28,7 +28,7 @@ internal sealed class JoinedCrowd(int count) : IAsyncDisposable
     // One each: Ceph takes an OSD's number from its connection.
     private readonly MessengerEndpoint[] _endpoints = [.. Enumerable.Range(0, count).Select(static osd => new MessengerEndpoint(
         new LocalEntity(EntityType.Osd, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), osd),
-        MessengerOptions.Default with { Tick = WaitTimeout, HandshakeLimit = WaitTimeout, KeepaliveLimit = TimeSpan.FromHours(1) },
+        MessengerOptions.Default with { Tick = WaitTimeout, HandshakeTimeout = WaitTimeout, KeepaliveTimeout = TimeSpan.FromHours(1) },
         new SocketTransport(),
         TimeProvider.System,
         NullLogger<MessengerEndpoint>.Instance))];

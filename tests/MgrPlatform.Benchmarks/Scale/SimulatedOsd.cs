@@ -33,9 +33,9 @@ internal sealed class SimulatedOsd : IAsyncDisposable
     private static readonly MessengerOptions Options = MessengerOptions.Default with
     {
         Tick = TimeSpan.FromSeconds(20),
-        HandshakeLimit = ReplyTimeout,
+        HandshakeTimeout = ReplyTimeout,
         KeepaliveInterval = TimeSpan.FromMinutes(2),
-        KeepaliveLimit = TimeSpan.FromMinutes(10),
+        KeepaliveTimeout = TimeSpan.FromMinutes(10),
     };
 
     private readonly Guid _fsid;

@@ -28,7 +28,7 @@ internal sealed class BadPeer : IAsyncDisposable
         _reading = reading ?? Task.CompletedTask;
         _endpoint = new MessengerEndpoint(
             new LocalEntity(type, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),
-            MessengerOptions.Default with { StopLimit = TimeSpan.FromSeconds(20) },
+            MessengerOptions.Default with { StopTimeout = TimeSpan.FromSeconds(20) },
             _transport, TimeProvider.System, NullLogger<MessengerEndpoint>.Instance);
     }
 

@@ -12,10 +12,10 @@ internal sealed class RecordedAuthenticator(IClientAuthenticator inner) : IClien
 
     public byte[] Begin() => Keep(inner.Begin());
 
-    public ClientAuthReply Continue(byte[] payload)
+    public ClientAuthStep Continue(byte[] payload)
     {
         var reply = inner.Continue(payload);
-        if (reply is ClientAuthReply.Send send)
+        if (reply is ClientAuthStep.Send send)
         {
             Keep(send.Payload);
         }
@@ -23,7 +23,7 @@ internal sealed class RecordedAuthenticator(IClientAuthenticator inner) : IClien
         return reply;
     }
 
-    public ClientAuthReply Finish(AuthDone done) => inner.Finish(done);
+    public ClientAuthStep Finish(AuthDone done) => inner.Finish(done);
 
     /// <summary>Says the same once more, whatever it is asked.</summary>
     public IClientAuthenticator Again() => new Replay(Method, _said);
@@ -42,10 +42,10 @@ internal sealed class RecordedAuthenticator(IClientAuthenticator inner) : IClien
 
         public byte[] Begin() => said[0];
 
-        public ClientAuthReply Continue(byte[] payload) => _next < said.Count
-            ? new ClientAuthReply.Send(said[_next++])
-            : new ClientAuthReply.Failed("there is no more on the record");
+        public ClientAuthStep Continue(byte[] payload) => _next < said.Count
+            ? new ClientAuthStep.Send(said[_next++])
+            : new ClientAuthStep.Failed("there is no more on the record");
 
-        public ClientAuthReply Finish(AuthDone done) => new ClientAuthReply.Failed("it was let in with what another one had said");
+        public ClientAuthStep Finish(AuthDone done) => new ClientAuthStep.Failed("it was let in with what another one had said");
     }
 }

@@ -125,14 +125,14 @@ internal sealed class ServerScene : IDaemonServerOwner, IAsyncDisposable
     {
         private readonly NoneServerAuthenticator _inner = new(static _ => 4242);
 
-        public ServerAuthReply Begin(AuthRequest request) => _inner.Begin(request) switch
+        public ServerAuthStep Begin(AuthRequest request) => _inner.Begin(request) switch
         {
-            ServerAuthReply.Established { Peer.Name: var name } established when name.Id.Split(':') is [var id, var caps] =>
+            ServerAuthStep.Established { Peer.Name: var name } established when name.Id.Split(':') is [var id, var caps] =>
                 established with { Peer = established.Peer with { Name = name with { Id = id }, AllowAll = false, Caps = caps } },
             var other => other,
         };
 
-        public ServerAuthReply Continue(byte[] payload) => _inner.Continue(payload);
+        public ServerAuthStep Continue(byte[] payload) => _inner.Continue(payload);
     }
 
     private sealed class ListLogger<T>(ConcurrentQueue<string> lines) : ILogger<T>

@@ -163,7 +163,7 @@ public sealed class LoginTests
                 EntityType.Manager, id => findKey(EntityType.Manager, id), [ConnectionMode.Crc], now, cluster.Random.NextBytes);
             var authenticator = new CephxServiceAuthenticator(tickets.GlobalId, ticket, cluster.Random.NextBytes);
             var reply = verifier.Begin(new AuthRequest(AuthMethod.Cephx, [1], authenticator.Begin()));
-            return Assert.IsType<ServerAuthReply.Refused>(reply).Reason;
+            return Assert.IsType<ServerAuthStep.Refused>(reply).Reason;
         }
     }
 
@@ -176,12 +176,12 @@ public sealed class LoginTests
         CephxServiceVerifier[] verifiers = [cluster.ManagerVerifier(), cluster.ManagerVerifier()];
         var authenticator = new CephxServiceAuthenticator(tickets.GlobalId, tickets.Services[EntityType.Manager], cluster.Random.NextBytes);
         recorded.Add(authenticator.Begin());
-        var challenge = Assert.IsType<ServerAuthReply.Send>(verifiers[0].Begin(new AuthRequest(AuthMethod.Cephx, [1], recorded[0])));
-        recorded.Add(Assert.IsType<ClientAuthReply.Send>(authenticator.Continue(challenge.Payload)).Payload);
-        Assert.IsType<ServerAuthReply.Established>(verifiers[0].Continue(recorded[1]));
+        var challenge = Assert.IsType<ServerAuthStep.Send>(verifiers[0].Begin(new AuthRequest(AuthMethod.Cephx, [1], recorded[0])));
+        recorded.Add(Assert.IsType<ClientAuthStep.Send>(authenticator.Continue(challenge.Payload)).Payload);
+        Assert.IsType<ServerAuthStep.Established>(verifiers[0].Continue(recorded[1]));
 
-        Assert.IsType<ServerAuthReply.Send>(verifiers[1].Begin(new AuthRequest(AuthMethod.Cephx, [1], recorded[0])));
-        Assert.IsType<ServerAuthReply.Refused>(verifiers[1].Continue(recorded[1]));
+        Assert.IsType<ServerAuthStep.Send>(verifiers[1].Begin(new AuthRequest(AuthMethod.Cephx, [1], recorded[0])));
+        Assert.IsType<ServerAuthStep.Refused>(verifiers[1].Continue(recorded[1]));
     }
 
     private static ClientMachine ClientWithoutKey(TestCluster cluster) => cluster.ClientFor(

@@ -11,7 +11,7 @@ namespace MgrPlatform.Messenger.Tests.Endpoints;
 [Collection(MemoryCollection.Name)]
 public sealed class CrowdTests
 {
-    private static readonly MessengerOptions Patient = MessengerOptions.Default with { HandshakeLimit = TimeSpan.FromMinutes(5) };
+    private static readonly MessengerOptions Patient = MessengerOptions.Default with { HandshakeTimeout = TimeSpan.FromMinutes(5) };
 
     [Fact]
     public async Task Five_thousand_half_open_connections_cost_little_and_keep_nobody_out()
@@ -89,7 +89,7 @@ public sealed class CrowdTests
         var time = new PausedTime();
         await using var ends = await TestEndpoints.StartAsync(
             new SocketTransport(),
-            MessengerOptions.Default with { HandshakeLimit = TimeSpan.FromMilliseconds(200), Tick = TimeSpan.FromMilliseconds(20) },
+            MessengerOptions.Default with { HandshakeTimeout = TimeSpan.FromMilliseconds(200), Tick = TimeSpan.FromMilliseconds(20) },
             time: time);
         using var stranger = await ConnectAsync(ends);
 

@@ -11,7 +11,7 @@ namespace MgrPlatform.Messenger.Tests.Endpoints;
 public sealed class EndpointTests
 {
     // A closing connection drops what it has not sent within this limit, and a busy machine can exceed the default.
-    private static readonly MessengerOptions SlowClose = MessengerOptions.Default with { CloseLimit = TimeSpan.FromMinutes(1) };
+    private static readonly MessengerOptions SlowClose = MessengerOptions.Default with { CloseTimeout = TimeSpan.FromMinutes(1) };
 
     public static TheoryData<bool, ConnectionMode, bool> Ways => new()
     {

@@ -15,9 +15,9 @@ public sealed class GreedyPeerTests
     {
         Tick = TimeSpan.FromMilliseconds(20),
         KeepaliveInterval = TimeSpan.FromSeconds(1),
-        KeepaliveLimit = TimeSpan.FromSeconds(2),
+        KeepaliveTimeout = TimeSpan.FromSeconds(2),
         SlowestPeer = 64 * Megabyte,
-        CloseLimit = TimeSpan.FromMilliseconds(300),
+        CloseTimeout = TimeSpan.FromMilliseconds(300),
     };
 
     private static TaskCompletionSource NewGate() => new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -46,7 +46,7 @@ public sealed class GreedyPeerTests
     {
         var gate = NewGate();
         await using var ends = await StartAsync(
-            Short with { KeepaliveLimit = TimeSpan.FromMinutes(5), HeldTotal = 32 * Megabyte }, gate.Task);
+            Short with { KeepaliveTimeout = TimeSpan.FromMinutes(5), HeldTotal = 32 * Megabyte }, gate.Task);
         var (_, modest) = await MeetAsync(ends);
         var (_, greedy) = await MeetAsync(ends);
         FillWith(modest, megabytes: 12);
@@ -66,7 +66,8 @@ public sealed class GreedyPeerTests
     [Fact]
     public async Task One_name_gets_half_of_the_places_and_a_place_that_is_left_is_free_again()
     {
-        await using var ends = await StartAsync(Short with { KeepaliveLimit = TimeSpan.FromMinutes(5), Accepted = 4 }, Task.CompletedTask);
+        await using var ends = await StartAsync(
+            Short with { KeepaliveTimeout = TimeSpan.FromMinutes(5), Accepted = 4 }, Task.CompletedTask);
         var (first, _) = await MeetAsync(ends);
         await MeetAsync(ends);
         ends.Connect();

@@ -21,7 +21,7 @@ internal sealed class MeetingEnd : IAsyncDisposable
 
     public RecordingHandler Handler { get; } = new();
 
-    public EntityAddressVector Address => Endpoint.Us.Addresses;
+    public EntityAddressVector Address => Endpoint.Self.Addresses;
 
     public static async Task<MeetingEnd> StartAsync(ITransport transport, MessengerOptions options, int rank, int port)
     {

@@ -12,9 +12,9 @@ public sealed class SilenceTests
     {
         Tick = TimeSpan.FromMilliseconds(20),
         KeepaliveInterval = TimeSpan.FromMilliseconds(50),
-        KeepaliveLimit = TimeSpan.FromMilliseconds(500),
-        HandshakeLimit = TimeSpan.FromMinutes(1),
-        CloseLimit = TimeSpan.FromMilliseconds(300),
+        KeepaliveTimeout = TimeSpan.FromMilliseconds(500),
+        HandshakeTimeout = TimeSpan.FromMinutes(1),
+        CloseTimeout = TimeSpan.FromMilliseconds(300),
     };
 
     [Theory]
@@ -30,7 +30,7 @@ public sealed class SilenceTests
         var time = new PausedTime();
 
         // If the sender timed out first, the receiver would see a reset.
-        var sender = Short with { KeepaliveLimit = TimeSpan.FromMinutes(5) };
+        var sender = Short with { KeepaliveTimeout = TimeSpan.FromMinutes(5) };
         var receiver = Short with { TicksPerLossyCheck = ticksPerCheck };
         var (client, server) = direction == 0 ? (sender, receiver) : (receiver, sender);
         await using var ends = await TestEndpoints.StartAsync(network, client, server, time, clientTransport: proxy);
@@ -52,7 +52,7 @@ public sealed class SilenceTests
         var proxy = new FaultyTransport(network, _ => new Fault { SilentAfter = [int.MaxValue, 0] });
         await using var ends = await TestEndpoints.StartAsync(
             network,
-            Short with { HandshakeLimit = TimeSpan.FromMilliseconds(200) },
+            Short with { HandshakeTimeout = TimeSpan.FromMilliseconds(200) },
             serverOptions: Short, // It would give up at the same moment.
             clientTransport: proxy);
 
@@ -64,7 +64,7 @@ public sealed class SilenceTests
     [Fact]
     public async Task Keepalives_keep_a_connection_that_has_nothing_to_say()
     {
-        await using var ends = await TestEndpoints.StartAsync(options: Short with { KeepaliveLimit = TimeSpan.FromSeconds(60) });
+        await using var ends = await TestEndpoints.StartAsync(options: Short with { KeepaliveTimeout = TimeSpan.FromSeconds(60) });
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         var seen = connection.LastSeen;

@@ -71,7 +71,7 @@ public sealed class ConnectionTests
         {
             server.Session!.Peer = server.Session.Peer! with { Features = (Features)0x2f018fb87aa4aafe };
             var sent = new ArrayBufferWriter<byte>();
-            server.AskKeepalive(new UTime(12, 34), sent);
+            server.SendKeepalive(new UTime(12, 34), sent);
 
             Assert.Equal(0, sent.WrittenCount);
         }
@@ -85,7 +85,7 @@ public sealed class ConnectionTests
         using (server)
         {
             List<ConnectionEffect> effects = [];
-            client.AskKeepalive(new UTime(12, 34), toServer);
+            client.SendKeepalive(new UTime(12, 34), toServer);
             Pass(toServer, server, toClient, effects);
             Pass(toClient, client, toServer, effects);
 

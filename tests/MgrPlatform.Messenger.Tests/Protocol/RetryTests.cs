@@ -12,15 +12,15 @@ public sealed class RetryTests
     {
         var (session, cluster, tickets) = Open();
         List<SessionReconnect> asked = [];
-        using var link = Again(cluster, session, tickets, takeUp =>
+        using var link = Again(cluster, session, tickets, resume =>
         {
-            asked.Add(takeUp);
+            asked.Add(resume);
             return asked.Count == 1 ? new SessionDecision.Retry(41) : null;
         });
 
         link.Run();
 
-        Assert.Equal([1ul, 42ul], asked.Select(takeUp => takeUp.ConnectSequence));
+        Assert.Equal([1ul, 42ul], asked.Select(resume => resume.ConnectSequence));
         Assert.IsType<ConnectionEffect.Ready>(Assert.Single(link.ClientEffects));
     }
 
@@ -29,9 +29,9 @@ public sealed class RetryTests
     {
         var (session, cluster, tickets) = Open();
         List<SessionReconnect> asked = [];
-        using var link = Again(cluster, session, tickets, takeUp =>
+        using var link = Again(cluster, session, tickets, resume =>
         {
-            asked.Add(takeUp);
+            asked.Add(resume);
             return asked.Count == 1 ? new SessionDecision.RetryGlobal(1000) : null;
         });
 
@@ -93,6 +93,6 @@ public sealed class RetryTests
             client,
             server,
             (request, machine) =>
-                (request is SessionRequest.TakeUp takeUp ? reply(takeUp.Reconnect) : null) ?? cluster.Decide(request, machine));
+                (request is SessionRequest.Resume resume ? reply(resume.Reconnect) : null) ?? cluster.Decide(request, machine));
     }
 }

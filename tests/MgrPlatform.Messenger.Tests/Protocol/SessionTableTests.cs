@@ -28,7 +28,7 @@ public sealed class SessionTableTests
     {
         var session = Open(Lower, cookie: 5, global: 1).Session;
 
-        var decision = TakeUp(session, Lower, global: 2, connect: 1);
+        var decision = Resume(session, Lower, global: 2, connect: 1);
 
         Assert.Same(session, Assert.IsType<SessionDecision.Resume>(decision).Session);
         Assert.Equal(1ul, session.ConnectSequence);
@@ -40,10 +40,10 @@ public sealed class SessionTableTests
         var session = Open(Lower, cookie: 5, global: 1).Session;
         var stranger = new EntityName(EntityType.Client, "stranger");
 
-        Assert.Equal(new SessionDecision.Reset(Full: true), TakeUp(session, Lower, global: 2, connect: 1, stranger));
+        Assert.Equal(new SessionDecision.Reset(Full: true), Resume(session, Lower, global: 2, connect: 1, stranger));
         Assert.True(Assert.IsType<SessionDecision.Open>(_table.Decide(
             new SessionRequest.Open(Ident(Lower, cookie: 5, global: 3, IdentFlags.None)), PeerPolicy.Lossless, stranger)).Session.IsLossy);
-        Assert.IsType<SessionDecision.Resume>(TakeUp(session, Lower, global: 4, connect: 2));
+        Assert.IsType<SessionDecision.Resume>(Resume(session, Lower, global: 4, connect: 2));
     }
 
     [Fact]
@@ -51,17 +51,17 @@ public sealed class SessionTableTests
     {
         var session = new Session(isLossy: false, SessionLimits.Default);
 
-        Assert.Equal(new SessionDecision.Reset(Full: true), TakeUp(session, Lower, global: 1, connect: 1));
+        Assert.Equal(new SessionDecision.Reset(Full: true), Resume(session, Lower, global: 1, connect: 1));
     }
 
     [Fact]
     public void A_connection_that_comes_late_must_count_on_or_is_dropped()
     {
         var session = Open(Lower, cookie: 5, global: 10).Session;
-        Assert.IsType<SessionDecision.Resume>(TakeUp(session, Lower, global: 11, connect: 4));
+        Assert.IsType<SessionDecision.Resume>(Resume(session, Lower, global: 11, connect: 4));
 
-        Assert.Equal(new SessionDecision.RetryGlobal(11), TakeUp(session, Lower, global: 10, connect: 5));
-        Assert.Equal(new SessionDecision.Retry(4), TakeUp(session, Lower, global: 12, connect: 3));
+        Assert.Equal(new SessionDecision.RetryGlobal(11), Resume(session, Lower, global: 10, connect: 5));
+        Assert.Equal(new SessionDecision.Retry(4), Resume(session, Lower, global: 12, connect: 3));
         Assert.IsType<SessionDecision.Drop>(_table.Decide(
             new SessionRequest.Open(Ident(Lower, cookie: 5, global: 9, IdentFlags.None)), PeerPolicy.Lossless, Name));
     }
@@ -105,7 +105,7 @@ public sealed class SessionTableTests
         var session = _table.Connect(Lower, Name);
 
         var decision = _table.Decide(
-            new SessionRequest.TakeUp(new SessionReconnect(Lower, session.ClientCookie, 99, 1, 1, 0)), PeerPolicy.Lossless, Name);
+            new SessionRequest.Resume(new SessionReconnect(Lower, session.ClientCookie, 99, 1, 1, 0)), PeerPolicy.Lossless, Name);
         var open = Open(Lower, session.ClientCookie, global: 1);
 
         Assert.Equal(new SessionDecision.Reset(Full: false), decision);
@@ -121,8 +121,8 @@ public sealed class SessionTableTests
         lower.ConnectSequence = 3;
         higher.ConnectSequence = 3;
 
-        Assert.IsType<SessionDecision.Resume>(TakeUp(lower, Lower, global: 2, connect: 3));
-        Assert.IsType<SessionDecision.Wait>(TakeUp(higher, Higher, global: 2, connect: 3));
+        Assert.IsType<SessionDecision.Resume>(Resume(lower, Lower, global: 2, connect: 3));
+        Assert.IsType<SessionDecision.Wait>(Resume(higher, Higher, global: 2, connect: 3));
     }
 
     [Fact]
@@ -141,9 +141,9 @@ public sealed class SessionTableTests
         Assert.IsType<SessionDecision.Open>(_table.Decide(
             new SessionRequest.Open(Ident(from, cookie, global, flags)), PeerPolicy.Lossless, Name));
 
-    private SessionDecision TakeUp(Session session, EntityAddressVector from, ulong global, ulong connect, EntityName? name = null) =>
+    private SessionDecision Resume(Session session, EntityAddressVector from, ulong global, ulong connect, EntityName? name = null) =>
         _table.Decide(
-            new SessionRequest.TakeUp(new SessionReconnect(from, session.ClientCookie, session.ServerCookie, global, connect, 0)),
+            new SessionRequest.Resume(new SessionReconnect(from, session.ClientCookie, session.ServerCookie, global, connect, 0)),
             PeerPolicy.Lossless,
             name ?? Name);
 

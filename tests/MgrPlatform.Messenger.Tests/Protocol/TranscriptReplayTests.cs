@@ -94,7 +94,7 @@ public sealed class TranscriptReplayTests
         var wanted = Assert.IsType<ConnectionEffect.SessionWanted>(Assert.Single(effects));
         if (serverIdent is not null)
         {
-            server.Reply(new SessionDecision.Open(new Session(isLossy: true, SessionLimits.Default)), output, effects);
+            server.ApplyDecision(new SessionDecision.Open(new Session(isLossy: true, SessionLimits.Default)), output, effects);
         }
 
         random.AssertAllDrawn();

@@ -36,7 +36,9 @@ public sealed class LoginTranscriptTests
 
         var authenticate = Vectors.Read<Authenticate>(payload);
 
-        Assert.Equal(Challenge.Reply(PrincipalKey(transcript), challenge.Value, authenticate.ClientChallenge), authenticate.Reply);
+        Assert.Equal(
+            Challenge.ComputeResponse(PrincipalKey(transcript), challenge.Value, authenticate.ClientChallenge),
+            authenticate.ChallengeResponse);
         Assert.Equal(payload, WireWriter.Encode(authenticate));
     }
 

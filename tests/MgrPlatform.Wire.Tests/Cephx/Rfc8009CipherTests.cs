@@ -78,7 +78,7 @@ public sealed class Rfc8009CipherTests
         var challenge = Root.GetProperty("challenge");
         var key = new CephxKey(KeyType.Aes256k, default, new Secret(Key));
 
-        var reply = Challenge.Reply(key, Number(challenge, "server_challenge"), Number(challenge, "client_challenge"));
+        var reply = Challenge.ComputeResponse(key, Number(challenge, "server_challenge"), Number(challenge, "client_challenge"));
 
         Assert.Equal(Number(challenge, "key"), reply);
     }

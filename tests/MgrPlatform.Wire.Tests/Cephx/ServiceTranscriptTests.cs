@@ -54,9 +54,9 @@ public sealed class ServiceTranscriptTests
         var sealedReply = new WireReader(done.Payload).ReadBlob();
         Assert.True(Envelope.TryOpen<AuthorizerReply>(key, KeyUsage.AuthorizerReply, sealedReply, out var reply));
 
-        Assert.Null(before.Reply);
+        Assert.Null(before.ChallengeResponse);
         Assert.Equal(before.Nonce, after.Nonce);
-        Assert.Equal(challenge.Value + 1, after.Reply);
+        Assert.Equal(challenge.Value + 1, after.ChallengeResponse);
         Assert.Equal(after.Nonce + 1, reply.NoncePlusOne);
         Assert.Equal(transcript.ConnectionSecret, reply.Secret is null ? [] : reply.Secret.Secret.Bytes.ToArray());
         Assert.Equal(first, WireWriter.Encode(unproven));

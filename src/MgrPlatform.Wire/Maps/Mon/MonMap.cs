@@ -101,7 +101,7 @@ public sealed record MonMap : IWireType<MonMap>
     {
         if (writer.Features.IsOldKernel())
         {
-            EncodeFirstForm(writer);
+            EncodeVersion1(writer);
             return;
         }
 
@@ -147,7 +147,7 @@ public sealed record MonMap : IWireType<MonMap>
     public void DumpMembers(Utf8JsonWriter json, Release release)
     {
         // Before Tentacle, two keys ended in a colon and a space by mistake. Scripts rely on that.
-        var slip = release < ReleaseTraits.PlainMonitorKeys ? ": " : "";
+        var keySuffix = release < ReleaseTraits.PlainMonitorKeys ? ": " : "";
         json.WriteNumber("epoch", Epoch);
         if (release >= ReleaseTraits.MonitorAuth)
         {
@@ -160,10 +160,10 @@ public sealed record MonMap : IWireType<MonMap>
         json.WriteNumber("min_mon_release", (byte)MinMonRelease);
         json.WriteString("min_mon_release_name", MinMonRelease.ToName());
         json.WriteNumber("election_strategy", ElectionStrategy);
-        json.WriteString("disallowed_leaders" + slip, string.Join(',', DisallowedLeaders));
+        json.WriteString("disallowed_leaders" + keySuffix, string.Join(',', DisallowedLeaders));
         json.WriteBoolean("stretch_mode", StretchMode);
         json.WriteString("tiebreaker_mon", Tiebreaker);
-        json.WriteString("removed_ranks" + slip, string.Join(',', RemovedRanks));
+        json.WriteString("removed_ranks" + keySuffix, string.Join(',', RemovedRanks));
         json.WriteStartObject("features");
         json.WriteStrings("persistent", PersistentFeatures.ToNames());
         json.WriteStrings("optional", OptionalFeatures.ToNames());
@@ -186,7 +186,7 @@ public sealed record MonMap : IWireType<MonMap>
         json.WriteNumber("value", cipher);
     }
 
-    private void EncodeFirstForm(WireWriter writer)
+    private void EncodeVersion1(WireWriter writer)
     {
         writer.WriteUInt16(1);
         writer.WriteUuid(Fsid);

@@ -65,8 +65,8 @@ public sealed record MOSDMap(
 
     private static byte[] RewriteIncremental(byte[] bytes, Features peer)
     {
-        var changes = new WireReader(bytes).Read<OsdMapIncremental>();
-        var whole = changes.Client.FullMap is [] ? [] : RewriteMap(changes.Client.FullMap, peer);
-        return WireWriter.Encode(changes with { Client = changes.Client with { FullMap = whole } }, peer);
+        var incremental = new WireReader(bytes).Read<OsdMapIncremental>();
+        var fullMap = incremental.Client.FullMap is [] ? [] : RewriteMap(incremental.Client.FullMap, peer);
+        return WireWriter.Encode(incremental with { Client = incremental.Client with { FullMap = fullMap } }, peer);
     }
 }

@@ -22,9 +22,9 @@ public sealed record MOSDPGTemp(ulong PaxosVersion, uint Epoch, IReadOnlyDiction
     {
         var paxosVersion = PaxosField.Read(ref front);
         var epoch = front.ReadUInt32();
-        var groups = front.ReadMap(Codecs.Of<PgId>(), Osds);
+        var pgs = front.ReadMap(Codecs.Of<PgId>(), Osds);
         var forced = version >= ForcedVersion && front.ReadBool();
-        return new MOSDPGTemp(paxosVersion, epoch, groups, forced);
+        return new MOSDPGTemp(paxosVersion, epoch, pgs, forced);
     }
 
     public override void EncodeFront(WireWriter writer)
