@@ -54,8 +54,11 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     public void Emit(QuorumEffect effect) => _effects.Add(effect);
 
     /// <summary>Returns a name for log messages, such as <c>mon.a</c>, or the address if it is not in the monmap.</summary>
-    public string NameOf(string address) =>
-        Map.RankOf(address) is var rank && rank != QuorumMap.NoRank ? $"mon.{Map.Members[rank].Name}" : address;
+    public string NameOf(string address)
+    {
+        var rank = Map.RankOf(address);
+        return rank == QuorumMap.NoRank ? address : $"mon.{Map.Members[rank].Name}";
+    }
 
     public void Send(int rank, QuorumMessage message) => SendTo(Map.Members[rank].Address, message);
 

@@ -1,3 +1,5 @@
+using MgrPlatform.Consensus.Members;
+
 namespace MgrPlatform.Consensus.Paxos;
 
 /// <summary>
@@ -44,8 +46,10 @@ internal sealed class LeaseHolders(MachineContext context)
     public bool MayExistOutside(uint epoch, IReadOnlyList<int> quorum)
     {
         var isNext = _epoch > 0 && epoch == _epoch + NextQuorum;
-        return context.Map.Members
-            .Where((_, rank) => !quorum.Contains(rank))
-            .Any(member => !isNext || (!_released.Contains(member.Address) && (_holders is null || _holders.Contains(member.Address))));
+        var outside = context.Map.Members.Where((_, rank) => !quorum.Contains(rank));
+        return isNext ? outside.Any(MayHoldLease) : outside.Any();
     }
+
+    private bool MayHoldLease(QuorumMember member) =>
+        !_released.Contains(member.Address) && (_holders is null || _holders.Contains(member.Address));
 }

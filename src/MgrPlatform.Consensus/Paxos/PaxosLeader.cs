@@ -410,9 +410,16 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     /// and no peon that has yet to accept the previous value. A monmap change or a value recovered from an earlier leader needs the
     /// whole quorum.
     /// </summary>
-    private bool IsAccepted(PendingValue value) => Phase == PaxosPhase.Updating && !value.ChangesMap
-        ? _replied.Contains(context.Rank) && _replied.Count >= context.Map.Majority && _behind.Count == 0 && _readers.Count == 0
-        : _replied.Count == _quorum.Count;
+    private bool IsAccepted(PendingValue value)
+    {
+        if (Phase != PaxosPhase.Updating || value.ChangesMap)
+        {
+            return _replied.Count == _quorum.Count;
+        }
+
+        var hasMajority = _replied.Contains(context.Rank) && _replied.Count >= context.Map.Majority;
+        return hasMajority && _behind.Count == 0 && _readers.Count == 0;
+    }
 
     /// <summary>Requests a new promise from every peon. Once all have acknowledged, the extended lease is granted to them.</summary>
     private void RenewLease()

@@ -73,7 +73,9 @@ internal sealed class PaxosLog(MachineContext context)
     /// </summary>
     public void ChoosePn(ulong floor, Action then)
     {
-        LastPn = (((Math.Max(Math.Max(LastPn, AcceptedPn), floor) / PnStep) + 1) * PnStep) + (ulong)context.Rank;
+        var highest = Math.Max(Math.Max(LastPn, AcceptedPn), floor);
+        var nextMultiple = ((highest / PnStep) + 1) * PnStep;
+        LastPn = nextMultiple + (ulong)context.Rank;
         AcceptedPn = LastPn;
         context.WriteDurably(
             new StoreTransactionBuilder()

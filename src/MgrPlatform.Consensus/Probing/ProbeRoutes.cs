@@ -94,9 +94,12 @@ internal sealed class ProbeRoutes(
         {
             // To an empty member, a witness presents itself as a quorum, so that the member may sync from it.
             var reply = Message(ProbeOperation.Reply);
-            context.SendTo(from, !machine.IsInQuorum && !probe.HasEverJoined && witness.CanProvideFor(from)
-                ? reply with { Quorum = [context.Rank], Leader = context.Rank }
-                : reply);
+            if (!machine.IsInQuorum && !probe.HasEverJoined && witness.CanProvideFor(from))
+            {
+                reply = reply with { Quorum = [context.Rank], Leader = context.Rank };
+            }
+
+            context.SendTo(from, reply);
         }
     }
 

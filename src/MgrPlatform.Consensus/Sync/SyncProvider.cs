@@ -27,10 +27,9 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         var isFull = message.Operation == SyncOperation.GetCookieFull;
 
         // An empty member may have lost its store. Only a fully up-to-date provider can restore all that it promised to keep.
-        var isRefused = !canProvide
-            || log.Last == 0
-            || (isFull ? message.LastCommitted == 0 && !isUpToDate : message.LastCommitted + 1 < log.First)
-            || _sessions.Count >= MaxSessions;
+        var mayLoseData = isFull && message.LastCommitted == 0 && !isUpToDate;
+        var needsTrimmedVersions = !isFull && message.LastCommitted + 1 < log.First;
+        var isRefused = !canProvide || log.Last == 0 || mayLoseData || needsTrimmedVersions || _sessions.Count >= MaxSessions;
         if (isRefused)
         {
             Refuse(from, 0);

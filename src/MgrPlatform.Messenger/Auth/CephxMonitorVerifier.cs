@@ -30,7 +30,16 @@ public sealed class CephxMonitorVerifier(
         return new ServerAuthStep.Send(WireWriter.Encode(_challenge));
     }
 
-    public ulong ReserveGlobalId() => _login is { GlobalId: not 0 and var kept } ? kept : _newId ??= keys.NewGlobalId();
+    public ulong ReserveGlobalId()
+    {
+        if (_login is { GlobalId: not 0 })
+        {
+            return _login.GlobalId;
+        }
+
+        _newId ??= keys.NewGlobalId();
+        return _newId.Value;
+    }
 
     public ServerAuthStep Continue(byte[] payload)
     {
@@ -66,7 +75,8 @@ public sealed class CephxMonitorVerifier(
 
         if (login.GlobalId == 0)
         {
-            return ReserveGlobalId() is var globalId and not 0
+            var globalId = ReserveGlobalId();
+            return globalId != 0
                 ? Accept(login.Name, globalId, credentials, authenticate.Services, null)
                 : new ServerAuthStep.NotNow("no global id is available for a new client yet");
         }
@@ -78,8 +88,9 @@ public sealed class CephxMonitorVerifier(
 
         // A ticket with an unknown, newer key ID comes from a monitor that is ahead of this one. A rejection would be final, so let
         // the client retry instead.
-        return authenticate.OldTicket.KeyId > keys.CurrentKey(EntityType.Auth).Id
-            && keys.FindKey(EntityType.Auth, authenticate.OldTicket.KeyId) is null
+        var keyId = authenticate.OldTicket.KeyId;
+        var isNewerKey = keyId > keys.CurrentKey(EntityType.Auth).Id && keys.FindKey(EntityType.Auth, keyId) is null;
+        return isNewerKey
             ? new ServerAuthStep.NotNow("the ticket is encrypted with a key that this monitor does not have yet")
             : _choice.Deny($"attempt to reclaim global id {login.GlobalId} without a valid ticket");
     }

@@ -16,9 +16,17 @@ public sealed class ModeChoice(AuthMethod method, IReadOnlyList<ConnectionMode> 
     public ServerAuthStep.Refused? Refuse(AuthRequest request, out ConnectionMode mode)
     {
         mode = request.Modes.Select(static offered => (ConnectionMode)offered).FirstOrDefault(modes.Contains);
-        return request.Method != method ? Refusal(request.Method, NotSupported, $"auth method {request.Method} offered, {method} required")
-            : mode == ConnectionMode.Unknown ? Refusal(request.Method, NotSupported, "no acceptable connection mode offered")
-            : null;
+        if (request.Method != method)
+        {
+            return Refusal(request.Method, NotSupported, $"auth method {request.Method} offered, {method} required");
+        }
+
+        if (mode == ConnectionMode.Unknown)
+        {
+            return Refusal(request.Method, NotSupported, "no acceptable connection mode offered");
+        }
+
+        return null;
     }
 
     /// <summary>

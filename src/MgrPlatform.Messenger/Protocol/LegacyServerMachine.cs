@@ -79,7 +79,8 @@ internal sealed class LegacyServerMachine(LocalEntity self, EntityAddress ours, 
         session.Peer = new PeerEntity(
             _greeting!.Type, Addresses, _greeting.Features & (self.Supported | Features.SincePacific), (long)Client!.GlobalId,
             ConnectionMode.Crc, Client);
-        (Session, _phase) = (session, ConnectionPhase.Ready);
+        Session = session;
+        _phase = ConnectionPhase.Ready;
         Write(output, _authReply!);
         effects.Add(new ConnectionEffect.Ready(session.Peer));
     }
@@ -105,7 +106,8 @@ internal sealed class LegacyServerMachine(LocalEntity self, EntityAddress ours, 
 
         var writer = new WireWriter();
         writer.WriteByte((byte)LegacyTag.Ack);
-        writer.WriteUInt64(_acknowledged = _received);
+        writer.WriteUInt64(_received);
+        _acknowledged = _received;
         output.Write(writer.Written);
         return true;
     }
@@ -119,20 +121,31 @@ internal sealed class LegacyServerMachine(LocalEntity self, EntityAddress ours, 
 
     private void ReadGreeting(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
-        if ((_greeting = LegacyGreeting.Read(input.Slice(0, Math.Min(input.Length, LegacyGreeting.Size)).ToArray())) is null)
+        _greeting = LegacyGreeting.Read(input.Slice(0, Math.Min(input.Length, LegacyGreeting.Size)).ToArray());
+        if (_greeting is null)
         {
             return;
         }
 
         input = input.Slice(LegacyGreeting.Size);
-        var verdict = _greeting.ProtocolVersion != LegacyGreeting.MonitorProtocol ? LegacyTag.BadProtocolVersion
-            : _greeting.Features.HasFlag(Required) || _greeting.Features.IsOldKernel() ? LegacyTag.Ready : LegacyTag.MissingFeatures;
+        var verdict = Check(_greeting);
         _greeting.WriteReply(output, verdict, verdict == LegacyTag.Ready ? self.Supported : _greeting.Features | Required);
         _phase = ConnectionPhase.Authentication;
         if (verdict != LegacyTag.Ready)
         {
             Deny("the client is too old; Ceph 14.2 or Linux 4.13 is required", effects);
         }
+    }
+
+    private static LegacyTag Check(LegacyGreeting greeting)
+    {
+        if (greeting.ProtocolVersion != LegacyGreeting.MonitorProtocol)
+        {
+            return LegacyTag.BadProtocolVersion;
+        }
+
+        var isSupported = greeting.Features.HasFlag(Required) || greeting.Features.IsOldKernel();
+        return isSupported ? LegacyTag.Ready : LegacyTag.MissingFeatures;
     }
 
     private bool TryRead(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
@@ -194,7 +207,9 @@ internal sealed class LegacyServerMachine(LocalEntity self, EntityAddress ours, 
                 Write(output, Reply(0, authenticator.ReserveGlobalId(), send.Payload));
                 break;
             case ServerAuthStep.Established { Peer.Name.Type: not (EntityType.Monitor or EntityType.Osd or EntityType.Mds) } done:
-                (Client, _authReply, _phase) = (done.Peer, Reply(0, done.Peer.GlobalId, done.Payload), ConnectionPhase.Deciding);
+                Client = done.Peer;
+                _authReply = Reply(0, done.Peer.GlobalId, done.Payload);
+                _phase = ConnectionPhase.Deciding;
                 effects.Add(new ConnectionEffect.SessionWanted(new SessionRequest.Open(
                     new ClientIdent(Addresses, ours, (long)Client.GlobalId, 0, _greeting!.Features, Features.None, IdentFlags.Lossy, 0))));
                 break;

@@ -34,8 +34,13 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
         var reader = new WireReader(bytes[(Banner.Length + 4)..]);
         var nonce = reader.ReadUInt32();
         reader.Skip(AddressSize - 8); // The rest of the address. Most clients leave it blank and learn it from the server.
-        var (features, type, _) = ((Features)reader.ReadUInt64(), (EntityType)reader.ReadUInt32(), reader.ReadUInt32());
-        var (sequence, version, _, authorizerLength) = (reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32());
+        var features = (Features)reader.ReadUInt64();
+        var type = (EntityType)reader.ReadUInt32();
+        reader.ReadUInt32(); // The global sequence.
+        var sequence = reader.ReadUInt32();
+        var version = reader.ReadUInt32();
+        reader.ReadUInt32(); // The authorizer's protocol.
+        var authorizerLength = reader.ReadUInt32();
         return authorizerLength == 0
             ? new LegacyGreeting(nonce, features, type, sequence, version)
             : throw new WireFormatException("unexpected authorizer over msgr v1; monitors must connect over v2", reader.Position);

@@ -29,7 +29,9 @@ public sealed record LegacyMessage(MessageHeader Header, ReadOnlyMemory<byte> Fr
         var reader = new WireReader(head);
         var header = new MessageHeader(
             reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt16(), reader.ReadUInt16(), reader.ReadUInt16(), 0, 0);
-        var (front, middle, data) = ((long)reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32());
+        long front = reader.ReadUInt32(); // A long, so that the sum of the lengths cannot overflow.
+        var middle = reader.ReadUInt32();
+        var data = reader.ReadUInt32();
         reader.Skip(11); // The data offset and the unauthenticated sender name.
         header = header with { OldestReader = reader.ReadUInt16() };
         reader.Skip(2);

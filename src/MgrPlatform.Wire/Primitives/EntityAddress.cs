@@ -159,7 +159,12 @@ public sealed record EntityAddress(
     private static IPEndPoint? DecodeSockaddr(ref WireReader reader, int length, bool littleEndianFamily, out uint flowInfo)
     {
         var end = reader.Position + length;
-        var family = length == 0 ? (ushort)0 : littleEndianFamily ? reader.ReadUInt16() : reader.ReadPort();
+        ushort family = 0;
+        if (length != 0)
+        {
+            family = littleEndianFamily ? reader.ReadUInt16() : reader.ReadPort();
+        }
+
         IPEndPoint? endPoint = null;
         flowInfo = 0;
         if (family == Inet && length >= 8)

@@ -171,7 +171,11 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         ConfFormatException? unclosed = null; // A quoted value may span lines. If it is never closed, the error refers to its first line.
         while (Current != quote)
         {
-            unclosed ??= IsLineEnd ? Error(quote.ToString(), $"the value has no closing {quote}") : null;
+            if (IsLineEnd)
+            {
+                unclosed ??= Error(quote.ToString(), $"the value has no closing {quote}");
+            }
+
             if (AtEnd)
             {
                 throw unclosed!;

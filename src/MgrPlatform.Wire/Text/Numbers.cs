@@ -14,7 +14,13 @@ public static class Numbers
     {
         if (value == 0 || !double.IsFinite(value))
         {
-            return value == 0 ? "0" : double.IsNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";
+            return value switch
+            {
+                double.NaN => "nan",
+                double.PositiveInfinity => "inf",
+                double.NegativeInfinity => "-inf",
+                _ => "0",
+            };
         }
 
         var scientific = value.ToString($"E{Digits - 1}", CultureInfo.InvariantCulture);
@@ -33,12 +39,20 @@ public static class Numbers
     /// Formats a value with two decimals for the OSD tables. A value too small to print is <c>0</c>, and a negative one is
     /// <c>-</c>.
     /// </summary>
-    public static string TwoDecimals(double value) =>
-        value < -0.01 ? "-" : value < 0.001 ? "0" : Fixed(value, 2);
+    public static string TwoDecimals(double value) => value switch
+    {
+        < -0.01 => "-",
+        < 0.001 => "0",
+        _ => Fixed(value, 2),
+    };
 
     /// <summary>Formats a CRUSH weight with five decimals for the OSD tables.</summary>
-    public static string Weight(double value) =>
-        value < -0.01 ? "-" : value < 0.000001 ? "0" : Fixed(value, 5);
+    public static string Weight(double value) => value switch
+    {
+        < -0.01 => "-",
+        < 0.000001 => "0",
+        _ => Fixed(value, 5),
+    };
 
     /// <summary>
     /// Returns the same text as the format <c>F</c>, but avoids .NET's slow arbitrary-precision arithmetic for common values.

@@ -22,7 +22,9 @@ public static class Sizes
     private static string Short(double value, long factor, string[] units)
     {
         var whole = (long)Math.Max(0, value);
-        var (unit, scale, rest) = (0, 1L, whole);
+        var unit = 0;
+        var scale = 1L;
+        var rest = whole;
         while (rest >= factor && unit < units.Length - 1)
         {
             rest /= factor;
@@ -35,7 +37,12 @@ public static class Sizes
             return $"{rest}{units[unit]}";
         }
 
-        var integerDigits = rest < 10 ? 1 : rest < 100 ? 2 : 3;
+        var integerDigits = rest switch
+        {
+            < 10 => 1,
+            < 100 => 2,
+            _ => 3,
+        };
         var decimalsThatFit = Places - integerDigits - ".".Length - units[unit].Length;
         for (var digits = Math.Min(2, decimalsThatFit); digits > 0; digits--)
         {
