@@ -3,7 +3,8 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.Client;
 
 /// <summary>
-/// What an operator did wrong or a cluster refused. The message is a sentence that says what to do; no stack trace is needed.
+/// An error in the operator's configuration, or a rejection by the cluster. The message states what to do, so callers print it
+/// without a stack trace.
 /// </summary>
 /// <param name="errno">Ceph's positive error number, which is the exit code of Ceph's CLI.</param>
 public sealed class ClientException(int errno, string message, Exception? inner = null) : Exception(message, inner)

@@ -12,7 +12,10 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Client;
 
-/// <summary>All that a tool needs of a cluster: its monitors, its manager, its daemons. A daemon puts its own together.</summary>
+/// <summary>
+/// A client for command-line tools that combines the monitor, manager and daemon clients. A daemon creates the individual clients
+/// itself.
+/// </summary>
 public sealed class ClusterClient : IAsyncDisposable
 {
     private readonly MessengerEndpoint _endpoint;
@@ -25,7 +28,8 @@ public sealed class ClusterClient : IAsyncDisposable
         _endpoint = new MessengerEndpoint(
             us, MessengerOptions.Default, transport ?? _ownTransport!, time, loggers.CreateLogger<MessengerEndpoint>());
 
-        // Nobody connects to a tool, so it needs no rotating keys even under a daemon's name. Monitors have none for 'mon.'.
+        // A tool accepts no connections, so it needs no rotating keys even under a daemon's name. The monitors have none for
+        // 'mon.'.
         options = options with { RotatingService = EntityType.None };
         Monitors = new MonitorClient(options, _endpoint, time, loggers.CreateLogger<MonitorClient>());
         Manager = new ManagerClient(Monitors, _endpoint, reporter: null, time, loggers.CreateLogger<ManagerClient>());
@@ -38,8 +42,9 @@ public sealed class ClusterClient : IAsyncDisposable
 
     public DaemonClient Daemons { get; }
 
-    /// <summary>What the operator should know, though it is no reason to stop: a key that others may read, another cluster than the
-    /// configuration names.</summary>
+    /// <summary>
+    /// Non-fatal problems to show to the operator, such as a world-readable key or an fsid that differs from the configured one.
+    /// </summary>
     public IReadOnlyList<string> Warnings =>
     [
         .. Monitors.Options.Warnings,
@@ -48,9 +53,11 @@ public sealed class ClusterClient : IAsyncDisposable
             : Array.Empty<string>(),
     ];
 
-    /// <summary>Connects with what a ceph.conf says.</summary>
-    /// <param name="limit">How long to look for a monitor; null for <c>client_mount_timeout</c>.</param>
-    /// <exception cref="ClientException">Something is missing in the configuration, the cluster refuses us, or nobody answers.</exception>
+    /// <summary>Connects using the settings of a ceph.conf.</summary>
+    /// <param name="limit">The timeout for finding a monitor, or null for <c>client_mount_timeout</c>.</param>
+    /// <exception cref="ClientException">
+    /// The configuration is incomplete, the cluster rejects the client, or no monitor responds.
+    /// </exception>
     public static async Task<ClusterClient> ConnectAsync(
         CephConfiguration configuration, TimeSpan? limit, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
@@ -59,9 +66,9 @@ public sealed class ClusterClient : IAsyncDisposable
         return await ConnectAsync(options, timeout, null, TimeProvider.System, loggers, cancellationToken);
     }
 
-    /// <summary>Connects with options that are known.</summary>
-    /// <param name="transport">Null for TCP.</param>
-    /// <exception cref="ClientException">The cluster refuses us, or nobody answers.</exception>
+    /// <summary>Connects with explicit options.</summary>
+    /// <param name="transport">The transport to use, or null for TCP.</param>
+    /// <exception cref="ClientException">The cluster rejects the client, or no monitor responds.</exception>
     public static async Task<ClusterClient> ConnectAsync(
         MonitorClientOptions options,
         TimeSpan limit,

@@ -13,7 +13,7 @@ internal static class Oversized
     // For the message header and the fields before the command.
     private const int Envelope = 4096;
 
-    /// <returns>Null if a daemon accepts a command of this size.</returns>
+    /// <returns>An error result if the command is too large for a daemon to accept; otherwise null.</returns>
     public static CommandResult? CheckCommand(string command, ReadOnlyMemory<byte> input)
     {
         var length = (long)System.Text.Encoding.UTF8.GetByteCount(command) + input.Length;
@@ -23,7 +23,10 @@ internal static class Oversized
             : CommandResult.Failure(Errno.TooLong, $"the command and its input have {length} bytes; the limit is {limit}");
     }
 
-    /// <summary>For every pending command, because the refused frame does not show which one it answers.</summary>
+    /// <summary>
+    /// The error for a reply that is too large. Every pending command gets it, because the rejected frame does not identify its
+    /// command.
+    /// </summary>
     public static CommandResult Reply(string daemon, CloseReason reason) => CommandResult.Failure(
         Errno.TooLong, $"{daemon} sent a reply that is too large: {reason.Text}. The command may have run; request less output");
 }

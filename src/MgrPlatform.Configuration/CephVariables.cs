@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Configuration;
 
 /// <summary>
-/// Fills in <c>$cluster</c>, <c>$type</c>, <c>$id</c>, <c>$num</c>, <c>$name</c>, <c>$host</c>, <c>$pid</c>, <c>$data_dir</c>,
-/// <c>$home</c>, <c>$cctid</c> and <c>$option</c>, with or without braces. What is no variable stays as it is written.
+/// Expands <c>$cluster</c>, <c>$type</c>, <c>$id</c>, <c>$num</c>, <c>$name</c>, <c>$host</c>, <c>$pid</c>, <c>$data_dir</c>,
+/// <c>$home</c>, <c>$cctid</c> and <c>$option</c>, with or without braces. Unknown variables are left unchanged.
 /// </summary>
 internal sealed class CephVariables(EntityName name, string cluster, Func<string, string?> findOption)
 {
@@ -15,7 +15,7 @@ internal sealed class CephVariables(EntityName name, string cluster, Func<string
     // Options can refer to each other many times over. The limit keeps a short value from growing without bound.
     private int _charactersLeft = 1 << 16;
 
-    /// <summary>Use an instance for one value only.</summary>
+    /// <summary>Expands one value. Use a new instance for each value, because the size limit applies per instance.</summary>
     public string Expand(string value) => Expand(value, 0);
 
     private string Expand(string value, int depth)
@@ -70,7 +70,7 @@ internal sealed class CephVariables(EntityName name, string cluster, Func<string
         "id" or "num" => name.Id,
         "name" => name.ToString(),
         "pid" => Environment.ProcessId.ToString(CultureInfo.InvariantCulture),
-        "cctid" => "0", // Tells the clients of one process apart; there is one.
+        "cctid" => "0", // Ceph uses it to distinguish the clients in one process. mgrp has only one.
         "home" => Environment.GetEnvironmentVariable("HOME") ?? "",
         "host" => findOption("host") is { Length: > 0 } host ? host : HostName.WithoutDomain,
         "data_dir" => findOption($"{name.Type.ToName()}_data"),

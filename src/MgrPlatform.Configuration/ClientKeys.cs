@@ -1,6 +1,6 @@
 namespace MgrPlatform.Configuration;
 
-/// <summary>The options that a client obeys. The manager obeys those that concern its connection to the monitors.</summary>
+/// <summary>The options that affect a client. The manager also uses those that concern its connection to the monitors.</summary>
 public static class ClientKeys
 {
     internal static readonly KeyList Connection = new KeyList(OptionUse.Local).Named(

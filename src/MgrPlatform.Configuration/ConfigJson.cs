@@ -21,7 +21,7 @@ public static class ConfigJson
         _ => JsonValue.Create(value),
     };
 
-    // Python must read it as a float, so a whole number keeps its decimal point.
+    // Python must parse the value as a float, so an integral value keeps its decimal point.
     private static JsonNode Real(double number)
     {
         var isWhole = number == Math.Floor(number) && Math.Abs(number) < 1e15;

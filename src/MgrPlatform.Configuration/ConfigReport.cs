@@ -2,14 +2,14 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Configuration;
 
-/// <summary>A line for a daemon's log about a setting that does not do what its author expects.</summary>
-/// <param name="IsWarning">The operator can make the setting work, by correcting or moving it.</param>
+/// <summary>A log message about a setting that is invalid or has no effect.</summary>
+/// <param name="IsWarning">Whether the operator can make the setting work by correcting or moving it.</param>
 public sealed record ConfigNotice(string Text, bool IsWarning);
 
-/// <summary>Tells operators what a daemon makes of its settings: in its log, in <c>config diff</c> and in <c>--show-config</c>.</summary>
+/// <summary>Reports how a daemon interprets its settings: in its log, in <c>config diff</c> and in <c>--show-config</c>.</summary>
 public static class ConfigReport
 {
-    /// <summary>Lists invalid settings, and settings without effect that would have one on Ceph's daemon.</summary>
+    /// <summary>Lists the invalid settings, and those that have no effect here but would have one on Ceph's daemon.</summary>
     public static IReadOnlyList<ConfigNotice> Notices(ConfigSnapshot config)
     {
         List<ConfigNotice> notices = [];
@@ -64,7 +64,9 @@ public static class ConfigReport
         .Distinct()
         .Order(StringComparer.Ordinal);
 
-    /// <summary>Lists what <c>config show</c> shows, sorted: the options of the release, and all others that the daemon obeys.</summary>
+    /// <summary>
+    /// Lists the sorted names that <c>config show</c> prints: the options of the release, and any others that the daemon uses.
+    /// </summary>
     public static IEnumerable<string> ShownNames(ConfigSnapshot config, OptionSchema release) => release.All
         .Select(static option => option.Name)
         .Union(config.Obeyed.Keys.Select(static key => key.Name))

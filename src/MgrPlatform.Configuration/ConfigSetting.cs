@@ -3,16 +3,16 @@ using System.Globalization;
 namespace MgrPlatform.Configuration;
 
 /// <summary>One option as it is set at one level. The text is parsed once, when the setting enters a snapshot.</summary>
-/// <param name="Text">As it was written.</param>
-/// <param name="Source">For messages: <c>/etc/ceph/ceph.conf, line 3</c>.</param>
+/// <param name="Text">The value as it was written.</param>
+/// <param name="Source">Where it was set, for messages, such as <c>/etc/ceph/ceph.conf, line 3</c>.</param>
 public sealed record ConfigSetting(string Name, string Text, ConfigLevel Level, string Source)
 {
     private const int MaxQuoteLength = 60;
 
-    /// <summary>As Ceph prints it, with variables not yet expanded. The text itself for an unknown option.</summary>
+    /// <summary>The value as Ceph prints it, with variables not yet expanded. For an unknown option, it is the original text.</summary>
     public string Value { get; private init; } = Text;
 
-    /// <summary>Why the text is not a value of the option; null if it is.</summary>
+    /// <summary>Why the text is not a valid value, or null if it is valid.</summary>
     public string? Error { get; private init; }
 
     /// <summary>Reports an invalid setting with its source.</summary>
@@ -22,7 +22,7 @@ public sealed record ConfigSetting(string Name, string Text, ConfigLevel Level, 
     /// <summary><see cref="Value"/>, except that a float is not rounded to six decimals.</summary>
     internal string Exact { get; private init; } = Text;
 
-    /// <param name="option">Null if no release has the option.</param>
+    /// <param name="option">The option's declaration, or null if no release has it.</param>
     /// <param name="isDuration">The program reads the option as a duration, so it can use fractions and units that Ceph rejects.</param>
     internal ConfigSetting Parse(ConfigOption? option, bool isDuration)
     {

@@ -142,7 +142,8 @@ public sealed class ConfigSnapshot
 
     private string? BuiltInDefault(string name, OptionKey? key)
     {
-        // The tables have the clients' search path, which a daemon replaces. That of 16.2 ends with a comma.
+        // The tables have the clients' search path, and a daemon uses its data directory instead. The path of 16.2 ends with a
+        // comma.
         if (name == "keyring" && _identity?.Name.Type is { } type)
         {
             return type == EntityType.Client ? FindOption(name)?.Default.TrimEnd(',') : $"${type.ToName()}_data/keyring";

@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Configuration;
 
-/// <summary>Checks a value against its option, and brings it to the form in which it is kept. The errors are in Ceph's words.</summary>
+/// <summary>Validates an option's value and converts it to its normal form. The error messages match Ceph's.</summary>
 public static class ConfigValue
 {
-    /// <summary>The error that has an errno of its own, ERANGE.</summary>
+    /// <summary>The error for an out-of-range debug level, which is reported with the errno ERANGE.</summary>
     public const string WrongLevel = "value must be in range [0, 99]";
 
     private const string Units = "KMGTPE";
@@ -34,7 +34,9 @@ public static class ConfigValue
         return error.Length == 0;
     }
 
-    /// <summary>Returns the normal form of a value, whatever its option's limits; the text itself if it is not of that type.</summary>
+    /// <summary>
+    /// Returns the normal form of a value, ignoring the option's limits. Text that is invalid for the type is returned unchanged.
+    /// </summary>
     public static string Normalize(ConfigOption option, string text) =>
         TryParse(option, text, out var value, out var error) || IsRangeError(error) ? value : text;
 
@@ -106,7 +108,7 @@ public static class ConfigValue
         return isValid ? "" : "invalid uuid";
     }
 
-    // Of things, a K is a thousand.
+    // Parses an integer with an SI suffix, where K is 1000.
     private static string Count(ConfigOption option, string text, ref string value)
     {
         const string Parser = "strict_sistrtoll";
@@ -140,7 +142,7 @@ public static class ConfigValue
         return number is < long.MinValue or > long.MaxValue ? Parser + ": value out of range" : Keep(option, number, ref value);
     }
 
-    // Of bytes, it is 1024 of them.
+    // Parses a size with a binary suffix, where K is 1024.
     private static string Size(ConfigOption option, string text, ref string value)
     {
         const string Parser = "strict_iecstrtoll";
@@ -241,7 +243,7 @@ public static class ConfigValue
     {
         var levels = text.Split('/');
 
-        // One number sets the level of the log and of the memory.
+        // A single number sets both the log level and the memory level.
         value = levels is [_] or [_, ""] ? $"{levels[0].Trim()}/{levels[0].Trim()}" : text;
         return !int.TryParse(levels[0], NumberStyles.Integer, CultureInfo.InvariantCulture, out var first)
             ? "value must take the form N or N/M, where N and M are integers"

@@ -9,7 +9,10 @@ internal static class ImageFeatures
     private static string[] Names =>
         ["layering", "striping", "exclusive-lock", "object-map", "fast-diff", "deep-flatten", "journaling", "data-pool"];
 
-    /// <summary>Returns the value of any other option, and a list with an unknown name, unchanged.</summary>
+    /// <summary>
+    /// Converts a list of feature names to a mask. The value of any other option, or a list with an unknown name, is returned
+    /// unchanged.
+    /// </summary>
     public static string Normalize(string option, string value)
     {
         if (option != "rbd_default_features")

@@ -4,7 +4,7 @@ using System.Numerics;
 namespace MgrPlatform.Configuration;
 
 /// <summary>
-/// Creates typed keys and collects them, so that a key cannot be used without being listed as obeyed. Every number is limited to a
+/// Creates typed option keys and collects them, so that every key in use is also listed as supported. Every number is clamped to a
 /// range, because no value of an option may crash a daemon.
 /// </summary>
 internal sealed class KeyList(OptionUse use)
@@ -34,7 +34,10 @@ internal sealed class KeyList(OptionUse use)
         return key;
     }
 
-    /// <summary>Lists options that are read by name: one of a family, or one whose text has a syntax of its own.</summary>
+    /// <summary>
+    /// Lists options that are read by name instead of through a typed key, because they belong to a family or have their own
+    /// syntax.
+    /// </summary>
     public KeyList Named(params ReadOnlySpan<string> names)
     {
         foreach (var name in names)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Configuration;
 
-/// <summary>The options that the manager obeys. Its modules can read any option.</summary>
+/// <summary>The options that affect the manager. Its modules can read any option.</summary>
 public static class ManagerKeys
 {
     private const string Program = "the mgrp manager";
@@ -71,18 +71,18 @@ public static class ManagerKeys
     public static readonly OptionKey<string> Python = Process.Text("mgrp_python", ownDefault: "");
     public static readonly OptionKey<string> Node = Process.Text("mgrp_node", ownDefault: "node");
 
-    /// <summary>Of <c>mgrp mgr run</c> and <c>mgrp dev</c>.</summary>
+    /// <summary>The options of the manager in <c>mgrp mgr run</c> and <c>mgrp dev</c>.</summary>
     public static ObeyedOptions All { get; } =
         new(Program, IsExpected, Runtime, Addresses, Local, ClientKeys.Connection) { FindReason = FindReason };
 
-    /// <summary>Of the manager that is started as <c>ceph-mgr</c>.</summary>
+    /// <summary>The options of the manager when it is started as <c>ceph-mgr</c>.</summary>
     public static ObeyedOptions AsCeph { get; } =
         new(Program, IsExpected, Runtime, Addresses, Local, ClientKeys.Connection, Process, ProcessKeys.Process, ProcessKeys.Log)
         {
             FindReason = FindReason,
         };
 
-    // Options are often set for all daemons at once. One that the monitors obey has its effect there.
+    // Options are often set for all daemons at once, so one that the monitors use is not reported as having no effect.
     private static bool IsExpected(string name) =>
         (ProcessKeys.IsCommon(name) || ObeyedOptions.HasPrefix(name, "mgr_", "mgrp_", "mon_client_", "mon_delta_", "mon_stat_", "mon_pg_"))
         && MonitorKeys.All.Find(name) is null

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Configuration;
 
-/// <summary>The options that the monitor obeys.</summary>
+/// <summary>The options that affect the monitor.</summary>
 public static class MonitorKeys
 {
     private const string Program = "the mgrp monitor";
@@ -107,7 +107,7 @@ public static class MonitorKeys
     public static readonly OptionKey<PgAutoscaleMode> PoolAutoscaleMode =
         Runtime.Add("osd_pool_default_pg_autoscale_mode", static name => PgAutoscaleModes.Find(name) ?? PgAutoscaleMode.On);
 
-    // Limits and locks of pools.
+    // Pool limits and safety checks.
     public static readonly OptionKey<uint> MaxPoolPgCount = Runtime.Whole<uint>("mon_max_pool_pg_num", 1);
     public static readonly OptionKey<uint> MaxInitialPgs = Runtime.Whole<uint>("mon_osd_max_initial_pgs");
     public static readonly OptionKey<int> MaxCreatingPgs = Runtime.Whole<int>("mon_osd_max_creating_pgs", 1);
@@ -137,14 +137,14 @@ public static class MonitorKeys
     // The end of a blocklist entry must fit Ceph's 32-bit time.
     private const double TenYears = 3650 * 86400;
 
-    /// <summary>Of <c>mgrp mon run</c> and <c>mgrp dev</c>.</summary>
+    /// <summary>The options of the monitor in <c>mgrp mon run</c> and <c>mgrp dev</c>.</summary>
     public static ObeyedOptions All { get; } = new(Program, IsExpected, Runtime, Local, Creation) { FindReason = FindReason };
 
-    /// <summary>Of the monitor that is started as <c>ceph-mon</c>.</summary>
+    /// <summary>The options of the monitor when it is started as <c>ceph-mon</c>.</summary>
     public static ObeyedOptions AsCeph { get; } =
         new(Program, IsExpected, Runtime, Local, Creation, Process, ProcessKeys.Process, ProcessKeys.Log) { FindReason = FindReason };
 
-    // Options are often set for all daemons at once. Those for the managers and the monitors' clients have their effect there.
+    // Options are often set for all daemons at once, so those for managers and clients are not reported as having no effect.
     private static bool IsExpected(string name) => ProcessKeys.IsCommon(name)
         || (ObeyedOptions.HasPrefix(name, "mon_", "osd_pool_", "paxos_", "debug_mon", "debug_paxos")
             && (name == "mon_client_bytes" || !ObeyedOptions.HasPrefix(name, "mon_client_"))

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Configuration;
 
-/// <summary>The options that one program obeys. Immutable.</summary>
+/// <summary>The options that affect one program. Immutable.</summary>
 public sealed class ObeyedOptions
 {
     private readonly Dictionary<string, OptionKey> _keys = new(StringComparer.Ordinal);
@@ -16,7 +16,7 @@ public sealed class ObeyedOptions
         }
     }
 
-    /// <summary>For messages: <c>the mgrp monitor</c>.</summary>
+    /// <summary>The program's name for messages, such as <c>the mgrp monitor</c>.</summary>
     public string Program { get; }
 
     public IReadOnlyCollection<OptionKey> Keys => _keys.Values;

@@ -16,20 +16,20 @@ public enum OptionUse
     ClusterCreation,
 }
 
-/// <summary>An option that a program obeys.</summary>
+/// <summary>An option that affects a program.</summary>
 public abstract class OptionKey(string name, OptionUse use)
 {
     public string Name { get; } = name;
 
     public OptionUse Use { get; } = use;
 
-    /// <summary>Replaces the default in the release's table; null if that applies.</summary>
+    /// <summary>A default that replaces the one in the release's table, or null to use the table's.</summary>
     public string? OwnDefault { get; internal init; }
 
     internal bool IsDuration { get; init; }
 }
 
-/// <summary>An option that a program obeys, with the type in which the program uses it.</summary>
+/// <summary>An option that affects a program, with the type in which the program reads it.</summary>
 public sealed class OptionKey<T>(string name, OptionUse use, Func<string, T> read) : OptionKey(name, use)
 {
     /// <summary>The value while the option is not set: the default of the earliest release that has it.</summary>

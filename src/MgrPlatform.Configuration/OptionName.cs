@@ -2,12 +2,10 @@ using System.Text;
 
 namespace MgrPlatform.Configuration;
 
-/// <summary>
-/// An option's name may be written with blanks, underscores or dashes: <c>mon host</c>, <c>mon_host</c>, <c>mon-host</c>.
-/// </summary>
+/// <summary>Normalizes option names. <c>mon host</c>, <c>mon_host</c> and <c>mon-host</c> are the same option.</summary>
 public static class OptionName
 {
-    /// <summary>With underscores, one for each run of blanks.</summary>
+    /// <summary>Replaces each dash and each run of white space with an underscore.</summary>
     public static string Normalize(string name)
     {
         var normal = new StringBuilder(name.Length);

@@ -60,7 +60,7 @@ public sealed class OptionSchema
     /// <summary>Searches 16.2 first, then the later releases.</summary>
     public static ConfigOption? FindInAnyRelease(string name) => Pacific.FindHereOrInOtherReleases(name);
 
-    /// <param name="name">With underscores; see <see cref="OptionName.Normalize"/>.</param>
+    /// <param name="name">The normalized name; see <see cref="OptionName.Normalize"/>.</param>
     public ConfigOption? Find(string name)
     {
         lock (_found)
@@ -74,7 +74,10 @@ public sealed class OptionSchema
         }
     }
 
-    /// <summary>During an upgrade, daemons of several releases share one configuration.</summary>
+    /// <summary>
+    /// Finds an option in this release, or else in any other, because daemons of several releases share one configuration during an
+    /// upgrade.
+    /// </summary>
     public ConfigOption? FindHereOrInOtherReleases(string name) =>
         Find(name) ?? Reef.Find(name) ?? Tentacle.Find(name) ?? Pacific.Find(name);
 

@@ -38,7 +38,7 @@ internal sealed class OptionTableFile(string resource)
         return new ConfigOption(row[0], row[1], row[2], row[3] == "1", Cell(row, 4), choices, Bound(Cell(row, 6)), Bound(Cell(row, 7)));
     }
 
-    /// <summary>Empty cells at the end of a row are left out.</summary>
+    /// <summary>Returns a cell, or an empty string if it is missing, because rows omit their trailing empty cells.</summary>
     public static string Cell(string[] row, int column) => column < row.Length ? row[column] : "";
 
     private static decimal? Bound(string text) => text.Length == 0 ? null : decimal.Parse(text, CultureInfo.InvariantCulture);

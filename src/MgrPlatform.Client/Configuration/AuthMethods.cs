@@ -3,13 +3,13 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Client.Configuration;
 
-/// <summary>The options <c>auth_client_required</c> and the like: <c>cephx, none</c>.</summary>
+/// <summary>Parses <c>auth_client_required</c> and similar options, whose values look like <c>cephx, none</c>.</summary>
 public static class AuthMethods
 {
-    /// <exception cref="ClientException">A word is a method that this project does not have, or there is none.</exception>
+    /// <exception cref="ClientException">The list is empty or contains an unsupported method.</exception>
     public static IReadOnlyList<AuthMethod> Read(CephConfiguration configuration, string option)
     {
-        // Since before Bobtail one option stood for all three.
+        // The pre-Bobtail option auth_supported overrides all three auth_*_required options.
         var name = configuration.IsSet("auth_supported") ? "auth_supported" : option;
         AuthMethod[] methods =
         [

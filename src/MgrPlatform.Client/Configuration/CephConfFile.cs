@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>
-/// A ceph.conf as written: sections with options. A section that occurs twice is one; of an option that occurs twice in a section the
-/// last counts. Blanks, underscores and dashes in an option's name are the same.
+/// A parsed ceph.conf: sections with their options. Repeated sections are merged, and the last value of a repeated option wins.
+/// Spaces, underscores and dashes in an option's name are equivalent.
 /// </summary>
 public sealed class CephConfFile
 {
@@ -19,7 +19,7 @@ public sealed class CephConfFile
         _lines = lines;
     }
 
-    /// <summary>Where it was read from, for messages.</summary>
+    /// <summary>The file's path, for messages.</summary>
     public string Path { get; }
 
     /// <summary>The names of the sections, in the order of their first appearance.</summary>
@@ -27,7 +27,7 @@ public sealed class CephConfFile
 
     public static CephConfFile Empty { get; } = new("", [], []);
 
-    /// <exception cref="ClientException">The text is not a ceph.conf; the message names file and line.</exception>
+    /// <exception cref="ClientException">The text is not a valid ceph.conf. The message has the file and line.</exception>
     public static CephConfFile Parse(string text, string path) => ConfFiles.Parse(path, () =>
     {
         var sections = new Dictionary<string, Dictionary<string, string>>(StringComparer.Ordinal);
@@ -61,20 +61,20 @@ public sealed class CephConfFile
         return new CephConfFile(path, sections, lines);
     });
 
-    /// <summary>Reads a file.</summary>
-    /// <exception cref="ClientException">It cannot be read, or is not a ceph.conf.</exception>
+    /// <summary>Reads and parses a file.</summary>
+    /// <exception cref="ClientException">The file cannot be read or is not a valid ceph.conf.</exception>
     public static CephConfFile Read(string path) => Parse(ConfFiles.Read("configuration", path), path);
 
-    /// <summary>An option's value in one section, with its variables as they are written; null when it is not there.</summary>
-    /// <param name="option">In its normal form.</param>
+    /// <summary>Returns an option's value in one section, with variables not expanded, or null if it is absent.</summary>
+    /// <param name="option">The normalized option name.</param>
     public string? Find(string section, string option) =>
         _sections.TryGetValue(section, out var options) && options.TryGetValue(option, out var value) ? value : null;
 
-    /// <summary>The options of a section, in their normal form.</summary>
+    /// <summary>Returns the options of a section, by normalized name.</summary>
     public IReadOnlyDictionary<string, string> OptionsOf(string section) =>
         _sections.TryGetValue(section, out var options) ? options : new Dictionary<string, string>();
 
-    /// <summary>Returns the file and line of an option that a section has.</summary>
+    /// <summary>Returns the file and line of an option, which must exist in the section.</summary>
     internal string SourceOf(string section, string option) => $"{Path}, line {_lines[LineKey(section, option)]}";
 
     private static string LineKey(string section, string option) => $"{section}]{option}";

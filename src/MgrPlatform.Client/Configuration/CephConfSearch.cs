@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Configuration;
 
-/// <summary>Finds the ceph.conf: the one that was asked for, that of <c>CEPH_CONF</c>, or the first of Ceph's places.</summary>
+/// <summary>Finds the ceph.conf: the given path, or else <c>CEPH_CONF</c>, or else the first file in Ceph's search path.</summary>
 internal static class CephConfSearch
 {
-    /// <exception cref="ClientException">None of the files that were asked for exists.</exception>
+    /// <exception cref="ClientException">Files were specified explicitly, but none of them exists.</exception>
     public static CephConfFile Read(CephConfigurationSource source)
     {
         var asked = source.Path is { Length: > 0 } path ? path : source.Environment("CEPH_CONF");
@@ -27,7 +27,7 @@ internal static class CephConfSearch
             }
         }
 
-        // Without any file the command line may say enough; a file that was named must be there.
+        // The command line alone may be sufficient, so a missing file is an error only if it was specified explicitly.
         return string.IsNullOrWhiteSpace(asked)
             ? CephConfFile.Empty
             : throw new ClientException(Errno.NotFound, $"configuration file not found: {string.Join(" or ", looked)}");

@@ -49,13 +49,13 @@ public sealed class CephConfiguration
 
     public ConfigSnapshot Snapshot { get; }
 
-    /// <summary>The file that was read; empty when there was none.</summary>
+    /// <summary>The path of the file that was read, or empty if there was none.</summary>
     public string Path => _file.Path;
 
     private bool IsDescriptor => Path.StartsWith("/dev/", StringComparison.Ordinal) || Path.StartsWith("/proc/", StringComparison.Ordinal);
 
-    /// <summary>The cluster's id, if the configuration has one.</summary>
-    /// <exception cref="ClientException">It is not a UUID. Skipping it would switch off the check for the right cluster.</exception>
+    /// <summary>The cluster's fsid, or null if it is not configured.</summary>
+    /// <exception cref="ClientException">The value is not a UUID. Ignoring it would disable the check for the right cluster.</exception>
     public Guid? Fsid
     {
         get
@@ -71,7 +71,7 @@ public sealed class CephConfiguration
         }
     }
 
-    /// <exception cref="ClientException">A file that was asked for is not there, or one is not a ceph.conf.</exception>
+    /// <exception cref="ClientException">A specified file does not exist, or the file is not a valid ceph.conf.</exception>
     public static CephConfiguration Load(CephConfigurationSource source)
     {
         var overrides = CephCommandLine.OptionsOfVariable(source.Environment(CephCommandLine.Variable));
@@ -83,7 +83,7 @@ public sealed class CephConfiguration
         return new CephConfiguration(source, CephConfSearch.Read(source), overrides);
     }
 
-    /// <summary>For tests and tools that have the text already.</summary>
+    /// <summary>Creates a configuration from a file that is already parsed, for tests and tools.</summary>
     public static CephConfiguration From(CephConfFile file, CephConfigurationSource source) => new(source, file, []);
 
     /// <summary>The same configuration with the file's current content. A pipe cannot be read twice, so it keeps its content.</summary>
@@ -92,7 +92,7 @@ public sealed class CephConfiguration
         ? new CephConfiguration(_source, CephConfSearch.Read(_source with { Path = Path }), _environment)
         : this;
 
-    /// <summary>An option's value with its variables filled in, or its default; null when it has neither.</summary>
+    /// <summary>Returns an option's value or default with variables expanded, or null if it has neither.</summary>
     public string? Find(string option)
     {
         var name = OptionName.Normalize(option);
@@ -101,15 +101,18 @@ public sealed class CephConfiguration
         return Snapshot.FindSet(name) ?? (Snapshot.Find(name) is { } byDefault and not ("" or "-") ? byDefault : null);
     }
 
-    /// <summary>Fills in the variables of a text, such as <c>$cluster</c> and <c>$id</c>.</summary>
+    /// <summary>Expands the variables in a text, such as <c>$cluster</c> and <c>$id</c>.</summary>
     public string Expand(string text) => Snapshot.Expand(text);
 
-    /// <summary>Whether the option was set, and not only has a default.</summary>
+    /// <summary>Whether the option was set explicitly, as opposed to having its default.</summary>
     public bool IsSet(string option) => Snapshot.FindSetting(OptionName.Normalize(option)) is { Level: not ConfigLevel.Default };
 
     public string Get(string option, string otherwise) => Find(option) is { Length: > 0 } value ? value : otherwise;
 
-    /// <summary>The addresses that sections such as <c>[mon.a]</c> have, for a configuration from before <c>mon_host</c>.</summary>
+    /// <summary>
+    /// Returns the <c>mon_addr</c> values of sections such as <c>[mon.a]</c>, which old configurations use instead of
+    /// <c>mon_host</c>.
+    /// </summary>
     internal IEnumerable<string> MonitorSections() =>
         _file.Sections.Where(static section => section.StartsWith("mon.", StringComparison.Ordinal))
             .Select(section => _file.Find(section, "mon_addr"))

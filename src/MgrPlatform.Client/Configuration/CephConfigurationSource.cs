@@ -7,22 +7,28 @@ public sealed record CephConfigurationSource
 {
     public const string DefaultCluster = "ceph";
 
-    /// <summary>Whose sections count: <c>[client.admin]</c> before <c>[client]</c> before <c>[global]</c>.</summary>
+    /// <summary>
+    /// The entity whose sections apply. <c>[client.admin]</c> overrides <c>[client]</c>, which overrides <c>[global]</c>.
+    /// </summary>
     public EntityName Name { get; init; } = new(EntityType.Client, "admin");
 
     public string Cluster { get; init; } = DefaultCluster;
 
-    /// <summary>The file given with <c>-c</c> (several, separated by commas: the first that exists). Null to search as Ceph does.</summary>
+    /// <summary>
+    /// The file given with <c>-c</c>, or a comma-separated list of which the first existing file is used. If null, Ceph's search
+    /// path applies.
+    /// </summary>
     public string? Path { get; init; }
 
-    /// <summary>What was given on the command line; goes before any file. Names in any form.</summary>
+    /// <summary>The options from the command line, which override any file. Their names need not be normalized.</summary>
     public IReadOnlyDictionary<string, string> Overrides { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>In the place of Ceph's defaults, by normal name: <c>--default-NAME</c>.</summary>
+    /// <summary>The values of <c>--default-NAME</c>, which replace Ceph's defaults, by normalized name.</summary>
     public IReadOnlyDictionary<string, string> Defaults { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Reads the environment: <c>CEPH_CONF</c>, <c>CEPH_ARGS</c>, <c>CEPH_KEYRING</c>, <c>HOME</c>. Null for one that is empty.
+    /// Looks up the environment variables <c>CEPH_CONF</c>, <c>CEPH_ARGS</c>, <c>CEPH_KEYRING</c> and <c>HOME</c>. Returns null for
+    /// one that is not set.
     /// </summary>
     public Func<string, string?> Environment { get; init; } = static _ => null;
 

@@ -3,7 +3,9 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Client.Configuration;
 
-/// <summary>What goes wrong with a ceph.conf or a keyring, as a <see cref="ClientException"/> that names the file.</summary>
+/// <summary>
+/// Converts errors in reading or parsing a ceph.conf or keyring to a <see cref="ClientException"/> that names the file.
+/// </summary>
 internal static class ConfFiles
 {
     public static string Read(string kind, string path)

@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Client.Configuration;
 
-/// <summary>The options that end in <c>_mode</c>: <c>secure crc</c>.</summary>
+/// <summary>Parses the <c>ms_*_mode</c> options, whose values look like <c>secure crc</c>.</summary>
 public static class ConnectionModes
 {
-    /// <exception cref="ClientException">A word is no mode.</exception>
+    /// <exception cref="ClientException">The list contains an unknown mode.</exception>
     public static IReadOnlyList<ConnectionMode> Read(CephConfiguration configuration, string option) =>
     [
         .. (configuration.Find(option) ?? "").Split([' ', ',', ';', '\t'], StringSplitOptions.RemoveEmptyEntries)

@@ -7,22 +7,22 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>
-/// Finds an entity's key as Ceph does: the option <c>key</c>, then the file of <c>keyfile</c>, then the first keyring of the option
-/// <c>keyring</c> that has the entity.
+/// Finds an entity's key as Ceph does: in the option <c>key</c>, then in the file named by <c>keyfile</c>, then in the first file
+/// listed in <c>keyring</c> that contains the entity.
 /// </summary>
 public static class EntityKeySearch
 {
     private const UnixFileMode ForOthers =
         UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
-    /// <summary>Where the CLI looks for its key. Under a daemon's name, that daemon's own keyring comes last.</summary>
+    /// <summary>Returns the CLI's keyring search path. Under a daemon's name, that daemon's own keyring is searched last.</summary>
     public static string ToolKeyrings(EntityType type)
     {
         var ofClients = OptionSchema.FindInAnyRelease("keyring")!.Default.TrimEnd(',');
         return type == EntityType.Client ? ofClients : $"{ofClients},${type.ToName()}_data/keyring";
     }
 
-    /// <exception cref="ClientException">There is no key; the message lists where it was looked for.</exception>
+    /// <exception cref="ClientException">No key was found. The message lists the locations that were searched.</exception>
     public static EntityKey Find(CephConfiguration configuration)
     {
         if (configuration.Find("key") is { Length: > 0 } key)
@@ -70,7 +70,7 @@ public static class EntityKeySearch
         }
         catch (ClientException error) when (error.Errno == Errno.AccessDenied)
         {
-            // Ceph takes the next one; root's keyring may lie beside one that this user may read.
+            // Like Ceph, try the next keyring. This user may be able to read it although root's is unreadable.
             looked.Add($"{path} is not readable by this user");
             return null;
         }

@@ -2,7 +2,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Client.Configuration;
 
-/// <summary>The error number of a file that could not be read.</summary>
+/// <summary>Maps an exception from reading a file to an errno.</summary>
 internal static class FileErrno
 {
     public static int Of(Exception error) => error switch

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>
-/// Where to look for the first monitor: the option <c>mon_host</c> in all its forms, else the addresses in the sections
-/// <c>[mon.x]</c>, else DNS. Only msgr2 addresses are returned. A host that is listed only with port 6789 is tried on port 3300.
+/// Finds the initial monitor addresses: from <c>mon_host</c>, or else from the <c>[mon.x]</c> sections, or else from DNS SRV
+/// records. Only msgr2 addresses are returned. A host that is listed only with port 6789 is tried on port 3300.
 /// </summary>
 public static class MonitorHosts
 {
@@ -16,10 +16,12 @@ public static class MonitorHosts
 
     private const int LegacyPort = 6789;
 
-    /// <summary>Finds the addresses of a host by its name.</summary>
+    /// <summary>Resolves a host name to its addresses.</summary>
     public delegate Task<IPAddress[]> Resolve(string host, CancellationToken cancellationToken);
 
-    /// <exception cref="ClientException">There is none, one cannot be read or resolved, or none leads to msgr2.</exception>
+    /// <exception cref="ClientException">
+    /// No monitor is configured, an entry cannot be parsed or resolved, or no entry yields a msgr2 address.
+    /// </exception>
     public static Task<IReadOnlyList<EntityAddress>> FindAsync(CephConfiguration configuration, CancellationToken cancellationToken) =>
         FindAsync(configuration, Dns.GetHostAddressesAsync, cancellationToken, MonitorRecords.Find);
 
@@ -89,7 +91,7 @@ public static class MonitorHosts
                 : $"mon_host = {text} lists no monitor");
     }
 
-    /// <summary>At commas, semicolons and blanks, but not inside brackets.</summary>
+    /// <summary>Splits at commas, semicolons and white space, except inside brackets.</summary>
     public static IEnumerable<string> Split(string text)
     {
         var depth = 0;
@@ -157,7 +159,10 @@ public static class MonitorHosts
             : (part, 0);
     }
 
-    /// <summary>Without a prefix the port tells the protocol; any other port than the two known ones is tried with msgr2.</summary>
+    /// <summary>
+    /// Fills in a missing protocol and port. Without a prefix, port 6789 means v1 and any other port means v2. The default v2 port
+    /// is 3300.
+    /// </summary>
     private static EntityAddress Settle(EntityAddress address)
     {
         var port = address.EndPoint?.Port ?? 0;

@@ -15,20 +15,20 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Daemons;
 
 /// <summary>
-/// Asks single daemons: <c>ceph tell mon.a</c>, <c>osd.3</c>, <c>mds.m</c>, and <c>ceph ping mon.a</c>. Connections stay open for the next
-/// question. Its members may be called from any thread.
+/// Sends commands to individual daemons, as <c>ceph tell</c> and <c>ceph ping</c> do. Connections stay open for later commands. All
+/// members are thread-safe.
 /// </summary>
 public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpoint, TimeProvider time) : IAsyncDisposable
 {
-    // A connection may have been open for the last question and be broken by now.
+    // A connection that was kept from an earlier command may have failed since.
     private const int Attempts = 3;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, DaemonConnection> _connections = new(StringComparer.Ordinal);
 
     /// <summary>A command for one monitor.</summary>
-    /// <param name="monitor">Its name or its rank.</param>
-    /// <param name="limit">Then the answer is ETIMEDOUT.</param>
+    /// <param name="monitor">The monitor's name or rank.</param>
+    /// <param name="limit">The timeout, after which the result is ETIMEDOUT.</param>
     public Task<CommandResult> TellMonitorAsync(
         string monitor, string command, ReadOnlyMemory<byte> input, TimeSpan limit, CancellationToken cancellationToken) =>
         TellAsync($"mon.{monitor}", token => FindMonitorAsync(monitor, token), command, input, limit, cancellationToken);
@@ -44,14 +44,14 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         cancellationToken);
 
     /// <summary>A command for one metadata server.</summary>
-    /// <param name="mds">Its name, or its global id.</param>
-    /// <param name="limit">Then the answer is ETIMEDOUT.</param>
+    /// <param name="mds">The daemon's name, global ID or rank, such as <c>cephfs:0</c>.</param>
+    /// <param name="limit">The timeout, after which the result is ETIMEDOUT.</param>
     public Task<CommandResult> TellMdsAsync(
         string mds, string command, ReadOnlyMemory<byte> input, TimeSpan limit, CancellationToken cancellationToken) =>
         TellAsync($"mds.{mds}", token => FindMdsAsync(mds, token), command, input, limit, cancellationToken);
 
-    /// <summary>Whether a monitor lives, in quorum or not: JSON with <c>health</c> and <c>mon_status</c>.</summary>
-    /// <exception cref="ClientException">There is no such monitor, or it does not answer.</exception>
+    /// <summary>Pings a monitor, whether or not it is in the quorum. Returns JSON with <c>health</c> and <c>mon_status</c>.</summary>
+    /// <exception cref="ClientException">The monitor does not exist or does not respond.</exception>
     public async Task<string> PingMonitorAsync(string monitor, TimeSpan limit, CancellationToken cancellationToken)
     {
         var name = $"mon.{monitor}";
@@ -155,7 +155,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
 
             foreach (var (gone, _) in _connections.Where(static known => known.Value.IsClosed))
             {
-                _connections.Remove(gone); // A daemon that starts again has another address, and the old one is never asked for.
+                _connections.Remove(gone); // A restarted daemon has a new address, so its old entry would never be looked up again.
             }
 
             var connection = new DaemonConnection();
@@ -249,7 +249,9 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         return await monitors.WhenAsync(maps => maps.FsMap is { } map && map.Epoch >= newest ? map : null, cancellationToken);
     }
 
-    /// <summary>A daemon may have started again since, with another nonce: only the newest map will do.</summary>
+    /// <summary>
+    /// Returns the map epoch to wait for. Only the latest map is usable, because the daemon may have restarted with a new nonce.
+    /// </summary>
     private async Task<ulong> NewestAsync(string map, bool isKnown, CancellationToken cancellationToken)
     {
         if (isKnown)

@@ -19,8 +19,8 @@ internal sealed class DaemonConnection : IPeerHandler
 
     public void Open(Func<IPeerHandler, PeerConnection> connect) => _connection = connect(this);
 
-    /// <summary>Pings have no transaction, so only one at a time may be asked.</summary>
-    /// <exception cref="DaemonGoneException">The connection broke, or never came to be.</exception>
+    /// <summary>Sends a request and waits for its reply. Pings have no transaction ID, so only one may be pending at a time.</summary>
+    /// <exception cref="DaemonGoneException">The connection failed or could not be established.</exception>
     public async Task<Message> AskAsync(Message question, CancellationToken cancellationToken)
     {
         var id = question is MPing ? 0 : Interlocked.Increment(ref _lastId);

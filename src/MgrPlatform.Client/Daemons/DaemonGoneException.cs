@@ -2,7 +2,7 @@ using MgrPlatform.Messenger;
 
 namespace MgrPlatform.Client.Daemons;
 
-/// <summary>A connection to a daemon broke before the answer.</summary>
+/// <summary>The connection to a daemon failed before its reply arrived.</summary>
 internal sealed class DaemonGoneException(CloseReason reason) : Exception(reason.Text)
 {
     public CloseReason Reason => reason;

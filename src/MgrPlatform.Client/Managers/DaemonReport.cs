@@ -5,10 +5,10 @@ namespace MgrPlatform.Client.Managers;
 /// <summary>A daemon's state at one moment.</summary>
 public sealed record DaemonReport
 {
-    /// <summary>All counters, in any order; each path once.</summary>
+    /// <summary>All perf counters, in any order. Each path must occur only once.</summary>
     public IReadOnlyList<(PerfCounterType Type, PerfCounterValue Value)> Counters { get; init; } = [];
 
-    /// <summary>Of a service daemon, when it has changed.</summary>
+    /// <summary>A service daemon's status, or null if it has not changed.</summary>
     public OrderedDictionary<string, string>? Status { get; init; }
 
     public OrderedDictionary<string, string>? TaskStatus { get; init; }
@@ -19,6 +19,6 @@ public sealed record DaemonReport
 
     public MetricReports? Metrics { get; init; }
 
-    /// <summary>An OSD's placement groups; null for all others.</summary>
+    /// <summary>An OSD's PG statistics, or null for other daemons.</summary>
     public MPGStats? PgStats { get; init; }
 }

@@ -2,13 +2,13 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Client.Managers;
 
-/// <summary>What a daemon tells its manager. Called from the client's loop: answers must be at hand.</summary>
+/// <summary>Supplies a daemon's reports to its manager. It is called from the client's loop and must not block.</summary>
 public interface IManagerReporter
 {
-    /// <summary>Who the daemon is; said at the beginning of every session.</summary>
+    /// <summary>Returns the message that identifies the daemon at the start of each session.</summary>
     MMgrOpen Introduce();
 
-    /// <summary>Its state now.</summary>
-    /// <param name="wanted">What the manager asked for; counters below its threshold are left out by the caller.</param>
+    /// <summary>Returns the daemon's current state.</summary>
+    /// <param name="wanted">The manager's reporting settings. The caller removes the counters below its threshold.</param>
     DaemonReport Collect(MMgrConfigure wanted);
 }

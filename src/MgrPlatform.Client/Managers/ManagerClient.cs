@@ -11,9 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Client.Managers;
 
-/// <summary>
-/// Talks to whatever manager is active: sends commands to it, and for a daemon its reports. Its members may be called from any thread.
-/// </summary>
+/// <summary>A client of the active manager. It sends commands and, for a daemon, periodic reports. All members are thread-safe.</summary>
 public sealed partial class ManagerClient : IAsyncDisposable
 {
     private const int InputLimit = 1024;
@@ -42,8 +40,8 @@ public sealed partial class ManagerClient : IAsyncDisposable
     private bool _missedMap;
     private string? _mapProblem;
 
-    /// <param name="monitors">Tells who is active; it must outlive this client.</param>
-    /// <param name="reporter">What a daemon reports; null for a tool, which connects only when it has a command.</param>
+    /// <param name="monitors">Supplies the manager map. It must outlive this client.</param>
+    /// <param name="reporter">The source of a daemon's reports, or null for a tool, which connects only when it has a command.</param>
     public ManagerClient(
         MonitorClient monitors, MessengerEndpoint endpoint, IManagerReporter? reporter, TimeProvider time, ILogger<ManagerClient> logger)
     {
@@ -64,7 +62,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
         }
     }
 
-    /// <summary>A daemon begins to follow the manager; a tool need not call it.</summary>
+    /// <summary>Subscribes to the manager map. A daemon calls this to start reporting; a tool need not call it.</summary>
     public async ValueTask StartAsync()
     {
         if (Interlocked.Exchange(ref _isSubscribed, 1) == 0)
@@ -74,20 +72,22 @@ public sealed partial class ManagerClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// A command for one of the manager's modules (those with the flag <c>mgr</c> in the descriptions). Waits for a manager that is
-    /// available, and sends it again to the next one when that goes.
+    /// Sends a manager command, that is, one with the flag <c>mgr</c> in its description. It waits for an available manager, and
+    /// resends the command after a failover.
     /// </summary>
-    /// <param name="limit">Then the answer is ETIMEDOUT; the command may have been executed all the same.</param>
+    /// <param name="limit">The timeout, after which the result is ETIMEDOUT. The command may still have been executed.</param>
     public Task<CommandResult> CommandAsync(
         string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken) =>
         AskAsync(command, input, tellFsid: null, onlyManager: null, limit, cancellationToken);
 
-    /// <summary>A command for the active manager itself: its admin socket's words, and <c>get_command_descriptions</c>.</summary>
+    /// <summary>
+    /// Sends a <c>tell</c> command to the active manager: one of its admin socket commands, or <c>get_command_descriptions</c>.
+    /// </summary>
     public Task<CommandResult> TellAsync(
         string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken) =>
         TellAsync(manager: null, command, input, limit, cancellationToken);
 
-    /// <summary>The same for one manager by name. It fails with ENXIO when another manager is or becomes active.</summary>
+    /// <summary>Sends a <c>tell</c> command to the named manager. It fails with ENXIO if another manager is or becomes active.</summary>
     public async Task<CommandResult> TellAsync(
         string? manager, string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken)
     {
@@ -95,10 +95,10 @@ public sealed partial class ManagerClient : IAsyncDisposable
         return await AskAsync(command, input, map.Fsid, manager, limit, cancellationToken);
     }
 
-    /// <summary>There is news that should not wait for the next period.</summary>
+    /// <summary>Requests a report now instead of at the next interval.</summary>
     public void ReportSoon() => Post(new ManagerClientInput.ReportWanted());
 
-    /// <summary>A daemon says goodbye to its manager. Commands without an answer fail with ENOTCONN.</summary>
+    /// <summary>Closes the session, notifying the manager if this is a daemon. Pending commands fail with ENOTCONN.</summary>
     public async ValueTask DisposeAsync()
     {
         _listening.Dispose();
@@ -142,7 +142,10 @@ public sealed partial class ManagerClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Called by the monitors' client, whose loop must not wait: the newest map is looked up when there is room.</summary>
+    /// <summary>
+    /// Called from the monitor client's loop, which must not block. If the input queue is full, this client's loop fetches the
+    /// latest map later.
+    /// </summary>
     private void OnMonitorEvent(MonitorEvent what)
     {
         if (what is MonitorEvent.MgrMapChanged { Map: { Epoch: > 0 } map }
@@ -152,7 +155,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
         }
         else if (what is MonitorEvent.MapProblemChanged)
         {
-            Post(new ManagerClientInput.TimePassed()); // The loop looks for problems with every input.
+            Post(new ManagerClientInput.TimePassed()); // Wake the loop, which checks for map problems on every input.
         }
     }
 

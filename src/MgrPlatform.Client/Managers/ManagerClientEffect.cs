@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Managers;
 
-/// <summary>What a <see cref="ManagerClientMachine"/> wants done, in this order.</summary>
+/// <summary>An action that a <see cref="ManagerClientMachine"/> requests from its driver. Effects must be performed in order.</summary>
 public abstract record ManagerClientEffect
 {
     private ManagerClientEffect()
@@ -18,20 +18,20 @@ public abstract record ManagerClientEffect
 
     public sealed record Send(int Connection, Message Message, ulong TransactionId) : ManagerClientEffect;
 
-    /// <summary>A daemon begins to report: say who it is. Nothing is declared yet in this session.</summary>
+    /// <summary>Send the daemon's <c>MMgrOpen</c> to start a reporting session, in which no counters are declared yet.</summary>
     public sealed record Introduce(int Connection) : ManagerClientEffect;
 
     /// <summary>A daemon's report is due.</summary>
     public sealed record Report(int Connection, MMgrConfigure Wanted) : ManagerClientEffect;
 
-    /// <summary>A daemon stops reporting.</summary>
+    /// <summary>Notify the manager that the daemon is ending its reporting session.</summary>
     public sealed record SendClose(int Connection) : ManagerClientEffect;
 
-    /// <summary>The manager does not take our ticket.</summary>
+    /// <summary>The manager rejected the ticket, so the tickets should be renewed.</summary>
     public sealed record DoubtTickets : ManagerClientEffect;
 
     public sealed record Replied(ulong Id, CommandResult Result) : ManagerClientEffect;
 
-    /// <summary>We talk to this manager now; null when to none.</summary>
+    /// <summary>The client is now connected to this manager, or to none if the name is null.</summary>
     public sealed record SessionChanged(string? Manager) : ManagerClientEffect;
 }

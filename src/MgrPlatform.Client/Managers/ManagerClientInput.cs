@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Messages;
 
 namespace MgrPlatform.Client.Managers;
 
-/// <summary>What a <see cref="ManagerClientMachine"/> is told.</summary>
+/// <summary>An event that the driver delivers to a <see cref="ManagerClientMachine"/>.</summary>
 public abstract record ManagerClientInput
 {
     private ManagerClientInput()
@@ -24,11 +24,12 @@ public abstract record ManagerClientInput
 
     public sealed record Received(int Connection, ulong TransactionId, Message Message) : ManagerClientInput;
 
-    /// <param name="Id">Chosen by the driver, above zero and growing; it is the transaction id.</param>
+    /// <param name="Id">A positive, increasing ID chosen by the driver. It is used as the transaction ID.</param>
     /// <param name="TellFsid">
-    /// For the manager itself and not for one of its modules: the cluster's id, by which the manager knows it. Null for a module's.
+    /// For a <c>tell</c> command, the cluster's fsid, by which the manager recognizes such a command. Null for an ordinary manager
+    /// command.
     /// </param>
-    /// <param name="Deadline">As an uptime; then it is answered ETIMEDOUT.</param>
+    /// <param name="Deadline">The uptime at which the command fails with ETIMEDOUT.</param>
     public sealed record CommandGiven(ulong Id, string Command, ReadOnlyMemory<byte> Data, Guid? TellFsid, TimeSpan Deadline)
         : ManagerClientInput
     {
@@ -38,7 +39,7 @@ public abstract record ManagerClientInput
 
     public sealed record Abandoned(ulong Id) : ManagerClientInput;
 
-    /// <summary>There is news that should not wait for the period: report now.</summary>
+    /// <summary>Requests a report now instead of at the next interval.</summary>
     public sealed record ReportWanted : ManagerClientInput;
 
     public sealed record Stopped : ManagerClientInput;

@@ -10,14 +10,15 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Managers;
 
 /// <summary>
-/// Follows the active manager: keeps a session with it, moves to the next one, and sends commands again that had no answer. For a daemon it
-/// also says when to report. No socket, clock or task; owned by one loop, which calls it again at <see cref="NextWake"/>.
+/// The state machine of a manager client. It keeps a session with the active manager, follows failovers, and resends commands that
+/// got no reply. For a daemon, it also schedules the reports. It has no socket, clock or task. One loop owns it and must call it
+/// again at <see cref="NextWake"/>.
 /// </summary>
-/// <param name="reports">A daemon that reports; false for a tool that only sends commands.</param>
-/// <param name="commandLimit">Commands that may wait at the same time; one more is answered EAGAIN.</param>
+/// <param name="reports">True for a daemon that sends reports, or false for a tool that only sends commands.</param>
+/// <param name="commandLimit">The maximum number of pending commands. Further ones fail with EAGAIN.</param>
 public sealed class ManagerClientMachine(bool reports, int commandLimit)
 {
-    /// <summary>No more often than that we try to reach the same manager.</summary>
+    /// <summary>The minimum interval between attempts to connect to the same manager.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private const int NoSuchDevice = 6; // ENXIO: what librados returns for a manager that is not active.
@@ -34,7 +35,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
     private int _lastConnection;
     private bool _isOver;
 
-    /// <summary>Why commands wait, for an operator.</summary>
+    /// <summary>What pending commands are waiting for, to show in a timeout message.</summary>
     public string WaitingFor => _map is null ? "the monitors have sent no mgrmap"
         : _session is { IsOpen: true } ? $"mgr.{_map.ActiveName} is not responding"
         : !IsAvailable ? _map.ActiveName.Length > 0 ? $"mgr.{_map.ActiveName} is not available yet" : "no manager is active"
@@ -57,7 +58,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
 
     private bool IsAvailable => _map is { Available: true } map && map.ActiveAddresses.Msgr2 is not null;
 
-    /// <summary>A daemon always reports; a tool connects when it has something to ask.</summary>
+    /// <summary>A daemon always connects, in order to report. A tool connects only when it has a pending command.</summary>
     private bool MayConnect => _session is null && IsAvailable && (reports || _commands.Count > 0);
 
     private TimeSpan RetryAt => _lastAttempt == TimeSpan.MinValue ? TimeSpan.MinValue : _lastAttempt + RetryInterval;
@@ -94,7 +95,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
                 Stop(effects);
                 break;
             default:
-                break; // Time has passed, or it is of a connection that we have given up.
+                break; // A timer tick, or an event from a connection that is no longer current.
         }
 
         if (!_isOver)
@@ -128,7 +129,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         }
     }
 
-    /// <returns>Null while the command may go on waiting.</returns>
+    /// <returns>The error with which the command fails, or null if it can keep waiting.</returns>
     private CommandResult? FindFailure(ManagerClientInput.CommandGiven command, TimeSpan now)
     {
         if (_mapProblem is not null && _session is null)
@@ -160,7 +161,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         _map = map;
         if (isAnother)
         {
-            // A new manager may be tried at once, however lately the old one was.
+            // The retry interval does not apply to a new manager.
             _lastAttempt = TimeSpan.MinValue;
             _lastFailure = "";
         }
@@ -224,7 +225,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
                 _reportAt = now;
                 break;
             default:
-                break; // An answer that nobody waits for any more, or our own goodbye.
+                break; // A reply to an abandoned command, or the manager's echo of MMgrClose.
         }
     }
 
@@ -300,7 +301,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
     {
         public bool IsOpen { get; set; }
 
-        /// <summary>Null until the manager has said how often it wants what.</summary>
+        /// <summary>The manager's reporting settings, or null until it has sent them.</summary>
         public MMgrConfigure? Wanted { get; set; }
     }
 }

@@ -3,14 +3,14 @@ using MgrPlatform.Wire.Messages.Mgr;
 namespace MgrPlatform.Client.Managers;
 
 /// <summary>
-/// A daemon's reports in one session with a manager: each counter is declared once, then only its values travel; one that is not wanted any
-/// more, or does not exist any more, is undeclared.
+/// Builds a daemon's reports for one manager session. Each counter is declared once, and later reports carry only its value. A
+/// counter that disappears or falls below the threshold is undeclared.
 /// </summary>
 public sealed class ReportSession
 {
     private readonly SortedDictionary<string, PerfCounterType> _declared = new(StringComparer.Ordinal);
 
-    /// <param name="threshold">Only counters of this priority or a higher one.</param>
+    /// <param name="threshold">The minimum priority of the counters to report.</param>
     public MMgrReport Next(DaemonReport report, uint threshold, string daemonName, string serviceName)
     {
         var wanted = new SortedDictionary<string, (PerfCounterType Type, PerfCounterValue Value)>(StringComparer.Ordinal);

@@ -11,13 +11,16 @@ internal sealed class ClusterCheck(MonitorClientOptions options, MonitorInbox in
 {
     private readonly Dictionary<ulong, (string Map, uint Epoch)> _expected = [];
 
-    /// <summary>What to ask at the start of a session. A monitor that lags behind its quorum replies only when it has caught up.</summary>
+    /// <summary>
+    /// Returns the version queries to send at the start of a session. A monitor that lags behind its quorum replies only when it
+    /// has caught up.
+    /// </summary>
     public List<MMonGetVersion> Begin()
     {
         _expected.Clear();
         foreach (var known in inbox.Epochs.Where(static known => known.Epoch > 0))
         {
-            _expected[ulong.MaxValue - (ulong)_expected.Count] = known; // The IDs of callers count up from 1.
+            _expected[ulong.MaxValue - (ulong)_expected.Count] = known; // Count down, because callers' request IDs count up from 1.
         }
 
         return [.. _expected.Select(static query => new MMonGetVersion(query.Key, query.Value.Map))];

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// What the monitors gave us to prove who we are to other daemons, and to check who comes to us. Always the newest; may be used from any
-/// thread.
+/// The latest tickets and rotating keys from the monitors, for authenticating to other daemons and for verifying clients. All
+/// members are thread-safe.
 /// </summary>
 public sealed class ClusterCredentials
 {
@@ -29,17 +29,17 @@ public sealed class ClusterCredentials
         _doubtRotatingKeys = doubtRotatingKeys;
     }
 
-    /// <summary>Zero before the first login.</summary>
+    /// <summary>The global ID, or zero before the first authentication.</summary>
     public ulong GlobalId => Volatile.Read(ref _globalId);
 
     public ClientTickets? Tickets => Volatile.Read(ref _tickets);
 
-    /// <summary>Null before they have come, and for clients.</summary>
+    /// <summary>The service's rotating keys. Null until they arrive, and always for a client.</summary>
     public RotatingKeys? RotatingKeys => Volatile.Read(ref _rotating);
 
     /// <summary>
-    /// For a connection to a manager, OSD or metadata server. Null when there is no ticket for it (yet): give it to
-    /// <see cref="Messenger.ConnectOptions"/> as it is.
+    /// Creates an authenticator for a connection to a manager, OSD or metadata server. Returns null if there is no ticket for that
+    /// service, which <see cref="Messenger.ConnectOptions"/> treats as missing credentials.
     /// </summary>
     public IClientAuthenticator? AuthenticatorFor(EntityType service)
     {
@@ -54,10 +54,10 @@ public sealed class ClusterCredentials
     }
 
     /// <summary>
-    /// Checks one who comes to us, with our service's rotating keys. Null when we cannot check anybody yet: give it to
-    /// <see cref="Messenger.AcceptOptions"/> as it is.
+    /// Creates a verifier for an incoming connection from the service's rotating keys. Returns null if clients cannot be verified
+    /// yet, which makes <see cref="Messenger.AcceptOptions"/> close the connection.
     /// </summary>
-    /// <param name="modes">The connection modes that we accept.</param>
+    /// <param name="modes">The connection modes to accept.</param>
     public IServerAuthenticator? VerifierFor(EntityType service, IReadOnlyList<ConnectionMode> modes)
     {
         if (RotatingKeys is not null)
@@ -70,7 +70,7 @@ public sealed class ClusterCredentials
         return Volatile.Read(ref _isOpen) && Tickets is null ? new NoneServerAuthenticator(static _ => 0) : null;
     }
 
-    /// <summary>A service refused our ticket: it may have new keys. The next attempt has a new ticket.</summary>
+    /// <summary>Requests new tickets. Call it when a service rejects a ticket, because the service may have new keys.</summary>
     public void DoubtTickets() => _doubtTickets();
 
     internal void Take(MonitorClientEffect.TicketsChanged changed)

@@ -5,9 +5,9 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// Lines for the cluster log on their way to the monitors. They are numbered, sent in batches, and kept until the monitors have them. When
-/// the queue is full, the writer that uses most of it loses its oldest line, and a line reports the loss. The daemon's own audit records
-/// are dropped only when the queue holds nothing else.
+/// Queues cluster log entries for the monitors. They are numbered, sent in batches, and kept until they are acknowledged. When the
+/// queue is full, the writer that uses the most space loses its oldest entry, and a log entry reports the loss. The daemon's own
+/// audit records are dropped only when the queue holds nothing else.
 /// </summary>
 public sealed class ClusterLogQueue(EntityName name, int capacity)
 {
@@ -20,7 +20,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
 
     private static readonly Writer BuiltInAudit = new("", IsAudit: true);
 
-    // What is sent and not acknowledged in that time is sent again: the monitor may have dropped it during an election.
+    // Entries that are not acknowledged within this time are resent, because the monitor may have dropped them during an election.
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<Writer, Backlog> _backlogs = [];
@@ -34,7 +34,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
 
     public int Count { get; private set; }
 
-    /// <summary>When <see cref="Take"/> will have something; null when there is nothing to send.</summary>
+    /// <summary>When <see cref="Take"/> will next return a batch, or null if there is nothing to send.</summary>
     public TimeSpan? NextSend => Count == 0 ? null
         : _lastSent == TimeSpan.MinValue ? TimeSpan.Zero
         : _lastSequence > _sentUpTo ? _lastSent + Interval
@@ -46,7 +46,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
     public void Add(
         UTime stamp, LogLevel level, string channel, string text, EntityInstance instance, EntityAddressVector addresses, string module)
     {
-        // Ceph's monitors write the text to their logs as it is.
+        // Ceph's monitors write the text to their logs without escaping it.
         (text, channel) = (ControlCharacters.ReplaceForLog(text), ControlCharacters.Replace(channel));
         var entry = new LogEntry(name, instance, addresses, stamp, ++_lastSequence, level, text, channel);
         Enqueue(new Writer(module, channel == "audit"), entry);
@@ -58,7 +58,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
         }
     }
 
-    /// <summary>The lines to send now, if it is time. Call it only while there is a session.</summary>
+    /// <summary>Returns the batch to send now, which is empty if none is due. Call it only while there is a session.</summary>
     public IReadOnlyList<LogEntry> Take(Moment now)
     {
         _hasSession = true;
@@ -69,7 +69,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
 
         if (_lastSequence == _sentUpTo)
         {
-            _sentUpTo = 0; // Not acknowledged in time.
+            _sentUpTo = 0; // The acknowledgement timed out, so resend everything.
         }
 
         ReportDropped(now.Wall);
@@ -106,7 +106,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
         }
     }
 
-    /// <summary>The session is gone: what the monitors have not acknowledged goes out again.</summary>
+    /// <summary>Called when the session is lost. All unacknowledged entries are resent in the next session.</summary>
     public void Forget()
     {
         _hasSession = false;

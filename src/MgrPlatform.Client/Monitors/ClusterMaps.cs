@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Maps.Service;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>The newest maps that have come, each null until there is one. Immutable; may be read from any thread.</summary>
+/// <summary>The latest maps received from the monitors. Each is null until it first arrives. Immutable and thread-safe.</summary>
 public sealed record ClusterMaps
 {
     public MonMap? MonMap { get; init; }
@@ -19,7 +19,7 @@ public sealed record ClusterMaps
 
     public ServiceMap? ServiceMap { get; init; }
 
-    /// <summary>The options that the monitors hold for us.</summary>
+    /// <summary>This entity's options from the monitors' configuration database.</summary>
     public IReadOnlyDictionary<string, string>? Config { get; init; }
 
     /// <summary>Why a map cannot be decoded, and so is missing or out of date here; null while all maps decode.</summary>

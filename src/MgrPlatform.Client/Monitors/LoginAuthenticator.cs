@@ -3,12 +3,12 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>A login at a monitor that remembers what it brought: the connection itself tells only that it is open.</summary>
+/// <summary>Wraps an authenticator to capture the global ID and tickets, which the connection does not expose.</summary>
 internal sealed class LoginAuthenticator(IClientAuthenticator inner) : IClientAuthenticator
 {
     public AuthMethod Method => inner.Method;
 
-    /// <summary>Zero until the monitor has let us in.</summary>
+    /// <summary>The global ID, or zero until the monitor has accepted the client.</summary>
     public ulong GlobalId { get; private set; }
 
     public ClientTickets? Tickets => (inner as CephxMonitorAuthenticator)?.Tickets;

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>Now, for a machine that has no clock.</summary>
-/// <param name="Uptime">Since the driver started; only goes forward. All waits are measured with it.</param>
-/// <param name="Wall">The date; only for what travels, and for rotating keys, which expire at a date.</param>
+/// <summary>The current time, passed to a state machine that has no clock.</summary>
+/// <param name="Uptime">The monotonic time since the driver started. All timeouts use it.</param>
+/// <param name="Wall">The wall-clock time. It is used only for timestamps in messages and for the expiry of rotating keys.</param>
 public readonly record struct Moment(TimeSpan Uptime, UTime Wall);

@@ -11,8 +11,8 @@ using ClusterLogLevel = MgrPlatform.Wire.Messages.Mon.LogLevel;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// A daemon's or a tool's connection to the monitors of its cluster, for as long as it lives: whatever breaks, it comes back, with the same
-/// global id. Its members may be called from any thread.
+/// A daemon's or tool's connection to the monitors. It reconnects after any failure and keeps its global ID. All members are
+/// thread-safe.
 /// </summary>
 public sealed partial class MonitorClient : IAsyncDisposable
 {
@@ -35,11 +35,11 @@ public sealed partial class MonitorClient : IAsyncDisposable
     private readonly Task _running;
     private volatile MonitorClientOptions _options;
     private volatile string? _refusal;
-    private string _noted = ""; // Since there was a session.
+    private string _noted = ""; // The last notice logged since a session was opened.
     private string _waitingFor = "no monitor has responded";
     private ulong _lastId;
 
-    /// <param name="endpoint">Whose connections these are; it must outlive the client.</param>
+    /// <param name="endpoint">The endpoint that makes the connections. It must outlive the client.</param>
     public MonitorClient(MonitorClientOptions options, MessengerEndpoint endpoint, TimeProvider time, ILogger<MonitorClient> logger)
     {
         _options = options;
@@ -59,11 +59,11 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     public MonitorClientOptions Options => _options;
 
-    /// <summary>Our tickets and, for a daemon, the keys to check those of others.</summary>
+    /// <summary>The client's tickets and, for a daemon, the rotating keys that verify its own clients.</summary>
     public ClusterCredentials Credentials { get; }
 
     /// <summary>
-    /// Faults when nothing more will come from the monitors. A <see cref="ClientException"/> means that they refused the first
+    /// Faults when the client has stopped permanently. A <see cref="ClientException"/> means that the monitors rejected the first
     /// authentication, belong to another cluster, or have lost epochs that this client has seen.
     /// </summary>
     public Task Running => _ended.Task;
@@ -73,15 +73,15 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     public ClusterMaps Maps => _listeners.Maps;
 
-    /// <summary>Zero before the first login.</summary>
+    /// <summary>The global ID, or zero before the first authentication.</summary>
     public ulong GlobalId => Credentials.GlobalId;
 
     /// <summary>
-    /// Done when there is a session, and monmap and configuration have come; for a daemon its rotating keys too. It need not be awaited:
-    /// what is asked before is answered then.
+    /// Starts connecting. Completes when there is a session and the monmap, the configuration and, for a daemon, the rotating keys
+    /// have arrived. It need not be awaited, because earlier requests wait for the session.
     /// </summary>
-    /// <param name="limit">How long at most; infinite is allowed.</param>
-    /// <exception cref="ClientException">Refused, or no monitor within the limit.</exception>
+    /// <param name="limit">The timeout, which may be infinite.</param>
+    /// <exception cref="ClientException">The monitors rejected the client, or none responded in time.</exception>
     public async Task ConnectAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         await PostAsync(new MonitorClientInput.Started());
@@ -96,10 +96,10 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a command to the monitors, again after each reconnect until there is an answer.</summary>
+    /// <summary>Sends a command to the monitors, and resends it after each reconnect until a reply arrives.</summary>
     /// <param name="command">A JSON object with the key <c>prefix</c>.</param>
     /// <param name="input">The input that Ceph's CLI reads with <c>-i</c>.</param>
-    /// <param name="limit">Then the answer is ETIMEDOUT; the command may have been executed all the same.</param>
+    /// <param name="limit">The timeout, after which the result is ETIMEDOUT. The command may still have been executed.</param>
     public async Task<CommandResult> CommandAsync(
         string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken)
     {
@@ -107,8 +107,10 @@ public sealed partial class MonitorClient : IAsyncDisposable
         return ((MonitorClientEffect.Replied)reply).Result;
     }
 
-    /// <summary>Which versions of a map the monitors have: <c>osdmap</c>, <c>fsmap</c>, <c>mgrmap</c>, <c>monmap</c>.</summary>
-    /// <exception cref="ClientException">No answer in time.</exception>
+    /// <summary>
+    /// Returns the range of versions that the monitors have of a map: <c>osdmap</c>, <c>fsmap</c>, <c>mgrmap</c> or <c>monmap</c>.
+    /// </summary>
+    /// <exception cref="ClientException">No reply arrived in time.</exception>
     public async Task<(ulong Newest, ulong Oldest)> GetVersionAsync(string map, TimeSpan? limit, CancellationToken cancellationToken)
     {
         var reply = await AskAsync(id => new MonitorClientInput.VersionAsked(id, map, Deadline(limit)), cancellationToken);
@@ -121,11 +123,11 @@ public sealed partial class MonitorClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// From now on the monitors send us this: <c>osdmap</c>, <c>mgrmap</c>, <c>fsmap</c>, <c>servicemap</c>, <c>mgrdigest</c>,
-    /// <c>kv:PREFIX</c>, <c>log-info</c> … (<c>monmap</c> and <c>config</c> come anyway).
+    /// Subscribes to updates such as <c>osdmap</c>, <c>mgrmap</c>, <c>fsmap</c>, <c>servicemap</c>, <c>mgrdigest</c>,
+    /// <c>kv:PREFIX</c> or <c>log-info</c>. The client always subscribes to <c>monmap</c> and <c>config</c>.
     /// </summary>
-    /// <param name="start">The first version wanted; 0 for the newest now.</param>
-    /// <param name="once">Only the next one.</param>
+    /// <param name="start">The first version to receive, or 0 to start with the latest.</param>
+    /// <param name="once">Whether the subscription ends after one update.</param>
     public ValueTask SubscribeAsync(string name, ulong start = 0, bool once = false) =>
         PostAsync(new MonitorClientInput.SubscriptionWanted(name, start, once));
 
@@ -135,31 +137,34 @@ public sealed partial class MonitorClient : IAsyncDisposable
     public ValueTask UnsubscribeAsync(string name) => PostAsync(new MonitorClientInput.SubscriptionDropped(name));
 
     /// <summary>
-    /// A message of a daemon's own, sent once. Without a session it waits for the next one, unless others crowd it out; lost with a session
-    /// it stays lost.
+    /// Sends a daemon's message at most once. Without a session it is queued for the next one, and the oldest queued message is
+    /// dropped if the queue is full. A message that is lost with a session is not resent.
     /// </summary>
     public ValueTask SendAsync(Message message) => PostAsync(new MonitorClientInput.MessageGiven(message));
 
     /// <summary>
-    /// The same for what tells the whole state each time: of those of its kind that wait for a session only the last one is sent. Monitors
-    /// that come back have better to do than to read what was true an hour ago.
+    /// Like <see cref="SendAsync"/>, for messages that carry the complete state. Of those of one type that wait for a session, only
+    /// the latest is sent, so that recovering monitors do not process stale reports.
     /// </summary>
     public ValueTask SendLatestAsync(Message message) =>
         PostAsync(new MonitorClientInput.MessageGiven(message, ReplacesEarlier: true));
 
-    /// <summary>A line for the cluster log; it reaches the monitors within a second or when they are back.</summary>
+    /// <summary>Queues a cluster log entry. It is sent within a second, or when the monitors are reachable again.</summary>
     /// <param name="channel"><c>cluster</c> or <c>audit</c>.</param>
     /// <param name="module">The manager module that wrote the line, if any.</param>
     public ValueTask LogAsync(ClusterLogLevel level, string channel, string text, string module = "") =>
         PostAsync(new MonitorClientInput.Logged(level, channel, text, module));
 
     /// <summary>
-    /// Calls back for everything that the monitors tell, in order, until it is disposed of. The call comes from the client's loop: it must
-    /// neither wait nor throw.
+    /// Calls the listener for every monitor event, in order, until the result is disposed. The listener runs on the client's loop
+    /// and must not block or throw.
     /// </summary>
     public IDisposable Listen(Action<MonitorEvent> listener) => _listeners.Add(listener);
 
-    /// <summary>The first answer that is not null, now or when a map changes. Who waits must have subscribed to the map.</summary>
+    /// <summary>
+    /// Waits until <paramref name="find"/> returns a value for the current maps, and returns it. The caller must have subscribed to
+    /// the map.
+    /// </summary>
     /// <exception cref="ClientException">A map cannot be decoded or the client has failed, so waiting might never end.</exception>
     public async Task<T> WhenAsync<T>(Func<ClusterMaps, T?> find, CancellationToken cancellationToken)
         where T : class
@@ -189,7 +194,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Says goodbye. Questions without an answer fail with ENOTCONN.</summary>
+    /// <summary>Closes the session. Pending requests fail with ENOTCONN.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_inputs.Writer.TryWrite(new MonitorClientInput.Stopped()) || await _inputs.Writer.WaitToWriteAsync())
@@ -226,7 +231,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            Post(new MonitorClientInput.Abandoned(id)); // If the queue is full its deadline will do.
+            Post(new MonitorClientInput.Abandoned(id)); // If the input queue is full, the request is removed at its deadline instead.
             throw;
         }
         finally
@@ -239,7 +244,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     private async ValueTask PostAsync(MonitorClientInput input) => await TryPostAsync(input);
 
-    /// <summary>False when we are closed: nobody is interested any more.</summary>
+    /// <summary>Queues an input for the loop. Returns false if the client is closed.</summary>
     private async ValueTask<bool> TryPostAsync(MonitorClientInput input)
     {
         while (!_inputs.Writer.TryWrite(input))
@@ -279,7 +284,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
     private void End(Exception error)
     {
         _ended.TrySetException(error);
-        _ = _ended.Task.Exception; // It has been logged, and not every owner watches it.
+        _ = _ended.Task.Exception; // Mark the exception as observed. It has been logged, and not every owner awaits this task.
     }
 
     private async Task TakeInputsAsync()
@@ -294,7 +299,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
             }
             catch (Exception error) when (input is MonitorClientInput.Received received)
             {
-                // Whatever a map does to us: without this loop a daemon would be dumb and not know it.
+                // A bad message must only cost the session. If it ended this loop, the daemon would silently lose the monitors.
                 Log.MonitorBrokeFormat(_logger, received.Message.Kind.Type, error);
                 _links.Break(received.Connection, error.Message);
             }
@@ -314,7 +319,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
 
         _connected.TrySetException(new ClientException(Errno.NotConnected, "the client is closed"));
-        _ = _connected.Task.Exception; // Waiters receive it; without any, it needs no report.
+        _ = _connected.Task.Exception; // Mark the exception as observed, in case no caller is waiting.
     }
 
     private void ArmTimer()
@@ -322,7 +327,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         var wake = _machine.NextWake;
         var due = wake == TimeSpan.MaxValue ? Timeout.InfiniteTimeSpan : wake - Uptime;
 
-        // A timer takes some weeks at the most, and may not be late for a moment that is past.
+        // ITimer rejects negative delays and delays longer than about 49 days, so clamp the value.
         var longest = TimeSpan.FromDays(1);
         _timer.Change(
             due == Timeout.InfiniteTimeSpan ? due : due < TimeSpan.Zero ? TimeSpan.Zero : due > longest ? longest : due,
@@ -373,7 +378,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
                 Log.Noted(_logger, noted.Text);
                 break;
             case MonitorClientEffect.Noted:
-                break; // The same as before, with every round of the hunt.
+                break; // Every round of the hunt repeats the notice, so log it only once.
             case MonitorClientEffect.Happened happened:
                 Record(happened.Event);
                 _listeners.Post(happened.Event);

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>What a <see cref="MonitorClientMachine"/> is told.</summary>
+/// <summary>An event that the driver delivers to a <see cref="MonitorClientMachine"/>.</summary>
 public abstract record MonitorClientInput
 {
     private MonitorClientInput()
@@ -16,14 +16,14 @@ public abstract record MonitorClientInput
 
     public sealed record Started : MonitorClientInput;
 
-    /// <summary>Its time has come (see <see cref="MonitorClientMachine.NextWake"/>), or any other time.</summary>
+    /// <summary>The time in <see cref="MonitorClientMachine.NextWake"/> was reached. It is harmless at any other time.</summary>
     public sealed record TimePassed : MonitorClientInput;
 
     /// <summary>A connection is authenticated and open.</summary>
-    /// <param name="Tickets">Absent without cephx.</param>
+    /// <param name="Tickets">The tickets obtained, or null without cephx.</param>
     public sealed record ConnectionOpened(int Connection, ulong GlobalId, ClientTickets? Tickets) : MonitorClientInput;
 
-    /// <summary>A connection is over, or never came to be.</summary>
+    /// <summary>A connection was closed or could not be established.</summary>
     public sealed record ConnectionClosed(int Connection, CloseReason Reason) : MonitorClientInput;
 
     public sealed record Received(int Connection, ulong TransactionId, Message Message) : MonitorClientInput;
@@ -31,33 +31,33 @@ public abstract record MonitorClientInput
     /// <summary>A message with a map arrived intact, but its content cannot be decoded.</summary>
     public sealed record MapUndecodable(int Connection, MessageType Type, string Reason) : MonitorClientInput;
 
-    /// <param name="Start">The first version wanted; 0 for the newest now.</param>
+    /// <param name="Start">The first version to receive, or 0 to start with the latest.</param>
     public sealed record SubscriptionWanted(string Name, ulong Start, bool Once) : MonitorClientInput;
 
-    /// <summary>Not renewed when the session is; the monitor may send some more until then.</summary>
+    /// <summary>The subscription is not renewed in the next session. The monitor may keep sending updates until then.</summary>
     public sealed record SubscriptionDropped(string Name) : MonitorClientInput;
 
-    /// <param name="Id">Chosen by the driver, above zero and growing; it is the transaction id.</param>
-    /// <param name="Deadline">As an uptime; then it is answered ETIMEDOUT.</param>
+    /// <param name="Id">A positive, increasing ID chosen by the driver. It is used as the transaction ID.</param>
+    /// <param name="Deadline">The uptime at which the request fails with ETIMEDOUT.</param>
     public sealed record CommandGiven(ulong Id, string Command, ReadOnlyMemory<byte> Data, TimeSpan Deadline) : MonitorClientInput;
 
     /// <inheritdoc cref="CommandGiven"/>
     public sealed record VersionAsked(ulong Id, string What, TimeSpan Deadline) : MonitorClientInput;
 
-    /// <summary>Nobody waits for the answer any more.</summary>
+    /// <summary>The caller has cancelled this request.</summary>
     public sealed record Abandoned(ulong Id) : MonitorClientInput;
 
     /// <summary>A line for the cluster log.</summary>
     public sealed record Logged(LogLevel Level, string Channel, string Text, string Module = "") : MonitorClientInput;
 
-    /// <summary>A message of the daemon's own, sent once: what is lost with a session is not sent again.</summary>
-    /// <param name="ReplacesEarlier">Those of its kind that still wait for a session are not sent any more.</param>
+    /// <summary>A daemon's message to send at most once. It is not resent if it is lost with a session.</summary>
+    /// <param name="ReplacesEarlier">Whether to drop queued messages of the same type that are waiting for a session.</param>
     public sealed record MessageGiven(Message Message, bool ReplacesEarlier = false) : MonitorClientInput;
 
-    /// <summary>A service does not know our ticket's key: get new tickets.</summary>
+    /// <summary>A service rejected a ticket, so the tickets should be renewed.</summary>
     public sealed record TicketsDoubted : MonitorClientInput;
 
-    /// <summary>A client showed a ticket under a key that we do not have, or that does not open.</summary>
+    /// <summary>A client presented a ticket that the current rotating keys cannot decrypt, so they should be fetched again.</summary>
     public sealed record RotatingKeysDoubted : MonitorClientInput;
 
     /// <summary>The current content of the keyring and the configuration.</summary>

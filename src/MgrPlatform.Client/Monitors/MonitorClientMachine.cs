@@ -10,12 +10,13 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// A client of the monitors: finds one, logs in, asks for maps, passes commands and comes back when the connection breaks, with the same
-/// global id. No socket, clock or task; owned by one loop, which calls it again at <see cref="NextWake"/>.
+/// The state machine of a monitor client. It finds a monitor, authenticates, subscribes to maps, sends commands, and reconnects
+/// with the same global ID after a failure. It has no socket, clock or task. One loop owns it and must call it again at
+/// <see cref="NextWake"/>.
 /// </summary>
 public sealed class MonitorClientMachine
 {
-    // A session that ends before that was none; the next attempt at this monitor waits.
+    // A session shorter than this counts as a failed attempt, which delays the next attempt at that monitor.
     private static readonly TimeSpan ShortSession = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(10);
 
@@ -60,7 +61,7 @@ public sealed class MonitorClientMachine
         Over,
     }
 
-    /// <summary>Our own addresses, for the cluster log.</summary>
+    /// <summary>This entity's addresses, which cluster log entries include.</summary>
     public EntityAddressVector Addresses { get; set; }
 
     public MonMap? MonMap => _inbox.MonMap;
@@ -74,7 +75,9 @@ public sealed class MonitorClientMachine
         : !_inbox.HasConfig ? "the monitor has sent no configuration"
         : "the monitor has sent no rotating keys";
 
-    /// <summary>Call <see cref="Step"/> with <see cref="MonitorClientInput.TimePassed"/> then, at the latest.</summary>
+    /// <summary>
+    /// The latest time at which the driver must call <see cref="Step"/> with <see cref="MonitorClientInput.TimePassed"/>.
+    /// </summary>
     public TimeSpan NextWake
     {
         get
@@ -148,7 +151,7 @@ public sealed class MonitorClientMachine
                 OnUndecodable(map.Type, map.Reason, now, effects);
                 break;
             default:
-                break; // Time has passed, or it is of a connection that we have given up.
+                break; // A timer tick, or an event from a connection that is no longer current.
         }
 
         if (_phase == Phase.Running)
@@ -189,7 +192,7 @@ public sealed class MonitorClientMachine
             _hunt.Praise(_session.Address);
         }
 
-        // A new session would send the pending commands a second time, so it waits for them where it can.
+        // A new session would resend the pending commands, so a planned reconnect waits for them if it can.
         _tickets.HasPendingCommands = _commands.Count > 0;
         if (_undecodable.RetryAt <= now.Uptime)
         {
@@ -247,11 +250,11 @@ public sealed class MonitorClientMachine
         Send(new MMonSubscribe(_subscriptions.TakeNew(), _options.HostName), 0, effects);
         if (MonMap is { } map)
         {
-            SendCommands(map.Fsid, effects); // The monitors of another cluster refuse them, because of this fsid.
+            SendCommands(map.Fsid, effects); // The fsid makes the monitors of another cluster reject them.
         }
 
         _waiting.TakeAll().ForEach(message => Send(message, 0, effects));
-        var shown = monitor.Name.Length > 0 ? monitor.Name : $"{monitor.Address}"; // Before the first map it has no name.
+        var shown = monitor.Name.Length > 0 ? monitor.Name : $"{monitor.Address}"; // The name is unknown before the first monmap.
         Happened(new MonitorEvent.SessionOpened(shown, opened.GlobalId), effects);
     }
 
@@ -276,14 +279,14 @@ public sealed class MonitorClientMachine
     {
         _wantsNewGlobalId = true;
         _tickets.Forget();
-        _waiting.TakeAll(); // They describe the former instance.
+        _waiting.TakeAll(); // Drop the queued messages, which describe the previous instance.
         if (_session is not null)
         {
             LoseSession("re-authenticating to get a new global ID", now, effects, isPlanned: true);
             return;
         }
 
-        _hunt.End(effects); // Its attempts would reclaim the old ID.
+        _hunt.End(effects); // The attempts in progress would reclaim the old ID.
         _hunt.Begin(now.Uptime, isAgain: false, null, effects);
     }
 
@@ -305,8 +308,8 @@ public sealed class MonitorClientMachine
     }
 
     /// <summary>
-    /// At the first login that is the end. Later it may be that the monitors have lost their keys: we come back as somebody new, and a
-    /// daemon that runs for months must not stay away for ever because of one answer.
+    /// Handles a rejection by the monitors. It is fatal on the first connection. Later, the monitors may have lost their rotating
+    /// keys, so the client keeps retrying with a new global ID. A long-running daemon must not give up because of one rejection.
     /// </summary>
     private void OnRefused(Moment now, ICollection<MonitorClientEffect> effects)
     {

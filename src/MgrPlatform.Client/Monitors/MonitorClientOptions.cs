@@ -7,40 +7,40 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>Who we are to a cluster and how we look for its monitors. The defaults are Ceph's.</summary>
+/// <summary>A monitor client's identity, and how it searches for monitors. The defaults are Ceph's.</summary>
 public sealed record MonitorClientOptions
 {
     public required EntityName Name { get; init; }
 
-    /// <summary>Where to look first; a monmap replaces it.</summary>
+    /// <summary>The initial monitor addresses. The first monmap replaces them.</summary>
     public required IReadOnlyList<EntityAddress> Seeds { get; init; }
 
-    /// <summary>Our own key; null for clusters without authentication.</summary>
+    /// <summary>The entity's secret key, or null for clusters without authentication.</summary>
     public CephxKey? Key { get; init; }
 
-    /// <summary>The methods that we accept, the preferred one first.</summary>
+    /// <summary>The acceptable auth methods, in order of preference.</summary>
     public IReadOnlyList<AuthMethod> Methods { get; init; } = [AuthMethod.Cephx];
 
-    /// <summary>Why there is no key although one was looked for; part of the message when the cluster wants one.</summary>
+    /// <summary>Why the search for a key failed. It becomes part of the error message if the cluster requires cephx.</summary>
     public string? NoKey { get; init; }
 
-    /// <summary>What the operator should know, though it is no reason to stop.</summary>
+    /// <summary>Non-fatal problems to show to the operator.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>What connections to monitors and managers may be, the preferred one first.</summary>
+    /// <summary>The acceptable connection modes for monitors and managers, in order of preference.</summary>
     public IReadOnlyList<ConnectionMode> MonitorModes { get; init; } = [ConnectionMode.Secure, ConnectionMode.Crc];
 
-    /// <summary>The same for OSDs and metadata servers.</summary>
+    /// <summary>The acceptable connection modes for OSDs and metadata servers, in order of preference.</summary>
     public IReadOnlyList<ConnectionMode> DaemonModes { get; init; } = [ConnectionMode.Crc, ConnectionMode.Secure];
 
-    /// <summary>The services whose tickets we want.</summary>
+    /// <summary>The services to request tickets for.</summary>
     public EntityType Services { get; init; } =
         EntityType.Monitor | EntityType.Mds | EntityType.Osd | EntityType.Manager;
 
-    /// <summary>A daemon's own service, whose rotating keys it needs to check its clients; None for a client.</summary>
+    /// <summary>A daemon's own service, whose rotating keys it needs to verify its clients. <c>None</c> for a client.</summary>
     public EntityType RotatingService { get; init; }
 
-    /// <summary>The cluster that the configuration names; null if it does not.</summary>
+    /// <summary>The configured fsid, or null if there is none.</summary>
     public Guid? Fsid { get; init; }
 
     /// <summary>
@@ -52,40 +52,40 @@ public sealed record MonitorClientOptions
     /// <summary>Reads the keyring and the monitors' addresses again, when a lost session cannot be restored.</summary>
     public Func<CancellationToken, Task<MonitorClientOptions>>? Reload { get; init; }
 
-    /// <summary>What a daemon wants from the first moment on, besides <c>monmap</c> and <c>config</c>.</summary>
+    /// <summary>The subscriptions to request in the first session, besides <c>monmap</c> and <c>config</c>.</summary>
     public IReadOnlyList<string> Subscriptions { get; init; } = [];
 
     public string HostName { get; init; } = MgrPlatform.Configuration.HostName.WithoutDomain;
 
-    /// <summary>So many monitors are tried at the same time; the first that lets us in wins.</summary>
+    /// <summary>The number of monitors to try in parallel. The first to accept the client wins.</summary>
     public int HuntParallel { get; init; } = 3;
 
-    /// <summary>After that long others are tried.</summary>
+    /// <summary>The length of a round of attempts, after which other monitors are tried.</summary>
     public TimeSpan HuntInterval { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>By so much the interval grows with every round, and shrinks while connected.</summary>
+    /// <summary>The factor by which the interval grows after each failed round, and shrinks while the client is connected.</summary>
     public double HuntBackoff { get; init; } = 1.5;
 
-    /// <summary>Up to so many times the interval.</summary>
+    /// <summary>The maximum interval, as a multiple of <see cref="HuntInterval"/>.</summary>
     public double HuntMaxMultiple { get; init; } = 10;
 
-    /// <summary>Commands that may wait for an answer at the same time; one more is answered EAGAIN.</summary>
+    /// <summary>The maximum number of pending commands. Further ones fail with EAGAIN.</summary>
     public int CommandLimit { get; init; } = 1024;
 
-    /// <summary>The input that waiting commands may hold together.</summary>
+    /// <summary>The maximum total size of the pending commands' input, in bytes.</summary>
     public long CommandBytes { get; init; } = 128 * 1024 * 1024;
 
-    /// <summary>Lines for the cluster log that are kept while the monitors are away.</summary>
+    /// <summary>The maximum number of cluster log entries that are queued while the monitors are unreachable.</summary>
     public int LogLimit { get; init; } = 10_000;
 
-    /// <summary>A daemon's own messages that are kept until there is a session.</summary>
+    /// <summary>The maximum number of a daemon's messages that are queued while there is no session.</summary>
     public int MessageLimit { get; init; } = 256;
 
-    /// <summary>So long a command waits for its answer when the caller says nothing: Ceph's tools wait for ever.</summary>
+    /// <summary>The timeout of a command whose caller gives none. Ceph's tools wait indefinitely.</summary>
     public TimeSpan CommandLimitTime { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>From a configuration, with the key found and the monitors' names resolved.</summary>
-    /// <exception cref="ClientException">Something is missing; the message says what.</exception>
+    /// <summary>Creates the options from a configuration, finding the key and resolving the monitors' host names.</summary>
+    /// <exception cref="ClientException">The configuration is incomplete or invalid.</exception>
     public static Task<MonitorClientOptions> FromAsync(CephConfiguration configuration, CancellationToken cancellationToken) =>
         FromAsync(configuration, configuration.Name.Type == EntityType.Client, cancellationToken);
 
@@ -102,7 +102,7 @@ public sealed record MonitorClientOptions
         }
         catch (ClientException error) when (error.Errno == Errno.AccessDenied && methods.Contains(AuthMethod.None))
         {
-            // The cluster may do without. If it does not, the operator must hear of the missing key and not of methods.
+            // The cluster may not require a key. If it does, the error must report the missing key, not a mismatch of auth methods.
             noKey = error.Message;
             methods = [AuthMethod.None];
         }

@@ -8,7 +8,9 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>What the monitors have told, in the order in which they told it. Of maps each one is newer than the one before.</summary>
+/// <summary>
+/// An update from the monitors or a change of the session, delivered in order. Each map is newer than the previous one of its kind.
+/// </summary>
 public abstract record MonitorEvent
 {
     private MonitorEvent()
@@ -17,18 +19,18 @@ public abstract record MonitorEvent
 
     public sealed record MonMapChanged(MonMap Map) : MonitorEvent;
 
-    /// <summary>A map of epoch 0 is how a monitor tells a manager that it is none.</summary>
+    /// <summary>A new manager map. A monitor sends a map of epoch 0 to notify a manager that it is not registered.</summary>
     public sealed record MgrMapChanged(MgrMap Map) : MonitorEvent;
 
-    /// <summary>One event for each epoch that arrives, whole or as changes to the one before.</summary>
-    /// <param name="IsWhole">The epochs before it were left out.</param>
+    /// <summary>A new OSD map. There is one event for each epoch that arrives, whether as a full or an incremental map.</summary>
+    /// <param name="IsWhole">Whether this is the first map, or earlier epochs were skipped.</param>
     public sealed record OsdMapChanged(OsdMap Map, bool IsWhole) : MonitorEvent;
 
     public sealed record FsMapChanged(FsMap Map) : MonitorEvent;
 
     /// <summary>
-    /// For a manager: it told the monitors that it serves, and they have another one, or none. A map that they sent before says so too, or
-    /// one that is still to come does.
+    /// For a manager: it reported itself as active, but the monitors have a different active manager or none. An earlier or later
+    /// manager map shows the same.
     /// </summary>
     public sealed record ManagerDismissed : MonitorEvent;
 
@@ -39,33 +41,34 @@ public abstract record MonitorEvent
     /// <param name="Problem">Why a map cannot be decoded; null when all maps decode again.</param>
     public sealed record MapProblemChanged(string? Problem) : MonitorEvent;
 
-    /// <summary>The options that the monitors hold for us, all of them.</summary>
+    /// <summary>The complete set of this entity's options from the monitors' configuration database.</summary>
     public sealed record ConfigChanged(IReadOnlyDictionary<string, string> Options) : MonitorEvent;
 
-    /// <summary>Keys under a prefix that is subscribed to: all of them, or only what has changed.</summary>
+    /// <summary>Keys under a subscribed prefix: either all of them, or only the changes.</summary>
     public sealed record KeysChanged(MKVData Keys) : MonitorEvent;
 
-    /// <summary>What only the monitors know, as JSON.</summary>
+    /// <summary>The monitors' status and the cluster's health, as JSON.</summary>
     public sealed record DigestArrived(string MonStatus, string Health) : MonitorEvent;
 
     /// <summary>Lines of the cluster log.</summary>
     public sealed record ClusterLogged(IReadOnlyList<LogEntry> Entries) : MonitorEvent;
 
-    /// <summary>A session stands; subscriptions and commands have been sent again.</summary>
-    /// <param name="Monitor">Its name; empty before there is a monmap.</param>
+    /// <summary>A session is open, and the subscriptions and pending commands have been sent.</summary>
+    /// <param name="Monitor">The monitor's name, or its address before the first monmap.</param>
     public sealed record SessionOpened(string Monitor, ulong GlobalId) : MonitorEvent;
 
     /// <param name="IsPlanned">The client closed the session to authenticate again.</param>
     public sealed record SessionLost(string Reason, bool IsPlanned = false) : MonitorEvent;
 
     /// <summary>
-    /// The monitors gave us another global id: to them we are somebody new. It happens when they have lost their keys.
+    /// The monitors assigned a different global ID, so the cluster sees a new instance. This happens if they have lost their
+    /// rotating keys.
     /// </summary>
     public sealed record GlobalIdChanged(ulong Before, ulong Now) : MonitorEvent;
 
-    /// <summary>We have new rotating keys or tickets.</summary>
+    /// <summary>New rotating keys or tickets have arrived.</summary>
     public sealed record KeysRenewed(bool Rotating) : MonitorEvent;
 
-    /// <summary>Any other message: for OSDs and other daemons that have their own business with the monitors.</summary>
+    /// <summary>A message that the client does not handle itself, such as one for an OSD.</summary>
     public sealed record MessageArrived(Message Message) : MonitorEvent;
 }

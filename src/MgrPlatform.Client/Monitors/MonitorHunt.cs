@@ -8,13 +8,13 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// Looks for a monitor that lets us in: several at the same time, those of the best priority first, in an order left to chance. Who cannot
-/// be reached is tried again after 0.1 s, then 0.2 s … 3.2 s; after a round's time those who are still silent are given up for others, and
-/// the rounds grow longer.
+/// Searches for a monitor that accepts the client. It tries several in parallel, by priority and then in weighted random order. An
+/// unreachable monitor is retried after a delay that grows from 0.1 s to 3.2 s. At the end of a round, the unfinished attempts are
+/// closed in favor of other monitors, and the next round is longer.
 /// </summary>
 internal sealed class MonitorHunt
 {
-    // When one monitor has refused us the others are given so long to be of another opinion.
+    // After one monitor rejects the client, the other attempts get this long to succeed.
     private static readonly TimeSpan SecondOpinion = TimeSpan.FromSeconds(1);
 
     private readonly MonitorClientOptions _options;
@@ -39,17 +39,17 @@ internal sealed class MonitorHunt
     /// <summary>Counts the rounds that ended without a session or a refusal.</summary>
     public int FailedRounds { get; private set; }
 
-    /// <summary>Why the last monitor refused us; null when none did in this round.</summary>
+    /// <summary>The most recent rejection by a monitor, or null if there was none in this hunt.</summary>
     public CloseReason? Refusal { get; private set; }
 
-    /// <summary>Why an attempt failed last, for an operator who waits.</summary>
+    /// <summary>The reason for the most recent failed attempt, to show in a timeout message.</summary>
     public string LastFailure { get; private set; } = "no monitor has responded";
 
     public TimeSpan NextWake => !IsOn ? TimeSpan.MaxValue
         : _attempts.Count < _options.HuntParallel ? Min(_roundEnd, NextRetry())
         : _roundEnd;
 
-    /// <param name="isAgain">We were connected before: monitors that are busy should not be overrun.</param>
+    /// <param name="isAgain">Whether a session was lost. The rounds then get longer, to avoid overloading busy monitors.</param>
     public void Begin(TimeSpan now, bool isAgain, ClientTickets? tickets, ICollection<MonitorClientEffect> effects)
     {
         IsOn = true;
@@ -63,10 +63,12 @@ internal sealed class MonitorHunt
         Fill(now, tickets, effects);
     }
 
-    /// <summary>The longer a session lasts, the shorter the rounds after it.</summary>
+    /// <summary>Shortens the rounds of the next hunt. Called periodically while a session lasts.</summary>
     public void Calm() => _multiple = Math.Max(_multiple / _options.HuntBackoff, 1);
 
-    /// <summary>The first that lets us in wins; the others are closed. Null for a connection that we have given up already.</summary>
+    /// <summary>
+    /// Ends the hunt with this connection as the winner, and closes the others. Returns null if the attempt was already abandoned.
+    /// </summary>
     public MonitorCandidate? Win(int connection, ICollection<MonitorClientEffect> effects)
     {
         if (!_attempts.Remove(connection, out var winner))
@@ -84,7 +86,9 @@ internal sealed class MonitorHunt
         IsOn = false;
     }
 
-    /// <summary>An attempt has failed. True when all have refused us, so that there is no use in going on.</summary>
+    /// <summary>
+    /// Handles a failed attempt. Returns true if a monitor has rejected the client and no other attempt is still in progress.
+    /// </summary>
     public bool Fail(int connection, CloseReason reason, TimeSpan now, ClientTickets? tickets, ICollection<MonitorClientEffect> effects)
     {
         if (!_attempts.Remove(connection, out var candidate))
@@ -116,7 +120,9 @@ internal sealed class MonitorHunt
         return Refusal is not null && _attempts.Count == 0;
     }
 
-    /// <summary>True when the round has ended with a refusal.</summary>
+    /// <summary>
+    /// Advances the time, starting new attempts and rounds as needed. Returns true if the round has ended with a rejection.
+    /// </summary>
     public bool Pass(TimeSpan now, ClientTickets? tickets, ICollection<MonitorClientEffect> effects)
     {
         if (!IsOn)
@@ -141,7 +147,7 @@ internal sealed class MonitorHunt
         return false;
     }
 
-    /// <summary>The monmap says where the monitors are. One without msgr2 addresses changes nothing.</summary>
+    /// <summary>Replaces the candidates with the monitors of a monmap. A map without msgr2 addresses is ignored.</summary>
     public void Use(MonMap map)
     {
         var known = _candidates;
@@ -163,7 +169,9 @@ internal sealed class MonitorHunt
         _candidates = next.Count > 0 ? next : known;
     }
 
-    /// <summary>Adds the addresses that are new in the configuration. The others may be older than the monmap that replaced them.</summary>
+    /// <summary>
+    /// Adds the addresses that are new in the configuration. The others are skipped, because a monmap may have superseded them.
+    /// </summary>
     public void AddSeeds(IReadOnlyList<EntityAddress> seeds)
     {
         foreach (var seed in seeds.Except(_seeds))
@@ -211,7 +219,9 @@ internal sealed class MonitorHunt
         effects.Add(new MonitorClientEffect.Open(connection, candidate.Address, candidate.Method ?? _options.Methods[0], tickets));
     }
 
-    /// <summary>Those not tried in this round go first; then who has failed may be tried again when its time has come.</summary>
+    /// <summary>
+    /// Chooses the next monitor among those whose retry delay has passed. Monitors that have not been tried come first.
+    /// </summary>
     private MonitorCandidate? Choose(TimeSpan now)
     {
         var free = _candidates.Where(candidate => candidate.RetryAt <= now && !_attempts.ContainsValue(candidate)).ToList();

@@ -10,12 +10,12 @@ using MgrPlatform.Wire.Messages.Osd;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>What becomes of the messages that a monitor sends: maps become events, answers find who asked.</summary>
+/// <summary>Dispatches the messages from a monitor: maps become events, and replies complete their requests.</summary>
 internal sealed class MonitorInbox(SubscriptionTable subscriptions)
 {
     private const string LogPrefix = "log-";
 
-    // The empty map by which Ceph's monitors tell a manager that it is not the active one: larger than any, and the version of none.
+    // Ceph's monitors send an empty manager map with this epoch to notify a manager that it is not the active one.
     private const uint NullEpoch = uint.MaxValue;
 
     private static readonly string[] LogNames = ["log-debug", "log-info", "log-sec", "log-warn", "log-error"];
@@ -28,21 +28,21 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
 
     public MonMap? MonMap { get; private set; }
 
-    /// <summary>The epochs that have arrived, of the maps whose version Ceph's monitors report; 0 if none has.</summary>
+    /// <summary>The latest epoch received of each map whose version Ceph's monitors can report, or 0 if none has arrived.</summary>
     public (string Map, uint Epoch)[] Epochs => [("osdmap", _osdMaps.Map?.Epoch ?? 0), ("fsmap", _fsEpoch)];
 
-    /// <summary>The monitors have told our options, though there may be none.</summary>
+    /// <summary>Whether the monitors have sent this entity's options, which may be empty.</summary>
     public bool HasConfig { get; private set; }
 
     /// <summary>The last OSD map message could not be applied, and a full map was requested.</summary>
     public bool NeedsWholeOsdMap => _osdMaps.NeedsWhole;
 
-    /// <summary>A restarted subscription accepts already known maps again.</summary>
+    /// <summary>Adds or restarts a subscription. A cluster log subscription replaces any other one.</summary>
     public void Want(string name, ulong start, bool once)
     {
         if (name.StartsWith(LogPrefix, StringComparison.Ordinal))
         {
-            // The monitor keeps one of them; asking for several after a reconnect would leave it to chance which.
+            // The monitor keeps only one log subscription. If several were sent after a reconnect, it would keep an arbitrary one.
             foreach (var other in LogNames.Where(other => other != name))
             {
                 subscriptions.Drop(other);
@@ -67,7 +67,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
                 effects.Add(new MonitorClientEffect.Replied(received.TransactionId, result));
                 break;
             case MMonCommandAck:
-                break; // Nobody waits for it any more.
+                break; // The command was abandoned or has timed out.
             case MMonGetVersionReply reply when commands.Remove(reply.Handle):
                 effects.Add(new MonitorClientEffect.VersionReceived(reply.Handle, reply.Newest, reply.Oldest));
                 break;
@@ -127,7 +127,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
                 Happened(new MonitorEvent.ServiceMapChanged(map), effects);
                 break;
             case MMgrMap or MFSMap or MFSMapUser or MServiceMap or MMonSubscribeAck:
-                break; // Known already.
+                break; // Nothing new.
             case MKVData data:
                 // Changes for a dropped subscription can still arrive. They must not stand in for the full list after a reconnect.
                 if (!data.Incremental || !subscriptions.AwaitsWhole("kv:" + data.Prefix))

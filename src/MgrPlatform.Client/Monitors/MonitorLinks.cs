@@ -9,7 +9,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>The connections that the machine has asked for, and what the messenger tells of them. Owned by the client's loop.</summary>
+/// <summary>
+/// Opens the connections that the machine requests, and turns their messenger events into inputs. The client's loop owns it.
+/// </summary>
 internal sealed class MonitorLinks(MessengerEndpoint endpoint, Func<MonitorClientInput, ValueTask> post) : IPeerHandler
 {
     private readonly Dictionary<int, PeerConnection> _open = [];
@@ -34,7 +36,9 @@ internal sealed class MonitorLinks(MessengerEndpoint endpoint, Func<MonitorClien
         }
     }
 
-    /// <summary>One that takes no more is given up: what it holds would only grow older.</summary>
+    /// <summary>
+    /// Sends a message. A connection whose queue is full is aborted, because its queued messages would only become stale.
+    /// </summary>
     public void Send(MonitorClientEffect.Send sent)
     {
         if (_open.TryGetValue(sent.Connection, out var connection) && !connection.Send(sent.Message, sent.TransactionId))
@@ -43,7 +47,7 @@ internal sealed class MonitorLinks(MessengerEndpoint endpoint, Func<MonitorClien
         }
     }
 
-    /// <summary>It broke the format of a map.</summary>
+    /// <summary>Aborts a connection whose message could not be processed.</summary>
     public void Break(int connection, string reason)
     {
         if (_open.TryGetValue(connection, out var broken))

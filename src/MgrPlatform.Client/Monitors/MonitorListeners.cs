@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>Who wants to hear what the monitors tell, and the newest maps for those who come later.</summary>
+/// <summary>The listeners for monitor events, and the latest maps for callers that start listening later.</summary>
 internal sealed class MonitorListeners
 {
     private readonly Lock _gate = new();

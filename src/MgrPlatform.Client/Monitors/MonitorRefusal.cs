@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>Says in a sentence why the monitors do not let us in, and what to do.</summary>
+/// <summary>Builds the error message that explains why the monitors rejected the client and what to do.</summary>
 internal static class MonitorRefusal
 {
     public static string Explain(MonitorClientOptions options, CloseReason refusal)

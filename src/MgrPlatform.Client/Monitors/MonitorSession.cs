@@ -3,11 +3,11 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>The monitor that we talk to now.</summary>
-/// <param name="Name">Empty when it was found before there was a monmap.</param>
+/// <summary>The current session with a monitor.</summary>
+/// <param name="Name">The monitor's name, or empty if it was found before there was a monmap.</param>
 internal sealed record MonitorSession(int Connection, string Name, EntityAddress Address, TimeSpan OpenedAt)
 {
-    /// <summary>When the session has lasted long enough for the next hunt to be a calmer one.</summary>
+    /// <summary>When the hunt's backoff is next reduced because this session has been stable.</summary>
     public TimeSpan CalmAt { get; set; }
 
     public bool IsIn(MonMap map) =>

@@ -5,19 +5,21 @@ using MgrPlatform.Wire.Messages.Osd;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// Keeps the OSD map up to date from whole maps and changes. Each map that changes have made is proved by the checksum that the monitors
-/// announced; one that does not fit is thrown away, and the whole map is asked for.
+/// Keeps the OSD map up to date from full and incremental maps. A map built from an incremental is verified against the monitors'
+/// CRC. On a mismatch it is discarded, and the full map is requested.
 /// </summary>
 public sealed class OsdMapFollower
 {
-    /// <summary>Null until there is one.</summary>
+    /// <summary>The latest map, or null until one has arrived.</summary>
     public OsdMap? Map { get; private set; }
 
-    /// <summary>What came does not connect to what we have: subscribe from 0 again.</summary>
+    /// <summary>
+    /// Whether the last message could not be applied to the current map. The caller must then subscribe again from epoch 0.
+    /// </summary>
     public bool NeedsWhole { get; private set; }
 
-    /// <summary>The maps that a message brings, oldest first; empty when they are known already.</summary>
-    /// <exception cref="WireFormatException">The peer breaks the format.</exception>
+    /// <summary>Applies a message and returns the new maps, oldest first. The list is empty if all were already known.</summary>
+    /// <exception cref="WireFormatException">A map is malformed.</exception>
     public IReadOnlyList<(OsdMap Map, bool IsWhole)> Take(MOSDMap message)
     {
         List<(OsdMap, bool)> taken = [];
@@ -48,7 +50,7 @@ public sealed class OsdMapFollower
             NeedsWhole = true;
         }
 
-        // The next epoch as a whole map, or one further on when those between are missing.
+        // Use the full map of the next epoch, or of a later one if the epochs in between are missing.
         var from = NeedsWhole ? Map!.Epoch : Map?.Epoch ?? 0;
         var epoch = message.Maps.Keys.Where(candidate => candidate > from).DefaultIfEmpty().Min();
         if (epoch == 0)

@@ -5,9 +5,10 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// Questions that wait for an answer. They outlive sessions: what has no answer is sent again, in the same order and with the same number.
+/// The commands and version queries that await a reply. They outlive sessions: after a reconnect they are resent in the same order
+/// and with the same IDs.
 /// </summary>
-/// <param name="capacity">The most that may wait; one more is answered EAGAIN at once.</param>
+/// <param name="capacity">The maximum number of pending requests. Further ones fail with EAGAIN.</param>
 /// <param name="bytes">The maximum total input of pending commands. One command is always accepted.</param>
 public sealed class PendingCommands(int capacity, long bytes)
 {
@@ -16,10 +17,10 @@ public sealed class PendingCommands(int capacity, long bytes)
 
     public int Count => _waiting.Count;
 
-    /// <summary>When the next one runs out of time; null when none waits.</summary>
+    /// <summary>The earliest deadline, or null if nothing is pending.</summary>
     public TimeSpan? NextDeadline => _waiting.Count == 0 ? null : _waiting.Values.Min(static waiting => waiting.Deadline);
 
-    /// <summary>False when there are too many already.</summary>
+    /// <summary>Adds a request. Returns false if a limit has been reached.</summary>
     public bool TryAdd(ulong id, string words, ReadOnlyMemory<byte> data, TimeSpan deadline, bool asksVersion = false)
     {
         if (_waiting.Count >= capacity || (_waiting.Count > 0 && _held + data.Length > bytes))
@@ -32,7 +33,7 @@ public sealed class PendingCommands(int capacity, long bytes)
         return true;
     }
 
-    /// <summary>False when nobody waits for it (any more).</summary>
+    /// <summary>Removes a request. Returns false if it is not pending.</summary>
     public bool Remove(ulong id)
     {
         if (!_waiting.Remove(id, out var removed))
@@ -44,7 +45,7 @@ public sealed class PendingCommands(int capacity, long bytes)
         return true;
     }
 
-    /// <summary>Takes out those whose time is over.</summary>
+    /// <summary>Removes the requests whose deadline has passed, and returns their IDs.</summary>
     public IReadOnlyList<ulong> TakeExpired(TimeSpan now)
     {
         ulong[] expired = [.. _waiting.Where(pair => pair.Value.Deadline <= now).Select(static pair => pair.Key)];
@@ -56,7 +57,7 @@ public sealed class PendingCommands(int capacity, long bytes)
         return expired;
     }
 
-    /// <summary>Takes out all.</summary>
+    /// <summary>Removes all requests, and returns their IDs.</summary>
     public IReadOnlyList<ulong> TakeAll() => TakeExpired(TimeSpan.MaxValue);
 
     public IEnumerable<(ulong Id, Message Message)> ToMessages(Guid fsid) =>

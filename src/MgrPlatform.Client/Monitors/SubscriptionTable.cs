@@ -3,19 +3,19 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// What we want of the monitors and from which version on. A subscription lives as long as the session; after that it is asked for again,
-/// from the first version that we do not have.
+/// The client's subscriptions, each with the next version that it needs. A monitor keeps them only for one session, so they are
+/// sent again in the next one, starting at the first version not yet received.
 /// </summary>
 public sealed class SubscriptionTable
 {
     private readonly Dictionary<string, Subscription> _new = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Subscription> _sent = new(StringComparer.Ordinal);
 
-    /// <summary>Something is to be sent.</summary>
+    /// <summary>Whether any subscriptions have yet to be sent.</summary>
     public bool HasNew => _new.Count > 0;
 
-    /// <param name="start">The first version wanted; 0 for the newest now.</param>
-    /// <param name="once">It ends with the first answer.</param>
+    /// <param name="start">The first version to receive, or 0 to start with the latest.</param>
+    /// <param name="once">Whether the subscription ends after one update.</param>
     public void Want(string name, ulong start, bool once)
     {
         var wanted = new Subscription(start, once ? SubscriptionFlags.Once : SubscriptionFlags.None);
@@ -25,7 +25,9 @@ public sealed class SubscriptionTable
         }
     }
 
-    /// <summary>What came is of no use: the newest is wanted, whole, for as long as was asked before.</summary>
+    /// <summary>
+    /// Requests the latest version in full again, with the same flags, because the updates received could not be applied.
+    /// </summary>
     public void Restart(string name)
     {
         if (_sent.Remove(name, out var sent))
@@ -44,14 +46,16 @@ public sealed class SubscriptionTable
     public bool AwaitsWhole(string name) =>
         (_new.TryGetValue(name, out var wanted) || _sent.TryGetValue(name, out wanted)) && wanted.Start == 0;
 
-    /// <summary>A version has come: from now on the next one is wanted.</summary>
+    /// <summary>
+    /// Records that a version has arrived. The subscription continues with the next one, or ends if it was for one update.
+    /// </summary>
     public void Got(string name, ulong version)
     {
         Got(_new, name, version);
         Got(_sent, name, version);
     }
 
-    /// <summary>What to send now.</summary>
+    /// <summary>Returns the unsent subscriptions and marks them as sent.</summary>
     public Dictionary<string, Subscription> TakeNew()
     {
         var taken = new Dictionary<string, Subscription>(_new, StringComparer.Ordinal);
@@ -64,7 +68,7 @@ public sealed class SubscriptionTable
         return taken;
     }
 
-    /// <summary>The session is gone, and with it what the monitor knew.</summary>
+    /// <summary>Marks all subscriptions as unsent, because the monitor has lost them with the session.</summary>
     public void Forget()
     {
         foreach (var (name, subscription) in _sent)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Client.Monitors;
 
-/// <summary>What a monitor's answer has renewed.</summary>
+/// <summary>What a monitor's auth reply has renewed.</summary>
 public enum TicketChange
 {
     None,

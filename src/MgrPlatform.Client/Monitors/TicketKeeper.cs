@@ -8,12 +8,12 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// Our tickets, and for a daemon its service's rotating keys: knows when they must be renewed, asks for them, takes the answers. Tickets
-/// are renewed after three quarters of their life; the AUTH ticket itself by a new login, which keeps the global id.
+/// Keeps the client's tickets and, for a daemon, its service's rotating keys up to date. Tickets are renewed after three quarters
+/// of their lifetime. The AUTH ticket is renewed by authenticating again, which keeps the global ID.
 /// </summary>
-/// <param name="key">Our own key; null without cephx, then there is nothing to keep.</param>
-/// <param name="wanted">The services whose tickets we want.</param>
-/// <param name="service">A daemon's own service, whose rotating keys it needs; None for a client.</param>
+/// <param name="key">The entity's secret key, or null without cephx, in which case there is nothing to renew.</param>
+/// <param name="wanted">The services to request tickets for.</param>
+/// <param name="service">A daemon's own service, whose rotating keys it needs. <c>None</c> for a client.</param>
 public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType service, FillRandom random)
 {
     private const double RenewAfter = 0.75;
@@ -21,11 +21,11 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
 
     private static readonly TimeSpan Never = TimeSpan.MaxValue;
 
-    // A request that is not answered by then was lost in an election.
+    // A request without a reply after this time is resent, because an election may have dropped it.
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    // The monitors rotate keys when they tick, every five seconds.
+    // The monitors rotate keys on their tick, which runs every five seconds.
     private static readonly TimeSpan RotationDelay = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan MinLifetime = TimeSpan.FromSeconds(8);
 
@@ -37,27 +37,27 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     private TimeSpan _rotateAt = Never;
     private TimeSpan _lastRotationAsked = TimeSpan.MinValue;
 
-    /// <summary>It changes when the key is rotated.</summary>
+    /// <summary>The entity's secret key. It changes when the operator rotates the key.</summary>
     public CephxKey? Key { get; set; } = key;
 
     public ClientTickets? Tickets { get; private set; }
 
     public RotatingKeys? RotatingKeys { get; private set; }
 
-    /// <summary>While true, a planned login is delayed, by at most half of the time that the AUTH ticket has left.</summary>
+    /// <summary>While true, a planned reauthentication is delayed by at most half of the AUTH ticket's remaining lifetime.</summary>
     public bool HasPendingCommands { get; set; }
 
-    /// <summary>A daemon cannot check its clients before it has them.</summary>
+    /// <summary>Whether the daemon is still waiting for its rotating keys, without which it cannot verify clients.</summary>
     public bool LacksRotatingKeys => NeedsRotatingKeys && (RotatingKeys is null || RotatingKeys.Keys.Count < KeysExpected);
 
-    /// <summary>When <see cref="TakeDue"/> or <see cref="MustLogIn"/> will have something to say.</summary>
+    /// <summary>When <see cref="TakeDue"/> will next return a request, or <see cref="MustLogIn"/> will become true.</summary>
     public TimeSpan NextWake => new[] { _renewAt, LoginDue, _rotateAt }.Min();
 
     private TimeSpan LoginDue => HasPendingCommands && _loginAt != Never ? _loginAt + _loginDelay : _loginAt;
 
     private bool NeedsRotatingKeys => Key is not null && Tickets is not null && service != EntityType.None;
 
-    /// <summary>A login has succeeded.</summary>
+    /// <summary>Stores the tickets of a successful authentication and schedules their renewal.</summary>
     public void TakeLogin(ClientTickets? tickets, Moment now)
     {
         Tickets = tickets;
@@ -76,10 +76,10 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         }
     }
 
-    /// <summary>The monitors do not take our tickets any more: the next login is that of somebody new.</summary>
+    /// <summary>Discards the tickets, so that the next authentication gets a new global ID.</summary>
     public void Forget() => Tickets = null;
 
-    /// <summary>The AUTH ticket is old, or the monitors refused it: log in again.</summary>
+    /// <summary>Whether the client must authenticate again, because its AUTH ticket is old or was rejected.</summary>
     public bool MustLogIn(Moment now) => LoginDue <= now.Uptime;
 
     /// <summary>The session is lost. The next authentication fetches all tickets again.</summary>
@@ -90,7 +90,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         _rotateAt = Never;
     }
 
-    /// <summary>What to ask the monitor now.</summary>
+    /// <summary>Returns the renewal requests that are due.</summary>
     public IReadOnlyList<MAuth> TakeDue(Moment now)
     {
         List<MAuth> due = [];
@@ -114,7 +114,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         return due;
     }
 
-    /// <summary>A service did not know our ticket's key, or all keys were replaced.</summary>
+    /// <summary>Renews the tickets now, because a service rejected one. Does nothing if a renewal is in progress or nearly due.</summary>
     public void DoubtTickets(Moment now)
     {
         if (Tickets is not null && _renewAt > now.Uptime + ReplyTimeout)
@@ -123,7 +123,10 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         }
     }
 
-    /// <summary>A client's ticket is under a key that we lack. Strangers can cause this: so we ask only every few seconds.</summary>
+    /// <summary>
+    /// Fetches the rotating keys again, because a client's ticket could not be decrypted. Unauthenticated peers can trigger this,
+    /// so it is limited to one request every five seconds.
+    /// </summary>
     public void DoubtRotatingKeys(Moment now)
     {
         if (NeedsRotatingKeys)
@@ -141,13 +144,13 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         _rotateAt = NeedsRotatingKeys ? now.Uptime : _rotateAt;
     }
 
-    /// <summary>What the answer has changed.</summary>
-    /// <exception cref="WireFormatException">The peer breaks the format.</exception>
+    /// <summary>Applies an auth reply and returns what it renewed.</summary>
+    /// <exception cref="WireFormatException">The reply is malformed.</exception>
     public TicketChange Take(MAuthReply reply, Moment now)
     {
         if (reply.Result < 0 || reply.Payload.Length == 0)
         {
-            // It does not say which request it refuses. Asking again later does no harm.
+            // An error reply does not identify its request. The request is simply retried after its timeout.
             return TicketChange.None;
         }
 

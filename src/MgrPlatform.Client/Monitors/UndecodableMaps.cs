@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Messages;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
-/// The kinds of map whose latest message could not be decoded. Such a map does not cost the session, because the next session would bring
-/// the same map at once, and every pending command would be sent again each time.
+/// The map types whose latest message could not be decoded. Such a map does not close the session, because the next session would
+/// deliver the same map at once, and each reconnect would resend every pending command.
 /// </summary>
 internal sealed class UndecodableMaps
 {

@@ -16,7 +16,7 @@ internal sealed class WaitingMessages(int limit)
 
         if (_messages.Count >= limit)
         {
-            _messages.RemoveAt(0); // They report a state, so the oldest matters least.
+            _messages.RemoveAt(0); // These messages report state, so the oldest matters least.
         }
 
         _messages.Add(message);

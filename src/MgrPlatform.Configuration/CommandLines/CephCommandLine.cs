@@ -4,8 +4,8 @@ namespace MgrPlatform.Configuration.CommandLines;
 /// A command line in the style of Ceph's programs: flags, options and command words in any order. The CLI, the daemons, <c>CEPH_ARGS</c>
 /// and <c>injectargs</c> all use it. Parsing never throws; an invalid argument has a <see cref="CommandLineArgument.Problem"/>.
 /// </summary>
-/// <param name="Arguments">In the order in which they were typed.</param>
-/// <param name="Words">Everything else.</param>
+/// <param name="Arguments">The flags and options, in the order in which they were typed.</param>
+/// <param name="Words">The remaining arguments, which form the command.</param>
 public sealed record CephCommandLine(IReadOnlyList<CommandLineArgument> Arguments, IReadOnlyList<string> Words)
 {
     public const string Variable = "CEPH_ARGS";

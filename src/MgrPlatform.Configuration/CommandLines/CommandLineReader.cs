@@ -65,7 +65,7 @@ internal sealed class CommandLineReader(IReadOnlyList<string> args, IReadOnlyLis
 
     private static CommandLineArgument Validate(CommandLineArgument argument, ConfigOption? option, string spelling)
     {
-        // Addresses and texts are checked where they are used, which accepts more forms than the table's type.
+        // Addresses and strings are validated by the code that uses them, which accepts more forms than the table's type.
         if (option is not { Type: "bool" or "int" or "uint" or "float" or "size" or "secs" or "millisecs" or "uuid" }
             || (option.Type == "uuid" && argument.Value.Length == 0))
         {
