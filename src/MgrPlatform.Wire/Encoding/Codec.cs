@@ -1,4 +1,4 @@
 namespace MgrPlatform.Wire.Encoding;
 
-/// <summary>How an element of a list or map is read and written, and the fewest bytes that it can take.</summary>
+/// <summary>The functions that read and write an element of a list or map, and the element's minimum encoded size.</summary>
 public sealed record Codec<T>(WireRead<T> Read, WireWrite<T> Write, int MinimumSize);

@@ -1,9 +1,6 @@
 namespace MgrPlatform.Wire.Encoding;
 
-/// <summary>
-/// What a peer understands, by Ceph's bits. Bits without a name here were retired or are younger than our sources;
-/// they travel all the same.
-/// </summary>
+/// <summary>Ceph's feature bits. Bits without a name here are retired or newer than the supported releases, and are preserved.</summary>
 [Flags]
 public enum Features : ulong
 {
@@ -47,7 +44,7 @@ public enum Features : ulong
     ServerJewel = 1UL << 57,
     CrushTunables5 = 1UL << 58,
 
-    /// <summary>Addresses in the form of Nautilus; every peer requires it of a manager.</summary>
+    /// <summary>The address encoding of Nautilus. Every peer requires it from a manager.</summary>
     MessageAddress2 = 1UL << 59,
     OsdRecoveryDeletes = 1UL << 60,
     CephxV2 = 1UL << 61,
@@ -61,7 +58,7 @@ public enum Features : ulong
     /// <summary>What 20.2.4 advertises.</summary>
     Tentacle = 0x3f07fffffffdffff,
 
-    /// <summary>We do not offer them, but remember who does: that says which maps it can read.</summary>
+    /// <summary>Features added after Pacific. mgrp records them for a peer, because they decide which map encodings it can read.</summary>
     SincePacific = Tentacle & ~Pacific,
 
     /// <summary>The features advertised by default. All three releases support them and encode their maps almost identically.</summary>

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Encoding;
 
-/// <summary>A value that knows its own bytes. <c>Decode</c> and <c>Encode</c> mirror each other line by line.</summary>
+/// <summary>A type with a Ceph encoding. <c>Decode</c> and <c>Encode</c> handle the fields in the same order, line by line.</summary>
 public interface IWireType<TSelf>
     where TSelf : IWireType<TSelf>
 {

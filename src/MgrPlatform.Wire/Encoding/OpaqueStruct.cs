@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Encoding;
 
-/// <summary>A versioned structure whose inside is nobody's business here; it is handed on as it came.</summary>
+/// <summary>A versioned structure that is not decoded. It is encoded again with the same bytes.</summary>
 public sealed record OpaqueStruct(byte StructVersion, byte OldestReader, byte[] Body) : IWireType<OpaqueStruct>
 {
     public static int MinimumSize => 6;

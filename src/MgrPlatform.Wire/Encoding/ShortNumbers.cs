@@ -1,19 +1,18 @@
 namespace MgrPlatform.Wire.Encoding;
 
 /// <summary>
-/// Numbers in as few bytes as they need, for what is kept in memory: seven bits a byte, low ones first, the top bit says that more follow
-/// (as <see cref="WireReader.ReadVarUInt64"/>); differences as zigzag, so that small negative ones are short, too. What is read must have
-/// been written here: nothing is checked.
+/// Varints for data that is kept in memory, in the format of <see cref="WireReader.ReadVarUInt64"/>. Differences use zigzag encoding, so
+/// that small negative ones are short too. Nothing is validated, so read only what this class has written.
 /// </summary>
 public static class ShortNumbers
 {
-    /// <summary>Bytes that any number fits in.</summary>
+    /// <summary>The maximum length of a varint, in bytes.</summary>
     public const int MaxLength = 10;
 
     private const int Bits = 7;
     private const byte More = 1 << Bits;
 
-    /// <summary>Writes a number at a place and returns the next place.</summary>
+    /// <summary>Writes a number at an offset and returns the offset after it.</summary>
     public static int Write(Span<byte> buffer, int at, ulong number)
     {
         for (; number >= More; number >>= Bits)
@@ -25,7 +24,7 @@ public static class ShortNumbers
         return at;
     }
 
-    /// <summary>Reads a number at a place, which moves behind it.</summary>
+    /// <summary>Reads a number at an offset and advances the offset.</summary>
     public static ulong Read(ReadOnlySpan<byte> bytes, ref int at)
     {
         ulong number = 0;

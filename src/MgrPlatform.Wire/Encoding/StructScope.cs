@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Encoding;
 
-/// <summary>A versioned structure that is being read: what version its writer had, and where it ends.</summary>
+/// <summary>The version and the end of a versioned structure that is being read.</summary>
 public readonly struct StructScope
 {
     internal StructScope(byte version, int end, int outerLimit)

@@ -59,7 +59,7 @@ public static class WireCollections
         where T : IWireType<T> =>
         writer.WriteList(values, Codecs.Of<T>());
 
-    /// <summary>A map. Of a key that comes twice the last value holds, as in Ceph.</summary>
+    /// <summary>Reads a map. If a key is repeated, its last value is used, as in Ceph.</summary>
     public static OrderedDictionary<TKey, TValue> ReadMap<TKey, TValue>(
         ref this WireReader reader, Codec<TKey> key, Codec<TValue> value)
         where TKey : notnull
@@ -86,7 +86,7 @@ public static class WireCollections
         }
     }
 
-    /// <summary>A value that may be absent, behind a byte that says so.</summary>
+    /// <summary>Reads an optional value, which is preceded by a presence byte.</summary>
     public static T? ReadOptional<T>(ref this WireReader reader, Codec<T> value)
         where T : class =>
         reader.ReadBool() ? value.Read(ref reader) : null;

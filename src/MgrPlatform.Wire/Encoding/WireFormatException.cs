@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Encoding;
 
-/// <summary>The bytes break the format. Inside a frame this always costs the connection.</summary>
+/// <summary>The data is malformed. If it came in a frame, the connection is closed.</summary>
 public sealed class WireFormatException : Exception
 {
     public WireFormatException(string message, long position)
@@ -11,7 +11,7 @@ public sealed class WireFormatException : Exception
         : base($"{message} (at byte {position})", inner) =>
         Position = position;
 
-    /// <summary>Where reading stopped, counted from the start of what was given to the reader.</summary>
+    /// <summary>The offset in the reader's input at which decoding failed.</summary>
     public long Position { get; }
 
     /// <summary>The peer announced a frame that is too large to accept. A repeated request would fail the same way.</summary>

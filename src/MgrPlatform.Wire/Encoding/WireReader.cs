@@ -6,16 +6,16 @@ using System.Runtime.InteropServices;
 namespace MgrPlatform.Wire.Encoding;
 
 /// <summary>
-/// Reads Ceph's encodings from bytes at hand. Every length is checked against what is left before anything is allocated,
-/// and nothing can be read past the end of the structure that is open.
+/// Decodes Ceph's encodings from a buffer. Every length is checked against the remaining bytes before anything is allocated, and no read
+/// can pass the end of the current structure.
 /// </summary>
 public ref struct WireReader
 {
-    /// <summary>Structures and blobs may lie in each other this deep; Ceph's own maps need eight.</summary>
+    /// <summary>The maximum nesting of structures and blobs. Ceph's maps need eight levels.</summary>
     public const int DepthLimit = 32;
 
     private readonly ReadOnlySpan<byte> _bytes;
-    private readonly ReadOnlyMemory<byte> _memory; // Of the same bytes; empty when there is none.
+    private readonly ReadOnlyMemory<byte> _memory; // The same bytes; empty if the reader was created from a span.
     private int _limit;
     private int _depth;
 
@@ -25,13 +25,13 @@ public ref struct WireReader
         _limit = bytes.Length;
     }
 
-    /// <summary>What <see cref="ReadBlobMemory"/> returns will stand on these bytes.</summary>
+    /// <summary>With this constructor, <see cref="ReadBlobMemory"/> returns slices of <paramref name="bytes"/> instead of copies.</summary>
     public WireReader(ReadOnlyMemory<byte> bytes)
         : this(bytes.Span) => _memory = bytes;
 
     public int Position { get; private set; }
 
-    /// <summary>Bytes left in the structure that is open, or in all if none is.</summary>
+    /// <summary>The bytes left in the current structure, or in the input if no structure is open.</summary>
     public readonly int Remaining => _limit - Position;
 
     public readonly bool AtEnd => Position == _limit;
@@ -54,7 +54,7 @@ public ref struct WireReader
 
     public long ReadInt64() => BinaryPrimitives.ReadInt64LittleEndian(Take(8));
 
-    /// <summary>As many numbers as there is room for, one after the other; faster than one by one.</summary>
+    /// <summary>Fills the span with consecutive numbers. This is faster than reading them one by one.</summary>
     public void ReadInt64s(scoped Span<long> values)
     {
         var bytes = Take(checked(values.Length * sizeof(long)));
@@ -83,7 +83,7 @@ public ref struct WireReader
     /// <summary>A port number; the only big-endian value in Ceph's encodings.</summary>
     public ushort ReadPort() => BinaryPrimitives.ReadUInt16BigEndian(Take(2));
 
-    /// <summary>Seven bits a byte, low ones first, the top bit says that more follow.</summary>
+    /// <summary>Reads a varint: seven bits per byte, least significant first, with the top bit set if another byte follows.</summary>
     public ulong ReadVarUInt64()
     {
         ulong value = 0;
@@ -106,7 +106,7 @@ public ref struct WireReader
         throw new WireFormatException("a variable-length number is longer than 64 bits", Position);
     }
 
-    /// <summary>Sixteen bytes in the order of the text form.</summary>
+    /// <summary>Reads a UUID of 16 bytes, in the order of its text form.</summary>
     public Guid ReadUuid() => new(Take(16), bigEndian: true);
 
     public string ReadString() => System.Text.Encoding.UTF8.GetString(Take(ReadLength()));
@@ -114,13 +114,13 @@ public ref struct WireReader
     /// <summary>A copy of a blob's bytes.</summary>
     public byte[] ReadBlob() => Take(ReadLength()).ToArray();
 
-    /// <summary>A blob's bytes, valid as long as the bytes that the reader stands on.</summary>
+    /// <summary>A blob's bytes as a slice of the input.</summary>
     public ReadOnlySpan<byte> ReadBlobSpan() => Take(ReadLength());
 
-    /// <summary>A blob's bytes: those that the reader stands on, or a copy if it was given no memory.</summary>
+    /// <summary>A blob's bytes as a slice of the input, or as a copy if the reader was created from a span.</summary>
     public ReadOnlyMemory<byte> ReadBlobMemory() => ReadMemory(ReadLength());
 
-    /// <summary>As <see cref="ReadBlobMemory"/>, for bytes without a length before them.</summary>
+    /// <summary>Like <see cref="ReadBlobMemory"/>, for bytes without a length prefix.</summary>
     internal ReadOnlyMemory<byte> ReadMemory(int length)
     {
         var at = Position;
@@ -128,7 +128,7 @@ public ref struct WireReader
         return _memory.IsEmpty ? bytes.ToArray() : _memory.Slice(at, length);
     }
 
-    /// <summary>A value inside a blob. What the value leaves unread is skipped: newer peers append.</summary>
+    /// <summary>Reads a value inside a blob. Trailing bytes are skipped, because newer peers may append fields.</summary>
     public T ReadBlob<T>(WireRead<T> read)
     {
         var length = ReadLength();
@@ -138,14 +138,14 @@ public ref struct WireReader
         return value;
     }
 
-    /// <summary>As many raw bytes as the caller says, without a length before them.</summary>
+    /// <summary>Reads bytes that have no length prefix.</summary>
     public ReadOnlySpan<byte> ReadBytes(int count) => Take(count);
 
     public T Read<T>()
         where T : IWireType<T> =>
         T.Decode(ref this);
 
-    /// <summary>A length in bytes that is known to be there.</summary>
+    /// <summary>Reads a length and checks that this many bytes remain.</summary>
     public int ReadLength()
     {
         var length = ReadUInt32();
@@ -157,7 +157,7 @@ public ref struct WireReader
         return (int)length;
     }
 
-    /// <summary>A number of elements that can be there, when each takes at least <paramref name="minimumSize"/> bytes.</summary>
+    /// <summary>Reads a count and checks that this many elements of at least <paramref name="minimumSize"/> bytes can remain.</summary>
     public int ReadCount(int minimumSize)
     {
         var count = ReadUInt32();
@@ -171,8 +171,8 @@ public ref struct WireReader
     }
 
     /// <summary>
-    /// Opens a versioned structure. Newer peers may append fields, so the caller
-    /// must close it with <see cref="EndStruct"/>, which skips what we do not know.
+    /// Opens a versioned structure. The caller must close it with <see cref="EndStruct"/>, which skips the fields that newer peers have
+    /// appended.
     /// </summary>
     public StructScope BeginStruct(byte supported)
     {

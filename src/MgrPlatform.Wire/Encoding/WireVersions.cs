@@ -1,9 +1,9 @@
 namespace MgrPlatform.Wire.Encoding;
 
-/// <summary>Structures of which no living peer writes the oldest versions: what is older than Pacific is refused, not guessed at.</summary>
+/// <summary>Rejects structure versions from before Pacific, which no supported peer writes.</summary>
 public static class WireVersions
 {
-    /// <summary>As <see cref="WireReader.BeginStruct(byte)"/>, and refuses versions before <paramref name="oldest"/>.</summary>
+    /// <summary>Like <see cref="WireReader.BeginStruct(byte)"/>, but rejects versions before <paramref name="oldest"/>.</summary>
     public static StructScope BeginStruct(ref this WireReader reader, byte oldest, byte newest)
     {
         var scope = reader.BeginStruct(newest);

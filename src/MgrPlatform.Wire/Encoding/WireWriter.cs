@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace MgrPlatform.Wire.Encoding;
 
-/// <summary>Writes Ceph's encodings into a buffer that grows. Reuse one with <see cref="Clear"/>. Not for several threads.</summary>
+/// <summary>Writes Ceph's encodings into a growing buffer. Call <see cref="Clear"/> to reuse it. Not thread-safe.</summary>
 public sealed class WireWriter : IBufferWriter<byte>
 {
     private const int FirstCapacity = 256;
@@ -18,7 +18,7 @@ public sealed class WireWriter : IBufferWriter<byte>
         _buffer = new byte[capacity];
     }
 
-    /// <summary>What the peer understands. Where an encoding has two forms, its <c>Encode</c> asks this.</summary>
+    /// <summary>The peer's features. A type with several encodings chooses one by them.</summary>
     public Features Features { get; }
 
     public int Length { get; private set; }
@@ -27,7 +27,7 @@ public sealed class WireWriter : IBufferWriter<byte>
 
     public ReadOnlyMemory<byte> WrittenMemory => _buffer.AsMemory(0, Length);
 
-    /// <summary>The bytes of one value.</summary>
+    /// <summary>Encodes one value into a new array.</summary>
     public static byte[] Encode<T>(T value, Features features = Features.Default)
         where T : IWireType<T>
     {
@@ -38,7 +38,9 @@ public sealed class WireWriter : IBufferWriter<byte>
 
     public byte[] ToArray() => Written.ToArray();
 
-    /// <summary>What was written, for a writer that is not used again. A large buffer that is nearly full is not copied.</summary>
+    /// <summary>
+    /// Returns the written bytes, without a copy if the buffer is large and nearly full. The writer must not be used again.
+    /// </summary>
     public ReadOnlyMemory<byte> Finish() => Length >= LargeBuffer && Length >= _buffer.Length / 4 * 3 ? WrittenMemory : ToArray();
 
     public void Clear() => Length = 0;
@@ -61,7 +63,7 @@ public sealed class WireWriter : IBufferWriter<byte>
 
     public void WriteInt64(long value) => BinaryPrimitives.WriteInt64LittleEndian(Reserve(8), value);
 
-    /// <summary>Without a count before them.</summary>
+    /// <summary>Writes the numbers without a count prefix.</summary>
     public void WriteInt64s(ReadOnlySpan<long> values)
     {
         var target = MemoryMarshal.Cast<byte, long>(Reserve(values.Length * sizeof(long)));
@@ -115,7 +117,7 @@ public sealed class WireWriter : IBufferWriter<byte>
         EndLength(start);
     }
 
-    /// <summary>Raw bytes, without a length before them.</summary>
+    /// <summary>Writes bytes without a length prefix.</summary>
     public void WriteBytes(ReadOnlySpan<byte> value) => value.CopyTo(Reserve(value.Length));
 
     public void WriteZeros(int count) => Reserve(count).Clear();
@@ -124,7 +126,7 @@ public sealed class WireWriter : IBufferWriter<byte>
         where T : IWireType<T> =>
         value.Encode(this);
 
-    /// <summary>Opens a versioned structure. Hand the result to <see cref="EndStruct"/>, which fills in the length.</summary>
+    /// <summary>Opens a versioned structure. Pass the result to <see cref="EndStruct"/>, which fills in the length.</summary>
     public int BeginStruct(byte version, byte oldestReader)
     {
         WriteByte(version);
@@ -134,7 +136,7 @@ public sealed class WireWriter : IBufferWriter<byte>
 
     public void EndStruct(int scope) => EndLength(scope);
 
-    /// <summary>Writes over four bytes that were left for a value that is known only now.</summary>
+    /// <summary>Overwrites a four-byte placeholder that was written earlier.</summary>
     public void SetUInt32(int position, uint value) =>
         BinaryPrimitives.WriteUInt32LittleEndian(_buffer.AsSpan(0, Length)[position..], value);
 

@@ -3,16 +3,16 @@ using MgrPlatform.Monitor.Configuration;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Decides when the pending OSD map becomes an epoch. Every OSD fetches, applies and stores every epoch, so epochs are
-/// <c>paxos_propose_interval</c> apart while changes keep arriving. Where waiting would gather nothing worth the delay, they are only
-/// <c>paxos_min_wait</c> apart. Pure.
+/// Decides when the pending OSD map is proposed. Every OSD fetches, applies and stores every epoch, so epochs are
+/// <c>paxos_propose_interval</c> apart while changes keep arriving. If waiting is unlikely to batch more changes, they are only
+/// <c>paxos_min_wait</c> apart. This class does no I/O and reads no clock.
 /// </summary>
 internal sealed class EpochPace
 {
     /// <summary>In a cluster of at most this many OSDs an epoch is cheap.</summary>
     public const int SmallCluster = 32;
 
-    /// <summary>More requests for one epoch are a burst, even in a small cluster.</summary>
+    /// <summary>More requests than this for one epoch count as a burst, even in a small cluster.</summary>
     public const int FewRequests = 16;
 
     // A mistyped option must not stop the cluster from reacting to failures.
@@ -31,14 +31,14 @@ internal sealed class EpochPace
         _firstOtherChange ??= now;
     }
 
-    /// <summary>An OSD's message changed it.</summary>
+    /// <summary>An OSD's message changed the pending map.</summary>
     public void OnOsdRequest(TimeSpan now)
     {
         _requests++;
         _firstOsdRequest ??= now;
     }
 
-    /// <summary>The monitor changed it by itself.</summary>
+    /// <summary>The monitor changed the pending map without a request.</summary>
     public void OnOwnChange(TimeSpan now) => _firstOtherChange ??= now;
 
     /// <summary>The pause counts from the commit. An overloaded monitor would otherwise do nothing but commit epochs.</summary>
@@ -46,7 +46,7 @@ internal sealed class EpochPace
 
     public void BeginEpoch() => (_requests, _firstOsdRequest, _firstOtherChange) = (0, null, null);
 
-    /// <param name="firstChange">Includes changes that were not reported here, because nobody waits for them.</param>
+    /// <param name="firstChange">When the pending map first changed, including changes that no request waits for.</param>
     /// <param name="osds">The size of the cluster.</param>
     /// <param name="hasBacklog">More requests have arrived and may join the epoch. They are given up to one more interval.</param>
     public TimeSpan Due(TimeSpan firstChange, int osds, bool hasBacklog, MonitorOptions options)

@@ -62,7 +62,7 @@ internal sealed class MapDistributor(OsdMapService service)
         Monitor.Deliver(session, subscription, messages[^1], service.LastCommitted);
     }
 
-    /// <summary>The maps after the one that a client has: as changes, or the newest whole one when it has none.</summary>
+    /// <summary>The incrementals from epoch <paramref name="next"/> on, or the newest full map if that is 0.</summary>
     public IEnumerable<MOSDMap> MapsFrom(ulong next)
     {
         if (next == 0)
@@ -91,7 +91,7 @@ internal sealed class MapDistributor(OsdMapService service)
         }
     }
 
-    /// <summary>Answers with the maps that the sender does not have; says that there is no answer if it has them all.</summary>
+    /// <summary>Replies with the epochs from <paramref name="next"/> on. If there are none, the request gets no reply.</summary>
     public void ReplyMaps(MonitorOperation operation, ulong next)
     {
         if (next == 0 || next > service.LastCommitted)
@@ -113,7 +113,7 @@ internal sealed class MapDistributor(OsdMapService service)
         }
     }
 
-    /// <summary>As <see cref="ReplyMaps"/>, but in this step and from this monitor's store.</summary>
+    /// <summary>Like <see cref="ReplyMaps"/>, but neither defers the reply nor leaves it to the forwarding monitor.</summary>
     public void SendMaps(MonitorOperation operation, ulong next)
     {
         if (next > service.LastCommitted)
@@ -125,11 +125,11 @@ internal sealed class MapDistributor(OsdMapService service)
         var messages = MapsFrom(next).ToList();
         if (messages.Count > 1 && operation.Route is not null)
         {
-            Monitor.Reply(operation, MapsFrom(0).First()); // It has one way back only: the newest whole map is enough there.
+            Monitor.Reply(operation, MapsFrom(0).First()); // A forwarded request can have only one reply, so send the newest full map.
             return;
         }
 
-        // The oldest first: an OSD takes no map that does not follow its own.
+        // Send the oldest first, because an OSD ignores maps that do not follow its own.
         Monitor.Reply(operation, messages[0]);
         foreach (var message in messages.Skip(1))
         {

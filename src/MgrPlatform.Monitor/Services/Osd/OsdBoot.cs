@@ -7,11 +7,11 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What changes in the map when an OSD starts. Pure.</summary>
+/// <summary>Checks an OSD's boot message and applies it to the pending map.</summary>
 internal static class OsdBoot
 {
-    /// <summary>Why an OSD may not get up, as the end of a sentence: it would not do what the map says. Null when it may.</summary>
-    /// <param name="features">None when it does not say.</param>
+    /// <summary>Returns why an OSD cannot boot, as a clause that follows "because", or null if it can.</summary>
+    /// <param name="features">None if the OSD did not report its features.</param>
     public static string? FindFault(OsdMap map, Features features, Release? release)
     {
         if (release >= Release.Pacific && release < map.Daemons.RequireOsdRelease)
@@ -64,10 +64,10 @@ internal static class OsdBoot
         var info = map.InfoOf(osd);
         if (superblock.NewestMap == 0 && info.UpFrom > info.LostAt)
         {
-            map.NewLost[osd] = map.Current.Epoch; // A new disk under an old number: what it had is lost.
+            map.NewLost[osd] = map.Current.Epoch; // An empty disk reuses this ID, so the previous data is lost.
         }
 
-        // Since when until when it served without a break before it stopped in order.
+        // The last clean interval runs from the OSD's last mount until its clean shutdown.
         var isNewer = superblock.Mounted > info.LastCleanBegin
             || (superblock.Mounted == info.LastCleanBegin && superblock.CleanThru > info.LastCleanEnd);
         if (superblock.Mounted > 0 && isNewer)
@@ -76,7 +76,7 @@ internal static class OsdBoot
         }
     }
 
-    // An OSD that comes back in the same start was not dead, only slow: reports about it are believed less.
+    // An OSD that boots again without a restart was only slow, so it gets a longer grace period before it is marked down.
     private static OsdExtraInfo Lagginess(OsdExtraInfo info, MOSDBoot boot, OsdMapOptions options, UTime now)
     {
         var weight = options.LaggyWeight;

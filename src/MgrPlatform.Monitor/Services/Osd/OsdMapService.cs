@@ -18,8 +18,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// The OSD map: which OSDs are up and in, which pools there are, where data may lie. Every version is stored as changes and whole, to the
-/// byte as Ceph's own monitors would, for OSDs compare checksums.
+/// The OSD map service. Every epoch is stored as an incremental and as a full map. Both have exactly the bytes that ceph-mon would write,
+/// because OSDs compare checksums.
 /// </summary>
 public sealed class OsdMapService : PaxosService
 {
@@ -56,10 +56,10 @@ public sealed class OsdMapService : PaxosService
         Snapshots = new SnapshotLifecycle(this, _purgedSnaps);
     }
 
-    /// <summary>The committed map; of epoch 0 before there is one.</summary>
+    /// <summary>The committed map. Its epoch is 0 before the first commit.</summary>
     public OsdMap Map { get; private set; } = new(new OsdMapClientPart(), new OsdMapDaemonPart(), 0);
 
-    /// <summary>Where the groups of <see cref="Map"/> lie.</summary>
+    /// <summary>Maps the PGs of <see cref="Map"/> to OSDs.</summary>
     public PgMapper Mapper => ReferenceEquals(_mapper?.OsdMap, Map) ? _mapper : _mapper = new PgMapper(Map, _mapper);
 
     public override IReadOnlyList<MonitorCommand> Commands =>
@@ -82,13 +82,13 @@ public sealed class OsdMapService : PaxosService
 
     public override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata => _metadata.All();
 
-    /// <summary>As this monitor was started, with what the operator has configured since.</summary>
+    /// <summary>The startup options, with later configuration changes applied.</summary>
     internal OsdMapOptions Options => Monitor.Options.Osds;
 
     /// <summary>Whether an invalid upmap is accepted and then dropped, as by ceph-mon, instead of being refused.</summary>
     internal bool AcceptsInvalidUpmaps { get; init; }
 
-    /// <summary>The next epoch. At the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
+    /// <summary>The changes for the next epoch. Available only on the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
     internal PendingOsdMap Pending => _pending ?? throw new InvalidOperationException("the OSD map has no pending changes here");
 
     internal PgCreations PendingCreations => _pgs.PendingCreations;
@@ -101,13 +101,13 @@ public sealed class OsdMapService : PaxosService
 
     internal BlocklistExtensions BlocklistExtensions { get; }
 
-    /// <summary>Which pools file systems use; the service of the file systems answers.</summary>
+    /// <summary>Returns whether a file system uses a pool. The file system service sets it.</summary>
     internal Func<long, bool>? FilesystemUses { get; set; }
 
-    /// <summary>What the active manager knows of the placement groups; null while it has told nothing.</summary>
+    /// <summary>Returns the active manager's latest PG digest, or null if it has not sent one.</summary>
     internal Func<PgMapDigest?> DigestSource { get; set; } = static () => null;
 
-    /// <summary>Where the keys of OSDs are kept; null where nobody keeps any.</summary>
+    /// <summary>The store of the OSDs' keys; null if this monitor has none.</summary>
     internal IOsdKeys? Keys { get; set; }
 
     internal bool AllowsPoolDelete => Options.AllowPoolDelete;
@@ -118,7 +118,7 @@ public sealed class OsdMapService : PaxosService
 
     internal bool IsUsedByFilesystem(long pool) => FilesystemUses?.Invoke(pool) == true;
 
-    /// <summary>For what librados asks of pools.</summary>
+    /// <summary>Repeats the reply to a pool operation of librados.</summary>
     public override void ReplyAgain(MonitorOperation operation, CommandResult reply) => Monitor.Reply(
         operation, new MPoolOpReply(LastCommitted, Monitor.Fsid, reply.Code, Map.Epoch, reply.Output.ToArray()));
 
@@ -221,15 +221,15 @@ public sealed class OsdMapService : PaxosService
     }
 
     /// <summary>
-    /// Locks addresses out of the cluster from the next epoch on. For the fail-over of a manager, whose map names this epoch: both are
-    /// proposed together.
+    /// Blocklists addresses from the next epoch on. A manager failover uses this: the new manager map refers to that epoch, and both maps
+    /// are proposed together.
     /// </summary>
-    /// <returns>The epoch in which it will hold.</returns>
+    /// <returns>The first epoch that blocklists the addresses.</returns>
     public uint Blocklist(IEnumerable<EntityAddressVector> addresses, UTime until)
     {
         foreach (var address in addresses.SelectMany(static vector => vector.Addresses))
         {
-            // OSDs look an address up without its protocol: under another type nobody would be locked out.
+            // OSDs look addresses up with the type "any", so an entry of another type would never match.
             var any = address with { Type = EntityAddressType.Any };
             Pending.NewBlocklist[any] = until;
             Pending.OldBlocklist.Remove(any);
@@ -239,19 +239,19 @@ public sealed class OsdMapService : PaxosService
         return Pending.Epoch;
     }
 
-    /// <summary>What an OSD told of itself when it booted; null when it never did.</summary>
+    /// <summary>The metadata that an OSD sent when it booted; null if it never booted.</summary>
     public IReadOnlyDictionary<string, string>? FindMetadata(int osd) => _metadata.Find(osd);
 
     /// <summary>The stored map of an epoch. The newest is cached, so the caller must not change the bytes.</summary>
     internal byte[]? ReadFull(ulong epoch) => _maps.ReadFull(epoch);
 
-    /// <summary>The map of an epoch; null for one that is no longer kept, or not made yet.</summary>
+    /// <summary>The map of an epoch; null if that epoch was trimmed or does not exist yet.</summary>
     internal OsdMap? FindMap(ulong epoch) =>
         epoch >= FirstCommitted && epoch <= LastCommitted && GetFull(epoch) is { } bytes
             ? StoreReading.Decode(Name, $"full_{epoch}", bytes, static (ref reader) => reader.Read<OsdMap>())
             : null;
 
-    /// <summary>As of the next epoch.</summary>
+    /// <summary>The release that an OSD runs, including boots that are not committed yet.</summary>
     internal Release? ReleaseOf(int osd) => _metadata.ReleaseOf(osd);
 
     internal override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> SnapshotDaemonMetadata() => _metadata.All();
@@ -359,7 +359,8 @@ public sealed class OsdMapService : PaxosService
     }
 
     /// <summary>
-    /// Decoding a large map costs several times as much as this, and would discard everything that is cached for its CRUSH map.
+    /// Builds the new map from the previous one. Decoding a large full map costs several times as much, and would discard everything that
+    /// is cached for its CRUSH map.
     /// </summary>
     /// <returns>Null if the full map must be read from the store.</returns>
     private OsdMap? ApplyLastIncremental()

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What OSDs have told of themselves, beside the map.</summary>
+/// <summary>Commands that show what OSDs have reported outside the OSD map.</summary>
 internal static class OsdReportCommands
 {
     private const int MaxProcessors = 8192;
@@ -50,7 +50,7 @@ internal static class OsdReportCommands
         return row;
     }
 
-    /// <summary><c>3</c>, or <c>0-7</c>.</summary>
+    /// <summary>Parses a number such as <c>3</c> or a range such as <c>0-7</c>.</summary>
     private static IEnumerable<int> Range(string text) =>
         text.Split('-') is var ends && ushort.TryParse(ends[0], out var first) && ushort.TryParse(ends[^1], out var last) && first <= last
             ? Enumerable.Range(first, last - first + 1)

@@ -2,10 +2,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>What stands in a map of a group that is no more.</summary>
+/// <summary>Removes the entries of a PG that was merged.</summary>
 internal sealed partial class PendingOsdMap
 {
-    /// <summary>Takes away where a group lies by exception: another may get its number one day.</summary>
+    /// <summary>Removes a PG's upmaps and temporary mappings, because a later split can create a PG with the same ID.</summary>
     public void ForgetExceptions(PgId group)
     {
         if (Current.Client.PgTemp.ContainsKey(group))

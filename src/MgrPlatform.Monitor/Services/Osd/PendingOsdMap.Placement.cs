@@ -4,9 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>
-/// Placements that stand in a map by exception must keep to its rules; and an epoch says nothing that OSDs would read as something else.
-/// </summary>
+/// <summary>Removes invalid upmaps and temporary mappings from an epoch, and changes that OSDs would misinterpret.</summary>
 internal sealed partial class PendingOsdMap
 {
     /// <summary>Where PGs are mapped in the next epoch, without building that epoch.</summary>
@@ -23,7 +21,7 @@ internal sealed partial class PendingOsdMap
             }
         }
 
-        // Clients would wait for one that is down.
+        // Clients would wait for a temporary primary that is down.
         foreach (var (pg, osd) in Current.Client.PrimaryTemp.Concat(NewPrimaryTemp).ToList())
         {
             if (NewPrimaryTemp.GetValueOrDefault(pg, osd) == osd && osd != -1 && (!HasPg(pg) || !IsUp(osd)))
@@ -32,20 +30,20 @@ internal sealed partial class PendingOsdMap
             }
         }
 
-        // Readers interpret zero bits as "down", but a bit that was flipped twice must be no change.
+        // OSDs read a state change of 0 as "flip up", so remove entries whose bits were flipped back.
         foreach (var osd in NewState.Where(static pair => pair.Value == 0).Select(static pair => pair.Key).ToList())
         {
             NewState.Remove(osd);
         }
 
-        // OSDs forget the flags of a device class with the class.
+        // OSDs drop the flags of a device class when the class is removed.
         var flagged = Current.Daemons.DeviceClassFlags.Keys.Union(NewDeviceClassFlags.Keys).ToList();
         foreach (var id in flagged.Where(id => NewCrush?.ClassNames.ContainsKey(id) == false))
         {
             NewDeviceClassFlags[id] = 0;
         }
 
-        // The next bucket gets the number of one that is gone, and must not get its flags.
+        // A new bucket can reuse the ID of a removed one, and must not inherit its flags.
         foreach (var id in Current.Daemons.CrushNodeFlags.Keys.Where(id => !Crush.ItemNames.ContainsKey(id)))
         {
             NewCrushNodeFlags[id] = 0;
@@ -61,7 +59,7 @@ internal sealed partial class PendingOsdMap
         this.DropWrongPrimaries();
     }
 
-    // A cache takes the writes, so it is the one that must know when to keep a clone.
+    // A cache tier receives the writes, so it needs the base pool's snapshots to know when to clone an object.
     private void ShareWithTiers()
     {
         foreach (var (id, pool) in NewPools.ToList())

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// The changes that will make the next epoch of an OSD map. What is asked of it (is this OSD up, which pool is that) is answered as of the
-/// next epoch, so that changes of one epoch do not contradict each other. Pure.
+/// The changes that will form the next epoch of an OSD map. Queries such as <see cref="IsUp"/> return the state of the next epoch, so that
+/// the changes within one epoch do not contradict each other. This class does no I/O.
 /// </summary>
 internal sealed partial class PendingOsdMap(OsdMap current)
 {
@@ -82,13 +82,13 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public SortedDictionary<int, uint> NewDeviceClassFlags { get; } = [];
 
-    /// <summary>Their data is to be freed. None may have been removed before: OSDs abort at one that comes a second time.</summary>
+    /// <summary>Snapshots that OSDs must trim. An OSD aborts if a snapshot is removed a second time.</summary>
     public SortedDictionary<long, SnapInterval[]> NewRemovedSnaps { get; } = [];
 
-    /// <summary>Their data is freed. Only what is in the map's queue: OSDs and clients abort at any other.</summary>
+    /// <summary>Snapshots that have been trimmed. OSDs and clients abort if one is not in the map's removed snaps queue.</summary>
     public SortedDictionary<long, SnapInterval[]> NewPurgedSnaps { get; } = [];
 
-    /// <summary>Numbers that removals have used up, so that no snapshot will ever have them.</summary>
+    /// <summary>Snapshot IDs that removals have consumed. No snapshot will ever have them.</summary>
     public SortedDictionary<long, SnapInterval[]> SpentSnaps { get; } = [];
 
     public int? NewMaxOsd { get; set; }
@@ -117,7 +117,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public CrushMap Crush => NewCrush ?? Current.Client.Crush ?? new CrushMap();
 
-    /// <summary>An OSD's bits in the next epoch.</summary>
+    /// <summary>An OSD's state in the next epoch.</summary>
     public OsdState StateOf(int osd)
     {
         var state = Current.StateOf(osd);
@@ -160,7 +160,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         static int Difference(bool before, bool after) => before == after ? 0 : after ? 1 : -1;
     }
 
-    /// <summary>Whether the map or the OSD forbids something: <see cref="OsdMapFlags.NoUp"/> and the like.</summary>
+    /// <summary>Whether a flag such as <see cref="OsdMapFlags.NoUp"/> is set for the cluster or for this OSD.</summary>
     public bool Forbids(int osd, OsdMapFlags everywhere, OsdState here) => Flags.HasFlag(everywhere) || Current.FlagsOf(osd).HasFlag(here);
 
     public OsdExtraInfo ExtraInfoOf(int osd) =>
@@ -172,11 +172,11 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public void MarkDown(int osd) => SetBits(osd, OsdState.Up);
 
-    /// <summary>Flips bits that are not flipped yet.</summary>
+    /// <summary>Flips state bits in the next epoch. Repeating the call does not flip them back.</summary>
     public void SetBits(int osd, OsdState bits) => NewState[osd] = NewState.GetValueOrDefault(osd) | (uint)bits;
 
-    /// <summary>Takes an OSD's share of data away, remembering what it was.</summary>
-    /// <param name="automatically">An OSD that comes back is in again by itself.</param>
+    /// <summary>Marks an OSD out and records its previous reweight.</summary>
+    /// <param name="automatically">The OSD is marked in again when it boots.</param>
     public void MarkOut(int osd, bool automatically)
     {
         NewExtraInfo[osd] = ExtraInfoOf(osd) with { OldWeight = WeightOf(osd) };
@@ -187,7 +187,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         }
     }
 
-    /// <summary>Gives an OSD the share that it had before it was marked out by itself, or a whole one.</summary>
+    /// <summary>Marks an OSD in, with the reweight that it had before it was marked out, or else with 1.</summary>
     public void MarkIn(int osd)
     {
         var info = ExtraInfoOf(osd);
@@ -200,7 +200,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         : NewPools.TryGetValue(id, out var pool) ? pool
         : Current.Client.Pools.GetValueOrDefault(id);
 
-    /// <summary>The id of a pool by its name; null for none.</summary>
+    /// <summary>The ID of the pool with this name; null if there is none.</summary>
     public long? FindPool(string name)
     {
         foreach (var (id, known) in PoolNames())
@@ -235,8 +235,8 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         : NewProfiles.TryGetValue(name, out var profile) ? profile
         : Current.Client.ErasureCodeProfiles.GetValueOrDefault(name);
 
-    /// <summary>The changes and the map that they lead to, which agree to the byte.</summary>
-    /// <param name="features">For which maps are written; the checksum depends on them.</param>
+    /// <summary>Builds the incremental, the map that results from applying it, and the encoding of that map.</summary>
+    /// <param name="features">The features to encode for. The checksum depends on them.</param>
     public (OsdMapIncremental Incremental, OsdMap Next, byte[] Encoded) Build(UTime now, Features features)
     {
         KeepRules();
@@ -247,7 +247,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         return (draft with { FullCrc = crc }, next with { Crc = crc }, encoded);
     }
 
-    /// <summary>The map as it will be, for who must look ahead.</summary>
+    /// <summary>Builds the map of the next epoch without finishing the pending changes.</summary>
     public OsdMap Preview() =>
         OsdMapUpdate.Apply(Current, new OsdMapIncremental(BuildClient(UTime.Zero), BuildDaemons(Features.None), 0, 0));
 
@@ -284,7 +284,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         NewLastInChange = NewWeight.Any(pair => (pair.Value > 0) != (Current.WeightOf(pair.Key) > 0)) ? now : UTime.Zero,
     };
 
-    /// <summary>Whether the next epoch changes anything that says how this OSD is.</summary>
+    /// <summary>Whether the next epoch changes this OSD's state, weight or address.</summary>
     public bool Changes(int osd) => NewState.ContainsKey(osd) || NewWeight.ContainsKey(osd) || NewUpClient.ContainsKey(osd);
 
     // An OSD that is purged while it is up goes down as well.
@@ -299,7 +299,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
             pools[id] = pool with { LastChange = Epoch };
         }
 
-        // OSDs write all pools of a map in one form when they check its sum.
+        // OSDs encode all pools with the same version when they verify a map's checksum.
         foreach (var id in OsdRelease >= Release.Tentacle ? PoolNames().Keys : [])
         {
             if ((pools.GetValueOrDefault(id) ?? FindPool(id)) is { StructVersion: < PgPool.TentacleVersion } older)

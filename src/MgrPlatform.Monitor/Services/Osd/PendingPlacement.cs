@@ -65,7 +65,7 @@ internal sealed class PendingPlacement(PendingOsdMap pending)
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 
-    /// <summary>A key that is both added and removed is gone, as in <see cref="OsdMapUpdate"/>.</summary>
+    /// <summary>A key that is both added and removed is removed, as in <see cref="OsdMapUpdate"/>.</summary>
     private sealed class Patched<TKey, TValue>(
         IReadOnlyDictionary<TKey, TValue> current, IReadOnlyDictionary<TKey, TValue> added, Func<TKey, bool> isRemoved)
         : IReadOnlyDictionary<TKey, TValue>

@@ -1,9 +1,9 @@
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>A bucket in the form that draws read: plain arrays, with one set of choose args already applied.</summary>
+/// <summary>A bucket that is prepared for item selection: plain arrays, with one set of choose args already applied.</summary>
 internal sealed class CompiledBucket
 {
-    /// <param name="choice">Other weights and ids for this bucket; only straw2 uses them.</param>
+    /// <param name="choice">The choose args for this bucket. Only straw2 uses them.</param>
     public CompiledBucket(CrushBucket bucket, CrushChooseArg? choice)
     {
         Id = bucket.Id;

@@ -21,7 +21,7 @@ internal sealed class CompiledCrushMap
     /// <exception cref="Encoding.WireFormatException">The buckets do not form trees.</exception>
     public static CompiledCrushMap Of(CrushMap map) => Cache.GetValue(map, static map => new CompiledCrushMap(map));
 
-    /// <summary>The buckets by slot, with these choose args, or with the compat ones if the map has none of this number.</summary>
+    /// <summary>The buckets by slot, with these choose args, or with the compat weight set if the map has none with this ID.</summary>
     public CompiledBucket?[] Buckets(long chooseArgs) => _bucketsByChooseArgs.GetOrAdd(
         Map.ChooseArgs.ContainsKey(chooseArgs) ? chooseArgs : CrushMap.CompatChooseArgs, Compile, Map);
 

@@ -2,11 +2,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>An inner node of the tree.</summary>
-/// <param name="Hash">0 rjenkins1.</param>
-/// <param name="Weight">Of all items, in units of 1/65536, as are all weights here.</param>
-/// <param name="Weights">For straw2, list and straw one an item; for uniform one for all; for tree one a node.</param>
-/// <param name="Derived">For list the sums so far, for straw the lengths of the straws.</param>
+/// <summary>A CRUSH bucket, such as a host or a rack.</summary>
+/// <param name="Hash">The hash function; 0 is rjenkins1.</param>
+/// <param name="Weight">The total weight of the items. All weights are in units of 1/65536.</param>
+/// <param name="Weights">One weight per item for straw2, list and straw; one for all items for uniform; one per node for tree.</param>
+/// <param name="Derived">The running sums of the weights for list, and the straw lengths for straw.</param>
 public sealed record CrushBucket(
     int Id,
     ushort Type,

@@ -2,9 +2,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>Other weights and ids for one bucket, by which data is balanced.</summary>
+/// <summary>Weights and IDs that override those of one bucket. The balancer's crush-compat mode uses them.</summary>
 /// <param name="BucketIndex">The bucket's slot.</param>
-/// <param name="WeightSets">Per position in the result the weights of the items.</param>
+/// <param name="WeightSets">The items' weights for each position in the result.</param>
 public sealed record CrushChooseArg(uint BucketIndex, IReadOnlyList<uint[]> WeightSets, IReadOnlyList<int> Ids) : IWireType<CrushChooseArg>
 {
     private static readonly Codec<uint[]> Weights = Codecs.List(Codecs.UInt32);

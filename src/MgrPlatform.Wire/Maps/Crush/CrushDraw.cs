@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>How a bucket of each kind picks one of its items. It keeps working memory, so each thread needs its own.</summary>
+/// <summary>Picks one item of a bucket, with the bucket's algorithm. It has scratch buffers, so each thread needs its own.</summary>
 /// <param name="remembers">Whether to keep recent straw2 draws, for a caller that places the same input several times in a row.</param>
 internal sealed class CrushDraw(bool remembers)
 {
@@ -12,9 +12,9 @@ internal sealed class CrushDraw(bool remembers)
     private float[] _bounds = [];
     private int[] _order = [];
 
-    /// <param name="bucket">One with at least one item.</param>
-    /// <param name="input">What is placed.</param>
-    /// <param name="attempt">The replica, and the failed attempts so far.</param>
+    /// <param name="bucket">Must have at least one item.</param>
+    /// <param name="input">The CRUSH input, which is derived from the PG.</param>
+    /// <param name="attempt">CRUSH's <c>r</c>: the replica number plus the failed attempts so far.</param>
     /// <param name="position">Selects the set of weights, if the bucket's choose args have several.</param>
     public int Pick(CompiledBucket bucket, uint input, int attempt, int position) => bucket.Algorithm switch
     {
@@ -25,7 +25,7 @@ internal sealed class CrushDraw(bool remembers)
         _ => FromStraw2(bucket, input, attempt, Math.Min(position, bucket.Straws.Length - 1)),
     };
 
-    /// <summary>Each item in turn, in an order that the input shuffles.</summary>
+    /// <summary>Picks the item at position <paramref name="attempt"/> in a permutation that depends on the input.</summary>
     public int Permuted(CompiledBucket bucket, uint input, int attempt)
     {
         var size = bucket.Items.Length;
@@ -88,7 +88,7 @@ internal sealed class CrushDraw(bool remembers)
 
     private static int FromTree(CompiledBucket bucket, uint input, int attempt)
     {
-        // Leaves have odd numbers; a node's height is the number of zeros at its end.
+        // Leaves have odd numbers. A node's height is the number of trailing zero bits in its number.
         var node = bucket.Weights.Length >> 1;
         while ((node & 1) == 0 && node != 0)
         {

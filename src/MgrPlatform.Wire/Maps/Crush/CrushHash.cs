@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>The hash rjenkins1 of up to four numbers: what makes a placement the same wherever it is computed.</summary>
+/// <summary>CRUSH's hash function rjenkins1, for up to four numbers.</summary>
 internal static class CrushHash
 {
     private const uint Seed = 1315423911;

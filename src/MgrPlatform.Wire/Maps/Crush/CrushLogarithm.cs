@@ -1,19 +1,19 @@
 namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>
-/// The binary logarithm in fixed point by which straw2 buckets draw. It is an approximation, and every daemon must make the same
-/// errors: most values of the fine table are not those that its definition gives, so it can only be written down.
+/// The fixed-point binary logarithm of straw2 (<c>crush_ln</c>). It is an approximation, and every daemon must compute exactly the same
+/// values. Most entries of Ceph's fine table differ from their documented formula, so the table cannot be generated.
 /// </summary>
 internal static class CrushLogarithm
 {
-    /// <summary>What <see cref="Of"/> gives for the greatest draw.</summary>
+    /// <summary>The result of <see cref="Of"/> for the largest draw.</summary>
     public const long One = 1L << 48;
 
     private const int ReciprocalShift = 55; // 48 bits, and the 7 of the table's steps.
     private const int Steps = 128;
     private const int FractionBits = 44;
 
-    // 2^48 log2(1 + i / 128), cut; the last should be 2^48.
+    // 2^48 log2(1 + i / 128), truncated. The last entry should be 2^48, but must match Ceph's.
     private static readonly long[] Coarse =
     [
         0x000000000000, 0x02dfca16dde1, 0x05b9e5a170b4, 0x088e68ea899a, 0x0b5d69bac77e, 0x0e26fd5c8555,
@@ -40,7 +40,7 @@ internal static class CrushLogarithm
         0xfd1a708bbe11, 0xfe8df263f957, 0xffff00000000,
     ];
 
-    // Meant as 2^48 log2(1 + i / 32768).
+    // Approximately 2^48 log2(1 + i / 32768).
     private static readonly long[] Fine =
     [
         0x000000000000, 0x0002e2a60a00, 0x00070cb64ec5, 0x0009ef50ce67, 0x000cd1e588fd, 0x000fb4747e9c,

@@ -6,7 +6,7 @@ namespace MgrPlatform.Wire.Maps.Crush;
 
 public sealed partial record CrushMap
 {
-    // A map that claims more devices than any cluster has is not listed to its end.
+    // Limits the output for a corrupt map that claims more devices than any cluster has.
     private const int DumpedDevices = 100_000;
     private const double UnitWeight = 0x10000;
 
@@ -113,7 +113,7 @@ public sealed partial record CrushMap
         json.WriteEndObject();
     }
 
-    /// <summary>One rule, which must exist.</summary>
+    /// <summary>Writes one rule, which must exist.</summary>
     public void DumpRule(Utf8JsonWriter json, int id, Release release)
     {
         var rule = Rules[id] ?? throw new ArgumentOutOfRangeException(nameof(id), id, "the map has no such rule");

@@ -8,7 +8,7 @@ public sealed partial record CrushMap
 
     internal bool HasStraw2 => Buckets.Any(static bucket => bucket?.Algorithm == CrushAlgorithm.Straw2);
 
-    /// <summary>The oldest release whose clients place data as this map says.</summary>
+    /// <summary>The oldest release whose clients can use this map.</summary>
     public Release MinimumClient()
     {
         if (HasMsrRules)
@@ -28,7 +28,7 @@ public sealed partial record CrushMap
 
         if (HasStraw2)
         {
-            return (Release)8; // Hammer, which Release does not name: no living daemon is that old.
+            return (Release)8; // Hammer, which is too old to be in the Release enum.
         }
 
         if (Tunables.ChooseLeafVaryR != 0)
@@ -39,13 +39,13 @@ public sealed partial record CrushMap
         return Tunables.ChooseLeafDescendOnce != 0 || Tunables.NeedsBobtail ? (Release)2 : (Release)1; // Bobtail, argonaut.
     }
 
-    /// <summary>The map as the monitors keep it: whenever they read one, they recount the devices from buckets and names.</summary>
+    /// <summary>Recomputes <see cref="MaxDevices"/> from the buckets and names, as ceph-mon does whenever it decodes a map.</summary>
     public CrushMap CountDevices()
     {
         var highest = Buckets.SelectMany(static bucket => bucket?.Items ?? []).Concat(ItemNames.Keys).DefaultIfEmpty(-1).Max();
         var count = Math.Max(highest, -1) + 1;
 
-        // The same instance keeps what is cached for it.
+        // Caches are keyed by instance, so return this one if nothing changes.
         return count == MaxDevices ? this : this with { MaxDevices = count };
     }
 

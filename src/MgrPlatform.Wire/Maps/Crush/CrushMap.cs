@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>The tree of where data may lie, and the rules that place it. Travels without a version, behind a magic number.</summary>
+/// <summary>The CRUSH hierarchy and rules. The encoding starts with a magic number and has no version.</summary>
 public sealed partial record CrushMap : IWireType<CrushMap>
 {
-    /// <summary>The choose args that clients from before Luminous see the results of.</summary>
+    /// <summary>The ID of the compat weight set, which also applies to clients from before Luminous.</summary>
     public const long CompatChooseArgs = -1;
     private const uint Magic = 0x00010000;
 
@@ -17,10 +17,10 @@ public sealed partial record CrushMap : IWireType<CrushMap>
 
     public int MaxDevices { get; init; }
 
-    /// <summary>By slot, which is -1 less its id; null for a free slot.</summary>
+    /// <summary>The buckets by slot, which is -1 - ID. An unused slot is null.</summary>
     public IReadOnlyList<CrushBucket?> Buckets { get; init; } = [];
 
-    /// <summary>By rule id; null for a free one.</summary>
+    /// <summary>The rules by ID. An unused ID is null.</summary>
     public IReadOnlyList<CrushRule?> Rules { get; init; } = [];
 
     public IReadOnlyDictionary<int, string> TypeNames { get; init; } = ReadOnlyDictionary<int, string>.Empty;
@@ -31,12 +31,12 @@ public sealed partial record CrushMap : IWireType<CrushMap>
 
     public CrushTunables Tunables { get; init; } = CrushTunables.Jewel;
 
-    /// <summary>By device, or by a class's shadow of a bucket, its class.</summary>
+    /// <summary>The device class of each device and shadow bucket.</summary>
     public IReadOnlyDictionary<int, int> ItemClasses { get; init; } = ReadOnlyDictionary<int, int>.Empty;
 
     public IReadOnlyDictionary<int, string> ClassNames { get; init; } = ReadOnlyDictionary<int, string>.Empty;
 
-    /// <summary>By bucket and class the bucket that holds only that class's devices.</summary>
+    /// <summary>The ID of the shadow bucket for each bucket and device class.</summary>
     public IReadOnlyDictionary<int, OrderedDictionary<int, int>> ClassBuckets { get; init; } =
         ReadOnlyDictionary<int, OrderedDictionary<int, int>>.Empty;
 
@@ -106,10 +106,10 @@ public sealed partial record CrushMap : IWireType<CrushMap>
         writer.WriteMap(ChooseArgs, Codecs.Int64, ChooseArgCodec);
     }
 
-    /// <summary>Null for a device, and for an id that no bucket has.</summary>
+    /// <summary>Returns null for a device or an unknown ID.</summary>
     public CrushBucket? BucketOf(int id) => id < 0 && -1 - id < Buckets.Count ? Buckets[-1 - id] : null;
 
-    /// <summary>Whether a client must know choose args to place data as this map says.</summary>
+    /// <summary>Whether only clients that support choose args can use this map.</summary>
     public bool HasIncompatibleChooseArgs =>
         ChooseArgs.Count > 1
         || ChooseArgs.Any(static pair =>

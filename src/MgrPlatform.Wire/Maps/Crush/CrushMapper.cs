@@ -3,12 +3,11 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>
-/// Places data by a map's rules: the same number leads to the same devices here as in every daemon and client of Ceph. Pure.
-/// A map whose buckets contain each other in a circle is refused when the mapper is made.
+/// Runs a map's CRUSH rules, with the same results as Ceph's daemons and clients. The constructor rejects a map whose buckets form a loop.
 /// </summary>
 public sealed class CrushMapper
 {
-    /// <summary>What stands where no device could be found.</summary>
+    /// <summary>Marks a position for which no device was found.</summary>
     public const int NoDevice = CrushSelection.None;
 
     /// <exception cref="Encoding.WireFormatException">The buckets do not form trees.</exception>
@@ -16,7 +15,7 @@ public sealed class CrushMapper
 
     internal CompiledCrushMap Compiled { get; }
 
-    /// <summary>The rule for a pool: the one of its ruleset, type and size; -1 for none.</summary>
+    /// <summary>Returns the ID of the rule that matches a pool's ruleset, type and size, or -1.</summary>
     public int FindRule(int ruleset, PoolType type, int size)
     {
         var rules = Compiled.Map.Rules;
@@ -32,9 +31,9 @@ public sealed class CrushMapper
         return -1;
     }
 
-    /// <summary>Up to <paramref name="count"/> devices for a number; <see cref="NoDevice"/> for places that stay empty.</summary>
-    /// <param name="weights">By device, 0x10000 for one that takes its whole share.</param>
-    /// <param name="chooseArgs">The choose args to use; those that hold for all pools if there are none of this number.</param>
+    /// <summary>Maps an input to at most <paramref name="count"/> devices. Unfilled positions are <see cref="NoDevice"/>.</summary>
+    /// <param name="weights">The reweight of each device; 0x10000 is 1.</param>
+    /// <param name="chooseArgs">The ID of the choose args. If the map has none with this ID, the compat weight set is used.</param>
     public int[] Map(int rule, uint input, int count, IReadOnlyList<uint> weights, long chooseArgs) =>
         new CrushRuleRunner(Compiled, rule, count, weights, chooseArgs).Run(input).ToArray();
 }

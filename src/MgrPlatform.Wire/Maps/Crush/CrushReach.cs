@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>The devices to which a rule may give data, and the buckets by which it keeps copies apart. Immutable.</summary>
+/// <summary>The devices that a rule can select, and their failure domains. Immutable.</summary>
 public sealed class CrushReach
 {
     private static readonly ConditionalWeakTable<CrushMap, ConcurrentDictionary<int, CrushReach>> Cache = [];
@@ -50,7 +50,7 @@ public sealed class CrushReach
     public static CrushReach Of(CrushMap map, int rule) =>
         Cache.GetValue(map, static _ => new()).GetOrAdd(rule, static (rule, map) => new CrushReach(map, map.Rules[rule]!), map);
 
-    /// <summary>Why a pool's rule would not place a PG on these devices, as the end of a sentence; null when it could.</summary>
+    /// <summary>Returns why the rule could not map a PG to these devices, as a clause for a message, or null if it could.</summary>
     /// <param name="devices">May contain <see cref="CrushMapper.NoDevice"/>.</param>
     public string? FindFault(ReadOnlySpan<int> devices, int size)
     {
@@ -109,7 +109,7 @@ public sealed class CrushReach
         return null;
     }
 
-    /// <summary>In how many buckets of a type the devices are, and the first one that holds several of them.</summary>
+    /// <summary>Counts the buckets of a type that hold the devices, and finds the first bucket that holds several of them.</summary>
     private (int Count, CrushBucket? Shared) CountBuckets(ReadOnlySpan<int> devices, int type)
     {
         var count = 0;

@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>A rule by which data is placed.</summary>
-/// <param name="Ruleset">Dead since Luminous; equal to the rule's id.</param>
+/// <summary>A CRUSH rule.</summary>
+/// <param name="Ruleset">Obsolete since Luminous, and equal to the rule's ID.</param>
 /// <param name="Type">1 replicated, 3 erasure coded; 4 and 5 the same with multi-step retry.</param>
 public sealed record CrushRule(byte Ruleset, byte Type, byte MinSize, byte MaxSize, IReadOnlyList<CrushStep> Steps) : IWireType<CrushRule>
 {
@@ -15,12 +15,12 @@ public sealed record CrushRule(byte Ruleset, byte Type, byte MinSize, byte MaxSi
 
     public bool IsMsr => Type is MsrFirst or MsrIndependent;
 
-    /// <summary>The type of the pools that it is for.</summary>
+    /// <summary>The type of the pools that can use this rule.</summary>
     public PoolType PoolType => Type switch { MsrFirst => PoolType.Replicated, MsrIndependent => PoolType.Erasure, _ => (PoolType)Type };
 
     public static CrushRule Decode(ref WireReader reader)
     {
-        // The count stands before the head, the steps after it.
+        // The number of steps precedes the header, and the steps follow it.
         var steps = new CrushStep[reader.ReadCount(CrushStep.MinimumSize)];
         var ruleset = reader.ReadByte();
         var type = reader.ReadByte();

@@ -16,7 +16,7 @@ internal sealed class CrushRuleRunner
 
     /// <param name="rule">A rule that does not exist places nothing.</param>
     /// <param name="count">How many devices are wanted.</param>
-    /// <param name="weights">By device, 0x10000 for one that takes its whole share.</param>
+    /// <param name="weights">The reweight of each device; 0x10000 is 1.</param>
     /// <param name="remembersDraws">Makes it cheaper to run the same input again with other weights.</param>
     public CrushRuleRunner(
         CompiledCrushMap crush, int rule, int count, IReadOnlyList<uint> weights, long chooseArgs, bool remembersDraws = false)

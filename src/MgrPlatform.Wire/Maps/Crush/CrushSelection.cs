@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>The choose steps of a rule: distinct items of one type below a bucket, by depth-first or by independent draws.</summary>
+/// <summary>The choose steps of a rule, which select distinct items of one type below a bucket in firstn or indep mode.</summary>
 internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, IReadOnlyList<uint> weights, bool remembersDraws)
 {
     public const int None = 0x7fffffff;
@@ -11,7 +11,7 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
     private readonly int _weightCount = weights.Count;
     private uint _input;
 
-    /// <summary>How often a draw is repeated, and how. The steps of a rule can change what the map says.</summary>
+    /// <summary>The retry settings. They come from the map's tunables, and a rule's steps can override them.</summary>
     public readonly record struct Tries(int Total, int Leaf, int Local, int Fallback, int VaryR, bool Stable);
 
     private enum Outcome
@@ -21,17 +21,18 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
         Skipped,
     }
 
-    /// <summary>How often <see cref="IsOut"/> was asked since <see cref="Begin"/>.</summary>
+    /// <summary>The number of <see cref="IsOut"/> calls since <see cref="Begin"/>.</summary>
     public int CheckedDevices { get; private set; }
 
     /// <summary>Starts the placement of another input.</summary>
     public void Begin(uint input) => (_input, CheckedDevices) = (input, 0);
 
     /// <summary>
-    /// Items in order; later ones move up when one cannot be found. The result is how many <paramref name="items"/> hold then.
+    /// Selects items in firstn mode: if one cannot be found, the later ones move up. Returns the new number of entries in
+    /// <paramref name="items"/>.
     /// </summary>
-    /// <param name="leaves">Where to put a device below each item; null when the items are what is wanted.</param>
-    /// <param name="room">How many may be added.</param>
+    /// <param name="leaves">Receives a device below each item, for chooseleaf.</param>
+    /// <param name="room">The maximum number of items to add.</param>
     public int First(
         CompiledBucket top, int wanted, int type, Span<int> items, int count, int room, in Tries tries, Span<int> leaves, bool toLeaf,
         int parent)
@@ -97,7 +98,7 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
                 if ((collides && localFailures <= tries.Local)
                     || (tries.Fallback > 0 && localFailures <= bucket.Items.Length + tries.Fallback))
                 {
-                    continue; // Once more in the same bucket.
+                    continue; // Retry in the same bucket.
                 }
 
                 if (failures >= tries.Total)
@@ -105,7 +106,7 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
                     return false;
                 }
 
-                break; // From the top.
+                break; // Retry from the top bucket.
             }
         }
     }
@@ -123,7 +124,7 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
         return First(BucketOf(item)!, tries.Stable ? 1 : count + 1, 0, leaves, count, room, inner, default, false, parent) > count;
     }
 
-    /// <summary>Items by position; one that cannot be found leaves <see cref="None"/>, so that the others keep theirs.</summary>
+    /// <summary>Selects items in indep mode: a position without an item gets <see cref="None"/>, so the others do not move.</summary>
     public void Independent(
         CompiledBucket top, int left, int wanted, int type, Span<int> items, int from, in Tries tries, Span<int> leaves, bool toLeaf,
         int parent)
@@ -258,7 +259,7 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
         return true;
     }
 
-    /// <summary>Down to the first item of a type, or to a device; <see cref="None"/> if the way ends before.</summary>
+    /// <summary>Descends to the first item of a type, or to a device. Returns <see cref="None"/> if there is none.</summary>
     public int Descend(CompiledBucket top, int type, int attempt, int position)
     {
         for (var bucket = top; bucket is { Items.Length: > 0 };)
@@ -285,7 +286,7 @@ internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, 
         }
     }
 
-    // False for what is neither a device nor a bucket of this map: a peer's map may say anything.
+    // Returns false for an item that is neither a device nor a bucket of this map, because a peer's map may be invalid.
     private bool TypeOf(int item, out int type)
     {
         type = 0;

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>A step of a rule. What the arguments are depends on the operation.</summary>
+/// <summary>A step of a CRUSH rule. The meaning of the arguments depends on the operation.</summary>
 public readonly record struct CrushStep(CrushOperation Operation, int First, int Second) : IWireType<CrushStep>
 {
     public static int MinimumSize => 12;

@@ -2,10 +2,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>Whether the buckets of a map form trees, so that who descends in them comes to an end.</summary>
+/// <summary>Checks that a map's buckets form no loop, so that every descent ends.</summary>
 internal static class CrushTree
 {
-    // Ceph's types number eleven, and a bucket's items are of lower types; nobody builds deeper.
+    // Far more than any real hierarchy, which has at most one level for each of about a dozen types.
     private const int MaxDepth = 64;
 
     public static void CheckDepth(CrushMap map)

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
-/// <summary>Settings of the placement itself; each release brought better ones.</summary>
+/// <summary>The CRUSH tunables.</summary>
 public sealed record CrushTunables(
     uint ChooseLocalTries,
     uint ChooseLocalFallbackTries,
@@ -14,7 +14,7 @@ public sealed record CrushTunables(
     uint AllowedBucketAlgorithms,
     byte ChooseLeafStable) : IWireType<CrushTunables>
 {
-    // Bits by algorithm: uniform, list, straw; and straw2.
+    // One bit per algorithm. The legacy set is uniform, list and straw, and Hammer adds straw2.
     private const uint LegacyAlgorithms = 0x16;
     private const uint HammerAlgorithms = 0x36;
 
@@ -23,7 +23,7 @@ public sealed record CrushTunables(
     public static int MinimumSize => 23;
 
     /// <summary>
-    /// The settings of a release by its name, or of <c>legacy</c>, <c>optimal</c>, <c>default</c>; null for an unknown one.
+    /// The tunables of a profile, which is a release name, <c>legacy</c>, <c>optimal</c> or <c>default</c>; null for an unknown name.
     /// </summary>
     public static CrushTunables? OfProfile(string name) => name switch
     {
@@ -35,7 +35,7 @@ public sealed record CrushTunables(
         _ => null,
     };
 
-    /// <summary>The release whose settings these are, <c>unknown</c> if none's.</summary>
+    /// <summary>The name of the profile that has these tunables, or <c>unknown</c>.</summary>
     public string Profile =>
         (ChooseLocalTries, ChooseLocalFallbackTries, ChooseTotalTries, ChooseLeafDescendOnce, ChooseLeafVaryR, ChooseLeafStable,
             AllowedBucketAlgorithms) switch

@@ -1,24 +1,24 @@
 namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>
-/// One placement by a multi-step retry rule (19.2). Each step divides its positions among the items that it draws, and a position that
-/// stays empty is tried again from the root: so it can leave a host whose devices are all out.
+/// Runs a multi-step retry (MSR) rule, which Ceph has since 19.2. Each step divides its positions among the items that it selects. An
+/// unfilled position is retried from the root, so it can move away from a host whose devices are all out.
 /// </summary>
 internal sealed class MsrSelection(CrushSelection selection, int count, byte ruleType)
 {
-    /// <summary>Of descents and of draws alike. A map has tunables for both, but an OSD map does not carry them.</summary>
+    /// <summary>The default of <c>msr_descents</c> and <c>msr_collision_tries</c>. An OSD map does not carry these tunables.</summary>
     public const int DefaultTries = 100;
 
     private readonly OrderedDictionary<int, int> _deviceAt = [];
 
-    // An item serves one share of its parent's positions; shares are named by their first position.
+    // Each item fills one range of its parent's positions, called a share. A share is identified by its first position.
     private readonly Dictionary<(int Level, int Parent, int Item), int> _shareOf = [];
     private readonly List<(int Level, int Parent, int Item)> _exhausted = [];
     private int _draws;
 
     /// <returns>
-    /// How many positions of <paramref name="result"/> are set; none for a rule that is not settings, then blocks of <c>take</c>,
-    /// <c>choosemsr</c>… and <c>emit</c>.
+    /// The number of positions set in <paramref name="result"/>. It is 0 unless the rule consists of settings followed by blocks of
+    /// <c>take</c>, one or more <c>choosemsr</c>, and <c>emit</c>.
     /// </returns>
     public int Place(ReadOnlySpan<CrushStep> steps, Span<int> result)
     {
@@ -101,7 +101,7 @@ internal sealed class MsrSelection(CrushSelection selection, int count, byte rul
             }
         }
 
-        // Not sooner: the other shares must draw the same whether this one's devices are out or in.
+        // Release exhausted buckets only now, so that the other shares select the same items whether these devices are in or out.
         while (_exhausted.Count > outerExhausted)
         {
             _shareOf.Remove(_exhausted[^1]);

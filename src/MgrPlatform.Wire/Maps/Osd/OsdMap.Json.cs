@@ -10,7 +10,7 @@ public sealed partial record OsdMap
 {
     private const double UnitWeight = 0x10000;
 
-    /// <summary>As <c>ceph osd dump</c>, but for each pool's <c>read_balance</c>, which Reef computes from the placement.</summary>
+    /// <summary>Writes the output of <c>ceph osd dump</c>, except each pool's <c>read_balance</c>, which needs the PG mappings.</summary>
     public void Dump(Utf8JsonWriter json, Release release)
     {
         json.WriteStartObject();
@@ -41,7 +41,7 @@ public sealed partial record OsdMap
         json.WriteEndObject();
     }
 
-    /// <summary>The oldest release whose clients find objects by this map.</summary>
+    /// <summary>The oldest release whose clients can map objects with this map.</summary>
     public Release MinimumClient()
     {
         var byCrush = (Client.Crush ?? new CrushMap()).MinimumClient();
@@ -108,7 +108,7 @@ public sealed partial record OsdMap
 
         DumpOsdLists(json, "pg_temp", Client.PgTemp);
 
-        // Ceph forgets the objects here: groups and OSDs take turns.
+        // Ceph writes no objects here: PG IDs and OSD IDs alternate in one array.
         json.WriteStartArray("primary_temp");
         foreach (var (pg, osd) in Client.PrimaryTemp)
         {

@@ -7,7 +7,7 @@ public sealed partial record OsdMap
 {
     private const uint FullAffinity = 0x10000;
 
-    // The bytes come from a peer: a list may be shorter than the number of OSDs says.
+    // The map comes from a peer, so a list may be shorter than max_osd.
     public OsdState StateOf(int osd) => osd >= 0 && osd < Client.OsdStates.Count ? (OsdState)Client.OsdStates[osd] : OsdState.None;
 
     public bool Exists(int osd) => StateOf(osd).HasFlag(OsdState.Exists);
@@ -16,7 +16,7 @@ public sealed partial record OsdMap
 
     public bool IsIn(int osd) => Exists(osd) && WeightOf(osd) > 0;
 
-    /// <summary>0x10000 is wholly in.</summary>
+    /// <summary>The OSD's reweight: 0x10000 is 1, and 0 is out.</summary>
     public uint WeightOf(int osd) => osd >= 0 && osd < Client.OsdWeights.Count ? Client.OsdWeights[osd] : 0;
 
     public uint PrimaryAffinityOf(int osd) => osd >= 0 && osd < Client.PrimaryAffinity.Count ? Client.PrimaryAffinity[osd] : FullAffinity;

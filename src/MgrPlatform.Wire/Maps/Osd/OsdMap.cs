@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Frames;
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// All OSDs and pools of a cluster. It has one part that clients read and one that only daemons read, and a checksum
-/// over its bytes by which all daemons know that they have the same map.
+/// The OSDs and pools of a cluster. Clients read the first part, and only daemons read the second. Daemons compare the checksum of the
+/// encoding to verify that they have the same map.
 /// </summary>
-/// <param name="Crc">As read; <see cref="Encode"/> recomputes it.</param>
+/// <param name="Crc">The checksum that was decoded. <see cref="Encode"/> recomputes it.</param>
 public sealed partial record OsdMap(OsdMapClientPart Client, OsdMapDaemonPart Daemons, uint Crc) : IWireType<OsdMap>
 {
     private const byte Version = 8;
@@ -51,7 +51,7 @@ public sealed partial record OsdMap(OsdMapClientPart Client, OsdMapDaemonPart Da
     /// <summary>The checksum at the end of a map's bytes.</summary>
     public static uint CrcOf(ReadOnlySpan<byte> map) => new WireReader(map[^sizeof(uint)..]).ReadUInt32();
 
-    /// <summary>Whether the checksum at the end of a map's bytes is right. The bytes must be the map and nothing else.</summary>
+    /// <summary>Whether the checksum at the end of an encoded map is correct. The span must contain exactly one map.</summary>
     public static bool HasValidCrc(ReadOnlySpan<byte> map) =>
         map.Length > sizeof(uint)
         && CrcOf(map) == Crc32C.Append(Crc32C.SegmentSeed, map[..^sizeof(uint)]);

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What clients must know to find objects: pools, OSDs and their addresses, CRUSH, exceptions from it.</summary>
+/// <summary>The part that clients need to locate objects: pools, OSDs, addresses, CRUSH, upmaps and temporary mappings.</summary>
 public sealed record OsdMapClientPart : IWireType<OsdMapClientPart>
 {
     public const byte PacificVersion = 9;
@@ -29,17 +29,17 @@ public sealed record OsdMapClientPart : IWireType<OsdMapClientPart>
 
     public IReadOnlyDictionary<long, string> PoolNames { get; init; } = ReadOnlyDictionary<long, string>.Empty;
 
-    /// <summary>The highest number that a pool ever had.</summary>
+    /// <summary>The highest pool ID that was ever used.</summary>
     public int PoolMax { get; init; }
 
     public OsdMapFlags Flags { get; init; }
 
-    /// <summary>OSDs are numbered below this; the lists that follow have this length.</summary>
+    /// <summary>All OSD IDs are less than this. It is also the length of the per-OSD lists.</summary>
     public int MaxOsd { get; init; }
 
     public IReadOnlyList<uint> OsdStates { get; init; } = [];
 
-    /// <summary>0x10000 is wholly in, 0 is out.</summary>
+    /// <summary>The OSDs' reweights: 0x10000 is 1, and 0 is out.</summary>
     public IReadOnlyList<uint> OsdWeights { get; init; } = [];
 
     public IReadOnlyList<EntityAddressVector> ClientAddresses { get; init; } = [];
@@ -51,7 +51,7 @@ public sealed record OsdMapClientPart : IWireType<OsdMapClientPart>
     /// <summary>Empty when all are 0x10000.</summary>
     public IReadOnlyList<uint> PrimaryAffinity { get; init; } = [];
 
-    /// <summary>Absent in a map that has none yet.</summary>
+    /// <summary>Null if no CRUSH map has been set yet.</summary>
     public CrushMap? Crush { get; init; }
 
     public IReadOnlyDictionary<string, OrderedDictionary<string, string>> ErasureCodeProfiles { get; init; } =

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>The elements of the maps inside an OSD map, which its two forms share.</summary>
+/// <summary>The codecs that full and incremental OSD maps share.</summary>
 internal static class OsdMapCodecs
 {
     public static readonly Codec<int[]> Osds = Codecs.List(Codecs.Int32);

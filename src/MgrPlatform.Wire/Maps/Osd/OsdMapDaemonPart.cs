@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What OSDs and monitors know besides: the other addresses, the OSDs' history, who is locked out.</summary>
+/// <summary>The part that only daemons read: cluster and heartbeat addresses, the OSDs' history, and the blocklist.</summary>
 public sealed record OsdMapDaemonPart : IWireType<OsdMapDaemonPart>
 {
     public const byte PacificVersion = 9;
@@ -16,14 +16,14 @@ public sealed record OsdMapDaemonPart : IWireType<OsdMapDaemonPart>
 
     public static int MinimumSize => 6;
 
-    /// <summary>Follows what is used: 11 while there is a range that is locked out.</summary>
+    /// <summary>The lowest version that can hold the content, for example 11 while a range is blocklisted.</summary>
     public byte StructVersion { get; init; } = PacificVersion;
 
     public IReadOnlyList<EntityAddressVector> HeartbeatBackAddresses { get; init; } = [];
 
     public IReadOnlyList<OsdInfo> Infos { get; init; } = [];
 
-    /// <summary>Until when an address is locked out.</summary>
+    /// <summary>The blocklisted addresses and their expiry times.</summary>
     public IReadOnlyDictionary<EntityAddress, UTime> Blocklist { get; init; } = ReadOnlyDictionary<EntityAddress, UTime>.Empty;
 
     public IReadOnlyList<EntityAddressVector> ClusterAddresses { get; init; } = [];
@@ -50,10 +50,10 @@ public sealed record OsdMapDaemonPart : IWireType<OsdMapDaemonPart>
 
     public IReadOnlyDictionary<long, SnapInterval[]> RemovedSnapsQueue { get; init; } = ReadOnlyDictionary<long, SnapInterval[]>.Empty;
 
-    /// <summary>By CRUSH id bits of <see cref="OsdState"/>.</summary>
+    /// <summary>The <see cref="OsdState"/> flags of CRUSH nodes, by node ID.</summary>
     public IReadOnlyDictionary<int, uint> CrushNodeFlags { get; init; } = ReadOnlyDictionary<int, uint>.Empty;
 
-    /// <summary>By device class bits of <see cref="OsdState"/>.</summary>
+    /// <summary>The <see cref="OsdState"/> flags of device classes, by class ID.</summary>
     public IReadOnlyDictionary<int, uint> DeviceClassFlags { get; init; } = ReadOnlyDictionary<int, uint>.Empty;
 
     public StretchMode Stretch { get; init; }

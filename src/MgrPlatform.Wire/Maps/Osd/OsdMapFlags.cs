@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>Settings that hold for the whole cluster.</summary>
+/// <summary>The cluster-wide flags of an OSD map.</summary>
 [Flags]
 public enum OsdMapFlags : uint
 {

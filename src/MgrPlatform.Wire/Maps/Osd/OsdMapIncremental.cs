@@ -3,9 +3,9 @@ using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>What changed from one epoch's OSD map to the next; <see cref="OsdMapUpdate.Apply"/> makes the next map of it.</summary>
-/// <param name="Crc">Of the incremental's own bytes, as read; <see cref="Encode"/> recomputes it.</param>
-/// <param name="FullCrc">That of the map which results.</param>
+/// <summary>The changes from one OSD map epoch to the next. <see cref="OsdMapUpdate.Apply"/> applies them.</summary>
+/// <param name="Crc">The incremental's own checksum, as decoded. <see cref="Encode"/> recomputes it.</param>
+/// <param name="FullCrc">The checksum of the resulting full map.</param>
 public sealed record OsdMapIncremental(OsdIncrementalClientPart Client, OsdIncrementalDaemonPart Daemons, uint Crc, uint FullCrc)
     : IWireType<OsdMapIncremental>
 {
@@ -41,11 +41,11 @@ public sealed record OsdMapIncremental(OsdIncrementalClientPart Client, OsdIncre
         writer.SetUInt32(crcAt, ComputeCrc(writer.Written[start..]));
     }
 
-    /// <summary>Whether an incremental's own checksum is right. The bytes must be the incremental and nothing else.</summary>
+    /// <summary>Whether an incremental's own checksum is correct. The span must contain exactly one incremental.</summary>
     public static bool HasValidCrc(ReadOnlySpan<byte> incremental) =>
         incremental.Length > TailSize && new WireReader(incremental[^TailSize..]).ReadUInt32() == ComputeCrc(incremental);
 
-    // Over all but itself; the full map's checksum, which follows, counts.
+    // The checksum covers every byte except itself, including the full map's checksum that follows it.
     private static uint ComputeCrc(ReadOnlySpan<byte> incremental) =>
         Crc32C.Append(Crc32C.Append(Crc32C.SegmentSeed, incremental[..^TailSize]), incremental[^sizeof(uint)..]);
 }

@@ -5,12 +5,12 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// One epoch's map and the changes make the next epoch's map. The result is written to the same bytes as the monitors' own,
-/// so that its checksum proves it; <see cref="Verify"/> does.
+/// Applies an incremental to an OSD map. The result encodes to the same bytes as the monitors' full map, which <see cref="Verify"/> checks
+/// by its checksum.
 /// </summary>
 public static class OsdMapUpdate
 {
-    /// <exception cref="WireFormatException">The changes are not of this cluster's next epoch, or name an OSD that cannot be.</exception>
+    /// <exception cref="WireFormatException">The incremental is not for this cluster's next epoch, or has an invalid OSD ID.</exception>
     public static OsdMap Apply(OsdMap map, OsdMapIncremental incremental)
     {
         var changes = incremental.Client;
@@ -34,7 +34,7 @@ public static class OsdMapUpdate
             incremental.FullCrc);
     }
 
-    /// <summary>Whether a map that <see cref="Apply"/> made has the checksum that the changes announced.</summary>
+    /// <summary>Whether the result of <see cref="Apply"/> has the full map checksum that is in the incremental.</summary>
     public static bool Verify(OsdMap map, OsdMapIncremental incremental) =>
         OsdMap.CrcOf(map.EncodeSized(incremental.Daemons.EncodeFeatures)) == incremental.FullCrc;
 
@@ -134,7 +134,7 @@ public static class OsdMapUpdate
         return required >= Release.Nautilus ? flags | OsdMapFlags.PgLogHardLimit : flags;
     }
 
-    // Unlike everywhere else, Ceph removes first and adds then.
+    // For profiles only, Ceph applies removals before additions.
     private static IReadOnlyDictionary<string, OrderedDictionary<string, string>> ApplyProfiles(
         IReadOnlyDictionary<string, OrderedDictionary<string, string>> profiles, OsdIncrementalClientPart changes)
     {
@@ -158,7 +158,7 @@ public static class OsdMapUpdate
             : flags;
     }
 
-    // The monitors write no newer a version than the content needs.
+    // ceph-mon writes the lowest version that can hold the content.
     private static byte VersionOf(OsdMapDaemonPart map) =>
         map.AllowCrimson ? OsdMapDaemonPart.CrimsonVersion
         : map.RangeBlocklist.Count > 0 ? OsdMapDaemonPart.RangeBlocklistVersion
@@ -215,7 +215,7 @@ public static class OsdMapUpdate
         IComparer<TKey>? order = null)
         where TKey : notnull
     {
-        SortedDictionary<TKey, TValue>? next = null; // Most epochs change few of the maps: those that stay are not copied.
+        SortedDictionary<TKey, TValue>? next = null; // Copied only if it changes, which is rare.
         foreach (var (key, value) in added)
         {
             next ??= Copy(map, order);
