@@ -191,7 +191,7 @@ public sealed class OsdMapService : PaxosService
         MOSDFull full => _requests.PrepareFull(operation, full),
         MOSDPGTemp temporary => _requests.PreparePgTemp(operation, temporary),
         MOSDPGCreated created => _pgs.PrepareCreated(operation, created),
-        MOSDPGReadyToMerge group => _pgs.PrepareReadyToMerge(operation, group),
+        MOSDPGReadyToMerge pg => _pgs.PrepareReadyToMerge(operation, pg),
         MRemoveSnaps removed => Snapshots.PrepareRemoveSnaps(operation, removed),
         MPoolOp change => _pools.PreparePoolOperation(operation, change),
         _ => Monitor.Ignore(operation),

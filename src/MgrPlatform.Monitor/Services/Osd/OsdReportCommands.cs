@@ -28,9 +28,9 @@ internal static class OsdReportCommands
         string[] keys = ["hostname", "network_numa_nodes", "objectstore_numa_nodes", "numa_node", "numa_node_cpus"];
         var table = new TextTable(
             ("OSD", true), ("HOST", false), ("NETWORK", true), ("STORAGE", true), ("AFFINITY", true), ("CPUS", false));
-        foreach (var (osd, said) in osds)
+        foreach (var (osd, metadata) in osds)
         {
-            table.Add([osd, .. keys.Select(key => said.GetValueOrDefault(key, "-"))]);
+            table.Add([osd, .. keys.Select(key => metadata.GetValueOrDefault(key, "-"))]);
         }
 
         return CommandResult.Success(table.ToString());

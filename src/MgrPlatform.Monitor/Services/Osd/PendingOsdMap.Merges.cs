@@ -6,32 +6,32 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal sealed partial class PendingOsdMap
 {
     /// <summary>Removes a PG's upmaps and temporary mappings, because a later split can create a PG with the same ID.</summary>
-    public void ForgetExceptions(PgId group)
+    public void ForgetExceptions(PgId pg)
     {
-        if (Current.Client.PgTemp.ContainsKey(group))
+        if (Current.Client.PgTemp.ContainsKey(pg))
         {
-            NewPgTemp[group] = [];
+            NewPgTemp[pg] = [];
         }
         else
         {
-            NewPgTemp.Remove(group);
+            NewPgTemp.Remove(pg);
         }
 
-        if (Current.Client.PrimaryTemp.ContainsKey(group))
+        if (Current.Client.PrimaryTemp.ContainsKey(pg))
         {
-            NewPrimaryTemp[group] = -1;
+            NewPrimaryTemp[pg] = -1;
         }
 
-        NewPgUpmap.Remove(group);
-        NewPgUpmapItems.Remove(group);
-        if (Current.Client.PgUpmap.ContainsKey(group))
+        NewPgUpmap.Remove(pg);
+        NewPgUpmapItems.Remove(pg);
+        if (Current.Client.PgUpmap.ContainsKey(pg))
         {
-            OldPgUpmap.Add(group);
+            OldPgUpmap.Add(pg);
         }
 
-        if (Current.Client.PgUpmapItems.ContainsKey(group))
+        if (Current.Client.PgUpmapItems.ContainsKey(pg))
         {
-            OldPgUpmapItems.Add(group);
+            OldPgUpmapItems.Add(pg);
         }
     }
 }
