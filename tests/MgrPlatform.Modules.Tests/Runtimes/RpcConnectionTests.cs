@@ -50,6 +50,21 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_message_is_written_by_its_sender_without_a_thread_switch()
+    {
+        var connection = Start();
+        var buffer = new byte[1024];
+        for (var message = 0; message < 100; message++)
+        {
+            connection.Notify("options", static _ => { });
+
+            var read = _theirs.ReadAsync(buffer, TestContext.Current.CancellationToken);
+            Assert.True(read.IsCompleted);
+            Assert.Equal((byte)'\n', buffer[await read - 1]);
+        }
+    }
+
+    [Fact]
     public async Task Answers_may_come_out_of_order()
     {
         var connection = Start();

@@ -44,8 +44,14 @@ public sealed class RpcConnection : IAsyncDisposable
         _handler = handler;
         _limits = limits;
         _room = new OutboxRoom(limits.OutboxBytes);
-        _outbox = Channel.CreateBounded<ReadOnlyMemory<byte>>(
-            new BoundedChannelOptions(limits.OutboxMessages) { SingleReader = true, FullMode = BoundedChannelFullMode.Wait });
+        _outbox = Channel.CreateBounded<ReadOnlyMemory<byte>>(new BoundedChannelOptions(limits.OutboxMessages)
+        {
+            SingleReader = true,
+            FullMode = BoundedChannelFullMode.Wait,
+
+            // The sender's thread writes the message if the socket has room, because waking another thread costs more than the write.
+            AllowSynchronousContinuations = true,
+        });
     }
 
     /// <summary>Completes with the reason when the connection has ended; empty when the other side simply closed it.</summary>
@@ -56,7 +62,7 @@ public sealed class RpcConnection : IAsyncDisposable
 
     public void Start()
     {
-        _writing = Task.Run(WriteAllAsync);
+        _writing = WriteAllAsync();
         _loops = Task.WhenAll(Task.Run(ReadAllAsync), _writing);
     }
 
@@ -140,7 +146,8 @@ public sealed class RpcConnection : IAsyncDisposable
     {
         try
         {
-            await foreach (var line in _outbox.Reader.ReadAllAsync(_ended.Token))
+            // A wait that can be cancelled always continues on another thread. End completes the channel instead.
+            await foreach (var line in _outbox.Reader.ReadAllAsync(CancellationToken.None))
             {
                 await _stream.WriteAsync(line, _ended.Token);
                 _room.Release(line.Length);
