@@ -18,7 +18,7 @@ namespace MgrPlatform.Monitor.Services.Mgr;
 /// <summary>
 /// Maintains the mgrmap: the active manager, the standbys, and their modules and commands. The active manager is replaced if it
 /// misses its beacons. It is replaced sooner if its session closes and it does not reconnect to any monitor within
-/// <see cref="MonitorOptions.ManagerReturnGrace"/>.
+/// <c>ManagerReturnGrace</c>.
 /// </summary>
 public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "mgr")
 {
