@@ -4,7 +4,7 @@ const PATIENCE_MS = 20_000;
 
 export interface Session { name: string; read_only: boolean }
 export interface History { time: number[]; series: Record<string, number[] | undefined> }
-export interface Answer { output: unknown; stdout: string; stderr: string }
+export interface Reply { output: unknown; stdout: string; stderr: string }
 export type Values = Record<string, string | string[] | boolean>;
 
 /** Tells of the cluster's events by their type, and of 'refused' when the key does not hold. */
@@ -29,15 +29,15 @@ class CommandError extends Error {
 }
 
 /** The output of the command that failed with this error, if it has any. */
-export function outputOf(error: unknown): Answer | undefined {
+export function outputOf(error: unknown): Reply | undefined {
   if (!(error instanceof CommandError)) {
     return undefined;
   }
-  const answer = { output: null, stdout: error.stdout, stderr: '' };
+  const reply = { output: null, stdout: error.stdout, stderr: '' };
   try {
-    return /^\s*[{[]/.test(error.stdout) ? { ...answer, output: JSON.parse(error.stdout) } : answer;
+    return /^\s*[{[]/.test(error.stdout) ? { ...reply, output: JSON.parse(error.stdout) } : reply;
   } catch {
-    return answer;
+    return reply;
   }
 }
 
@@ -66,7 +66,7 @@ export function queryOf(values: Values): string {
   return String(new URLSearchParams(Object.entries(values).flatMap(([name, value]) => [value].flat().map((one) => [name, String(one)]))));
 }
 
-export async function run(prefix: string, values: Values, onlyReads = false): Promise<Answer> {
+export async function run(prefix: string, values: Values, onlyReads = false): Promise<Reply> {
   const command = { ...values, prefix };
   if (onlyReads) {
     return (await request(`cluster/command?${queryOf(command)}`, {})).json();

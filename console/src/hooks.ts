@@ -34,10 +34,10 @@ export function useRepeat(key: string, step: () => Promise<void>, seconds: numbe
   return problem;
 }
 
-/** A route's newest answer, which stays while a failure is shown beside it. */
+/** A route's newest reply, which stays while a failure is shown beside it. */
 export function useLive<T>(path: string, seconds: number, types: string[] = []): [T | undefined, string] {
-  const [answer, setAnswer] = useState<T>();
-  return [answer, useRepeat(path, async () => setAnswer(await get<T>(path)), seconds, types)];
+  const [reply, setReply] = useState<T>();
+  return [reply, useRepeat(path, async () => setReply(await get<T>(path)), seconds, types)];
 }
 
 export function useWidth(): [RefObject<HTMLDivElement>, number] {

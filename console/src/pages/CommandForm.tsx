@@ -1,8 +1,8 @@
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { events, outputOf, run, sentence, type Answer, type Values } from '../api';
+import { events, outputOf, run, sentence, type Reply, type Values } from '../api';
 import { shellLine } from '../format';
 import { SessionContext } from '../hooks';
-import { AnswerView, VIEWS, type View } from '../parts/AnswerView';
+import { ReplyView, VIEWS, type View } from '../parts/ReplyView';
 import { Confirm } from '../parts/Confirm';
 import { Problem, ShellLine } from '../parts/Notes';
 
@@ -77,7 +77,7 @@ export function CommandForm({ command, embedding }: { command: Command; embeddin
   const [values, setValues] = useState<Values>({});
   const [view, setView] = useState<View>('Text');
   const [isAsking, setAsking] = useState(false);
-  const [outcome, setOutcome] = useState<{ answer?: Answer; failure?: string; isRunning?: boolean }>({});
+  const [outcome, setOutcome] = useState<{ reply?: Reply; failure?: string; isRunning?: boolean }>({});
   const { read_only: isReadOnly } = useContext(SessionContext);
   const onlyReads = !/[wx]/.test(command.perm);
   const obstacle = command.shell_only ? 'This command gives access to cephx keys or stored secrets. Run it with the ceph CLI.'
@@ -98,15 +98,15 @@ export function CommandForm({ command, embedding }: { command: Command; embeddin
     setOutcome({ isRunning: true });
     const fitsInUrl = onlyReads && !command.arguments.some(isSecret);
     setOutcome(await run(command.prefix, { ...values, format: wanted === 'Text' ? 'plain' : 'json' }, fitsInUrl)
-      .then((answer) => ({ answer }), (error) => ({ failure: sentence(error), answer: outputOf(error) })));
+      .then((reply) => ({ reply }), (error) => ({ failure: sentence(error), reply: outputOf(error) })));
     if (!onlyReads) {
       events.dispatchEvent(new Event('changed'));
     }
   }
   function show(wanted: View) {
     setView(wanted);
-    if (onlyReads && outcome.answer) {
-      void send(wanted); // Text and JSON are two answers. What changes something is never sent twice.
+    if (onlyReads && outcome.reply) {
+      void send(wanted); // Text and JSON are two replies. What changes something is never sent twice.
     }
   }
   function submit(event: Event) {
@@ -132,7 +132,7 @@ export function CommandForm({ command, embedding }: { command: Command; embeddin
         </div>
       </form>
       <Problem text={outcome.failure} />
-      {outcome.answer && <AnswerView answer={outcome.answer} view={view} />}
+      {outcome.reply && <ReplyView reply={outcome.reply} view={view} />}
       {isAsking && (
         <Confirm change={{ ...command, values: shown, line }} onAnswer={(isMeant) => (setAsking(false), isMeant && send(view))} />
       )}

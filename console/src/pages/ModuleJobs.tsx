@@ -45,9 +45,9 @@ function Row({ job, onChange }: { job: Job; onChange: Ask }) {
 }
 
 export function ModuleJobs({ module, title, showsEmpty }: { module: string; title?: string; showsEmpty?: boolean }) {
-  const [answer, problem] = useLive<{ output: Job[] }>(`command/module/job/ls?module=${module}`, 2, ['changed']);
+  const [reply, problem] = useLive<{ output: Job[] }>(`command/module/job/ls?module=${module}`, 2, ['changed']);
   const [ask, dialog] = useChange();
-  const jobs = answer?.output ?? [];
+  const jobs = reply?.output ?? [];
   const finished = jobs.filter((job) => job.finished).sort((one, other) => other.updated.localeCompare(one.updated));
   const [recent, older] = [finished.slice(0, RECENT_JOBS), finished.slice(RECENT_JOBS)];
   const list = (shown: Job[]) => shown.length > 0 && (
@@ -57,7 +57,7 @@ export function ModuleJobs({ module, title, showsEmpty }: { module: string; titl
     <section class="card" aria-label={title || 'Jobs'}>
       <h2>{title || 'Jobs'}</h2>
       <Problem text={problem} />
-      {jobs.length === 0 && !problem && <p class="faint">{answer ? 'The module has no jobs.' : 'Loading…'}</p>}
+      {jobs.length === 0 && !problem && <p class="faint">{reply ? 'The module has no jobs.' : 'Loading…'}</p>}
       {list([...jobs.filter((job) => !job.finished), ...recent])}
       {older.length > 0 && <details><summary>Older jobs ({older.length})</summary>{list(older)}</details>}
       {dialog}

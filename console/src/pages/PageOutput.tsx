@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { events, outputOf, run, sentence, type Answer, type Values } from '../api';
+import { events, outputOf, run, sentence, type Reply, type Values } from '../api';
 import { dateTime } from '../format';
 import { useRepeat } from '../hooks';
 import type { Section, TableView } from '../pageModel';
@@ -23,11 +23,11 @@ interface Call {
   missing: string[];
 }
 
-/** If a call fails without output, the last answer stays and is stale. */
-interface Output { answer?: Answer; time?: number; failure?: string; isStale?: boolean }
+/** If a call fails without output, the last reply stays and is stale. */
+interface Output { reply?: Reply; time?: number; failure?: string; isStale?: boolean }
 
-function outputFrom(answer: Answer | undefined, failure = ''): Output {
-  return answer ? { answer, time: Date.now(), failure, isStale: false } : { failure, isStale: true };
+function outputFrom(reply: Reply | undefined, failure = ''): Output {
+  return reply ? { reply, time: Date.now(), failure, isStale: false } : { failure, isStale: true };
 }
 
 /** A call with those of the values that the command declares. */
@@ -53,7 +53,7 @@ export function useOutputs(calls: Call[], seconds: number): Map<string, Output> 
     for (const { prefix, values, line } of calls) {
       if (!ending.signal.aborted && (due.get(line) ?? 0) <= start) {
         const output: Output = await run(prefix, { ...values, format: 'table-json' }, true)
-          .then((answer) => outputFrom(answer), (error) => outputFrom(outputOf(error), sentence(error)));
+          .then((reply) => outputFrom(reply), (error) => outputFrom(outputOf(error), sentence(error)));
         due.set(line, performance.now() + 1000 * (output.failure ? Math.min(seconds, RETRY_SECONDS) : seconds));
         setOutputs((known) => new Map(known).set(line, { ...known.get(line), ...output }));
       }
@@ -73,20 +73,20 @@ function TableOutput({ label, view, keys, table }: { label: string; view: TableV
 }
 
 export function OutputSection({ section, view, call, output = {} }: { section: Section; view: TableView; call: Call; output?: Output }) {
-  const { answer, time, failure, isStale } = output;
+  const { reply, time, failure, isStale } = output;
   const label = section.title || section.command;
-  const isBare = view === 'tiles' && isTable(answer?.output);
+  const isBare = view === 'tiles' && isTable(reply?.output);
   const waiting = call.missing.length > 0 ? `Enter ${call.missing.join(' and ')} above.` : 'Loading…';
   return (
     <section class={isBare ? 'stack' : 'card'} aria-label={label}>
       {(section.title || !isBare) && <h2>{label} <small><a href={linkTo(call.prefix)}>{call.line}</a></small></h2>}
       <Problem text={isStale && time ? `${failure}\nThe data below is from ${dateTime(time)}.` : failure} />
-      {!answer && !failure && <p class="faint">{waiting}</p>}
-      {answer && (
+      {!reply && !failure && <p class="faint">{waiting}</p>}
+      {reply && (
         <div class={isStale ? 'stale' : undefined}>
-          {isTable(answer.output)
-            ? <TableOutput label={label} view={view} keys={section.columns} table={answer.output} />
-            : <pre>{(answer.stdout || answer.stderr).slice(0, MAX_TEXT_LENGTH)}</pre>}
+          {isTable(reply.output)
+            ? <TableOutput label={label} view={view} keys={section.columns} table={reply.output} />
+            : <pre>{(reply.stdout || reply.stderr).slice(0, MAX_TEXT_LENGTH)}</pre>}
         </div>
       )}
     </section>

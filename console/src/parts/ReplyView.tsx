@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import type { Answer } from '../api';
+import type { Reply } from '../api';
 import { LongList } from './LongList';
 
 export const VIEWS = ['Text', 'Table', 'JSON'] as const;
@@ -15,7 +15,7 @@ function listsIn(value: unknown): Row[][] {
   return isRow(value) ? Object.values(value).flatMap(listsIn) : Array.isArray(value) && value.some(isRow) ? [value.filter(isRow)] : [];
 }
 
-/** The longest list of objects in an answer, with the members of their members; else the answer's own members. */
+/** The longest list of objects in a reply, with the members of their members; else the reply's own members. */
 function rowsOf(output: object): Row[] {
   const [longest] = listsIn(output).sort((one, other) => other.length - one.length);
   const spread = ([name, value]: [string, unknown]) => (
@@ -54,7 +54,7 @@ function indented(json: string): string {
   });
 }
 
-export function AnswerView({ answer: { output, stdout, stderr }, view }: { answer: Answer; view: View }) {
+export function ReplyView({ reply: { output, stdout, stderr }, view }: { reply: Reply; view: View }) {
   const lines = useMemo(() => (output && view === 'JSON' ? indented(stdout) : stdout).trimEnd().split('\n'), [stdout, view]);
   return (
     <section class="card">
