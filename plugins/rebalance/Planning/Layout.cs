@@ -57,7 +57,7 @@ internal sealed class Layout
     public bool IsSelected(OsdLoad osd) =>
         !Options.Excluded.Contains(osd.Id) && (Options.DeviceClass is null || Options.DeviceClass == osd.Info.DeviceClass);
 
-    /// <param name="leaving">A shard that the same step takes from the target. It makes space only if it has not arrived yet.</param>
+    /// <param name="leaving">A shard that the same move takes from the target. It makes space only if it has not arrived yet.</param>
     public static bool HasRoom(OsdLoad target, Shard shard, Shard? leaving = null) =>
         target.Id == shard.Origin || (target.CanReceive && HasBytes(target, shard, leaving) && HasPgSlot(target, leaving));
 

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Plugins.Rebalance.Planning;
 
-/// <summary>Lowers the fullest OSD of a group step by step, until it is close to the ideal level or no step helps.</summary>
+/// <summary>Lowers the fullest OSD of a group move by move, until it is close to the ideal level or no move helps.</summary>
 internal sealed class Leveler(Layout layout, OsdGroup group, PoolGuard? guard, CancellationToken cancellationToken)
 {
     /// <summary>How far above the ideal level the search stops. Getting closer takes many moves and gains almost nothing.</summary>
@@ -12,11 +12,11 @@ internal sealed class Leveler(Layout layout, OsdGroup group, PoolGuard? guard, C
     private const double MinYieldToContinue = 0.2;
 
     /// <summary>Bounds the run time.</summary>
-    private const int MaxStepsPerShard = 4;
+    private const int MaxMovesPerShard = 4;
 
     private readonly double _goal = IdealLevel.Of(layout, group).Utilization * (1 + Tolerance);
 
-    /// <summary>Keeps only the steps that are worth their bytes, and none if they gain less than <paramref name="minGain"/>.</summary>
+    /// <summary>Keeps only the moves that are worth their bytes, and none if they gain less than <paramref name="minGain"/>.</summary>
     public void LevelIfWorthwhile(double minGain)
     {
         var (startPeak, startBytes) = (group.Fullest().Utilization, layout.MovedBytes);
@@ -28,9 +28,9 @@ internal sealed class Leveler(Layout layout, OsdGroup group, PoolGuard? guard, C
 
         double used = group.Osds.Sum(static osd => osd.Used);
         var (bestCheckpoint, bestProfit, isWorthStarting) = (layout.Checkpoint, 0.0, false);
-        foreach (var step in Steps(long.MaxValue))
+        foreach (var move in Moves(long.MaxValue))
         {
-            step.Apply(layout);
+            move.Apply(layout);
             var gain = (startPeak / group.Fullest().Utilization) - 1;
             var shareMoved = (layout.MovedBytes - startBytes) / used;
             isWorthStarting |= gain >= Math.Max(minGain, MinYieldToStart * shareMoved);
@@ -51,26 +51,26 @@ internal sealed class Leveler(Layout layout, OsdGroup group, PoolGuard? guard, C
     /// <param name="maxBytes">The limit for the whole plan.</param>
     public void Level(long maxBytes)
     {
-        foreach (var step in Steps(maxBytes))
+        foreach (var move in Moves(maxBytes))
         {
-            step.Apply(layout);
+            move.Apply(layout);
         }
     }
 
-    /// <summary>The caller applies each step before it asks for the next.</summary>
-    private IEnumerable<Step> Steps(long maxBytes)
+    /// <summary>The caller applies each move before it asks for the next.</summary>
+    private IEnumerable<Move> Moves(long maxBytes)
     {
-        for (var left = MaxStepsPerShard * group.Osds.Sum(static osd => osd.Shards.Count); left > 0; left--)
+        for (var left = MaxMovesPerShard * group.Osds.Sum(static osd => osd.Shards.Count); left > 0; left--)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var fullest = group.Fullest();
-            var search = new StepSearch(layout, group, guard, fullest, _goal, maxBytes - layout.MovedBytes);
-            if (fullest.Utilization <= _goal || search.Find() is not { } step)
+            var search = new MoveSearch(layout, group, guard, fullest, _goal, maxBytes - layout.MovedBytes);
+            if (fullest.Utilization <= _goal || search.Find() is not { } move)
             {
                 yield break;
             }
 
-            yield return step;
+            yield return move;
         }
     }
 }

@@ -4,11 +4,11 @@ namespace MgrPlatform.Plugins.Rebalance.Planning;
 /// A shard goes from the fullest OSD to a partner. The partner may pass a second shard on: back to the fullest OSD, which makes a swap,
 /// or to a third OSD.
 /// </summary>
-internal readonly record struct Step(Shard Shard, OsdLoad Partner, Shard? Passed = null, OsdLoad? PassedTo = null)
+internal readonly record struct Move(Shard Shard, OsdLoad Partner, Shard? Passed = null, OsdLoad? PassedTo = null)
 {
     public long Cost => Shard.CostOfMove(Partner) + (Passed?.CostOfMove(PassedTo!) ?? 0);
 
-    /// <summary>The highest utilization among the step's OSDs afterwards.</summary>
+    /// <summary>The highest utilization among the move's OSDs afterwards.</summary>
     public double Peak()
     {
         var passed = Passed?.Bytes ?? 0;

@@ -1,14 +1,14 @@
 namespace MgrPlatform.Plugins.Rebalance.Planning;
 
-/// <summary>Finds the step that relieves one OSD most for each byte that it adds to the plan.</summary>
+/// <summary>Finds the move that relieves one OSD most for each byte that it adds to the plan.</summary>
 /// <param name="goal">The utilization below which relief is worth nothing.</param>
-/// <param name="maxCost">The bytes that the step may add to the plan.</param>
-internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard, OsdLoad source, double goal, long maxCost)
+/// <param name="maxCost">The bytes that the move may add to the plan.</param>
+internal sealed class MoveSearch(Layout layout, OsdGroup group, PoolGuard? guard, OsdLoad source, double goal, long maxCost)
 {
     private const int QuickPartners = 16;
     private const int MaxPartners = 256;
 
-    /// <summary>A step must reach the goal or lower the utilization by this share, so that the search ends.</summary>
+    /// <summary>A move must reach the goal or lower the utilization by this share, so that the search ends.</summary>
     private const double MinProgress = 0.0002;
 
     private const double UpmapRemovalBonus = 1.5;
@@ -16,23 +16,23 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
 
     private readonly double _maxPeak = Math.Max(goal, source.Utilization * (1 - MinProgress));
 
-    // Each step counts as some extra bytes. Otherwise many tiny moves would beat one large move, and each needs an upmap.
+    // Each move counts as some extra bytes. Otherwise many tiny moves would beat one large move, and each needs an upmap.
     private readonly double _overhead = 1 + (0.25 * source.Used / Math.Max(1, source.ShardCount));
 
     private readonly HashSet<int> _closedDomains = [];
-    private Step? _best;
+    private Move? _best;
     private double _bestScore;
 
-    /// <summary>Whether every byte of the best step so far relieves the source.</summary>
-    private bool WastesNothing => _best is { } step && Relief(step.Peak()) >= 0.99 * step.Cost;
+    /// <summary>Whether every byte of the best move so far relieves the source.</summary>
+    private bool WastesNothing => _best is { } move && Relief(move.Peak()) >= 0.99 * move.Cost;
 
-    public Step? Find()
+    public Move? Find()
     {
         foreach (var shard in source.Shards)
         {
             if (shard.Home != source.Id && group.Contains(shard.Home))
             {
-                Consider(new Step(shard, layout[shard.Home]));
+                Consider(new Move(shard, layout[shard.Home]));
             }
         }
 
@@ -71,7 +71,7 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
     private IEnumerable<OsdLoad> Eligible(IEnumerable<OsdLoad> osds) =>
         osds.Where(osd => osd != source && group.Contains(osd.Id)).Distinct();
 
-    private Step? Widen(Action<OsdLoad> tryPartner)
+    private Move? Widen(Action<OsdLoad> tryPartner)
     {
         var partners = group.Emptiest(MaxPartners).Concat(group.Neighbors(source).Take(QuickPartners));
         foreach (var batch in Eligible(partners).Chunk(QuickPartners).TakeWhile(_ => _best is null))
@@ -86,7 +86,7 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
     {
         for (var index = source.Shards.Count - 1; index >= 0; index--)
         {
-            Consider(new Step(source.Shards[index], partner));
+            Consider(new Move(source.Shards[index], partner));
         }
     }
 
@@ -135,26 +135,26 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
 
             for (var index = Math.Max(0, closest - 2); index < Math.Min(passable.Count, closest + 2); index++)
             {
-                Consider(new Step(shard, partner, passable[index], passedTo));
+                Consider(new Move(shard, partner, passable[index], passedTo));
             }
         }
     }
 
     private double Relief(double peak) => (source.Utilization - Math.Max(peak, goal)) * source.Size;
 
-    private void Consider(in Step step)
+    private void Consider(in Move move)
     {
-        var peak = step.Peak();
-        if (peak > _maxPeak || step.Cost > maxCost)
+        var peak = move.Peak();
+        if (peak > _maxPeak || move.Cost > maxCost)
         {
             return;
         }
 
         // Checking the rules takes longest, so it comes last.
-        var score = Preference(step.Shard, step.Partner) * Relief(peak) / (Math.Max(0, step.Cost) + _overhead);
-        if (score > _bestScore && IsAllowed(step))
+        var score = Preference(move.Shard, move.Partner) * Relief(peak) / (Math.Max(0, move.Cost) + _overhead);
+        if (score > _bestScore && IsAllowed(move))
         {
-            (_best, _bestScore) = (step, score);
+            (_best, _bestScore) = (move, score);
         }
     }
 
@@ -170,15 +170,15 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
         return skewsPool ? PoolSkewPenalty : 1;
     }
 
-    private bool IsAllowed(in Step step)
+    private bool IsAllowed(in Move move)
     {
         // The two moves are checked separately, which is valid only for different PGs.
-        if (step.Shard.Pg == step.Passed?.Pg || !CanTake(step.Partner, step.Shard, step.Passed))
+        if (move.Shard.Pg == move.Passed?.Pg || !CanTake(move.Partner, move.Shard, move.Passed))
         {
             return false;
         }
 
-        return step.Passed is null || CanTake(step.PassedTo!, step.Passed, step.PassedTo == source ? step.Shard : null);
+        return move.Passed is null || CanTake(move.PassedTo!, move.Passed, move.PassedTo == source ? move.Shard : null);
     }
 
     private bool CanTake(OsdLoad osd, Shard shard, Shard? leaving) =>
