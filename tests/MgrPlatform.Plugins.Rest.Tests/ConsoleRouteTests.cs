@@ -19,6 +19,7 @@ public sealed class ConsoleRouteTests
     [Theory]
     [InlineData("GET", "cluster/command?prefix=osd+stat", HttpStatusCode.OK)]
     [InlineData("GET", "cluster/pool", HttpStatusCode.OK)]
+    [InlineData("GET", "cluster/full_ratios", HttpStatusCode.OK)]
     [InlineData("GET", "cluster/command?prefix=osd+reweight&id=0&weight=0", HttpStatusCode.MethodNotAllowed)]
     [InlineData("POST", "cluster/command?prefix=osd+reweight&id=0&weight=0", HttpStatusCode.Forbidden)]
     [InlineData("DELETE", "cluster/pool/1", HttpStatusCode.Forbidden)]
@@ -101,6 +102,15 @@ public sealed class ConsoleRouteTests
         var pool = (await rest.GetAsync("cluster/pool_growth"))[0]!;
 
         Assert.Equal((100, days), (Math.Round((double)pool["growth_per_day"]!), Math.Round(((double)pool["full_at"]! - now) / Day)));
+    }
+
+    [Fact]
+    public async Task The_full_ratios_are_those_of_the_osd_map_and_null_if_unset()
+    {
+        await using var rest = await RestFixture.StartAsync(
+            static setup => setup.Documents["osd_map"] = """{"epoch": 1, "nearfull_ratio": 0.699999988079071, "full_ratio": 0}""");
+
+        Assert.Equal("""{"nearfull":0.7,"full":null}""", (await rest.GetAsync("cluster/full_ratios")).ToJsonString());
     }
 
     [Theory]

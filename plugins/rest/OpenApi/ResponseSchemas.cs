@@ -41,6 +41,7 @@ internal static class ResponseSchemas
         ["HealthCheck"] = "severity:string summary:object detail:object[] muted:boolean explanation:string command:string "
             + "remedy:string module:string",
         ["HostUsage"] = "rack:string host:string osds:any[][]",
+        ["FullRatios"] = "nearfull:number? full:number?",
         ["PoolGrowth"] = "id:integer name:string stored:integer room:integer growth_per_day:number? full_at:integer? history:integer[][] "
             + "type:string size:integer pg_num:integer applications:string[] degraded:boolean",
         ["LogEntry"] = "name:string rank:string addrs:object stamp:string seq:integer channel:string priority:string message:string",
@@ -51,8 +52,12 @@ internal static class ResponseSchemas
         ["ModuleDetails"] = "name:string version:string description:string state:string mode:string capabilities:object|string "
             + "sandbox:object package:object? limits:object commands:object[] routes:ModuleRoute[] pages:ModulePage[] address:string",
         ["ModuleRoute"] = "method:string path:string desc:string perm:string",
-        ["ModulePage"] = "title:string command:string refresh_s:number inputs:string[] sections:PageSection[]",
-        ["PageSection"] = "view:string title:string command:string args:string{} columns:string[] metric:string",
+        ["ModulePage"] = "title:string command:string refresh_s:number inputs:string[] sections:PageSection[] arguments:PageArgument{}",
+        ["PageArgument"] = "example:string choices:string choices_command:string",
+        ["PageSection"] = "view:string title:string command:string args:string{} columns:string[] metric:string jobs:string[] "
+            + "thresholds:PageThreshold[] actions:RowAction[]",
+        ["PageThreshold"] = "columns:string[] level:string from:number|string",
+        ["RowAction"] = "title:string command:string input:string",
         ["ModuleSchedule"] = "module:string name:string desc:string schedule:string state:string last_run:string? "
             + "last_duration_s:number? last_error:string? next_run:string? waiting_for:string?",
         ["ModuleMetric"] = "name:string type:string help:string unit:string series_count:integer time:integer[] series:number?[]{} "
@@ -91,6 +96,7 @@ internal static class ResponseSchemas
         ["/cluster/command"] = "Command[]|CommandResult",
         ["/cluster/status"] = "Status",
         ["/cluster/osd_usage"] = "HostUsage[]",
+        ["/cluster/full_ratios"] = "FullRatios",
         ["/cluster/pool_growth"] = "PoolGrowth[]",
         ["/cluster/pg_history"] = "History",
         ["/cluster/io_history"] = "History",

@@ -32,11 +32,16 @@ internal static class OverviewRoutes
         }),
         new("GET", Root + "/status", "Cluster status, with an explanation and a command for each health check", async context =>
             await Responses.WriteAsync(context, await status.ReadAsync(cluster, time, context.RequestAborted))),
-        new("GET", Root + "/osd_usage", "OSDs by rack and host: [id, up, in, fraction used, latency in ms, PGs]", async context =>
+        new("GET", Root + "/osd_usage", "OSDs by rack and host: [id, up, in, fraction used or null, latency in ms, PGs]", async context =>
         {
             var tree = await cluster.GetAsync("osd_map_tree", context.RequestAborted);
             var usage = await cluster.GetAsync("osd_usage", context.RequestAborted);
             await Responses.WriteAsync(context, json => WriteHosts(json, tree, usage));
+        }),
+        new("GET", Root + "/full_ratios", "The usage at which an OSD is nearfull and full; null if it is not set", async context =>
+        {
+            var map = await cluster.GetAsync("osd_map", context.RequestAborted);
+            await Responses.WriteAsync(context, new JsonObject { ["nearfull"] = Ratio(map, "nearfull"), ["full"] = Ratio(map, "full") });
         }),
         new("GET", Root + "/pool_growth", "Each pool's usage over 14 days and when it is expected to be full", async context =>
             await Responses.WriteAsync(context, await history.Pools.DescribeAsync(cluster, context.RequestAborted))),
@@ -50,6 +55,22 @@ internal static class OverviewRoutes
     ];
 
     private static JsonArray ToArray(IEnumerable<string> texts) => new([.. texts.Select(static text => (JsonNode)text)]);
+
+    // The map stores a float, so 0.85 arrives as 0.85000002. A map that osdmaptool created has ratios of 0.
+    private static double? Ratio(JsonElement map, string name) =>
+        map.TryGetProperty($"{name}_ratio", out var ratio) && ratio.GetDouble() > 0 ? Math.Round(ratio.GetDouble(), 6) : null;
+
+    private static void WriteOrNull(Utf8JsonWriter json, double? value)
+    {
+        if (value is { } known)
+        {
+            json.WriteNumberValue(known);
+        }
+        else
+        {
+            json.WriteNullValue();
+        }
+    }
 
     private static JsonObject LogCommand(HttpContext context)
     {
@@ -89,7 +110,7 @@ internal static class OverviewRoutes
                 json.WriteNumberValue(id);
                 json.WriteBooleanValue(osd.GetProperty("status").ValueEquals("up"));
                 json.WriteBooleanValue(osd.GetProperty("reweight").GetDouble() > 0);
-                json.WriteNumberValue(Figure(1) > 0 ? Math.Round(1 - (Figure(2) / Figure(1)), 4) : 0);
+                WriteOrNull(json, Figure(1) > 0 ? Math.Round(1 - (Figure(2) / Figure(1)), 4) : null);
                 json.WriteNumberValue(Figure(3));
                 json.WriteNumberValue(Figure(5));
                 json.WriteEndArray();

@@ -44,6 +44,7 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
         {
             ["title"] = page.Title, ["command"] = page.Command, ["refresh_s"] = page.RefreshSeconds,
             ["inputs"] = List(page.Inputs), ["sections"] = new JsonArray([.. page.Sections.Select(Describe)]),
+            ["arguments"] = new JsonObject(page.Arguments.Select(static argument => Member(argument.Name, DescribeArgument(argument)))),
         });
         var secrets = declarations.Commands.Where(static command => !command.SecretNames.IsEmpty)
             .DistinctBy(static command => command.Prefix)
@@ -71,6 +72,30 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
         ["args"] = new JsonObject(section.Arguments.Select(static argument => Member(argument.Key, argument.Value))),
         ["columns"] = List(section.Columns),
         ["metric"] = section.Metric,
+        ["jobs"] = List(section.Jobs),
+        ["thresholds"] = new JsonArray([.. section.Thresholds.Select(DescribeThreshold)]),
+        ["actions"] = new JsonArray([.. section.Actions.Select(DescribeAction)]),
+    };
+
+    private static JsonObject DescribeArgument(PageArgument argument) => new()
+    {
+        ["example"] = argument.Example,
+        ["choices"] = argument.Choices,
+        ["choices_command"] = argument.ChoicesCommand,
+    };
+
+    private static JsonObject DescribeThreshold(PageThreshold threshold) => new()
+    {
+        ["columns"] = List(threshold.Columns),
+        ["level"] = threshold.Level,
+        ["from"] = threshold.Value is { } value ? JsonValue.Create(value) : JsonValue.Create(threshold.Ratio),
+    };
+
+    private static JsonObject DescribeAction(RowAction action) => new()
+    {
+        ["title"] = action.Title,
+        ["command"] = action.Command,
+        ["input"] = action.Input,
     };
 
     private static JsonArray List(IEnumerable<string> names) => new([.. names.Select(static name => (JsonNode)name)]);

@@ -21,6 +21,13 @@ public sealed record PageSection(string View)
 
     public string Metric { get; init; } = "";
 
+    /// <summary>The names of the jobs to list, or empty for all.</summary>
+    public ImmutableArray<string> Jobs { get; init; } = [];
+
+    public ImmutableArray<PageThreshold> Thresholds { get; init; } = [];
+
+    public ImmutableArray<RowAction> Actions { get; init; } = [];
+
     /// <summary>The console runs the command without asking the user.</summary>
     public bool IsPolled => Command.Length > 0 && View != FormView;
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Catalog;
@@ -10,56 +9,34 @@ internal sealed class PagesReader(List<string> problems)
 {
     private const int MaxPages = 16;
     private const int MaxSections = 16;
+    private const int MaxThresholds = 16;
+    private const int MaxActions = 4;
     private const int MaxNames = 64;
     private const int MaxTextLength = 100;
     private const int DefaultRefreshSeconds = 10;
     private const int MaxRefreshSeconds = 3600;
 
-    private static readonly string[] PageFields = ["title", "command", "sections", "inputs", "refresh_s"];
+    private static readonly string[] PageFields = ["title", "command", "sections", "inputs", "arguments", "refresh_s"];
+    private static readonly string[] ArgumentFields = ["example", "choices", "choices_command"];
+    private static readonly string[] ThresholdFields = ["columns", "level", "from"];
+    private static readonly string[] ActionFields = ["title", "command", "input"];
     private static readonly string[] TableFields = ["view", "title", "command", "args", "columns"];
+
+    private static readonly string[] ClusterLists = ["pools", "hosts", "classes"];
+    private static readonly string[] Levels = ["warning", "critical"];
+    private static readonly string[] Ratios = ["nearfull", "full"];
 
     private static readonly Dictionary<string, string[]> FieldsByView = new(StringComparer.Ordinal)
     {
-        [PageSection.TableView] = TableFields,
-        ["list"] = TableFields,
-        ["tiles"] = TableFields,
-        ["bars"] = TableFields,
+        [PageSection.TableView] = [.. TableFields, "thresholds", "actions"],
+        ["list"] = [.. TableFields, "actions"],
+        ["tiles"] = [.. TableFields, "thresholds"],
+        ["bars"] = [.. TableFields, "thresholds"],
         ["lines"] = TableFields,
         ["metric"] = ["view", "title", "metric"],
-        ["jobs"] = ["view", "title"],
+        ["jobs"] = ["view", "title", "jobs"],
         [PageSection.FormView] = ["view", "title", "command", "args"],
     };
-
-    /// <returns>Why a page does not fit the commands that the module declares, or null.</returns>
-    public static string? FindMismatch(ImmutableArray<PluginPage> pages, ImmutableArray<CommandDeclaration> commands)
-    {
-        foreach (var page in pages)
-        {
-            var subject = $"the page '{page.Title}' in {PluginManifest.FileName}";
-            var unusedInputs = page.Inputs.ToList();
-            foreach (var section in page.Sections.Where(static section => section.Command.Length > 0))
-            {
-                if (commands.FirstOrDefault(command => command.Prefix == section.Command) is not { } declared)
-                {
-                    return $"{subject} shows the command '{section.Command}', which the module does not declare";
-                }
-
-                if (FindSectionMismatch(page, section, declared) is { } mismatch)
-                {
-                    return $"{subject} shows the command '{section.Command}', which {mismatch}";
-                }
-
-                unusedInputs.RemoveAll(input => ArgumentsOf(declared).Any(argument => argument.Name == input));
-            }
-
-            if (unusedInputs is [var unused, ..])
-            {
-                return $"{subject} has the input '{unused}', which is not an argument of any of its commands";
-            }
-        }
-
-        return null;
-    }
 
     public ImmutableArray<PluginPage> Read(JsonElement pages)
     {
@@ -71,34 +48,6 @@ internal sealed class PagesReader(List<string> problems)
 
         return [.. pages.EnumerateArray().Select((page, index) => ReadPage(page, $"pages[{index}]."))];
     }
-
-    private static string? FindSectionMismatch(PluginPage page, PageSection section, CommandDeclaration command)
-    {
-        if (section.IsPolled && command.Permission != "r")
-        {
-            return $"needs the permission '{command.Permission}'; except in a form, a page can show only a command with 'r'";
-        }
-
-        var arguments = ArgumentsOf(command);
-        if (section.Arguments.Keys.Except(arguments.Select(static argument => argument.Name)).FirstOrDefault() is { } unknown)
-        {
-            return $"has no argument '{unknown}'";
-        }
-
-        var given = page.Inputs.Concat(section.Arguments.Keys).ToList();
-        if (command.SecretNames.FirstOrDefault(given.Contains) is { } secret)
-        {
-            return $"has the secret argument '{secret}'; 'inputs' and 'args' appear in URLs, so ask for it in a form";
-        }
-
-        var missing = arguments.FirstOrDefault(argument => argument.IsRequired && !given.Contains(argument.Name));
-        return section.IsPolled && missing is not null
-            ? $"requires the argument '{missing.Name}'; make it optional, or add it to 'inputs' or 'args'"
-            : null;
-    }
-
-    private static ImmutableArray<ArgumentDeclaration> ArgumentsOf(CommandDeclaration command) =>
-        CommandSignature.TryParse(command.Signature, out var signature, out _) ? signature!.Arguments : [];
 
     private static bool IsListOf(JsonElement list, JsonValueKind kind, int maxLength) =>
         list.ValueKind == JsonValueKind.Array && list.GetArrayLength() <= maxLength
@@ -116,6 +65,7 @@ internal sealed class PagesReader(List<string> problems)
         var page = new PluginPage(Text(json, path, "title"), hasSections ? "" : Text(json, path, "command"), RefreshSeconds(json, path))
         {
             Inputs = Names(json, path, "inputs"),
+            Arguments = ReadPageArguments(json, path),
         };
         return hasSections ? page with { Sections = ReadSections(sections, $"{path}sections") } : page;
     }
@@ -143,13 +93,112 @@ internal sealed class PagesReader(List<string> problems)
         RefuseUnknownFields(json, path, fields);
         return new PageSection(view)
         {
-            Title = json.TryGetProperty("title", out _) ? Text(json, path, "title") : "",
+            Title = OptionalText(json, path, "title"),
             Command = fields.Contains("command") ? Text(json, path, "command") : "",
             Metric = fields.Contains("metric") ? Text(json, path, "metric") : "",
             Columns = Names(json, path, "columns"),
             Arguments = Arguments(json, path),
+            Jobs = Names(json, path, "jobs"),
+            Thresholds = Objects(json, path, "thresholds", MaxThresholds, ReadThreshold),
+            Actions = Objects(json, path, "actions", MaxActions, ReadAction),
         };
     }
+
+    private ImmutableArray<PageArgument> ReadPageArguments(JsonElement page, string path)
+    {
+        if (!page.TryGetProperty("arguments", out var json))
+        {
+            return [];
+        }
+
+        if (json.ValueKind != JsonValueKind.Object || json.GetPropertyCount() > MaxNames
+            || json.EnumerateObject().Any(static member => member.Value.ValueKind != JsonValueKind.Object))
+        {
+            problems.Add($"{path}arguments: must be an object of at most {MaxNames} objects, such as {{\"n\": {{\"example\": \"3\"}}}}");
+            return [];
+        }
+
+        var members = json.EnumerateObject().DistinctBy(static member => member.Name);
+        return [.. members.Select(member => ReadPageArgument(member.Name, member.Value, $"{path}arguments.{member.Name}."))];
+    }
+
+    private PageArgument ReadPageArgument(string name, JsonElement json, string path)
+    {
+        RefuseUnknownFields(json, path, ArgumentFields);
+        var choices = json.TryGetProperty("choices", out _) ? OneOf(json, path, "choices", ClusterLists) : "";
+        var command = OptionalText(json, path, "choices_command");
+        if (choices.Length > 0 && command.Length > 0)
+        {
+            problems.Add($"{path}choices_command: cannot be combined with 'choices'");
+        }
+
+        return new PageArgument(name, OptionalText(json, path, "example"), choices, command);
+    }
+
+    private PageThreshold ReadThreshold(JsonElement json, string path)
+    {
+        RefuseUnknownFields(json, path, ThresholdFields);
+        if (!json.TryGetProperty("columns", out var columns) || (columns.ValueKind == JsonValueKind.Array && columns.GetArrayLength() == 0))
+        {
+            problems.Add($"{path}columns: must name at least one column");
+        }
+
+        var threshold = new PageThreshold(Names(json, path, "columns"), OneOf(json, path, "level", Levels), Value: null, Ratio: "");
+        var from = json.TryGetProperty("from", out var given) ? given : default;
+        if (from.ValueKind == JsonValueKind.Number && from.TryGetDouble(out var value) && double.IsFinite(value))
+        {
+            return threshold with { Value = value };
+        }
+
+        if (from.ValueKind == JsonValueKind.String && Ratios.Contains(from.ToString()))
+        {
+            return threshold with { Ratio = from.ToString() };
+        }
+
+        problems.Add($"{path}from: must be a number, or one of {string.Join(", ", Ratios)}{ManifestNumber.Advice(from)}");
+        return threshold;
+    }
+
+    private RowAction ReadAction(JsonElement json, string path)
+    {
+        RefuseUnknownFields(json, path, ActionFields);
+        if (json.TryGetProperty("command", out _) == json.TryGetProperty("input", out _))
+        {
+            problems.Add($"{path}command: an action must have either 'command' or 'input'");
+        }
+
+        return new RowAction(Text(json, path, "title"), OptionalText(json, path, "command"), OptionalText(json, path, "input"));
+    }
+
+    private ImmutableArray<T> Objects<T>(JsonElement json, string path, string name, int maxLength, Func<JsonElement, string, T> read)
+    {
+        if (!json.TryGetProperty(name, out var list))
+        {
+            return [];
+        }
+
+        if (IsListOf(list, JsonValueKind.Object, maxLength))
+        {
+            return [.. list.EnumerateArray().Select((item, index) => read(item, $"{path}{name}[{index}]."))];
+        }
+
+        problems.Add($"{path}{name}: must be a list of at most {maxLength} objects");
+        return [];
+    }
+
+    private string OneOf(JsonElement json, string path, string name, string[] allowed)
+    {
+        if (json.TryGetProperty(name, out var value) && allowed.Contains(value.ToString()))
+        {
+            return value.ToString();
+        }
+
+        problems.Add($"{path}{name}: must be one of {string.Join(", ", allowed)}");
+        return "";
+    }
+
+    private string OptionalText(JsonElement json, string path, string name) =>
+        json.TryGetProperty(name, out var value) ? Text(value, path + name) : "";
 
     private void RefuseUnknownFields(JsonElement json, string path, string[] fields)
     {

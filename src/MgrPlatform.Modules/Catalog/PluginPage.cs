@@ -10,4 +10,6 @@ public sealed record PluginPage(string Title, string Command, int RefreshSeconds
 
     /// <summary>The arguments that the user enters once for all sections.</summary>
     public ImmutableArray<string> Inputs { get; init; } = [];
+
+    public ImmutableArray<PageArgument> Arguments { get; init; } = [];
 }

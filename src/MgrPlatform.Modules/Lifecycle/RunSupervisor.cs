@@ -351,7 +351,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
 
             var declarations = DeclarationReader.Read(await call.WaitAsync(deadline.Token), shared.Features.Sections);
             if (purpose != RunPurpose.Standby && declarations.CanRun
-                && PagesReader.FindMismatch(start.Plugin.Manifest?.Pages ?? [], declarations.Commands) is { } mismatch)
+                && PageRules.FindMismatch(start.Plugin.Manifest?.Pages ?? [], declarations.Commands) is { } mismatch)
             {
                 throw new RunnerStartException(mismatch, isPermanent: true);
             }

@@ -48,6 +48,11 @@ internal static class ManifestPage
             return string.Join(", ", choices.Select(static choice => MarkdownPage.Code(choice!.ToString())));
         }
 
+        if (field["oneOf"] is JsonArray alternatives)
+        {
+            return string.Join(", ", alternatives.Select(static alternative => Values(alternative!.AsObject())));
+        }
+
         if ((string?)field["$ref"] == "#/$defs/ports")
         {
             return "list of ports, or `*`";
