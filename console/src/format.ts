@@ -1,8 +1,11 @@
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB', 'EiB'];
 const SHORT = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 const PRECISE = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
-const TIME = new Intl.DateTimeFormat(undefined, { dateStyle: 'short', timeStyle: 'medium' });
-const TIME_UNITS: [seconds: number, name: string][] = [[86400, 'd'], [3600, 'h'], [60, 'min'], [1, 's']];
+// Swedish dates are year, month and day, so that no reader has to guess the order or the century.
+const TIME = new Intl.DateTimeFormat('sv', { dateStyle: 'short', timeStyle: 'medium' });
+
+export const YEAR_SECONDS = 365 * 86400;
+const TIME_UNITS: [seconds: number, name: string][] = [[YEAR_SECONDS, 'y'], [86400, 'd'], [3600, 'h'], [60, 'min'], [1, 's']];
 
 export type Format = (value: number) => string;
 

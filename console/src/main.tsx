@@ -2,6 +2,7 @@ import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { events, get, listen, setKey, type Session } from './api';
 import { PagesContext, SessionContext, useLive } from './hooks';
+import { RatiosContext, type FullRatios } from './limits';
 import { HostContext, MANAGER, type ModuleHost } from './moduleHost';
 import { linkToPage, type PagesByModule } from './pageModel';
 import { Cluster } from './pages/Cluster';
@@ -30,6 +31,7 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
   useEffect(() => sessionStorage.setItem('range', String(range[0])), [range[0]]);
   const [modulePages] = useLive<PagesByModule>('page', 3, ['changed']);
   const [host = MANAGER] = useLive<ModuleHost>('module_host', 3, ['changed']);
+  const [ratios = {}] = useLive<FullRatios>('cluster/full_ratios', 30, ['osd_map']);
   const [, asked, name, tab, query = ''] = /^#(\w+)(?:\/([\w+.-]+))?(?:\/([\w-]+))?(?:\?(.*))?$/.exec(hash) ?? [];
   const module = asked === 'pages' ? name : undefined;
   const page = module ? undefined : (Object.hasOwn(PAGES, asked) ? asked : 'cluster') as keyof typeof PAGES;
@@ -62,13 +64,15 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
           <ObserveNote module="rest" effect="the console cannot change anything" />
           {module && module !== 'rest' && <ObserveNote module={module} effect="its changes are recorded and not sent" />}
           <RangeContext.Provider value={range}>
-            {page === 'cluster' && <PagesContext.Provider value={modulePages ?? {}}><Cluster /></PagesContext.Provider>}
-            {page === 'osds' && <Osds />}
-            {page === 'pools' && <Pools />}
-            {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
-            {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
-            {page === 'logs' && <Logs />}
-            {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
+            <RatiosContext.Provider value={ratios}>
+              {page === 'cluster' && <PagesContext.Provider value={modulePages ?? {}}><Cluster /></PagesContext.Provider>}
+              {page === 'osds' && <Osds />}
+              {page === 'pools' && <Pools />}
+              {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
+              {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
+              {page === 'logs' && <Logs />}
+              {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
+            </RatiosContext.Provider>
           </RangeContext.Provider>
         </HostContext.Provider>
       </main>

@@ -191,6 +191,13 @@ export async function rowsOf(page, name) {
   return rows.evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)));
 }
 
+/** The choices that a field offers, once it has one. */
+export async function choicesOf(place, name) {
+  const options = place.locator(`[name=${name}][list] + datalist > option`);
+  await options.first().waitFor({ state: 'attached' });
+  return options.evaluateAll((all) => all.map((option) => option.value));
+}
+
 /** Fills in a command's form, runs and confirms it, and returns its error and output. */
 export async function submit(page, prefix, values = {}) {
   const form = page.getByRole('form', { name: prefix, exact: true });
@@ -204,6 +211,17 @@ export async function submit(page, prefix, values = {}) {
   const results = form.locator('xpath=following-sibling::*[not(self::dialog)]');
   await results.first().waitFor();
   return (await results.allInnerTexts()).join('\n');
+}
+
+/** Saves STEM.png, and STEM-phone.png once the charts have been drawn again at that width. */
+export async function shootAtBothWidths(page, stem) {
+  const desktop = page.viewportSize();
+  await page.screenshot({ path: `${stem}.png`, fullPage: true });
+  await page.setViewportSize({ ...desktop, width: 390 });
+  await page.waitForFunction(() => [...document.querySelectorAll('canvas, .bars line')]
+    .every((drawn) => drawn.getBoundingClientRect().right < innerWidth));
+  await page.screenshot({ path: `${stem}-phone.png`, fullPage: true });
+  await page.setViewportSize(desktop);
 }
 
 /** Tests a module's page in a cluster of its own. SCREENSHOT names a file for a picture of the page at the end. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { go, logIn, press, rowsOf, section, see, submit, testPage } from './kit.mjs';
+import { choicesOf, go, logIn, press, rowsOf, section, see, submit, testPage } from './kit.mjs';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
 
@@ -79,6 +79,7 @@ testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, conte
     for (const text of ["the column 'later'", 'needs a numeric column', "must have the kind 'time'", "no metric named 'stops_total'"]) {
       await see(page, text);
     }
+    await see(page, "the column 'soon'");
     await see(page, '<img src=x>');
     assert.equal(calls, 1);
   });
@@ -117,6 +118,58 @@ testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, conte
     await control('Resume', 'node-001', 'running');
   });
 
+  await context.test('the first page shows the state of each job, and links to it', async () => {
+    await control('Pause', 'node-003', 'paused');
+    await go(page, 'cluster');
+    await see(page, 'Raw space used');
+    await see(job('node-003'), 'paused');
+    assert.deepEqual(await section(page, 'Jobs').locator('.badge').allInnerTexts(), ['blocked', 'paused', 'running']);
+    await see(job('node-002'), 'no room for <b>1.2f</b>');
+    await see(job('node-001'), '40 %');
+    assert.deepEqual([await job('node-001').locator('.halted').count(), await job('node-003').locator('.halted').count()], [0, 1]);
+    await job('node-002').getByRole('link').click();
+    await see(usage, '1,000 bars');
+  });
+
+  await context.test("thresholds follow the cluster's ratio, and an unknown value or ratio is named", async () => {
+    await dev.ceph('config', 'set', 'mgr', 'mgr/planner/new_host', '<img src=x>');
+    await see(usage.locator('.limit'), 'nearfull 85 %');
+    await see(usage.locator('.legend'), '1 nearfull');
+    await dev.ceph('osd', 'set-nearfull-ratio', '0.55');
+    await see(usage.locator('.limit'), 'nearfull 55 %');
+    await see(usage.locator('.legend'), '999 nearfull');
+    await dev.ceph('osd', 'set-nearfull-ratio', '0.85');
+    await go(page, 'pages/planner/forecast');
+    const marks = section(page, 'Hosts').getByRole('img');
+    await marks.and(page.getByLabel('warning')).waitFor();
+    assert.deepEqual(await marks.evaluateAll((all) => all.map((mark) => mark.ariaLabel + mark.parentNode.textContent)),
+      ['warning60 %', 'nearfull92 %']);
+    assert.deepEqual((await rowsOf(page, 'Hosts'))[3].slice(0, 2), ['<img src=x>', 'unknown']);
+    await page.route('**/full_ratios', (route) => route.fulfill({ json: { nearfull: null, full: null } }));
+    await page.reload();
+    await see(section(page, 'Hosts'), 'nearfull ratio is unknown');
+    await page.unroute('**/full_ratios');
+  });
+
+  await context.test('fields offer choices, and rows set an input or run a command', async () => {
+    const hosts = section(page, 'Hosts');
+    assert.deepEqual(await choicesOf(page.getByLabel('Inputs'), 'host'), (await rowsOf(page, 'Hosts')).map(([host]) => host));
+    await hosts.getByRole('button', { name: 'Select' }).last().click();
+    await see(section(page, 'Findings'), 'if <img src=x> fails');
+    await hosts.getByRole('button', { name: 'Drain' }).first().click();
+    await see(page.getByRole('dialog'), 'ceph planner start storage-rack1-01');
+    await press(page, 'Run planner start');
+    await see(hosts, 'Draining storage-rack1-01.');
+    await see(section(page, 'Jobs'), 'The module has no fill job.');
+    assert.equal(await page.locator('main img').count(), 0);
+  });
+
+  await context.test('an axis has round durations, and only a metric has a time range', async () => {
+    await see(section(page, 'Time until full').locator('svg'), /^6 y$/);
+    await section(page, 'Metric starts_total').getByLabel('Time range').waitFor();
+    assert.equal(await page.getByLabel('Time range').count(), 1);
+  });
+
   await context.test('the administration page has the jobs too, and no bar for unknown progress', async () => {
     await go(page, 'modules/planner');
     await see(page, 'Sample data');
@@ -143,6 +196,11 @@ testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, conte
     for (const name of ['Run', 'Pause drain/node-001']) {
       assert.equal(await page.getByRole('button', { name }).isDisabled(), true);
     }
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+    await go(page, 'pages/planner/forecast');
+    await see(section(page, 'Time until full'), '4 bars');
+    await section(page, 'Time until full').locator('.label').nth(3).waitFor();
+    assert.equal(await page.getByRole('button', { name: 'Drain' }).first().isDisabled(), true);
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
   });
 });

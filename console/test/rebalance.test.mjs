@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { section, see, submit, testPage } from './kit.mjs';
+import { choicesOf, go, section, see, submit, testPage } from './kit.mjs';
 
 testPage('rebalance', { dev: ['--osds', '24', '--pgs', '512', '--backfill-speed', '0'] }, async (page, dev) => {
   const usage = async (...flags) => JSON.parse(await dev.ceph('rebalance', 'usage', ...flags, '-f', 'json'));
@@ -8,8 +8,17 @@ testPage('rebalance', { dev: ['--osds', '24', '--pgs', '512', '--backfill-speed'
   await see(page, 'Fullest OSD afterwards');
   const [summary] = await usage('--summary');
   assert.ok(summary.fullest_afterwards < summary.fullest_now);
+  await see(page, 'Gain in usable space');
+  assert.ok(summary.gain > 0);
+  await see(section(page, 'OSD usage'), 'nearfull 85 %');
+  assert.ok((await choicesOf(page, 'pool')).includes('rbd'));
+  assert.deepEqual(await choicesOf(page, 'class'), JSON.parse(await dev.ceph('osd', 'crush', 'class', 'ls', '-f', 'json')));
 
+  await go(page, 'pages/rebalance/drain');
+  assert.ok((await choicesOf(page, 'names')).includes('node-001'));
   assert.match(await submit(page, 'rebalance drain', { names: 'osd.0' }), /the data fits/);
+  await see(section(page, 'Drains'), 'Draining osd.0');
+  await go(page, 'pages/rebalance');
   await submit(page, 'rebalance start', { continuous: true });
 
   await see(section(page, 'Jobs'), '2 PGs moving');

@@ -1,6 +1,6 @@
 // Makes the pictures of docs/operators/console.md, in some two minutes: plots need readings. The pools' past is made up.
 import { join } from 'node:path';
-import { go, launch, logIn, open, press, see, startDev } from './kit.mjs';
+import { go, launch, logIn, open, press, section, see, shootAtBothWidths, startDev } from './kit.mjs';
 
 const folder = process.argv[2] ?? join(import.meta.dirname, '../../docs/operators/console');
 const dev = await startDev('--osds', '48', '--plugin-path', join(import.meta.dirname, 'planner'));
@@ -8,6 +8,7 @@ const browser = await launch();
 try {
   const page = await open(browser, dev.address);
   const shoot = (name) => page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
+  const shootBoth = (name) => shootAtBothWidths(page, join(folder, name));
   await dev.ceph('module', 'install', '-i', await dev.packGreeter('1.0.0'));
   for (let osd = 0; osd < 48; osd++) {
     const [rack, host] = [osd < 24 ? 'a' : 'b', Math.floor(osd / 8)];
@@ -32,9 +33,15 @@ try {
   await dev.ceph('module', 'mode', 'greeter', 'observe');
   await dev.ceph('announce', 'maintenance ends');
   await dev.ceph('osd', 'set', 'noout');
+  await dev.ceph('mgr', 'module', 'enable', 'planner');
+  await page.locator('nav [href="#pages/planner"]').waitFor();
+  for (const host of ['node-001', 'node-003', 'node-004']) await dev.ceph('planner', 'start', host);
+  await see(page, 'no room');
+  await dev.ceph('module', 'job', 'pause', 'planner', 'drain/node-003');
+  await see(page, 'paused');
   await see(page, 'ceph-osd@2');
   await see(page, 'unset noout');
-  await shoot('cluster');
+  await shootBoth('cluster');
   for (const [name, hash, buttons, sign] of [
     ['osds', 'osds', ['Latency', '29'], '.osd.bad'], ['pools', 'pools', [], 'canvas'], ['modules', 'modules', [], '[points*=" "]'],
     ['module', 'modules/greeter', [], 'canvas'], ['commands', 'commands/osd+df', ['Table', 'Run'], '[role=cell]'],
@@ -46,14 +53,14 @@ try {
     if (name.startsWith('module')) await page.waitForResponse(/module$/);
     await shoot(name);
   }
-  await dev.ceph('mgr', 'module', 'enable', 'planner');
   await go(page, 'pages/planner');
   await see(page, '1,000 bars');
-  await dev.ceph('planner', 'start', 'node-001');
-  await page.reload();
   await see(page, '112 PGs left');
   await page.locator('canvas').waitFor();
   await shoot('page');
+  await go(page, 'pages/planner/forecast');
+  await section(page, 'Growth').locator('canvas').waitFor();
+  await shootBoth('forecast');
 } finally {
   await Promise.all([browser.close(), dev.stop()]);
 }

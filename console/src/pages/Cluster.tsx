@@ -5,6 +5,7 @@ import { useLive } from '../hooks';
 import { Meter, Problem } from '../parts/Notes';
 import { Plot, type Mood } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
+import { ClusterJobs, type ProgressEvents } from './ClusterJobs';
 import { HealthChecks, MOODS, type Check, type Severity } from './HealthChecks';
 
 type Rate = `${'read' | 'write'}_${'bytes_sec' | 'op_per_sec'}` | 'recovering_bytes_per_sec';
@@ -22,7 +23,7 @@ interface Status {
     pgs_by_state: { state_name: string; count: number }[];
     num_pgs: number; num_pools: number; num_objects: number; data_bytes: number; bytes_used: number; bytes_total: number;
   };
-  progress_events?: Record<string, { message: string; progress: number }>;
+  progress_events?: ProgressEvents;
 }
 
 const THROUGHPUT: [Rate, string][] = [['read_bytes_sec', 'read'], ['write_bytes_sec', 'write'], ['recovering_bytes_per_sec', 'recovery']];
@@ -103,11 +104,11 @@ export function Cluster() {
             <TimeRange />
           </div>
           <Tiles status={status} />
-          {Object.values(status.progress_events ?? {}).map(({ message, progress }) => (
-            <label class="card">{message.split('\n')[0]}<progress value={progress} /></label>
-          ))}
           <div class="plots" key="plots">
-            <HealthChecks checks={status.health.checks} />
+            <div class="stack optional">
+              <HealthChecks checks={status.health.checks} />
+              <ClusterJobs events={status.progress_events ?? {}} />
+            </div>
             <div class="plots" key="plots"><PlacementGroups pgmap={status.pgmap} /><Throughput /></div>
           </div>
         </div>

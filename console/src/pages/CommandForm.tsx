@@ -1,10 +1,11 @@
-import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, outputOf, run, sentence, type Reply, type Values } from '../api';
 import { shellLine } from '../format';
 import { SessionContext } from '../hooks';
 import { ReplyView, VIEWS, type View } from '../parts/ReplyView';
 import { Confirm } from '../parts/Confirm';
 import { Problem, ShellLine } from '../parts/Notes';
+import { SuggestionsContext, type Suggestion } from '../suggestions';
 
 interface Schema { type: string; format?: string; enum?: string[]; minimum?: number; maximum?: number; items?: Schema }
 interface Argument { name: string; type: string; required: boolean; schema: Schema }
@@ -17,6 +18,12 @@ interface Embedding { title: string; fixed: Values; initial: Values }
 
 const HIDDEN = '***';
 
+const TYPE_HINTS: Record<string, string | undefined> = {
+  CephInt: 'whole number', CephFloat: 'number', CephPoolname: 'pool name', CephObjectname: 'object name', CephOsdName: 'e.g. osd.3',
+  CephPgid: 'e.g. 1.2f', CephName: 'e.g. mon.a', CephIPAddr: 'e.g. 192.0.2.1', CephEntityAddr: 'e.g. 192.0.2.1:6800/0', CephUUID: 'UUID',
+  CephFilepath: 'path',
+};
+
 const isSecret = ({ schema }: Argument) => (schema.items ?? schema).format === 'password';
 
 /** The values as the page may show them. */
@@ -25,15 +32,31 @@ function withoutSecrets(command: Command, values: Values): Values {
   return { ...values, ...Object.fromEntries(secrets.map(({ name }) => [name, HIDDEN])) };
 }
 
+/** What an empty field shows. */
+function hintOf({ type, schema }: Argument, suggestion?: Suggestion): string {
+  if (suggestion?.example) {
+    return `e.g. ${suggestion.example}`;
+  }
+  if (suggestion?.choices?.length) {
+    return 'choose or type';
+  }
+  if (schema.items) {
+    return schema.items.enum?.join(' ') ?? 'values separated by spaces';
+  }
+  const hasRange = schema.minimum !== undefined && schema.maximum !== undefined;
+  return hasRange ? `${schema.minimum} to ${schema.maximum}` : TYPE_HINTS[type] ?? '';
+}
+
 interface FieldProps { argument: Argument; initial?: Values[string]; marksOptional?: boolean }
 
 export function Field({ argument, initial = '', marksOptional = true }: FieldProps) {
   const text = [initial].flat().join(' ');
-  const { name, type, required, schema } = argument;
+  const { name, required, schema } = argument;
+  const suggestion = useContext(SuggestionsContext).get(name);
+  const listId = useId();
   if (schema.type === 'boolean') {
     return <label class="tick"><input type="checkbox" name={name} defaultChecked={text === 'true'} />{name}</label>;
   }
-  const hint = schema.items ? `${schema.items.enum?.join(' ') ?? 'values separated by spaces'}` : type.replace('Ceph', '').toLowerCase();
   const kind = isSecret(argument) ? 'password' : ['integer', 'number'].includes(schema.type) ? 'number' : 'text';
   return (
     <label>
@@ -42,8 +65,11 @@ export function Field({ argument, initial = '', marksOptional = true }: FieldPro
         ? <select name={name} required={required}>
           {['', ...schema.enum].map((choice) => <option selected={choice === text}>{choice}</option>)}
         </select>
-        : <input name={name} required={required} placeholder={hint} type={kind} defaultValue={text}
+        : <input name={name} required={required} placeholder={hintOf(argument, suggestion)} type={kind} defaultValue={text}
+          list={suggestion?.choices && listId}
           min={schema.minimum} max={schema.maximum} step={schema.type === 'number' ? 'any' : 1} autocomplete="off" />}
+      {suggestion?.choices && <datalist id={listId}>{suggestion.choices.map((choice) => <option value={choice} />)}</datalist>}
+      {suggestion?.problem && <small class="faint" title={suggestion.problem}>The choices are not available.</small>}
     </label>
   );
 }

@@ -1,7 +1,7 @@
 import { bytes, count, duration, number, percent, type Format } from '../format';
 import { Problem } from '../parts/Notes';
-import { Plot, type Line } from '../parts/Plot';
-import { useHistory } from '../parts/TimeRange';
+import { Plot, type Line, type Ticks } from '../parts/Plot';
+import { TimeRange, useHistory } from '../parts/TimeRange';
 
 type Samples = (number | null)[];
 
@@ -13,6 +13,7 @@ interface Metric {
 }
 
 const FORMATS: Record<string, Format | undefined> = { bytes, seconds: duration, ratio: percent };
+const TICKS: Record<string, Ticks | undefined> = { bytes: 'bytes', seconds: 'duration' };
 
 // The last sample is the current value, which may follow the one before it too closely for a steady rate.
 const SHORTEST_INTERVAL = 5;
@@ -52,16 +53,19 @@ function summaryOf(metric: Metric, format: Format): string {
   return metric.type === 'gauge' ? kind : `${kind}; ${(metric.counts ? count : format)(total)} in total since the module started`;
 }
 
-function MetricPlot({ metric, range }: { metric: Metric; range: number }) {
+function MetricPlot({ metric, range, offersRange }: { metric: Metric; range: number; offersRange?: boolean }) {
   const format = FORMATS[metric.unit] ?? number;
   const lines = Object.keys(metric.series).map((name): Line => ({ name: name || metric.name, values: valuesOf(metric, name) }));
   return (
     <section class="card" aria-label={`Metric ${metric.name}`}>
-      <h2>{metric.help || metric.name} <small class="faint">{metric.name}</small></h2>
+      <div class="bar apart">
+        <h2>{metric.help || metric.name} <small class="faint">{metric.name}</small></h2>
+        {offersRange && <TimeRange />}
+      </div>
       {lines.length === 0 ? <p class="faint">The module has reported no value yet.</p> : (
         <>
           <small class="faint">{summaryOf(metric, format)}</small>
-          <Plot time={metric.time} lines={lines} range={range} ticks={metric.unit === 'bytes' ? 'bytes' : 'decimal'}
+          <Plot time={metric.time} lines={lines} range={range} ticks={TICKS[metric.unit]}
             format={metric.type === 'counter' ? (rate) => `${format(rate)}/s` : format} />
         </>
       )}
@@ -79,7 +83,7 @@ export function ModuleMetrics({ module }: { module: string }) {
 export function NamedMetric({ module, name, title }: { module: string; name: string; title: string }) {
   const [metrics, range, problem] = useHistory<Metric[]>(`module/${module}/metric`, 5);
   const metric = metrics?.find((one) => one.name === name);
-  return metric && !problem ? <MetricPlot metric={{ ...metric, help: title || metric.help }} range={range} /> : (
+  return metric && !problem ? <MetricPlot metric={{ ...metric, help: title || metric.help }} range={range} offersRange /> : (
     <section class="card">
       <h2>{title || name}</h2>
       <Problem text={problem} />

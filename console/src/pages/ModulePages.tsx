@@ -1,9 +1,9 @@
 import { useEffect } from 'preact/hooks';
-import { queryOf, type Values } from '../api';
+import type { Values } from '../api';
 import { useLive } from '../hooks';
-import { inputsOf, linkToPage, pageId, type Page, type PagesByModule, type Section } from '../pageModel';
+import { inputsOf, linkToPage, pageId, setInputs, type Page, type PagesByModule, type Section } from '../pageModel';
 import { Problem } from '../parts/Notes';
-import { TimeRange } from '../parts/TimeRange';
+import { SuggestionsContext, useSuggestions } from '../suggestions';
 import { CommandForm, Field, valuesOf, type Command } from './CommandForm';
 import { ModuleJobs } from './ModuleJobs';
 import { NamedMetric } from './ModuleMetrics';
@@ -13,14 +13,14 @@ import { callOf, OutputSection, useOutputs } from './PageOutput';
 interface Props { module: string; page: Page; commands: Command[]; inputs: Values }
 
 function Inputs({ page, commands, inputs }: Props) {
-  const declared = commands.flatMap((command) => command.arguments);
+  const declared = commands.filter(({ prefix }) => page.sections.some(({ command }) => command === prefix))
+    .flatMap((command) => command.arguments);
   // The sections that require an input say so. The others are shown without it.
   const fields = page.inputs.flatMap((input) => declared.find(({ name }) => name === input) ?? [])
     .map((argument) => ({ ...argument, required: false }));
   function apply(event: SubmitEvent) {
     event.preventDefault();
-    const query = queryOf(valuesOf(event.currentTarget as HTMLFormElement, fields));
-    location.hash = location.hash.split('?')[0] + (query && `?${query}`);
+    setInputs(valuesOf(event.currentTarget as HTMLFormElement, fields));
   }
   return (
     <form class="card inputs" aria-label="Inputs" onSubmit={apply}>
@@ -42,7 +42,7 @@ function Sections(props: Props) {
   function show(section: Section, index: number) {
     const [command, call] = [commandOf(section), calls[index]];
     if (section.view === 'jobs') {
-      return <ModuleJobs module={module} title={section.title} showsEmpty />;
+      return <ModuleJobs module={module} title={section.title} names={section.jobs} showsEmpty />;
     }
     if (section.view === 'metric') {
       return <NamedMetric module={module} name={section.metric} title={section.title} />;
@@ -52,7 +52,7 @@ function Sections(props: Props) {
     }
     return section.view === 'form'
       ? <CommandForm command={command} embedding={{ title: section.title, fixed: section.args, initial: inputs }} />
-      : <OutputSection section={section} view={section.view} call={call!} output={outputs.get(call!.line)} />;
+      : <OutputSection section={section} view={section.view} call={call!} output={outputs.get(call!.line)} {...{ commands, inputs }} />;
   }
   return (
     <>
@@ -63,12 +63,17 @@ function Sections(props: Props) {
 }
 
 function PageBody({ module, page, query }: { module: string; page: Page; query: string }) {
-  const [all, problem] = useLive<Command[]>('command', 10);
-  const commands = all?.filter(({ prefix }) => page.sections.some(({ command }) => command === prefix));
+  const [commands, problem] = useLive<Command[]>('command', 10);
+  const suggestions = useSuggestions(page);
+  if (!commands) {
+    return <Problem text={problem} />;
+  }
   // The key discards the output and the form values of other inputs.
-  return commands
-    ? <Sections key={query} module={module} page={page} commands={commands} inputs={inputsOf(page, query)} />
-    : <Problem text={problem} />;
+  return (
+    <SuggestionsContext.Provider value={suggestions}>
+      <Sections key={query} module={module} page={page} commands={commands} inputs={inputsOf(page, query)} />
+    </SuggestionsContext.Provider>
+  );
 }
 
 /** The pages that a module declares, as tabs. */
@@ -86,7 +91,6 @@ export function ModulePages({ module, id, query, all }: { module: string; id?: s
         {status && status.state !== 'running' && <State module={status} />}
         <span class="grow" />
         <a href={`#modules/${module}`}>Manage module {module}</a>
-        {page?.sections.some(({ view }) => view === 'metric') && <TimeRange />}
       </div>
       {pages.length > 1 && (
         <div class="tabs">

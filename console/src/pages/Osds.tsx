@@ -1,10 +1,11 @@
-import { useMemo, useState } from 'preact/hooks';
+import { useContext, useMemo, useState } from 'preact/hooks';
 import { count, percent } from '../format';
 import { useLive, useWidth } from '../hooks';
+import { RatiosContext, type FullRatios } from '../limits';
 import { LongList } from '../parts/LongList';
-import { Problem } from '../parts/Notes';
+import { NEARFULL_MARGIN, Problem } from '../parts/Notes';
 
-type Osd = [id: number, isUp: boolean, isIn: boolean, used: number, latencyMs: number, groups: number];
+type Osd = [id: number, isUp: boolean, isIn: boolean, used: number | null, latencyMs: number, groups: number];
 interface Host { rack: string; host: string; osds: Osd[] }
 interface Line { title: string; osds?: Osd[] }
 
@@ -12,21 +13,35 @@ const CELL = 48;
 const LABEL = 130;
 const BY_NAME = new Intl.Collator('en', { numeric: true }).compare;
 
-/** For each view its steps: the colour, its name in the legend, and whom it is for. The first that fits counts. */
-const VIEWS: Record<string, [string, string, (osd: Osd) => boolean][]> = {
+type Band = [colour: string, legend: string, contains: (osd: Osd) => boolean];
+
+const UNREPORTED: Band = ['', 'unknown', (osd) => osd[3] === null];
+
+function usageBands(nearfull?: number | null): Band[] {
+  if (!nearfull) {
+    return [['', 'the nearfull ratio is unknown', () => true]];
+  }
+  const from = (colour: string, share: number, name = ''): Band => [colour, `≥ ${percent(share)}${name}`, (osd) => osd[3]! >= share];
+  const high = Math.max(0, nearfull - NEARFULL_MARGIN);
+  const middle = high > 0.5 ? [from('info', 0.5)] : [];
+  const low: Band = ['good', `< ${percent(Math.min(0.5, high))}`, () => true];
+  return [UNREPORTED, from('bad', nearfull, ' (nearfull)'), from('warn', high), ...middle, low];
+}
+
+/** The bands of each view. An OSD has the colour of the first band that contains it. */
+const viewsOf = ({ nearfull }: FullRatios): Record<string, Band[]> => ({
   State: [['warn', 'out', (osd) => !osd[2]], ['good', 'up and in', () => true]],
-  Usage: [
-    ['bad', '≥ 85 %', (osd) => osd[3] >= 0.85], ['warn', '≥ 75 %', (osd) => osd[3] >= 0.75],
-    ['info', '≥ 50 %', (osd) => osd[3] >= 0.5], ['good', '< 50 %', () => true],
-  ],
+  Usage: usageBands(nearfull),
   Latency: [
     ['bad', '≥ 200 ms', (osd) => osd[4] >= 200], ['warn', '≥ 50 ms', (osd) => osd[4] >= 50],
-    ['info', '≥ 10 ms', (osd) => osd[4] >= 10], ['good', '< 10 ms', () => true],
+    ['info', '≥ 10 ms', (osd) => osd[4] >= 10], UNREPORTED, ['good', '< 10 ms', () => true],
   ],
-};
+});
 
 const stateOf = ([, isUp, isIn]: Osd) => `${isUp ? 'up' : 'down'}, ${isIn ? 'in' : 'out'}`;
-const describe = (osd: Osd) => `osd.${osd[0]}: ${stateOf(osd)}, ${percent(osd[3])} used, ${count(osd[4])} ms, ${osd[5]} PGs`;
+const loadOf = ([, , , used, latency, pgs]: Osd) => (
+  used === null ? 'usage unknown' : `${percent(used)} used, ${count(latency)} ms, ${pgs} PGs`);
+const describe = (osd: Osd) => `osd.${osd[0]}: ${stateOf(osd)}, ${loadOf(osd)}`;
 
 function linesOf(hosts: Host[], filter: string, perLine: number): Line[] {
   const lines: Line[] = [];
@@ -47,6 +62,7 @@ function linesOf(hosts: Host[], filter: string, perLine: number): Line[] {
 
 export function Osds() {
   const [hosts, problem] = useLive<Host[]>('cluster/osd_usage', 5, ['osd_map']);
+  const views = viewsOf(useContext(RatiosContext));
   const [view, setView] = useState('State');
   const [filter, setFilter] = useState('');
   const [chosen, setChosen] = useState<number>();
@@ -55,7 +71,7 @@ export function Osds() {
   const lines = useMemo(() => linesOf(hosts ?? [], filter.trim().toLowerCase(), perLine), [hosts, filter, perLine]);
   const shown = useMemo(() => hosts?.flatMap((host) => host.osds).find(([id]) => id === chosen), [hosts, chosen]);
   const cell = (osd: Osd) => (
-    <button class={`osd ${osd[1] ? VIEWS[view].find((step) => step[2](osd))![0] : 'down'}`} title={describe(osd)}
+    <button class={`osd ${osd[1] ? views[view].find((band) => band[2](osd))![0] : 'down'}`} title={describe(osd)}
       onFocus={() => setChosen(osd[0])} onClick={() => setChosen(osd[0])}>{osd[0]}</button>
   );
   return (
@@ -63,12 +79,12 @@ export function Osds() {
       <Problem text={problem} />
       <div class="bar">
         <h1>OSDs</h1>
-        {Object.keys(VIEWS).map((name) => <button aria-pressed={name === view} onClick={() => setView(name)}>{name}</button>)}
+        {Object.keys(views).map((name) => <button aria-pressed={name === view} onClick={() => setView(name)}>{name}</button>)}
         <input type="search" aria-label="Filter" placeholder="Host, OSD or state" onInput={(e) => setFilter(e.currentTarget.value)} />
       </div>
       <div class="bar">
         <span class="badge down">down</span>
-        {VIEWS[view].map(([colour, name]) => <span class={`badge ${colour}`}>{name}</span>)}
+        {views[view].map(([colour, name]) => <span class={`badge ${colour}`}>{name}</span>)}
         <span role="status">{shown && describe(shown)}</span>
       </div>
       <div class="card" ref={box}>

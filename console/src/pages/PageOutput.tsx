@@ -1,10 +1,13 @@
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { FunctionComponent } from 'preact';
+import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { events, outputOf, run, sentence, type Reply, type Values } from '../api';
 import { dateTime } from '../format';
-import { useRepeat } from '../hooks';
-import type { Section, TableView } from '../pageModel';
+import { SessionContext, useRepeat } from '../hooks';
+import { limitsOf, RatiosContext, valueOf } from '../limits';
+import { setInputs, type RowAction, type Section, type TableView } from '../pageModel';
 import { Bars } from '../parts/Bars';
-import { HintedTable, isTable, type Table } from '../parts/HintedTable';
+import { useChange, type Ask } from '../parts/Confirm';
+import { HintedTable, isTable, type Cell, type Table, type ViewProps } from '../parts/HintedTable';
 import { Problem } from '../parts/Notes';
 import { Lines, List, problemOf, Tiles, withColumns } from '../parts/TableViews';
 import { lineOf, type Command } from './CommandForm';
@@ -12,7 +15,7 @@ import { linkTo } from './Commands';
 
 const RETRY_SECONDS = 5;
 const MAX_TEXT_LENGTH = 100_000;
-const VIEWS = { table: HintedTable, list: List, tiles: Tiles, bars: Bars, lines: Lines };
+const VIEWS: Record<TableView, FunctionComponent<ViewProps>> = { table: HintedTable, list: List, tiles: Tiles, bars: Bars, lines: Lines };
 
 interface Call {
   prefix: string;
@@ -62,17 +65,67 @@ export function useOutputs(calls: Call[], seconds: number): Map<string, Output> 
   return outputs;
 }
 
-function TableOutput({ label, view, keys, table }: { label: string; view: TableView; keys: string[]; table: Table }) {
-  const shown = useMemo(() => withColumns(table, keys), [table]);
-  const problem = problemOf(view, shown, keys);
+interface RowButtonsProps { actions: RowAction[]; cells: Values; commands: Command[]; inputs: Values; onRun: Ask }
+
+/** An action has no button in a row that lacks the cells that it needs. */
+function RowButtons({ actions, cells, commands, inputs, onRun }: RowButtonsProps) {
+  const { read_only: isReadOnly } = useContext(SessionContext);
+  function button({ title, command: prefix, input }: RowAction) {
+    if (input) {
+      const isOffered = Object.hasOwn(cells, input) && String(inputs[input]) !== cells[input];
+      return isOffered && <button onClick={() => setInputs({ ...inputs, [input]: cells[input] })}>{title}</button>;
+    }
+    const command = commands.find((one) => one.prefix === prefix);
+    if (!command) {
+      return null;
+    }
+    const { values, line, missing } = callOf(command, cells);
+    const ask = () => onRun(prefix, values, { line, help: command.help });
+    return missing.length === 0 && <button disabled={isReadOnly && command.needs_full_key} title={line} onClick={ask}>{title}</button>;
+  }
+  return <span class="buttons">{actions.map(button)}</span>;
+}
+
+interface TableProps extends Pick<RowButtonsProps, 'commands' | 'inputs' | 'onRun'> {
+  label: string; view: TableView; section: Section; table: Table
+}
+
+function TableOutput({ label, view, section, table, ...context }: TableProps) {
+  const { columns: keys, thresholds, actions } = section;
+  const ratios = useContext(RatiosContext);
+  const shown = useMemo(() => {
+    const { columns, rows } = withColumns(table, keys);
+    return { columns: columns.map((column) => ({ ...column, limits: limitsOf(column.key, thresholds, ratios) })), rows };
+  }, [table, ratios.nearfull, ratios.full]);
+  // Actions also use the columns that the section hides.
+  const wholeRows = useMemo(() => new Map(shown.rows.map((row, index) => [row, table.rows[index]])), [shown]);
+  const named = [...keys, ...thresholds.flatMap(({ columns }) => columns), ...actions.map(({ input }) => input).filter(Boolean)];
+  const missing = named.find((wanted) => !table.columns.some(({ key }) => key === wanted));
+  const problem = missing ? `The page names the column '${missing}', which the command did not return.` : problemOf(view, shown);
   if (problem) {
     return <Problem text={problem} />;
   }
+  if (shown.rows.length === 0 && view !== 'table') {
+    return <p class="faint">Nothing to show.</p>;
+  }
+  function buttons(row: Cell[]) {
+    const cells = table.columns.map(({ key }, index) => [key, String(wholeRows.get(row)![index] ?? '')]).filter(([, text]) => text);
+    return <RowButtons actions={actions} cells={Object.fromEntries(cells)} {...context} />;
+  }
   const View = VIEWS[view];
-  return shown.rows.length === 0 && view !== 'table' ? <p class="faint">Nothing to show.</p> : <View label={label} table={shown} />;
+  const unknown = thresholds.find((threshold) => valueOf(threshold, ratios) === undefined);
+  return (
+    <>
+      {unknown && <p class="note warn">The cluster's {unknown.from} ratio is unknown, so the values are not compared with it.</p>}
+      <View label={label} table={shown} buttons={actions.length > 0 ? buttons : undefined} />
+    </>
+  );
 }
 
-export function OutputSection({ section, view, call, output = {} }: { section: Section; view: TableView; call: Call; output?: Output }) {
+interface SectionProps { section: Section; view: TableView; call: Call; output?: Output; commands: Command[]; inputs: Values }
+
+export function OutputSection({ section, view, call, output = {}, commands, inputs }: SectionProps) {
+  const [ask, dialog] = useChange();
   const { reply, time, failure, isStale } = output;
   const label = section.title || section.command;
   const isBare = view === 'tiles' && isTable(reply?.output);
@@ -85,10 +138,11 @@ export function OutputSection({ section, view, call, output = {} }: { section: S
       {reply && (
         <div class={isStale ? 'stale' : undefined}>
           {isTable(reply.output)
-            ? <TableOutput label={label} view={view} keys={section.columns} table={reply.output} />
+            ? <TableOutput label={label} view={view} section={section} table={reply.output} onRun={ask} {...{ commands, inputs }} />
             : <pre>{(reply.stdout || reply.stderr).slice(0, MAX_TEXT_LENGTH)}</pre>}
         </div>
       )}
+      {dialog}
     </section>
   );
 }

@@ -1,12 +1,17 @@
 import { useMemo, useState } from 'preact/hooks';
 import { count, type Format } from '../format';
 import { useWidth } from '../hooks';
+import { LEVEL_MOODS, reachedBy, type Limit } from '../limits';
 import { compare, formatOf, isNumeric, seriesByKind, textOf, titleOf, type Series, type Table } from './HintedTable';
-import { COLOURS } from './Plot';
+import { DURATION_STEPS } from './Plot';
+
+// No orange or red, which mark the part of a bar above a limit.
+const COLOURS = ['#2f7de1', '#5cc4b0', '#a259d9', '#8a8f2a', '#d65fa6', '#1d4f91'];
 
 // In pixels.
-const LEFT = 64, TOP = 8, BOTTOM = 22, HEIGHT = 140, MIN_GROUPED_BAR = 5, MAX_BAR = 48, CHARACTER = 7;
+const LEFT = 72, TOP = 12, BOTTOM = 22, HEIGHT = 140, MIN_GROUPED_BAR = 5, MAX_BAR = 48, CHARACTER = 7, LINE_HEIGHT = 14;
 const MAX_LABEL_LENGTH = 20;
+const SLANT_DEGREES = 60;
 
 interface PanelProps {
   labels: string[];
@@ -23,14 +28,21 @@ const least = (values: number[]) => values.reduce((one, other) => Math.min(one, 
 const most = (values: number[]) => values.reduce((one, other) => Math.max(one, other));
 const colourOf = ({ column }: Series) => COLOURS[(column - 1) % COLOURS.length];
 
-/** Round values for the axis, which include zero and enclose all bars. */
-function marksOf(series: Series[], kind: string): number[] {
-  const values = [0, ...series.flatMap(knownOf)];
-  const [low, high] = [least(values), most(values)];
-  const wanted = high / 5 - low / 5 || 1;
+const shortened = (label: string) => (label.length > MAX_LABEL_LENGTH ? `${label.slice(0, MAX_LABEL_LENGTH - 1)}…` : label);
+
+/** The smallest round distance between marks that is at least the wanted one. */
+function stepOf(wanted: number, kind: string): number {
   const unit = kind === 'bytes' ? 1024 ** Math.max(0, Math.floor(Math.log2(wanted) / 10)) : 1;
   const power = unit * 10 ** Math.floor(Math.log10(wanted / unit));
-  const step = power * ([1, 2, 5].find((factor) => factor * power >= wanted) ?? 10);
+  const duration = kind === 'duration' ? DURATION_STEPS.find((step) => step >= wanted) : undefined;
+  return duration ?? power * ([1, 2, 5].find((factor) => factor * power >= wanted) ?? 10);
+}
+
+/** Round values for the axis, which include zero and enclose all bars and limits. */
+function marksOf(series: Series[], kind: string): number[] {
+  const values = [0, ...series.flatMap(knownOf), ...series.flatMap(({ limits }) => limits.map(({ value }) => value))];
+  const [low, high] = [least(values), most(values)];
+  const step = stepOf(high / 5 - low / 5 || 1, kind);
   const first = Math.floor(low / step);
   return Array.from({ length: Math.max(1, Math.ceil(high / step) - first) + 1 }, (_, index) => (first + index) * step);
 }
@@ -42,22 +54,52 @@ function summaryOf(series: Series, format: Format): string {
   return [...range, ...(unknown > 0 ? [`${count(unknown)} unknown (grey)`] : [])].join(', ');
 }
 
+/** How many values have reached each limit, and no higher one. */
+function LimitCounts({ series: { values, limits } }: { series: Series }) {
+  const counts = limits.map((limit) => ({ limit, many: values.filter((value) => reachedBy(value, limits) === limit).length }));
+  return (
+    <>
+      {counts.filter(({ many }) => many > 0).map(({ limit, many }) => (
+        <span class={`badge ${LEVEL_MOODS[limit.level]}`}>{count(many)} {limit.name}</span>
+      ))}
+    </>
+  );
+}
+
 function Panel({ labels, series, marks, format, width, selected, onSelect }: PanelProps) {
   const slot = (width - LEFT) / labels.length;
   // At least a pixel, so that one outlier among thousands of bars stays visible.
   const bar = slot < 3 ? Math.max(1, slot) : Math.min(MAX_BAR, 0.8 * slot / series.length);
   const middleOf = (row: number) => LEFT + (row + 0.5) * slot;
   const y = (value: number) => TOP + HEIGHT * (marks.at(-1)! - value) / (marks.at(-1)! - marks[0]);
-  const paths = useMemo(() => series.map(({ values }, position) => {
+  const paths = useMemo(() => series.map(({ values, limits }, position) => {
     const offset = (position - series.length / 2) * bar;
     const box = (row: number, from: number, to: number) => `M${middleOf(row) + offset} ${from}V${to}h${bar}V${from}z`;
+    const partAbove = ({ value: from }: Limit) => (
+      values.map((value, row) => (value !== null && value >= from ? box(row, y(from), y(value)) : '')).join(''));
     return {
+      excesses: limits.map((limit) => ({ mood: LEVEL_MOODS[limit.level], path: partAbove(limit) })),
       known: values.map((value, row) => (value === null ? '' : box(row, y(0), y(value)))).join(''),
       unknown: values.map((value, row) => (value === null ? box(row, TOP, TOP + HEIGHT) : '')).join(''),
     };
   }), [labels, width]);
   const labelLength = Math.min(MAX_LABEL_LENGTH, most(labels.map(({ length }) => length)));
-  const stride = Math.ceil((labelLength + 3) * CHARACTER / slot);
+  const labelWidth = labelLength * CHARACTER;
+  // Slanted labels let every bar have one. Among many bars, every few have an upright one.
+  const isSlanted = labelWidth + CHARACTER > slot && slot >= LINE_HEIGHT;
+  const stride = isSlanted || labelWidth + CHARACTER <= slot ? 1 : Math.ceil((labelWidth + 3 * CHARACTER) / slot);
+  const bottom = BOTTOM + (isSlanted ? Math.ceil(labelWidth * Math.sin(SLANT_DEGREES * Math.PI / 180)) : 0);
+  const lines = new Map(series.flatMap(({ limits }) => limits.map((limit) => [`${limit.name} ${format(limit.value)}`, limit])));
+  // A limit's label is above its line, unless another line is there.
+  const isCrowded = (value: number) => [...lines.values()].some((other) => other.value > value && y(value) - y(other.value) < LINE_HEIGHT);
+  function labelAt(text: string, row: number) {
+    const place = `translate(${middleOf(row)} ${TOP + HEIGHT + 12})`;
+    if (isSlanted) {
+      return <text class="label" transform={`${place} rotate(-${SLANT_DEGREES})`} text-anchor="end" y={4}>{shortened(text)}</text>;
+    }
+    const isShown = row % stride === 0 && middleOf(row) + labelWidth / 2 <= width;
+    return isShown ? <text class="label" transform={place} text-anchor="middle" y={4}>{shortened(text)}</text> : [];
+  }
   function point(event: PointerEvent) {
     const row = Math.floor((event.clientX - (event.currentTarget as Element).getBoundingClientRect().left - LEFT) / slot);
     onSelect(row >= 0 ? row : undefined);
@@ -66,10 +108,13 @@ function Panel({ labels, series, marks, format, width, selected, onSelect }: Pan
     <div>
       <p class="legend">
         {series.map((one) => (
-          <span><i style={{ background: colourOf(one) }} /><b>{one.name}</b> <span class="faint">{summaryOf(one, format)}</span></span>
+          <span>
+            <i style={{ background: colourOf(one) }} /><b>{one.name}</b> <span class="faint">{summaryOf(one, format)}</span>
+            <LimitCounts series={one} />
+          </span>
         ))}
       </p>
-      <svg height={TOP + HEIGHT + BOTTOM} aria-hidden="true" onPointerMove={point} onPointerLeave={() => onSelect()}>
+      <svg height={TOP + HEIGHT + bottom} aria-hidden="true" onPointerMove={point} onPointerLeave={() => onSelect()}>
         {marks.map((mark) => (
           <g transform={`translate(${LEFT} ${y(mark)})`}>
             <line x2={width - LEFT} /><text x={-8} y={4} text-anchor="end">{format(mark)}</text>
@@ -78,9 +123,14 @@ function Panel({ labels, series, marks, format, width, selected, onSelect }: Pan
         {paths.map(({ known, unknown }, index) => (
           <><path class="unknown" d={unknown} /><path fill={colourOf(series[index])} d={known} /></>
         ))}
-        {labels.flatMap((label, row) => (row % stride !== 0 || middleOf(row) + labelLength * CHARACTER / 2 > width ? [] : (
-          <text x={middleOf(row)} y={TOP + HEIGHT + 16} text-anchor="middle">{label.slice(0, MAX_LABEL_LENGTH)}</text>
-        )))}
+        {paths.flatMap(({ excesses }) => excesses.map(({ mood, path }) => <path class={`excess ${mood}`} d={path} />))}
+        {[...lines].map(([text, { level, value }]) => (
+          <g class={`limit ${LEVEL_MOODS[level]}`} transform={`translate(${LEFT} ${y(value)})`}>
+            <line x2={width - LEFT} />
+            <text x={width - LEFT} y={isCrowded(value) ? 13 : -3} text-anchor="end">{text}</text>
+          </g>
+        ))}
+        {labels.flatMap(labelAt)}
         {selected !== undefined && <rect x={LEFT + selected * slot} y={TOP} width={Math.max(1, slot)} height={HEIGHT} />}
       </svg>
     </div>

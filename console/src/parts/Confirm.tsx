@@ -30,15 +30,16 @@ export function Confirm({ change, onAnswer }: { change: Change; onAnswer: (isMea
   );
 }
 
-export type Ask = (prefix: string, values: Record<string, string>) => void;
+/** Without a line, the values are shown by position. */
+export type Ask = (prefix: string, values: Values, shown?: Pick<Change, 'line' | 'help'>) => void;
 
 /** Returns a function that runs a command once it is confirmed, and the elements that show the question and the result. */
 export function useChange(): [Ask, ComponentChildren] {
   const [change, setChange] = useState<Change>();
   const [outcome, setOutcome] = useState<{ said?: string; failure?: string }>();
-  function ask(prefix: string, values: Record<string, string>) {
-    setChange({ prefix, values, line: shellLine(['ceph', ...prefix.split(' '), ...Object.values(values)]) });
-  }
+  const ask: Ask = (prefix, values, shown) => {
+    setChange({ prefix, values, line: shellLine(['ceph', ...prefix.split(' '), ...Object.values(values).map(String)]), ...shown });
+  };
   async function carryOut(isMeant: boolean) {
     setChange(undefined);
     if (isMeant && change) {

@@ -1,12 +1,18 @@
+import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { bytes, dateTime, duration, number, percent, type Format } from '../format';
+import { LEVEL_MOODS, reachedBy, type Limit } from '../limits';
 import { LongList } from './LongList';
 
-type Cell = string | number | boolean | null;
-interface Column { key: string; title?: string; kind?: string }
+export type Cell = string | number | boolean | null;
+
+/** The limits come from the page, and not from the command. */
+export interface Column { key: string; title?: string; kind?: string; limits?: Limit[] }
 
 /** What a command returns for the format table-json. */
 export interface Table { columns: Column[]; rows: Cell[][] }
+
+export interface ViewProps { label: string; table: Table; buttons?: (row: Cell[]) => ComponentChildren }
 
 const FORMATS: Record<string, Format | undefined> = {
   number: (value) => (Number.isInteger(value) ? String(value) : number(value)),
@@ -15,6 +21,7 @@ const FORMATS: Record<string, Format | undefined> = {
   duration,
   time: (seconds) => dateTime(1000 * seconds),
 };
+const SEVERITIES = { bad: /^(critical|error|high)$/i, warn: /^(warning|medium)$/i, info: /^(info|low)$/i, good: /^ok$/i };
 const BY_NAME = new Intl.Collator('en', { numeric: true }).compare;
 
 export function isTable(output: unknown): output is Table {
@@ -27,13 +34,19 @@ export const formatOf = (kind = 'text'): Format | undefined => (Object.hasOwn(FO
 export const isNumeric = ({ kind }: Column): boolean => kind !== 'time' && formatOf(kind) !== undefined;
 export const titleOf = ({ key, title }: Column): string => String(title ?? key.toUpperCase());
 
-export interface Series { name: string; column: number; values: (number | null)[] }
+export const moodOfSeverity = (text: string): string => Object.entries(SEVERITIES).find(([, pattern]) => pattern.test(text))?.[0] ?? '';
+
+export interface Series { name: string; column: number; values: (number | null)[]; limits: Limit[] }
 
 /** The numeric columns after the first. They are grouped, because only values of one kind can share an axis. */
 export function seriesByKind({ columns, rows }: Table): { kind: string; series: Series[] }[] {
   const numeric = [...columns.keys()].filter((index) => index > 0 && isNumeric(columns[index]));
-  const seriesOf = (column: number): Series => (
-    { name: titleOf(columns[column]), column, values: rows.map((row) => (typeof row[column] === 'number' ? row[column] : null)) });
+  const seriesOf = (column: number): Series => ({
+    name: titleOf(columns[column]),
+    column,
+    values: rows.map((row) => (typeof row[column] === 'number' ? row[column] : null)),
+    limits: columns[column].limits ?? [],
+  });
   const kinds = new Set(numeric.map((index) => columns[index].kind!));
   return [...kinds].map((kind) => ({ kind, series: numeric.filter((index) => columns[index].kind === kind).map(seriesOf) }));
 }
@@ -42,6 +55,26 @@ export function textOf(cell: Cell | undefined, { kind }: Column): string {
   const format = formatOf(kind);
   return typeof cell === 'number' && format ? format(cell) : String(cell ?? '–');
 }
+
+/** A cell's text. One that has reached a limit gets a symbol as well as a color, and a null next to limits must not look harmless. */
+export function CellText({ cell, column }: { cell: Cell; column: Column }) {
+  const limit = reachedBy(cell, column.limits);
+  if (limit) {
+    return (
+      <span class={`marked ${LEVEL_MOODS[limit.level]}`}>
+        <i role="img" aria-label={limit.name} title={`${limit.name}: ${textOf(limit.value, column)} or more`} />{textOf(cell, column)}
+      </span>
+    );
+  }
+  if (cell === null && column.limits?.length) {
+    return <span class="faint">unknown</span>;
+  }
+  const isSeverity = column.key === 'severity' && typeof cell === 'string';
+  return isSeverity ? <span class={`badge ${moodOfSeverity(cell)}`}>{cell}</span> : <>{textOf(cell, column)}</>;
+}
+
+/** In average characters. Capitals are wider. */
+const widthOf = (text: string) => text.length + 0.15 * text.replace(/[^A-Z]/g, '').length;
 
 /** An empty cell is the smallest. */
 export function compare(one: Cell, other: Cell): number {
@@ -52,14 +85,15 @@ export function compare(one: Cell, other: Cell): number {
 }
 
 /** A command's table, formatted by the kinds of its columns. A click on a heading sorts by the raw values. */
-export function HintedTable({ label, table: { columns, rows } }: { label: string; table: Table }) {
+export function HintedTable({ label, table: { columns, rows }, buttons }: ViewProps) {
   const [order, setOrder] = useState<{ column: number; sign: number }>();
   const sorted = useMemo(
     () => (order ? rows.toSorted((one, other) => order.sign * compare(one[order.column], other[order.column])) : rows), [rows, order]);
   const titles = columns.map(titleOf);
   const widths = columns.map((column, index) => {
-    const longest = Math.max(titles[index].length + 3, ...rows.slice(0, 200).map((row) => textOf(row[index], column).length));
-    return `minmax(${8.5 * Math.min(40, longest)}px, 1fr)`;
+    const longest = Math.max(titles[index].length + 3, ...rows.slice(0, 200).map((row) => widthOf(textOf(row[index], column))));
+    const decoration = column.limits?.length || column.key === 'severity' ? 24 : 0;
+    return `minmax(${8.5 * Math.min(40, longest) + decoration}px, 1fr)`;
   });
   const alignment = (column: Column) => (isNumeric(column) ? 'right' : '');
   const sortBy = (column: number) => setOrder({ column, sign: order?.column === column ? -order.sign : 1 });
@@ -69,12 +103,13 @@ export function HintedTable({ label, table: { columns, rows } }: { label: string
     </button>
   ));
   return (
-    <div style={{ '--columns': widths.join(' ') }}>
-      <LongList label={label} heads={heads} items={sorted} rowHeight={34} row={(row, index) => (
+    <div style={{ '--columns': [...widths, buttons ? 'minmax(max-content, 1fr)' : ''].join(' ') }}>
+      <LongList label={label} heads={buttons ? [...heads, ''] : heads} items={sorted} rowHeight={34} row={(row, index) => (
         <div key={index} class="row" role="row">
           {columns.map((column, at) => (
-            <span role="cell" class={alignment(column)} title={String(row[at] ?? '')}>{textOf(row[at], column)}</span>
+            <span role="cell" class={alignment(column)} title={String(row[at] ?? '')}><CellText cell={row[at]} column={column} /></span>
           ))}
+          {buttons && <span role="cell" class="right">{buttons(row)}</span>}
         </div>
       )} />
       {rows.length === 0 && <p class="faint">The table has no rows.</p>}

@@ -1,13 +1,24 @@
 import { useContext, useState } from 'preact/hooks';
+import { RatiosContext } from '../limits';
 import { HostContext, lineFor } from '../moduleHost';
 
 export function Problem({ text }: { text?: string }) {
   return text ? <p class="note bad" role="alert">{text}</p> : null;
 }
 
+/** A usage that is less than this below the nearfull ratio is shown as a warning. */
+export const NEARFULL_MARGIN = 0.1;
+
+function moodOfUsage(share: number, nearfull: number): string {
+  if (share >= nearfull) {
+    return 'bad';
+  }
+  return share >= nearfull - NEARFULL_MARGIN ? 'warn' : '';
+}
+
 export function Meter({ share }: { share: number }) {
-  const mood = share >= 0.85 ? 'bad' : share >= 0.75 ? 'warn' : '';
-  return <div class={`meter ${mood}`}><i style={{ width: `${100 * (share || 0)}%` }} /></div>;
+  const { nearfull } = useContext(RatiosContext);
+  return <div class={`meter ${nearfull ? moodOfUsage(share, nearfull) : ''}`}><i style={{ width: `${100 * (share || 0)}%` }} /></div>;
 }
 
 /** Over plain HTTP there is no clipboard; a click selects the line then. */

@@ -1,9 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
-import type { Format } from '../format';
+import { dateTime, YEAR_SECONDS, type Format } from '../format';
 import { useWidth } from '../hooks';
 
-export const COLOURS = ['#2f7de1', '#e08a1e', '#a259d9', '#17a2b8', '#d9534f', '#8a8f2a', '#d65fa6', '#7d8794'];
+const COLOURS = ['#2f7de1', '#e08a1e', '#a259d9', '#17a2b8', '#d9534f', '#8a8f2a', '#d65fa6', '#7d8794'];
 
 /** Shades of the badges' colours, for series that have a badge next to the plot. */
 const SHADES = {
@@ -12,13 +12,31 @@ const SHADES = {
 
 // Grey that reads on light and on dark.
 const AXIS = { stroke: '#7d8794', grid: { stroke: '#7d879426', width: 1 }, ticks: { show: false } };
-const TIME_MARKS = [[86400, '{MMM} {D}'], [3600, '{WWW} {HH}:{mm}'], [60, '{HH}:{mm}'], [0, '{HH}:{mm}:{ss}']];
+const TIME_MARKS = [
+  [YEAR_SECONDS, '{YYYY}'], [28 * 86400, '{MMM} {YYYY}'], [86400, '{MMM} {D}'], [3600, '{WWW} {HH}:{mm}'], [60, '{HH}:{mm}'],
+  [0, '{HH}:{mm}:{ss}'],
+];
 const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 512];
+
+const decimalSteps = (powers: number) => Array.from({ length: powers }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
+
+/** Round durations, in seconds and in ascending order. */
+export const DURATION_STEPS = [
+  ...decimalSteps(7).map((step) => step / 1e6), 10, 20, 30,
+  ...[1, 2, 5, 10, 20, 30].map((minutes) => 60 * minutes),
+  ...[1, 2, 3, 6, 12].map((hours) => 3600 * hours),
+  ...[1, 2, 5, 10, 20, 50, 100].map((days) => 86400 * days),
+  ...decimalSteps(8).map((years) => YEAR_SECONDS * years),
+];
+
+/** A clock that is a little ahead does not make a sample a forecast. */
+const FORECAST_SECONDS = 3600;
 
 /** The distances between ticks that give round labels. */
 const TICKS = {
   decimal: undefined,
-  whole: Array.from({ length: 16 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat(),
+  whole: decimalSteps(16),
+  duration: DURATION_STEPS,
   bytes: Array.from({ length: 7 }, (_, power) => STEPS.map((step) => step * 1024 ** power)).flat(),
 };
 
@@ -41,31 +59,55 @@ function colourOf(lines: Line[], index: number): string {
   return shades[lines.slice(0, index).filter((line) => line.mood === mood).length % shades.length];
 }
 
+/** Draws the part of the chart that is in the future on a gray background, so that a forecast does not look measured. */
+function shadeFuture(plot: uPlot): void {
+  const now = Date.now() / 1000;
+  if ((plot.data[0].at(-1) ?? 0) < now + FORECAST_SECONDS) {
+    return;
+  }
+  const { ctx, bbox } = plot;
+  const start = Math.max(bbox.left, plot.valToPos(now, 'x', true));
+  const end = bbox.left + bbox.width;
+  ctx.save();
+  ctx.fillStyle = `${AXIS.stroke}26`;
+  ctx.fillRect(start, bbox.top, end - start, bbox.height);
+  ctx.fillStyle = AXIS.stroke;
+  ctx.font = `${12 * devicePixelRatio}px system-ui, sans-serif`;
+  ctx.textAlign = 'right';
+  ctx.textBaseline = 'bottom';
+  ctx.fillText('forecast', end, bbox.top - 2);
+  ctx.restore();
+}
+
 function optionsOf({ lines, format, ticks = 'decimal', range }: Props, width: number): uPlot.Options {
-  const clock = uPlot.fmtDate('{MMM} {D} {HH}:{mm}:{ss}');
-  const emptyTop = ticks === 'decimal' ? 1 : 2;
+  // On a phone, the usual spacing leaves a single label. These ranges have short labels, such as 13:30.
+  const hasShortLabels = width < 480 && range !== undefined && range <= 3600;
+  const emptyTop = ticks === 'decimal' || ticks === 'duration' ? 1 : 2;
   return {
     width,
     height: 170,
+    hooks: { drawClear: range ? [] : [shadeFuture] },
     cursor: { y: false, drag: { x: false }, sync: { key: 'time' } },
     scales: {
       x: { range: (plot, first, last) => (range ? [plot.data[0].at(-1)! - range, plot.data[0].at(-1)!] : [first, last]) },
       y: { range: (_plot, least, most) => [Math.min(0, 1.1 * least), most > 0 ? 1.15 * most : least < 0 ? 0 : emptyTop] },
     },
     axes: [
-      { ...AXIS, size: 30, space: 70, values: TIME_MARKS },
+      { ...AXIS, size: 30, space: hasShortLabels ? 44 : 70, values: TIME_MARKS },
       { ...AXIS, size: 84, incrs: TICKS[ticks], values: (_plot, marks) => marks.map((mark) => format(mark)) },
     ],
     // While the pointer is elsewhere, the legend shows the latest values.
     series: [
-      { value: (plot, time, _series, point) => clock(new Date(1000 * (point === null ? plot.data[0].at(-1) ?? 0 : time))) },
+      { value: (plot, time, _series, point) => dateTime(1000 * (point === null ? plot.data[0].at(-1) ?? 0 : time)) },
       ...lines.map(({ name }, index): uPlot.Series => {
         const stroke = colourOf(lines, index);
         function value(plot: uPlot, hovered: number | null, series: number, point: number | null): string {
           const shown = point === null ? plot.data[series].at(-1) : hovered;
           return typeof shown === 'number' ? format(shown) : '–';
         }
-        return { label: name, stroke, value, fill: `${stroke}1f`, width: 2, points: { show: false, size: 5, filter: isolatedPoints } };
+        // The fills of several series would tint each other.
+        const fill = lines.length === 1 ? `${stroke}1f` : undefined;
+        return { label: name, stroke, value, fill, width: 2, points: { show: false, size: 5, filter: isolatedPoints } };
       }),
     ],
   };

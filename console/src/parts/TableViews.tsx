@@ -1,12 +1,14 @@
 import { useState } from 'preact/hooks';
 import { count } from '../format';
+import { LEVEL_MOODS, reachedBy } from '../limits';
 import type { TableView } from '../pageModel';
-import { formatOf, isNumeric, seriesByKind, textOf, titleOf, type Table } from './HintedTable';
+import {
+  CellText, formatOf, isNumeric, moodOfSeverity, seriesByKind, textOf, titleOf, type Cell, type Column, type Table, type ViewProps,
+} from './HintedTable';
 import { ShellLine } from './Notes';
 import { Plot } from './Plot';
 
 const BATCH_ROWS = 50;
-const SEVERITIES = { bad: /^(critical|error|high)$/i, warn: /^(warning|medium)$/i, info: /^(info|low)$/i, good: /^ok$/i };
 
 /** The table with those of the named columns that it has, or with all if none is named. */
 export function withColumns(table: Table, keys: string[]): Table {
@@ -16,11 +18,7 @@ export function withColumns(table: Table, keys: string[]): Table {
 }
 
 /** Why the view cannot show the table, or nothing. */
-export function problemOf(view: TableView, { columns }: Table, keys: string[]): string {
-  const missing = keys.find((wanted) => !columns.some(({ key }) => key === wanted));
-  if (missing) {
-    return `The page names the column '${missing}', which the command did not return.`;
-  }
+export function problemOf(view: TableView, { columns }: Table): string {
   if (view === 'lines' && columns[0].kind !== 'time') {
     return `The first column of a time series must have the kind 'time', and '${columns[0].key}' does not.`;
   }
@@ -35,25 +33,30 @@ function useFirstRows({ rows }: Table) {
   return [rows.slice(0, limit), more] as const;
 }
 
+function Tile({ cell, column }: { cell: Cell; column: Column }) {
+  const limit = reachedBy(cell, column.limits);
+  return (
+    <div class={limit ? `card tile reached ${LEVEL_MOODS[limit.level]}` : 'card tile'}>
+      <h3>{titleOf(column)}</h3>
+      <b class={isNumeric(column) ? '' : 'prose'}><CellText cell={cell} column={column} /></b>
+      {limit && limit.name !== limit.level && <small class="faint">{limit.name} is {textOf(limit.value, column)}</small>}
+    </div>
+  );
+}
+
 export function Tiles({ table }: { table: Table }) {
   const [rows, more] = useFirstRows(table);
   return (
     <div class="stack">
       {rows.map((row) => (
-        <div class="tiles fitted">
-          {table.columns.map((column, index) => (
-            <div class="card tile">
-              <h3>{titleOf(column)}</h3><b class={isNumeric(column) ? '' : 'prose'}>{textOf(row[index], column)}</b>
-            </div>
-          ))}
-        </div>
+        <div class="tiles fitted">{table.columns.map((column, index) => <Tile cell={row[index]} column={column} />)}</div>
       ))}
       {more}
     </div>
   );
 }
 
-export function List({ label, table }: { label: string; table: Table }) {
+export function List({ label, table, buttons }: ViewProps) {
   const [rows, more] = useFirstRows(table);
   return (
     <div class="checks" role="list" aria-label={label}>
@@ -61,10 +64,12 @@ export function List({ label, table }: { label: string; table: Table }) {
         const cells = table.columns.map((column, index) => ({ column, text: textOf(row[index], column), isKnown: row[index] !== null }));
         const severity = cells.find(({ column }) => column.key === 'severity');
         const [heading, ...details] = cells.filter((cell) => cell !== severity);
-        const [mood = ''] = Object.entries(SEVERITIES).find(([, pattern]) => pattern.test(severity?.text ?? '')) ?? [];
         return (
-          <div class={`entry ${mood}`} role="listitem">
-            <p><b>{heading?.text}</b> {severity && <span class="badge">{severity.text}</span>}</p>
+          <div class={`entry ${moodOfSeverity(severity?.text ?? '')}`} role="listitem">
+            <div class="bar apart">
+              <p><b>{heading?.text}</b> {severity && <span class="badge">{severity.text}</span>}</p>
+              {buttons?.(row)}
+            </div>
             <dl class="facts">
               {details.filter(({ text }) => text).map(({ column, text, isKnown }) => (
                 <><dt>{titleOf(column)}</dt><dd>{column.key === 'fix' && isKnown ? <ShellLine line={text} /> : text}</dd></>
@@ -84,7 +89,8 @@ export function Lines({ table }: { table: Table }) {
   return (
     <>
       {seriesByKind({ ...table, rows }).map(({ kind, series }) => (
-        <Plot key={kind} time={time} lines={series} format={formatOf(kind)!} ticks={kind === 'bytes' ? 'bytes' : 'decimal'} />
+        <Plot key={kind} time={time} lines={series} format={formatOf(kind)!}
+          ticks={kind === 'bytes' || kind === 'duration' ? kind : 'decimal'} />
       ))}
     </>
   );

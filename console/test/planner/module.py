@@ -2,15 +2,19 @@
 import math
 import random
 import shlex
+import time
 from typing import Tuple, Union
 
-from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
+from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule, Option
 from mgrp import Column, Counter, Job, JobStep, Table, job, start_job
 
 TIB = 1 << 40
+DAY = 86400
 
 
 class Module(MgrModule):
+    MODULE_OPTIONS = [Option("new_host", default="storage-rack2-02", runtime=True, desc="The host whose usage is unknown")]
+
     starts = Counter("starts_total", "Drains started")
 
     @CLIReadCommand("planner summary")
@@ -39,6 +43,20 @@ class Module(MgrModule):
                 for hour in range(96)]
         return Table([Column("time", "time"), Column("usable", "bytes")], rows)
 
+    @CLIReadCommand("planner forecast")
+    def forecast(self) -> Table:
+        """Show the stored data and the capacity, from a year ago to two years ahead"""
+        rows = [[time.time() + 30 * DAY * month, (200 + 8 * month) * TIB, 412 * TIB] for month in range(-12, 25)]
+        return Table([Column("time", "time"), Column("stored", "bytes"), Column("capacity", "bytes")], rows)
+
+    @CLIReadCommand("planner hosts")
+    def hosts(self) -> Table:
+        """List the hosts; the usage of the last one is unknown"""
+        return Table(["host", Column("used", "percent"), Column("left", "duration")], [
+            ["storage-rack1-01", 0.21, 2300 * DAY], ["storage-rack1-02", 0.6, 700 * DAY],
+            ["storage-rack2-01", 0.92, 40 * DAY], [self.get_module_option("new_host"), None, None],
+        ])
+
     @CLIReadCommand("planner findings")
     def findings(self, host: str) -> Table:
         """List the risks of a host"""
@@ -60,4 +78,6 @@ class Module(MgrModule):
         """Report the same progress for ever"""
         if job.key == "node-002":
             return JobStep.blocked("no room for <b>1.2f</b>")
+        if job.key == "node-004":
+            return JobStep.blocked("no room for PG 1.2f")
         return JobStep.next(progress=0.4, message="112 PGs left")

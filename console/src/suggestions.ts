@@ -1,0 +1,53 @@
+// The examples and choices that a module's page declares for its fields.
+import { createContext } from 'preact';
+import { useState } from 'preact/hooks';
+import { get, run, sentence } from './api';
+import { useRepeat } from './hooks';
+import type { Page, PageArgument } from './pageModel';
+import { isTable } from './parts/HintedTable';
+
+const REFRESH_SECONDS = 60;
+const MAX_CHOICES = 2000;
+
+export interface Suggestion { example: string; choices?: string[]; problem?: string }
+
+/** By argument name. */
+export const SuggestionsContext = createContext(new Map<string, Suggestion>());
+
+const CLUSTER_LISTS = {
+  pools: async () => (await get<{ name: string }[]>('cluster/pool')).map(({ name }) => name),
+  hosts: async () => (await get<{ host: string }[]>('cluster/osd_usage')).map(({ host }) => host),
+  classes: async () => (await run('osd crush class ls', {}, true)).output as string[],
+};
+
+async function firstColumnOf(prefix: string): Promise<string[]> {
+  const { output } = await run(prefix, { format: 'table-json' }, true);
+  if (!isTable(output)) {
+    throw new Error(`'${prefix}' did not return a table.`);
+  }
+  return output.rows.map(([cell]) => String(cell ?? ''));
+}
+
+async function read({ example, choices, choices_command: command }: PageArgument): Promise<Suggestion> {
+  if (!choices && !command) {
+    return { example };
+  }
+  try {
+    const names = await (choices ? CLUSTER_LISTS[choices]() : firstColumnOf(command));
+    return { example, choices: [...new Set(names)].filter(Boolean).slice(0, MAX_CHOICES) };
+  } catch (error) {
+    return { example, problem: sentence(error) };
+  }
+}
+
+export function useSuggestions(page: Page): Map<string, Suggestion> {
+  const declared = Object.entries(page.arguments);
+  const [suggestions, setSuggestions] = useState(new Map<string, Suggestion>(declared.map(([name, { example }]) => [name, { example }])));
+  useRepeat('suggestions', async () => {
+    for (const [name, argument] of declared) {
+      const suggestion = await read(argument);
+      setSuggestions((known) => new Map(known).set(name, suggestion));
+    }
+  }, REFRESH_SECONDS, ['changed']);
+  return suggestions;
+}
