@@ -92,6 +92,11 @@ class Module(MgrModule):
         """List the checks that lacked data in the last checkup"""
         return Table(["check", "reason"], [[result.id, result.skipped] for result in self._last(CHECKS) if result.skipped])
 
+    @CLIReadCommand("checkup checks")
+    def checks(self) -> Table:
+        """List the checks and the risks that they look for"""
+        return Table(["check", "risk"], [[check_id, CHECKS[check_id].risk] for check_id in sorted(CHECKS)])
+
     @CLIReadCommand("checkup mutes")
     def mutes(self) -> Table:
         """List the mutes"""

@@ -68,7 +68,8 @@ def summary_table(results: List[Result], checked: Optional[datetime]) -> Table:
 
 
 def findings_table(results: List[Result]) -> Table:
-    table = Table(Column(key, title=key.capitalize()) for key in ("finding", "severity", "reason", "fix", "effect", "advice", "more"))
+    keys = ("finding", "severity", "reason", "fix", "effect", "advice", "more", "check", "subject")
+    table = Table(Column(key, title=key.capitalize()) for key in keys)
     for result in with_findings(results):
         shown = _shown(result, results)
         hidden = len(result.findings) - len(shown)
@@ -76,7 +77,8 @@ def findings_table(results: List[Result]) -> Table:
             more = f"Select the check {result.id} to see {hidden} more." if hidden and finding is shown[-1] else ""
             heading = f"{result.id} {finding.subject}"
             reason = _reason(result.id, finding)
-            table.add_row([heading, finding.severity, reason, _command(finding), finding.effect or "", finding.advice or "", more])
+            remedy = [_command(finding), finding.effect or "", finding.advice or ""]
+            table.add_row([heading, finding.severity, reason, *remedy, more, result.id, finding.subject])
     return table
 
 

@@ -9,6 +9,11 @@ namespace MgrPlatform.Plugins.Rebalance.Jobs;
 /// <param name="BytesToMove">Includes the backfill in progress; null while statistics are missing.</param>
 internal sealed record UsagePreview(IReadOnlyList<UsagePreview.Row> Osds, long? BytesToMove)
 {
+    /// <summary>The usable bytes of all pools once the backfill in progress has finished, as in <c>rebalance plan</c>.</summary>
+    public long? UsableNow { get; init; }
+
+    public long? UsableAfter { get; init; }
+
     public static UsagePreview Of(ClusterView view, JobState state, MoveQueue? queue, CancellationToken cancellationToken)
     {
         var model = view.Model;
@@ -41,7 +46,13 @@ internal sealed record UsagePreview(IReadOnlyList<UsagePreview.Row> Osds, long? 
             .Select(osd => new Row(osd.Id, osd.DeviceClass, Share(osd.Used, osd), Share(after[osd.Id], osd)))
             .OrderBy(static row => row.DeviceClass, StringComparer.Ordinal)
             .ThenByDescending(static row => row.Now);
-        return new UsagePreview([.. rows], model.IsComplete ? bytes : null);
+        var layout = new Layout(model, view.Options, isMovable: static (_, _) => false);
+        var space = SpaceEstimate.Of(layout, model.Pools.Values, osd => (after[osd.Id].GetValueOrDefault() - osd.Fixed) / osd.Size);
+        return new UsagePreview([.. rows], model.IsComplete ? bytes : null)
+        {
+            UsableNow = model.IsComplete ? TotalUsable(space.ConvertAll(static estimate => estimate.Now)) : null,
+            UsableAfter = model.IsComplete ? TotalUsable(space.ConvertAll(static estimate => estimate.After)) : null,
+        };
     }
 
     public ResultTable ToTable() => ResultTable.Of(Osds)
@@ -53,7 +64,15 @@ internal sealed record UsagePreview(IReadOnlyList<UsagePreview.Row> Osds, long? 
     public ResultTable ToSummary() => ResultTable.Of([this])
         .Percent("fullest_now", _ => Fullest(static row => row.Now), "FULLEST OSD NOW")
         .Percent("fullest_afterwards", _ => Fullest(static row => row.After), "FULLEST OSD AFTERWARDS")
-        .Bytes("to_move", _ => BytesToMove, "DATA TO MOVE");
+        .Bytes("to_move", _ => BytesToMove, "DATA TO MOVE")
+        .Bytes("usable_now", _ => UsableNow, "USABLE NOW")
+        .Bytes("gain", _ => UsableAfter - UsableNow, "GAIN IN USABLE SPACE");
+
+    // Pools that are too small to extrapolate are left out, but an OSD of unknown usage makes the total unknown.
+    private static long? TotalUsable(List<SpaceLevel?> levels) =>
+        levels.Contains(null) || levels.TrueForAll(static level => level!.UsableBytes is null)
+            ? null
+            : levels.Sum(static level => level!.UsableBytes);
 
     // Shard sizes are estimates, so an emptied OSD can come out below zero.
     private static double? Share(long? bytes, PlacementOsd osd) => bytes < 0 ? 0 : (double?)bytes / osd.Size;

@@ -7,15 +7,17 @@ namespace MgrPlatform.Plugins.Rebalance.Planning;
 internal sealed record SpaceEstimate(
     IReadOnlyList<string> Pools, string DeviceClasses, int Osds, SpaceLevel? Now, SpaceLevel? After, SpaceLevel? Best)
 {
-    public static List<SpaceEstimate> Of(Layout layout, IEnumerable<PlacementPool> pools)
+    /// <param name="after">An OSD's utilization afterwards; by default, the one that it has in the layout.</param>
+    public static List<SpaceEstimate> Of(Layout layout, IEnumerable<PlacementPool> pools, Func<OsdLoad, double>? after = null)
     {
+        after ??= static osd => osd.Utilization;
         var estimates = pools
             .GroupBy(static pool => pool.Allowed.Distinct().SelectMany(static osds => osds).ToHashSet(), HashSet<int>.CreateSetComparer())
-            .Select(same => Of(layout, [.. same], [.. same.Key.Except(layout.Options.Excluded).Select(id => layout[id])]));
+            .Select(same => Of(layout, [.. same], [.. same.Key.Except(layout.Options.Excluded).Select(id => layout[id])], after));
         return [.. estimates.OfType<SpaceEstimate>().OrderByDescending(static space => space.Now?.UsableBytes)];
     }
 
-    private static SpaceEstimate? Of(Layout layout, List<PlacementPool> pools, List<OsdLoad> osds)
+    private static SpaceEstimate? Of(Layout layout, List<PlacementPool> pools, List<OsdLoad> osds, Func<OsdLoad, double> after)
     {
         if (!osds.Exists(layout.IsSelected))
         {
@@ -36,7 +38,7 @@ internal sealed record SpaceEstimate(
         return unknown with
         {
             Now = Level(static osd => osd.InitialUtilization),
-            After = Level(static osd => osd.Utilization),
+            After = Level(after),
             Best = Level(osd => osd.CanReceive ? ideal : Math.Min(ideal, osd.Utilization)),
         };
 

@@ -97,5 +97,20 @@ public sealed class JobInputTests
 
         Assert.Contains(new UsagePreview.Row(2, "hdd", null, null), preview.Osds);
         Assert.Null(preview.BytesToMove);
+        Assert.Null(preview.UsableNow);
+        Assert.Null(preview.UsableAfter);
+    }
+
+    [Fact]
+    public void The_preview_has_the_same_gain_as_the_plan()
+    {
+        var view = new ClusterView(FakeCluster.Mixed(seed: 1).ToModel(), new PlanOptions(), default);
+        var plan = BalancePlanner.Plan(view.Model, view.Options, TestContext.Current.CancellationToken);
+
+        var preview = UsagePreview.Of(view, new JobState(), null, TestContext.Current.CancellationToken);
+
+        Assert.True(preview.UsableAfter > preview.UsableNow);
+        Assert.Equal(plan.Space.Sum(static space => space.Now?.UsableBytes), preview.UsableNow);
+        Assert.Equal(plan.Space.Sum(static space => space.After?.UsableBytes), preview.UsableAfter);
     }
 }
