@@ -134,9 +134,7 @@ public sealed class QuorumMachine
     public bool IsWriteable(TimeSpan now) =>
         Role == QuorumRole.Leader && _leader.Phase == PaxosPhase.Active && now >= _leader.OldLeaseEnd && _lease.IsValid(now);
 
-    /// <summary>
-    /// Processes one input at the given monotonic time, and appends the resulting actions to <paramref name="effects"/>.
-    /// </summary>
+    /// <summary>Processes one input at the given monotonic time, and appends the resulting effects.</summary>
     public void Step(QuorumInput input, TimeSpan now, ICollection<QuorumEffect> effects)
     {
         if (Role == QuorumRole.Stopped)
@@ -438,9 +436,7 @@ public sealed class QuorumMachine
         }
     }
 
-    /// <summary>
-    /// Leaves the current role and starts probing again. This is the common recovery path for timeouts and protocol errors.
-    /// </summary>
+    /// <summary>Leaves the current role and probes again. This is the common recovery path for timeouts and protocol errors.</summary>
     private void Bootstrap()
     {
         LeaveRole();

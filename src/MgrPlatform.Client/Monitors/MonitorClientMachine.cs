@@ -75,9 +75,7 @@ public sealed class MonitorClientMachine
         : !_inbox.HasConfig ? "the monitor has sent no configuration"
         : "the monitor has sent no rotating keys";
 
-    /// <summary>
-    /// The latest time at which the driver must call <see cref="Step"/> with <see cref="MonitorClientInput.TimePassed"/>.
-    /// </summary>
+    /// <summary>The driver must deliver <see cref="MonitorClientInput.TimePassed"/> at this time, at the latest.</summary>
     public TimeSpan NextWake
     {
         get

@@ -6,11 +6,9 @@ namespace MgrPlatform.Consensus.Paxos;
 /// <summary>
 /// The leader's side of Paxos. It first collects the values that the quorum has accepted and completes any unfinished round. It
 /// then runs one round at a time, each with all queued proposals, and grants leases between rounds.
-/// <para>
 /// A value commits when a majority has accepted it and no peon can still serve stale reads, so every peon that holds a lease must
 /// accept it. During a burst of proposals the leader withholds leases, and a commit waits only for the fastest majority. The other
 /// peons may lag by at most one version.
-/// </para>
 /// </summary>
 internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKeeper lease, LeasePromise promise, ProposalQueue proposals)
 {
@@ -19,8 +17,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     private readonly HashSet<int> _behind = [];  // Members that have not accepted the last committed value.
     private readonly HashSet<int> _readers = []; // Peons that were granted a lease and have not accepted a value since.
     private readonly Dictionary<int, ulong> _peerLast = [];
-    // By peon, the proposal number under which it holds the current value. Its commit message can then omit the value.
-    private readonly Dictionary<int, ulong> _heldPn = [];
+    private readonly Dictionary<int, ulong> _heldPn = []; // By peon, the pn under which it holds the value; its commit can then omit it.
     private readonly List<PendingValue> _uncommitted = [];
     private uint _epoch;
     private IReadOnlyList<int> _quorum = [];
@@ -196,10 +193,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         FinishCollect(from);
     }
 
-    /// <summary>
-    /// Sends the missing committed versions to each peon that has replied. Returns false if a peon needs versions that have been
-    /// trimmed.
-    /// </summary>
+    /// <summary>Sends missing versions to each peon that has replied. Returns false if a peon needs trimmed versions.</summary>
     private bool ShareState()
     {
         foreach (var (peon, peerLast) in _peerLast.ToList())
@@ -259,9 +253,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         BeginNext();
     }
 
-    /// <summary>
-    /// Starts the next round if a value is waiting, no round is in progress, and the previous quorum's leases have expired.
-    /// </summary>
+    /// <summary>Starts the next round if a value is waiting, no round is running, and the previous quorum's leases have expired.</summary>
     private void BeginNext()
     {
         var isReady = Phase == PaxosPhase.Active ? proposals.HasWaiting : Phase == PaxosPhase.UpdatingPrevious && _previous is not null;
@@ -407,19 +399,11 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
 
     /// <summary>
     /// Whether the value can be committed. A new value needs a majority that includes the leader, no peon that still holds a lease,
-    /// and no peon that has yet to accept the previous value. A monmap change or a value recovered from an earlier leader needs the
-    /// whole quorum.
+    /// and no peon that has yet to accept the previous value. A monmap change or an earlier leader's value needs the whole quorum.
     /// </summary>
-    private bool IsAccepted(PendingValue value)
-    {
-        if (Phase != PaxosPhase.Updating || value.ChangesMap)
-        {
-            return _replied.Count == _quorum.Count;
-        }
-
-        var hasMajority = _replied.Contains(context.Rank) && _replied.Count >= context.Map.Majority;
-        return hasMajority && _behind.Count == 0 && _readers.Count == 0;
-    }
+    private bool IsAccepted(PendingValue value) => Phase == PaxosPhase.Updating && !value.ChangesMap
+        ? _replied.Contains(context.Rank) && _replied.Count >= context.Map.Majority && _behind.Count == 0 && _readers.Count == 0
+        : _replied.Count == _quorum.Count;
 
     /// <summary>Requests a new promise from every peon. Once all have acknowledged, the extended lease is granted to them.</summary>
     private void RenewLease()
@@ -441,10 +425,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         context.Pass(Failpoint.Paxos10LeaseSent);
     }
 
-    /// <summary>
-    /// Sends the last commit to the peons if it has not been sent. During a burst, the next begin implies the commit, so an
-    /// explicit message is needed only when the peons are to read again.
-    /// </summary>
+    /// <summary>Sends the last commit if it is still unsent. During a burst it is withheld, because the next begin implies it.</summary>
     private void AnnounceCommit(bool grants)
     {
         if (_unannounced is not { } commit)
