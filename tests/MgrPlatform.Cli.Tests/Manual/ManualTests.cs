@@ -2,7 +2,7 @@ using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Manual;
 
-/// <summary>Runs the commands of the README and the language guides. <see cref="ManualPage"/> describes how to write them.</summary>
+/// <summary>Runs the commands of the README and the authors' pages. <see cref="ManualPage"/> describes how to write them.</summary>
 [Trait("tier", "slow")]
 public sealed class ManualTests
 {
@@ -26,13 +26,49 @@ public sealed class ManualTests
     public Task The_commands_of_the_TypeScript_page_print_what_it_shows() =>
         FollowAsync("docs/module-authors/typescript.md", isInstalled: true);
 
-    private static async Task FollowAsync(string page, bool isInstalled)
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_tests_of_the_testing_page_pass() => FollowAsync("docs/module-authors/testing.md", isInstalled: true);
+
+    /// <summary>These pages show one module in three languages, with Python's manifest, and one session that fits all three.</summary>
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("jobs", "python", ".py")]
+    [InlineData("jobs", "javascript", ".mjs")]
+    [InlineData("jobs", "dotnet", ".cs")]
+    [InlineData("placement", "python", ".py")]
+    [InlineData("placement", "javascript", ".mjs")]
+    [InlineData("placement", "dotnet", ".cs")]
+    public async Task The_module_of_a_topic_page_prints_what_it_shows_in_each_language(string topic, string language, string extension)
     {
-        var cancellationToken = TestContext.Current.CancellationToken;
-        var steps = ManualPage.Read(await File.ReadAllTextAsync(RepositoryFolder.File(page), cancellationToken));
-        Assert.Contains(steps, static step => step is PageStep.Start);
+        var page = $"docs/module-authors/{topic}.md";
+        var steps = Read(page);
+        var files = steps.OfType<PageStep.SaveFile>().ToList();
+        var manifest = files.Single(static file => Path.GetFileName(file.Path) == "plugin.json");
+        List<PageStep> plugin =
+        [
+            manifest with { Content = manifest.Content.Replace("\"python\"", $"\"{language}\"", StringComparison.Ordinal) },
+            files.Single(file => Path.GetExtension(file.Path) == extension),
+        ];
+        if (language == "dotnet")
+        {
+            var name = Path.GetDirectoryName(manifest.Path);
+            var tutorial = Read("docs/module-authors/dotnet.md").OfType<PageStep.SaveFile>();
+            plugin.Add(tutorial.Single(static file => Path.GetExtension(file.Path) == ".csproj") with { Path = $"{name}/{name}.csproj" });
+        }
+
+        await FollowAsync(page, [.. plugin, .. steps.Except(files)], isInstalled: true);
+    }
+
+    private static List<PageStep> Read(string page) => ManualPage.Read(File.ReadAllText(RepositoryFolder.File(page)));
+
+    private static Task FollowAsync(string page, bool isInstalled) => FollowAsync(page, Read(page), isInstalled);
+
+    private static async Task FollowAsync(string page, List<PageStep> steps, bool isInstalled)
+    {
+        Assert.Contains(steps, static step => step is PageStep.Start or PageStep.Run);
 
         await using var shell = new ReaderShell(page, isInstalled);
-        await shell.FollowAsync(steps, cancellationToken);
+        await shell.FollowAsync(steps, TestContext.Current.CancellationToken);
     }
 }
