@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.CephTool;
 

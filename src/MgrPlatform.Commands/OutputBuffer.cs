@@ -1,5 +1,5 @@
 using System.Buffers;
-using System.Runtime.InteropServices;
+using MgrPlatform.Linux;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Frames;
 
@@ -18,7 +18,7 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
     private const int MaxPooledSize = 1024 * 1024;
     private const int BlockSize = 2 * 1024 * 1024;
 
-    private readonly List<nint> _blocks = [];
+    private readonly List<NativeBlock> _blocks = [];
     private byte[] _bytes = BufferPool.Rent(FirstSize);
     private int _used;
     private int _spilled;
@@ -100,17 +100,14 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
     {
         foreach (var block in _blocks)
         {
-            MemoryPages.Discard(AsSpan(block)); // The C library may keep a freed block.
-            Marshal.FreeHGlobal(block);
+            block.Free();
         }
 
         _blocks.Clear();
         BufferPool.Return(_bytes);
     }
 
-    private static unsafe Span<byte> AsSpan(nint block) => new((void*)block, BlockSize);
-
-    private Span<byte> UsedPartOf(int block) => AsSpan(_blocks[block])[..Math.Min(BlockSize, _spilled - (block * BlockSize))];
+    private Span<byte> UsedPartOf(int block) => _blocks[block].Span[..Math.Min(BlockSize, _spilled - (block * BlockSize))];
 
     private void Spill()
     {
@@ -119,11 +116,11 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
             var offset = _spilled % BlockSize;
             if (offset == 0)
             {
-                _blocks.Add(Marshal.AllocHGlobal(BlockSize));
+                _blocks.Add(NativeBlock.Allocate(BlockSize));
             }
 
             var count = Math.Min(_used - copied, BlockSize - offset);
-            var target = AsSpan(_blocks[^1]).Slice(offset, count);
+            var target = _blocks[^1].Span.Slice(offset, count);
             MemoryPages.Populate(target);
             _bytes.AsSpan(copied, count).CopyTo(target);
             copied += count;

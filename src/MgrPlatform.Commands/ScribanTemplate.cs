@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using MgrPlatform.Linux;
 using Scriban;
 using Scriban.Functions;
 using Scriban.Runtime;

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Linux;
 using MgrPlatform.PluginSdk.Runner;
 using MgrPlatform.Script;
 
@@ -9,9 +9,8 @@ namespace MgrPlatform.SharedRunner;
 
 /// <summary>One run of a module in this process.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "Its token source has no timer, and is cancelled from other threads at any time.")]
-internal sealed partial class Tenant(long id, ControlChannel control, Action forget)
+internal sealed class Tenant(long id, ControlChannel control, Action forget)
 {
-    private const int SetThreadName = 15; // PR_SET_NAME
     private const int MaxPieceLength = 8 * 1024;
 
     private static readonly AsyncLocal<Tenant?> Flowing = new(static change => change.CurrentValue?.NameThread());
@@ -103,10 +102,7 @@ internal sealed partial class Tenant(long id, ControlChannel control, Action for
         if (_last != this)
         {
             _last = this;
-            _ = Control(SetThreadName, Name);
+            CurrentProcess.NameThread(Name);
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "prctl", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Control(int option, string value);
 }

@@ -2,46 +2,42 @@ using System.Xml.Linq;
 
 namespace MgrPlatform.Architecture.Tests;
 
-/// <summary>Who may reference whom: the table of docs/ARCHITECTURE.md, kept here once.</summary>
+/// <summary>The project references that the table in docs/ARCHITECTURE.md allows.</summary>
 public sealed class ReferenceTests
 {
+    private const string Prefix = "MgrPlatform.";
+
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        ["MgrPlatform.Wire"] = [],
-        ["MgrPlatform.Messenger"] = ["MgrPlatform.Wire"],
-        ["MgrPlatform.Commands"] = ["MgrPlatform.Wire"],
-        ["MgrPlatform.Configuration"] = ["MgrPlatform.Wire"],
-        ["MgrPlatform.Client"] = ["MgrPlatform.Commands", "MgrPlatform.Configuration", "MgrPlatform.Messenger", "MgrPlatform.Wire"],
-        ["MgrPlatform.Consensus"] = [],
-        ["MgrPlatform.Monitor"] =
-            ["MgrPlatform.Commands", "MgrPlatform.Configuration", "MgrPlatform.Consensus", "MgrPlatform.Messenger", "MgrPlatform.Wire"],
-        ["MgrPlatform.Manager"] =
+        ["Wire"] = [],
+        ["Linux"] = [],
+        ["Messenger"] = ["Wire"],
+        ["Commands"] = ["Linux", "Wire"],
+        ["Configuration"] = ["Wire"],
+        ["Client"] = ["Commands", "Configuration", "Linux", "Messenger", "Wire"],
+        ["Consensus"] = [],
+        ["Monitor"] = ["Commands", "Configuration", "Consensus", "Linux", "Messenger", "Wire"],
+        ["Manager"] = ["Client", "Commands", "Configuration", "Linux", "Messenger", "Modules", "Monitor", "PluginSdk", "Snapshots", "Wire"],
+        ["Modules"] = ["Commands", "Configuration", "Linux", "PluginSdk", "Script"],
+        ["Script"] = [],
+        ["Script.Native"] = ["Script"],
+        ["SharedRunner"] = ["Linux", "PluginSdk.Runner", "Script"],
+        ["Snapshots"] = ["Configuration", "Wire"],
+        ["DevCluster"] = ["Client", "Commands", "Messenger", "Snapshots", "Wire"],
+        ["CephTool"] = ["Client", "Commands", "Configuration", "Linux", "Wire"],
+        ["Cli.Native"] = ["CephTool"],
+        ["Host.Native"] = ["CephTool", "Cli"],
+        ["Cli"] =
         [
-            "MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.PluginSdk",
-            "MgrPlatform.Configuration", "MgrPlatform.Monitor", "MgrPlatform.Snapshots", "MgrPlatform.Wire",
+            "CephTool", "Client", "Commands", "Configuration", "DevCluster", "Linux", "Manager", "Messenger",
+            "Modules", "Monitor", "Snapshots", "Wire",
         ],
-        ["MgrPlatform.Modules"] = ["MgrPlatform.Commands", "MgrPlatform.Configuration", "MgrPlatform.PluginSdk", "MgrPlatform.Script"],
-        ["MgrPlatform.Script"] = [],
-        ["MgrPlatform.Script.Native"] = ["MgrPlatform.Script"],
-        ["MgrPlatform.SharedRunner"] = ["MgrPlatform.PluginSdk.Runner", "MgrPlatform.Script"],
-        ["MgrPlatform.Snapshots"] = ["MgrPlatform.Configuration", "MgrPlatform.Wire"],
-        ["MgrPlatform.DevCluster"] =
-            ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Snapshots", "MgrPlatform.Wire"],
-        ["MgrPlatform.CephTool"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Configuration", "MgrPlatform.Wire"],
-        ["MgrPlatform.Cli.Native"] = ["MgrPlatform.CephTool"],
-        ["MgrPlatform.Host.Native"] = ["MgrPlatform.CephTool", "MgrPlatform.Cli"],
-        ["MgrPlatform.Cli"] =
-        [
-            "MgrPlatform.CephTool", "MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.DevCluster", "MgrPlatform.Manager",
-            "MgrPlatform.Configuration", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.Monitor", "MgrPlatform.Wire",
-            "MgrPlatform.Snapshots",
-        ],
-        ["MgrPlatform.PluginSdk"] = [],
-        ["MgrPlatform.PluginSdk.Runner"] = ["MgrPlatform.PluginSdk"],
-        ["MgrPlatform.PluginSdk.Testing"] = ["MgrPlatform.PluginSdk"],
+        ["PluginSdk"] = [],
+        ["PluginSdk.Runner"] = ["PluginSdk"],
+        ["PluginSdk.Testing"] = ["PluginSdk"],
     };
 
-    public static TheoryData<string> Rooms =>
+    public static TheoryData<string> Projects =>
         [.. Repository.Files("src", "*.csproj").Concat(Repository.Files("plugin-sdk", "*.csproj"))
             .Where(path => !path.Contains("conformance", StringComparison.Ordinal))
             .Where(path => !path.StartsWith("plugin-sdk/examples/", StringComparison.Ordinal))];
@@ -50,20 +46,29 @@ public sealed class ReferenceTests
         [.. Repository.Files("plugins", "*.csproj").Where(path => !path.Contains("test", StringComparison.OrdinalIgnoreCase))];
 
     [Theory]
-    [MemberData(nameof(Rooms))]
-    public void A_room_references_only_whom_the_table_names(string project)
+    [MemberData(nameof(Projects))]
+    public void A_project_has_exactly_the_references_in_the_table(string project)
     {
-        var name = Path.GetFileNameWithoutExtension(project);
+        var name = Path.GetFileNameWithoutExtension(project)[Prefix.Length..];
 
         Assert.True(Allowed.TryGetValue(name, out var allowed), $"{name} is not in the table of ReferenceTests and docs/ARCHITECTURE.md");
-        Assert.Equal(allowed.Order(), References(project).Order());
+        Assert.Equal(allowed.Select(reference => Prefix + reference).Order(), References(project).Order());
     }
 
     [Theory]
     [MemberData(nameof(Plugins))]
     public void A_plugin_sees_the_sdk_only(string project) => Assert.Equal(["MgrPlatform.PluginSdk"], References(project));
 
-    /// <summary>References to an assembly; what is only built first (ReferenceOutputAssembly=false) is none.</summary>
+    [Theory]
+    [InlineData("*.csproj", "<AllowUnsafeBlocks>")]
+    [InlineData("*.cs", "[LibraryImport(")]
+    [InlineData("*.cs", "[DllImport(")]
+    public void Only_the_linux_project_has_unsafe_code_and_system_calls(string files, string text) =>
+        Assert.Empty(Repository.Files("src", files)
+            .Where(path => !path.StartsWith("src/MgrPlatform.Linux/", StringComparison.Ordinal))
+            .Where(path => Repository.Read(path).Contains(text, StringComparison.Ordinal)));
+
+    /// <summary>Assembly references only. A reference with ReferenceOutputAssembly=false just orders the build.</summary>
     private static string[] References(string project) =>
     [
         .. XDocument.Parse(Repository.Read(project)).Descendants("ProjectReference")

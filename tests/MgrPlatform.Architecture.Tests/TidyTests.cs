@@ -80,9 +80,8 @@ public sealed class TidyTests
             .Where(path => Repository.Read(path).Contains("BinaryPrimitives", StringComparison.Ordinal))
             .Where(path => !ExcusedByteOrder.Any(excused => path.StartsWith(excused, StringComparison.Ordinal))));
 
-    /// <summary>struct statx of the kernel, and the length word of Ceph's admin socket: neither is Ceph's messenger.</summary>
-    private static readonly string[] ExcusedByteOrder =
-        ["src/MgrPlatform.Modules/Basics/Posix.cs", "src/MgrPlatform.Commands/AdminSocket/"];
+    /// <summary>The length prefix of Ceph's admin socket is not part of the messenger's protocol.</summary>
+    private static readonly string[] ExcusedByteOrder = ["src/MgrPlatform.Commands/AdminSocket/"];
 
     // What stands in a raw string is text: to break it would change it.
     private static IEnumerable<string> LongLines(string path)

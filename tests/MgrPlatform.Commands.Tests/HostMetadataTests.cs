@@ -1,3 +1,5 @@
+using MgrPlatform.Linux;
+
 namespace MgrPlatform.Commands.Tests;
 
 public sealed class HostMetadataTests

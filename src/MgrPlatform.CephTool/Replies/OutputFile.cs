@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
 using MgrPlatform.CephTool.Words;
-using Microsoft.Win32.SafeHandles;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.CephTool.Replies;
 
 /// <summary>The file that <c>-o</c> names. <c>--setuser</c> and <c>--setgroup</c> set its owner.</summary>
-internal static unsafe partial class OutputFile
+internal static class OutputFile
 {
-    private const uint Unchanged = uint.MaxValue;
+    private const uint Unchanged = Accounts.Unchanged;
 
     /// <returns>Null for stdout.</returns>
     /// <exception cref="CommandLineException">The file cannot be created, or its owner cannot be set.</exception>
@@ -30,7 +30,7 @@ internal static unsafe partial class OutputFile
             throw new CommandLineException($"ceph: cannot write the output file: {error.Message}", ExitCode.Failure);
         }
 
-        if ((user != Unchanged || group != Unchanged) && ChangeOwner(file.SafeFileHandle, user, group) != 0)
+        if ((user != Unchanged || group != Unchanged) && !Accounts.TryChangeOwner(file.SafeFileHandle, user, group))
         {
             var reason = Marshal.GetLastPInvokeErrorMessage();
             file.Dispose();
@@ -47,21 +47,14 @@ internal static unsafe partial class OutputFile
             return Unchanged;
         }
 
-        var account = kind == "user" ? FindUser(name) : FindGroup(name);
-        return account is not null ? account->Id
-            : uint.TryParse(name, out var id) ? id
+        var known = kind == "user" ? Accounts.FindUser(name)?.Id : Accounts.FindGroup(name);
+        if (known is not null)
+        {
+            return known.Value;
+        }
+
+        return uint.TryParse(name, out var id)
+            ? id
             : throw new CommandLineException($"ceph: --set{kind}: there is no {kind} '{name}' on this host", ExitCode.Failure);
     }
-
-    [LibraryImport("libc", EntryPoint = "getpwnam", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial Account* FindUser(string name);
-
-    [LibraryImport("libc", EntryPoint = "getgrnam", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial Account* FindGroup(string name);
-
-    [LibraryImport("libc", EntryPoint = "fchown", SetLastError = true)]
-    private static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
-
-    /// <summary>The start of both struct passwd and struct group.</summary>
-    private readonly record struct Account(nint Name, nint Password, uint Id);
 }

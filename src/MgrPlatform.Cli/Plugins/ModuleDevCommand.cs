@@ -2,6 +2,7 @@ using System.CommandLine;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
@@ -49,7 +50,7 @@ internal static class ModuleDevCommand
     }
 
     /// <summary>Inside the plugin, each log line would reload the module, and the cluster's keys could end up in its package.</summary>
-    private static string OutsideOf(Plugin plugin, string directory) => SandboxPaths.IsWithin(Path.GetFullPath(directory), plugin.Folder)
+    private static string OutsideOf(Plugin plugin, string directory) => Posix.IsWithin(Path.GetFullPath(directory), plugin.Folder)
         ? throw new CommandLineException($"--dir {directory} is inside the plugin; choose a directory outside {plugin.Folder}")
         : Path.GetFullPath(directory);
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Messenger.Protocol;
 
 namespace MgrPlatform.Manager.Commands;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Primitives;
 

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Manager.Sidecar;

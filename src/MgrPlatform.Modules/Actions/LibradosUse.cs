@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Actions;

@@ -1,3 +1,5 @@
+using MgrPlatform.Linux;
+
 namespace MgrPlatform.Modules.Basics;
 
 /// <summary>A host's state directory, whose content only the host's user may access.</summary>

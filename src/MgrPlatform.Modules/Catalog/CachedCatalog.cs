@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Catalog;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Catalog;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Catalog;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Catalog;
 
@@ -12,16 +13,12 @@ public sealed record SandboxPaths(ImmutableArray<string> Paths, ImmutableArray<s
 
     public bool IsEmpty => Paths.IsEmpty && Options.IsEmpty;
 
-    /// <summary>Compares the text only; both paths must be normalized.</summary>
-    public static bool IsWithin(string path, string directory) =>
-        path == directory || directory == "/" || path.StartsWith(directory + "/", StringComparison.Ordinal);
-
     public SandboxPaths Union(SandboxPaths other) => new([.. Paths.Union(other.Paths)], [.. Options.Union(other.Options)]);
 
     /// <summary>What these grant and the others do not.</summary>
     internal IEnumerable<string> DescribeBeyond(SandboxPaths other)
     {
-        var paths = Paths.Where(path => !other.Paths.Any(granted => IsWithin(path, granted)));
+        var paths = Paths.Where(path => !other.Paths.Any(granted => Posix.IsWithin(path, granted)));
         return paths.Concat(Options.Except(other.Options).Select(static option => $"the path in its option '{option}'"));
     }
 

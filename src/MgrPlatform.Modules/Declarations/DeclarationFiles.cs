@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Declarations;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;

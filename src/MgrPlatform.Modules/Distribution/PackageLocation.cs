@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Distribution;

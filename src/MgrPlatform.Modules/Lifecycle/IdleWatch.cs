@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 

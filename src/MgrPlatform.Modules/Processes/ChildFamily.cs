@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Processes;
 

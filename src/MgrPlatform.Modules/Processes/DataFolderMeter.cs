@@ -1,5 +1,5 @@
 using System.IO.Enumeration;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Processes;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Commands.AdminSocket;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Processes;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Processes;
 

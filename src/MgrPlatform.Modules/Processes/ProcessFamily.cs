@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Processes;
 

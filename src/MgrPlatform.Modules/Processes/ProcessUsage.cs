@@ -1,3 +1,5 @@
+using MgrPlatform.Linux;
+
 namespace MgrPlatform.Modules.Processes;
 
 /// <summary>What a runner uses, with all the processes that it started.</summary>

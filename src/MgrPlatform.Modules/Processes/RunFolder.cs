@@ -1,3 +1,4 @@
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Processes;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Sandbox.Kernel;
 
@@ -152,7 +152,7 @@ internal static partial class DenialReader
     private static Denial Reading(string path) =>
         new($"open {path}", $"\"files\": {{\"read\": [{Quote(path)}]}}", " (\"write\" instead of \"read\" for writing)");
 
-    private static Denial Writing(string path, string grant, string folder) => SandboxPaths.IsWithin(path, folder)
+    private static Denial Writing(string path, string grant, string folder) => Posix.IsWithin(path, folder)
         ? new Denial($"write {path}", null, "its own directory is read-only, so write to its data directory")
         : new Denial($"write {path}", $"\"files\": {{\"write\": [{Quote(grant)}]}}");
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Sandbox.Kernel;
 
 namespace MgrPlatform.Modules.Sandbox;
 
@@ -106,7 +106,7 @@ internal sealed class DocumentLinks(string documents, string onDisk, TimeProvide
         lock (_lock)
         {
             // The counter table keeps its name, and a reader must always find one version of it.
-            if (Libc.Link(path, staged) != 0)
+            if (!Posix.TryLink(path, staged))
             {
                 throw new IOException($"cannot link {path} to {staged}: {Marshal.GetLastPInvokeErrorMessage()}");
             }

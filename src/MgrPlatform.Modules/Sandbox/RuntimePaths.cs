@@ -1,3 +1,4 @@
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Settings;
@@ -54,7 +55,7 @@ internal static class RuntimePaths
         return paths.Distinct().Where(IsOutsideSystem);
     }
 
-    private static bool IsOutsideSystem(string path) => !Array.Exists(System, directory => SandboxPaths.IsWithin(path, directory));
+    private static bool IsOutsideSystem(string path) => !Array.Exists(System, directory => Posix.IsWithin(path, directory));
 
     /// <summary>Not the whole prefix, which may be a home directory.</summary>
     private static string[] InstallationOf(string program)
@@ -75,7 +76,7 @@ internal static class RuntimePaths
 
     /// <summary>Every rule adds to a module's start, and a link into /usr needs none.</summary>
     private static string[] ExistingOutsideUsr(params string[] paths) =>
-        Array.FindAll(Existing(paths), static path => !SandboxPaths.IsWithin(FinalTarget(path), "/usr"));
+        Array.FindAll(Existing(paths), static path => !Posix.IsWithin(FinalTarget(path), "/usr"));
 
     private static string FinalTarget(string path)
     {

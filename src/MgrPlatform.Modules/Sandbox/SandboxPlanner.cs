@@ -1,3 +1,4 @@
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
@@ -51,7 +52,7 @@ internal sealed class SandboxPlanner(HostEnvironment env, Func<KeySnapshot> stor
         }
 
         // Ceph's modules, and other directories without a sandbox, were put on this host by its administrator.
-        var isPackage = SandboxPaths.IsWithin(plugin.Folder, env.Options.PackageDirectory);
+        var isPackage = Posix.IsWithin(plugin.Folder, env.Options.PackageDirectory);
         return isPackage || plugin.Manifest?.Sandbox is not null
             ? $"{Required}, and the module would run unconfined, because {policy.Reason}; "
                 + $"'ceph config set mgr {OperatorSandbox.KeyOf(plugin.Name)} on' confines it"

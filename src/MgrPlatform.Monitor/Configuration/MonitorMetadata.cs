@@ -1,5 +1,6 @@
 using System.Reflection;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Configuration;

@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Monitor.Daemon;
 
@@ -6,11 +6,10 @@ namespace MgrPlatform.Monitor.Daemon;
 /// The system's time, whose timestamps go on while the machine sleeps: CLOCK_BOOTTIME, where .NET's own stand still. A member that wakes up
 /// must know that its lease is over before it answers anybody.
 /// </summary>
-public sealed partial class WakingTime : TimeProvider
+public sealed class WakingTime : TimeProvider
 {
     public static readonly WakingTime Instance = new();
 
-    private const int BootTime = 7;
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     private WakingTime()
@@ -19,17 +18,5 @@ public sealed partial class WakingTime : TimeProvider
 
     public override long TimestampFrequency => NanosecondsPerSecond;
 
-    public override long GetTimestamp() => ClockGetTime(BootTime, out var time) == 0
-        ? (time.Seconds * NanosecondsPerSecond) + time.Nanoseconds
-        : throw new PlatformNotSupportedException("this system has no clock that advances during suspend");
-
-    [LibraryImport("libc", EntryPoint = "clock_gettime")]
-    private static partial int ClockGetTime(int clock, out ClockTime time);
-
-    [StructLayout(LayoutKind.Sequential)]
-    private struct ClockTime
-    {
-        public nint Seconds;
-        public nint Nanoseconds;
-    }
+    public override long GetTimestamp() => BootClock.ReadNanoseconds();
 }

@@ -1,5 +1,5 @@
-using MgrPlatform.Commands;
 using MgrPlatform.Consensus.Store;
+using MgrPlatform.Linux;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Primitives;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Primitives;
@@ -41,7 +41,7 @@ internal sealed class StoppedStore : IDisposable
         }
 
         var handle = File.OpenHandle(lockFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        if (!Posix.TryLock(handle))
+        if (!FileLock.TryLock(handle))
         {
             handle.Dispose();
             throw new MonitorStoreException($"the store in {directory.Path} is in use; stop the monitor first");

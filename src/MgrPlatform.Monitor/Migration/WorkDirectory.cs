@@ -1,4 +1,4 @@
-using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Monitor.Store;
 
 namespace MgrPlatform.Monitor.Migration;

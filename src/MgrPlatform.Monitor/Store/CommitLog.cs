@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using MgrPlatform.Linux;
 using Microsoft.Win32.SafeHandles;
 
 namespace MgrPlatform.Monitor.Store;
@@ -8,23 +8,14 @@ namespace MgrPlatform.Monitor.Store;
 /// that .NET programs bring along knows only <c>fsync</c>, which also waits for the time of the last change, and with it for the file
 /// system's own journal: 3 ms instead of 0.2 for one commit in five.
 /// </summary>
-internal sealed partial class CommitLog(string database) : IDisposable
+internal sealed class CommitLog(string database) : IDisposable
 {
     // Opened when SQLite has made it; it stays the same file as long as the database is open.
     private readonly SafeFileHandle _file = File.OpenHandle(
         database + "-wal", FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 
     /// <exception cref="IOException">What was written may be lost.</exception>
-    public void Flush()
-    {
-        if (FlushData(_file) != 0)
-        {
-            throw new IOException($"fdatasync: {Marshal.GetLastPInvokeErrorMessage()}");
-        }
-    }
+    public void Flush() => FileSync.FlushData(_file);
 
     public void Dispose() => _file.Dispose();
-
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int FlushData(SafeFileHandle file);
 }

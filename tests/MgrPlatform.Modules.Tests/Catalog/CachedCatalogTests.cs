@@ -1,3 +1,4 @@
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Tests.Catalog;

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Linux;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands.AdminSocket;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.TestKit.Hosting;
 

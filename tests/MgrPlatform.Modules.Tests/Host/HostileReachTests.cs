@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.TestKit;

@@ -1,5 +1,4 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Linux;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;

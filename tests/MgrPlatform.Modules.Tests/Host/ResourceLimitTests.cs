@@ -1,3 +1,4 @@
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;

@@ -5,7 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;

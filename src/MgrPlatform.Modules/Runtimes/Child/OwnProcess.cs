@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net.Sockets;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;

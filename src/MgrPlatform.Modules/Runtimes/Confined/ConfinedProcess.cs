@@ -1,4 +1,5 @@
 using System.IO.Pipes;
+using MgrPlatform.Linux.Sandbox;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Sandbox.Kernel;
@@ -11,8 +12,6 @@ internal sealed class ConfinedProcess
     // The shell holds the program back until its limits are set and the thread that started it is gone.
     private const string Gate = """read -r _ && cd "$1" && shift && exec "$@" """;
     private const int StackSize = 256 * 1024;
-    private const int ExitPollMilliseconds = 100;
-    private const int DoNotWait = 1;
 
     private readonly RunLaunch _launch;
     private readonly Confinement _confinement;
@@ -31,36 +30,6 @@ internal sealed class ConfinedProcess
 
     private static int DescriptorOf(AnonymousPipeServerStream pipe) => (int)pipe.ClientSafePipeHandle.DangerousGetHandle();
 
-    private static unsafe string WaitForExit(int id, CallSupervisor? supervisor)
-    {
-        var exit = (int)Libc.Call(SystemCall.PidfdOpen, id);
-        var entries = stackalloc Libc.PollEntry[2];
-        int reaped, status;
-        while ((reaped = Libc.WaitPid(id, out status, DoNotWait)) == 0)
-        {
-            entries[0] = new(exit);
-            entries[1] = new(supervisor?.Listener ?? -1);
-            _ = Libc.Poll(entries, 2, exit < 0 ? ExitPollMilliseconds : -1);
-            if ((entries[1].Events & Libc.Readable) != 0)
-            {
-                supervisor!.HandleCall();
-            }
-            else if ((entries[1].Events & Libc.HungUp) != 0)
-            {
-                supervisor!.Dispose(); // No process uses the filter any more.
-            }
-        }
-
-        if (exit >= 0)
-        {
-            Libc.Close(exit);
-        }
-
-        // .NET reaps every child itself if the manager was started with SIGCHLD ignored.
-        var signal = status & 0x7F;
-        return reaped < 0 ? "it exited" : IRunProcess.Describe(signal == 0 ? (status >> 8) & 0xFF : 128 + signal);
-    }
-
     private void Run()
     {
         var kernel = _confinement.Kernel;
@@ -78,7 +47,8 @@ internal sealed class ConfinedProcess
 
         if (id != 0)
         {
-            _exited.SetResult(WaitForExit(id, supervisor));
+            var exitCode = SupervisorLoop.RunUntilExit(id, supervisor);
+            _exited.SetResult(exitCode is null ? "it exited" : IRunProcess.Describe(exitCode.Value));
         }
     }
 
@@ -110,7 +80,7 @@ internal sealed class ConfinedProcess
             Array.ForEach([input, output, errors], static pipe => pipe.DisposeLocalCopyOfClientHandle());
             if (ruleset >= 0)
             {
-                Libc.Close(ruleset);
+                Landlock.Close(ruleset);
             }
         }
 

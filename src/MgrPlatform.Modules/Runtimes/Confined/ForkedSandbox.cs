@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Linux;
+using MgrPlatform.Linux.Sandbox;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Sandbox.Kernel;
 

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
+using MgrPlatform.Linux;
+using MgrPlatform.Linux.Sandbox;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Sandbox.Kernel;
 
 namespace MgrPlatform.Modules.Runtimes.Confined;
 
@@ -10,7 +10,6 @@ namespace MgrPlatform.Modules.Runtimes.Confined;
 internal sealed class ForkedSupervisor : IDisposable
 {
     private const int StackSize = 256 * 1024;
-    private const int SocketLevel = 1, Rights = 1, DoNotWait = 0x40, ReceiveCloseOnExec = 0x40000000;
 
     private readonly Socket _socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
     private readonly MetadataBroker _metadata;
@@ -57,62 +56,16 @@ internal sealed class ForkedSupervisor : IDisposable
             using var cancellation = new CancellationTokenSource();
             await Task.WhenAny(exited, _socket.ReceiveAsync(new byte[1].AsMemory(), SocketFlags.Peek, cancellation.Token).AsTask());
             await cancellation.CancelAsync();
-            if (ReceiveListener() is { } listener)
+            if (DescriptorPassing.TryReceive(_socket) is { } listener)
             {
                 new Thread(() => Supervise(listener), StackSize) { IsBackground = true, Name = "mgrp-sandbox" }.UnsafeStart();
             }
         }
     }
 
-    private unsafe int? ReceiveListener()
-    {
-        var control = default(ControlMessage);
-        var header = new MessageHeader { Control = (nint)(&control), ControlLength = sizeof(ControlMessage) };
-        var result = Libc.Call(SystemCall.RecvMsg, _socket.Handle, (nint)(&header), DoNotWait | ReceiveCloseOnExec);
-        return result >= 0 && control is { Level: SocketLevel, Type: Rights } ? control.Descriptor : null;
-    }
-
-    /// <summary>Returns when no process uses the filter any more.</summary>
-    private unsafe void Supervise(int listener)
+    private void Supervise(int listener)
     {
         using var supervisor = new CallSupervisor(mayConnect: false, _metadata) { Listener = listener };
-        while (true)
-        {
-            var entry = new Libc.PollEntry(listener);
-            _ = Libc.Poll(&entry, 1, -1);
-            if ((entry.Events & Libc.Readable) != 0)
-            {
-                supervisor.HandleCall();
-            }
-            else if ((entry.Events & Libc.HungUp) != 0)
-            {
-                return;
-            }
-        }
-    }
-
-    /// <summary><c>struct msghdr</c>.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 56)]
-    private struct MessageHeader
-    {
-        [FieldOffset(32)]
-        public nint Control;
-
-        [FieldOffset(40)]
-        public nint ControlLength;
-    }
-
-    /// <summary><c>struct cmsghdr</c> with one descriptor.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 20)]
-    private struct ControlMessage
-    {
-        [FieldOffset(8)]
-        public int Level;
-
-        [FieldOffset(12)]
-        public int Type;
-
-        [FieldOffset(16)]
-        public int Descriptor;
+        SupervisorLoop.RunUntilUnused(supervisor);
     }
 }

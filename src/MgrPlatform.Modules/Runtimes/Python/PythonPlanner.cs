@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
@@ -40,7 +41,7 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
     public Version? VersionFor(Plugin plugin)
     {
         var isTrusted = plugin.Manifest?.Interpreter is not { } own
-            || (Path.GetFullPath(own) is var path && SandboxPaths.IsWithin(path, "/usr")
+            || (Path.GetFullPath(own) is var path && Posix.IsWithin(path, "/usr")
                 && Path.GetFileName(path).StartsWith("python", StringComparison.Ordinal));
         return isTrusted ? Interpreter.Find(Program(plugin), Question)?.Version : null;
     }

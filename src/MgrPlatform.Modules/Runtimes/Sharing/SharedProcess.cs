@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;

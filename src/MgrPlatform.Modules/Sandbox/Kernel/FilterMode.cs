@@ -1,3 +1,5 @@
+using MgrPlatform.Linux.Sandbox;
+
 namespace MgrPlatform.Modules.Sandbox.Kernel;
 
 /// <summary>Which process installs a seccomp filter, which decides how it can recognize the module's own process and connection.</summary>

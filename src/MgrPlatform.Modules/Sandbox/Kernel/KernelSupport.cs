@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using MgrPlatform.Linux;
+using MgrPlatform.Linux.Sandbox;
 
 namespace MgrPlatform.Modules.Sandbox.Kernel;
 

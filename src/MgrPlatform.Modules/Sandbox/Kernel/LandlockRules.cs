@@ -1,10 +1,11 @@
-using System.Runtime.InteropServices;
+using MgrPlatform.Linux;
+using MgrPlatform.Linux.Sandbox;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Sandbox.Kernel;
 
 /// <summary>A Landlock ruleset for one ABI. Every right that it handles is denied unless a rule grants it.</summary>
-internal sealed unsafe class LandlockRules
+internal sealed class LandlockRules
 {
     /// <summary>The rights that apply to a single file. The kernel refuses a rule that gives a file any other.</summary>
     public const ulong FileRights = Execute | WriteFile | ReadFile | Truncate | DeviceIoctl | UseUnixSocket;
@@ -20,7 +21,7 @@ internal sealed unsafe class LandlockRules
     private const ulong Write =
         Read | WriteFile | RemoveDirectory | RemoveFile | MakeDirectory | MakeFile | MakeFifo | Refer | Truncate | DeviceIoctl;
 
-    private const int PathOnly = 0x200000, InvalidArgument = 22, PathRuleType = 1, PortRuleType = 2, QueryVersion = 1, DnsPort = 53;
+    private const int DnsPort = 53;
 
     private readonly List<(string Path, ulong Rights)> _paths = [];
     private readonly List<(int Port, ulong Rights)> _ports = [];
@@ -56,11 +57,11 @@ internal sealed unsafe class LandlockRules
     public static int ProbeAbi()
     {
         // Some EL9 kernels report an ABI whose rights they then refuse.
-        for (var abi = (int)Libc.Call(SystemCall.LandlockCreateRuleset, 0, 0, QueryVersion); abi > 0; abi--)
+        for (var abi = Landlock.QueryAbi(); abi > 0; abi--)
         {
-            if (new LandlockRules(abi, PluginSandbox.Strictest).CreateEmpty() is >= 0 and var ruleset)
+            var rules = new LandlockRules(abi, PluginSandbox.Strictest);
+            if (Landlock.CanHandle(rules.HandledFiles, rules.HandledNetwork, rules.Scopes))
             {
-                Libc.Close(ruleset);
                 return abi;
             }
         }
@@ -90,63 +91,30 @@ internal sealed unsafe class LandlockRules
             return -1;
         }
 
-        var ruleset = Libc.Check(CreateEmpty(), "landlock_create_ruleset");
+        var ruleset = Landlock.Create(HandledFiles, HandledNetwork, Scopes);
         try
         {
-            _paths.ForEach(rule => AddPathRule(ruleset, rule.Path, rule.Rights));
+            foreach (var (path, rights) in _paths)
+            {
+                Landlock.AllowPath(ruleset, path, rights, rights & FileRights);
+            }
+
             foreach (var (port, rights) in _ports)
             {
-                Libc.Check(AddRule(ruleset, PortRuleType, rights, port), $"the Landlock rule for port {port}");
+                Landlock.AllowPort(ruleset, port, rights);
             }
 
             return ruleset;
         }
         catch
         {
-            Libc.Close(ruleset);
+            Landlock.Close(ruleset);
             throw;
         }
     }
 
-    private static void AddPathRule(int ruleset, string path, ulong rights)
-    {
-        var descriptor = Libc.Open(path, PathOnly | Libc.CloseOnExec);
-        if (descriptor < 0)
-        {
-            return;
-        }
-
-        try
-        {
-            var result = AddRule(ruleset, PathRuleType, rights, descriptor);
-            if (result < 0 && Marshal.GetLastPInvokeError() == InvalidArgument)
-            {
-                result = AddRule(ruleset, PathRuleType, rights & FileRights, descriptor);
-            }
-
-            Libc.Check(result, $"the Landlock rule for {path}");
-        }
-        finally
-        {
-            Libc.Close(descriptor);
-        }
-    }
-
-    /// <summary>Both kinds of rule are the rights followed by a little-endian number.</summary>
-    private static nint AddRule(int ruleset, int type, ulong rights, int target)
-    {
-        var rule = stackalloc ulong[] { rights, (ulong)target };
-        return Libc.Call(SystemCall.LandlockAddRule, ruleset, type, (nint)rule);
-    }
-
-    private int CreateEmpty()
-    {
-        var attributes = stackalloc ulong[] { HandledFiles, HandledNetwork, Scopes };
-        return (int)Libc.Call(SystemCall.LandlockCreateRuleset, (nint)attributes, 3 * sizeof(ulong));
-    }
-
     private bool Allows(string path, ulong right) =>
-        HandledFiles == 0 || _paths.Exists(rule => (rule.Rights & right) != 0 && SandboxPaths.IsWithin(path, rule.Path));
+        HandledFiles == 0 || _paths.Exists(rule => (rule.Rights & right) != 0 && Posix.IsWithin(path, rule.Path));
 
     private void AddPaths(IEnumerable<string> paths, ulong rights)
     {

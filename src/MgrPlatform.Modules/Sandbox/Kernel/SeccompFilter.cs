@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using MgrPlatform.Linux;
+using MgrPlatform.Linux.Sandbox;
 using MgrPlatform.Modules.Catalog;
-using static MgrPlatform.Modules.Sandbox.Kernel.Bpf;
+using static MgrPlatform.Linux.Sandbox.Bpf;
 
 namespace MgrPlatform.Modules.Sandbox.Kernel;
 

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>
 /// Finds the runner's connection among the Unix sockets that its process opens. The C library also opens some, for example to nscd.

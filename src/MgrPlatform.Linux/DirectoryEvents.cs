@@ -1,13 +1,11 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Linux;
 
 /// <summary>Finds out with one system call whether anything has changed in the watched directories (inotify). Thread-safe.</summary>
-internal sealed partial class DirectoryEvents : IDisposable
+public sealed class DirectoryEvents : IDisposable
 {
-    private const int NonBlockingCloseOnExec = 0x80800;
-
     /// <summary>IN_MODIFY, IN_ATTRIB, IN_CLOSE_WRITE, IN_MOVE, IN_CREATE, IN_DELETE, IN_DELETE_SELF and IN_MOVE_SELF.</summary>
     private const uint AnyChange = 0xFCE;
 
@@ -18,7 +16,7 @@ internal sealed partial class DirectoryEvents : IDisposable
     private static readonly uint[] LocalFileSystems = [0xEF53, 0x58465342, 0x9123683E, 0x2FC12FC1, 0x01021994, 0x794C7630];
 
     private readonly Lock _lock = new();
-    private readonly SafeFileHandle _queue = new(CreateQueue(NonBlockingCloseOnExec), ownsHandle: true);
+    private readonly SafeFileHandle _queue = new(Libc.CreateInotify(Libc.NonBlocking | Libc.CloseOnExec), ownsHandle: true);
     private long _version;
 
     /// <summary>All hosts of a process share it, because a user can have only 128 inotify instances by default.</summary>
@@ -30,9 +28,9 @@ internal sealed partial class DirectoryEvents : IDisposable
     public bool TryWatch(byte[] directory)
     {
         Span<byte> status = stackalloc byte[StatfsLength];
-        return Statfs(directory, status) == 0
+        return Libc.Statfs(directory, status) == 0
             && LocalFileSystems.Contains(MemoryMarshal.Read<uint>(status))
-            && AddWatch(_queue, directory, AnyChange) >= 0;
+            && Libc.AddWatch(_queue, directory, AnyChange) >= 0;
     }
 
     /// <summary>A number that grows with every change. An overflow of the kernel's queue counts as a change.</summary>
@@ -41,7 +39,7 @@ internal sealed partial class DirectoryEvents : IDisposable
         Span<byte> events = stackalloc byte[4096];
         lock (_lock)
         {
-            for (var reads = 0; reads < MaxReads && Read(_queue, events, events.Length) > 0; reads++)
+            for (var reads = 0; reads < MaxReads && Libc.Read(_queue, events) > 0; reads++)
             {
                 _version++;
             }
@@ -51,16 +49,4 @@ internal sealed partial class DirectoryEvents : IDisposable
     }
 
     public void Dispose() => _queue.Dispose();
-
-    [LibraryImport("libc", EntryPoint = "inotify_init1")]
-    private static partial int CreateQueue(int flags);
-
-    [LibraryImport("libc", EntryPoint = "inotify_add_watch")]
-    private static partial int AddWatch(SafeFileHandle queue, ReadOnlySpan<byte> path, uint mask);
-
-    [LibraryImport("libc", EntryPoint = "statfs")]
-    private static partial int Statfs(ReadOnlySpan<byte> path, Span<byte> status);
-
-    [LibraryImport("libc", EntryPoint = "read")]
-    private static partial nint Read(SafeFileHandle file, Span<byte> buffer, nint length);
 }

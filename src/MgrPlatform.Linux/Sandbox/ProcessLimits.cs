@@ -1,7 +1,7 @@
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>The resource limits and Linux capabilities of a confined process.</summary>
-internal static unsafe class ProcessLimits
+public static unsafe class ProcessLimits
 {
     /// <summary>
     /// CAP_DAC_OVERRIDE and CAP_NET_BIND_SERVICE, if the manager has them, so that a granted file or port works as it does for the manager.
@@ -21,14 +21,14 @@ internal static unsafe class ProcessLimits
         foreach (var (resource, limit) in Limits)
         {
             pair[0] = pair[1] = limit;
-            Libc.Check(Libc.Call(SystemCall.Prlimit64, processId, resource, (nint)pair), "prlimit");
+            SandboxError.Check(Libc.Call(SystemCall.Prlimit64, processId, resource, (nint)pair), "prlimit");
         }
     }
 
     private static ulong HardLimit(int resource)
     {
         var pair = stackalloc ulong[2];
-        Libc.Check(Libc.Call(SystemCall.Prlimit64, 0, resource, 0, (nint)pair), "prlimit");
+        SandboxError.Check(Libc.Call(SystemCall.Prlimit64, 0, resource, 0, (nint)pair), "prlimit");
         return pair[1];
     }
 }

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>
 /// Decides the system calls that a seccomp filter cannot, because it is installed before the process exists: the start of that process,
@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Sandbox.Kernel;
 /// change the caller's memory after a check. It passes changes of file metadata to the broker. One thread uses it.
 /// </summary>
 /// <param name="mayConnect">The sandbox allows outgoing network connections.</param>
-internal sealed unsafe class CallSupervisor(bool mayConnect, MetadataBroker metadata) : IDisposable
+public sealed unsafe class CallSupervisor(bool mayConnect, MetadataBroker metadata) : IDisposable
 {
     private const uint Receive = 0xC0502100, Send = 0xC0182101, AddDescriptor = 0x40182103, CheckId = 0x40082102;
     private const int NotPermitted = 1, NoSuchProcess = 3, AccessDenied = 13;
@@ -30,7 +30,7 @@ internal sealed unsafe class CallSupervisor(bool mayConnect, MetadataBroker meta
     public Task<Socket> Connection => _candidates.Chosen;
 
     /// <summary>Handles one call. The listener must be readable.</summary>
-    public void HandleCall()
+    internal void HandleCall()
     {
         var call = default(Notification);
         if (Libc.Call(SystemCall.Ioctl, Listener, unchecked((nint)Receive), (nint)(&call)) < 0)
@@ -71,9 +71,7 @@ internal sealed unsafe class CallSupervisor(bool mayConnect, MetadataBroker meta
 
         if (call->Number == SystemCall.Connect.Number)
         {
-            return _handedOut.Remove(first) && !Connection.IsCompleted ? Verdict.Return(0)
-                : mayConnect ? Verdict.Continue
-                : Verdict.Fail(AccessDenied);
+            return DecideConnect(first);
         }
 
         if (IsSignal(call->Number))
@@ -88,6 +86,16 @@ internal sealed unsafe class CallSupervisor(bool mayConnect, MetadataBroker meta
 
     private static bool IsSignal(int number) => number == SystemCall.Kill.Number || number == SystemCall.Tkill.Number
         || number == SystemCall.Tgkill.Number || number == SystemCall.RtSigQueueInfo.Number || number == SystemCall.RtTgSigQueueInfo.Number;
+
+    private Verdict DecideConnect(int descriptor)
+    {
+        if (_handedOut.Remove(descriptor) && !Connection.IsCompleted)
+        {
+            return Verdict.Return(0);
+        }
+
+        return mayConnect ? Verdict.Continue : Verdict.Fail(AccessDenied);
+    }
 
     private Verdict DecideSignal(int target)
     {

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>
 /// An O_PATH descriptor, so that a check and a change apply to the same file whatever happens to its name. Paths here have one
@@ -10,9 +10,6 @@ namespace MgrPlatform.Modules.Sandbox.Kernel;
 internal sealed unsafe class PinnedFile : IDisposable
 {
     public const int CurrentDirectory = -100, NoFollow = 0x100, EmptyPath = 0x1000, MaxPathBytes = 4096;
-
-    private const int PathOnly = 0x200000;
-    private const uint BasicStatus = 0x7FF;
 
     private readonly int _descriptor;
 
@@ -27,11 +24,11 @@ internal sealed unsafe class PinnedFile : IDisposable
 
     public static PinnedFile Open(string path, bool followsLink = true, PinnedFile? directory = null)
     {
-        var flags = PathOnly | Libc.CloseOnExec | (followsLink ? 0 : OpenNoFollow);
+        var flags = Libc.PathOnly | Libc.CloseOnExec | (followsLink ? 0 : OpenNoFollow);
         fixed (byte* name = ToBytes(path))
         {
             var descriptor = Libc.Call(SystemCall.OpenAt, directory?._descriptor ?? CurrentDirectory, (nint)name, flags);
-            return new PinnedFile(Libc.Check(descriptor, "openat"));
+            return new PinnedFile(SandboxError.Check(descriptor, "openat"));
         }
     }
 
@@ -44,40 +41,16 @@ internal sealed unsafe class PinnedFile : IDisposable
         fixed (byte* link = ProcPath)
         {
             var length = Libc.Call(SystemCall.ReadLinkAt, CurrentDirectory, (nint)link, (nint)buffer, MaxPathBytes);
-            return Encoding.Latin1.GetString(buffer, Libc.Check(length, "readlinkat"));
+            return Encoding.Latin1.GetString(buffer, SandboxError.Check(length, "readlinkat"));
         }
     }
 
-    public Status ReadStatus()
+    public FileStatus ReadStatus()
     {
-        var status = default(Status);
-        Libc.Check(Libc.Statx(_descriptor, "", EmptyPath, BasicStatus, &status), "statx");
+        var status = default(FileStatus);
+        SandboxError.Check(Libc.Statx(_descriptor, "", EmptyPath, FileStatus.BasicFields, &status), "statx");
         return status;
     }
 
     public void Dispose() => Libc.Close(_descriptor);
-
-    /// <summary><c>struct statx</c>.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    public struct Status
-    {
-        [FieldOffset(20)]
-        public uint User;
-
-        [FieldOffset(24)]
-        public uint Group;
-
-        [FieldOffset(28)]
-        public ushort Mode;
-
-        [FieldOffset(32)]
-        public ulong Inode;
-
-        [FieldOffset(136)]
-        public ulong Device;
-
-        public readonly bool IsDirectory => (Mode & 0xF000) == 0x4000;
-
-        public readonly bool IsSameFile(Status other) => Inode == other.Inode && Device == other.Device;
-    }
 }

@@ -1,12 +1,12 @@
 using System.Runtime.InteropServices;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>
 /// Landlock, seccomp, capabilities and no_new_privs bind the calling thread and all that it starts. So a short-lived thread confines
 /// itself and starts the process, and the rest of the manager stays unconfined.
 /// </summary>
-internal static unsafe class ConfinedThread
+public static unsafe class ConfinedThread
 {
     private const int SetNoNewPrivileges = 38, SetFilter = 1;
     private const uint CapabilityVersion = 0x20080522;
@@ -28,7 +28,7 @@ internal static unsafe class ConfinedThread
     {
         var capabilityHeader = stackalloc uint[] { CapabilityVersion, 0 };
         var capabilities = stackalloc uint[6];
-        Libc.Check(Libc.Call(SystemCall.CapGet, (nint)capabilityHeader, (nint)capabilities), "capget");
+        SandboxError.Check(Libc.Call(SystemCall.CapGet, (nint)capabilityHeader, (nint)capabilities), "capget");
         for (var index = 0; index < 6; index++)
         {
             capabilities[index] &= index < 3 ? ProcessLimits.KeptCapabilities : 0;
@@ -53,7 +53,7 @@ internal static unsafe class ConfinedThread
             var done = Execute([.. steps.Select(static step => step.Step)], supervisor, spawn);
             return done.Errno == 0
                 ? done.ProcessId
-                : throw Libc.Failure(done.Errno, done.StepsDone < steps.Count ? steps[done.StepsDone].Name : "starting /bin/sh");
+                : throw SandboxError.Create(done.Errno, done.StepsDone < steps.Count ? steps[done.StepsDone].Name : "starting /bin/sh");
         }
     }
 
@@ -72,7 +72,7 @@ internal static unsafe class ConfinedThread
             Actions = spawn is null ? null : spawn.Actions,
             Attributes = spawn is null ? null : spawn.Attributes,
             LastResult = -1,
-            Event = Libc.Check(Libc.EventFd(0, Libc.CloseOnExec), "eventfd"),
+            Event = SandboxError.Check(Libc.EventFd(0, Libc.CloseOnExec), "eventfd"),
         };
         try
         {
@@ -82,7 +82,7 @@ internal static unsafe class ConfinedThread
                 var error = Libc.CreateThread(out var thread, 0, (delegate* unmanaged<Job*, nint>)&Confine, &job);
                 if (error != 0)
                 {
-                    throw Libc.Failure(error, "pthread_create");
+                    throw SandboxError.Create(error, "pthread_create");
                 }
 
                 try

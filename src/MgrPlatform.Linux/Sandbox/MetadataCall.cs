@@ -1,8 +1,8 @@
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>A system call that changes a file's mode, owner, times or extended attributes, which Landlock does not control.</summary>
 /// <param name="FlagsArgument">The index of its <c>AT_</c> flags, if it has any.</param>
-internal sealed record MetadataCall(SystemCall Call, MetadataCall.Change Changes, MetadataCall.Target Takes, int? FlagsArgument = null)
+public sealed record MetadataCall(SystemCall Call, MetadataCall.Change Changes, MetadataCall.Target Takes, int? FlagsArgument = null)
 {
     public enum Change
     {

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux;
 
 /// <summary>A Linux system call by its numbers on x86-64 and arm64; -1 where the architecture does not have it.</summary>
-internal readonly record struct SystemCall(int X64, int Arm64)
+public readonly record struct SystemCall(int X64, int Arm64)
 {
     /// <summary>The first call that the filter does not know. Later ones fail with ENOSYS, as on an older kernel.</summary>
     public const int FirstUnknown = 463;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>The arguments of <c>posix_spawn</c> in native memory, for a process in a session of its own.</summary>
-internal sealed unsafe class SpawnArguments : IDisposable
+public sealed unsafe class SpawnArguments : IDisposable
 {
     private const int StructureSize = 1024; // Both are opaque, and smaller in every C library.
     private const short ResetSignalMask = 0x08, NewSession = 0x80;
@@ -22,7 +22,9 @@ internal sealed unsafe class SpawnArguments : IDisposable
         Environment = Strings([.. environment]);
         Attributes = Allocate(StructureSize);
         Actions = Allocate(StructureSize);
-        var error = Libc.InitActions(Actions) | Libc.InitAttributes(Attributes) | Libc.SetFlags(Attributes, ResetSignalMask | NewSession);
+        var error = Libc.InitActions(Actions);
+        error |= Libc.InitAttributes(Attributes);
+        error |= Libc.SetFlags(Attributes, ResetSignalMask | NewSession);
         for (var number = 0; number < standardStreams.Length; number++)
         {
             error |= Libc.AddDuplicate(Actions, standardStreams[number], number);
@@ -36,17 +38,17 @@ internal sealed unsafe class SpawnArguments : IDisposable
         if (error != 0)
         {
             Dispose();
-            throw Libc.Failure(error, "preparing posix_spawn");
+            throw SandboxError.Create(error, "preparing posix_spawn");
         }
     }
 
-    public nint* Command { get; }
+    internal nint* Command { get; }
 
-    public nint* Environment { get; }
+    internal nint* Environment { get; }
 
-    public void* Attributes { get; }
+    internal void* Attributes { get; }
 
-    public void* Actions { get; }
+    internal void* Actions { get; }
 
     public void Dispose()
     {

@@ -1,17 +1,16 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Text;
-using MgrPlatform.Modules.Catalog;
-using static MgrPlatform.Modules.Sandbox.Kernel.MetadataCall;
+using static MgrPlatform.Linux.Sandbox.MetadataCall;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>
 /// Performs a <see cref="MetadataCall"/> for a module, if the module may write the file. The call itself never continues, because
 /// another thread could replace its path or descriptor after the check.
 /// </summary>
 /// <param name="writable">Resolved now, before the module runs, as for its Landlock rules.</param>
-internal sealed unsafe class MetadataBroker(IEnumerable<string> writable)
+public sealed unsafe class MetadataBroker(IEnumerable<string> writable)
 {
     private const int NotPermitted = 1, TooBig = 7, InvalidArgument = 22;
     private const int MaxAttributeBytes = 64 * 1024, MicrosecondsPerSecond = 1_000_000;
@@ -23,13 +22,13 @@ internal sealed unsafe class MetadataBroker(IEnumerable<string> writable)
     public static MetadataBroker None { get; } = new([]);
 
     /// <returns>The errno for the caller, or 0.</returns>
-    public int Perform(MetadataCall call, CallingThread caller, ReadOnlySpan<ulong> arguments)
+    internal int Perform(MetadataCall call, CallingThread caller, ReadOnlySpan<ulong> arguments)
     {
         try
         {
             using var file = OpenTarget(call, caller, arguments);
             var path = file.ReadPath();
-            Require(Array.Exists(_writable, granted => SandboxPaths.IsWithin(path, granted)));
+            Require(Array.Exists(_writable, granted => Posix.IsWithin(path, granted)));
             var values = arguments[(call.Takes == Target.DirectoryAndPath ? 2 : 1)..];
             Require(NeedsNoPrivilege(call, file.ReadStatus(), values));
             Apply(call, caller, file, values);
@@ -76,7 +75,7 @@ internal sealed unsafe class MetadataBroker(IEnumerable<string> writable)
     }
 
     /// <summary>A manager that runs as root must not lend the module the capabilities that it has dropped.</summary>
-    private static bool NeedsNoPrivilege(MetadataCall call, PinnedFile.Status file, ReadOnlySpan<ulong> values)
+    private static bool NeedsNoPrivilege(MetadataCall call, FileStatus file, ReadOnlySpan<ulong> values)
     {
         var (first, second) = unchecked(((uint)values[0], (uint)values[1]));
         var isOwner = file.User == Libc.EffectiveUser();
@@ -90,7 +89,7 @@ internal sealed unsafe class MetadataBroker(IEnumerable<string> writable)
         };
     }
 
-    private static bool MayUseGroup(uint group, PinnedFile.Status file) =>
+    private static bool MayUseGroup(uint group, FileStatus file) =>
         group == Unchanged || group == file.Group || group == Libc.EffectiveGroup() || !Environment.IsPrivilegedProcess;
 
     private static void Apply(MetadataCall call, CallingThread caller, PinnedFile file, ReadOnlySpan<ulong> values)
@@ -110,7 +109,7 @@ internal sealed unsafe class MetadataBroker(IEnumerable<string> writable)
                 Change.RemoveAttribute => Libc.Call(SystemCall.RemoveXattr, (nint)path, (nint)nameAt),
                 _ => Libc.Call(SystemCall.UtimensAt, Here, (nint)path, (nint)timesAt),
             };
-            Libc.Check(result, "the change");
+            SandboxError.Check(result, "the change");
         }
     }
 

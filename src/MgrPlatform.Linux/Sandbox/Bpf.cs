@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>Builds seccomp programs from blocks of classic BPF. A block that ends in a verdict never falls through.</summary>
-internal static class Bpf
+public static class Bpf
 {
     private const ushort Load = 0x20, And = 0x54, Jump = 0x05, JumpIfEqual = 0x15, JumpIfAtLeast = 0x35, JumpIfAnyBit = 0x45, Return = 0x06;
     private const uint NumberOffset = 0, ArchitectureOffset = 4, ArgumentsOffset = 16;

@@ -1,12 +1,12 @@
 using System.Globalization;
 
-namespace MgrPlatform.Commands;
+namespace MgrPlatform.Linux;
 
 /// <summary>
 /// Cancels a token when the thread that created it has used an amount of CPU time. Time that the thread spends waiting for a CPU does
 /// not count, so a busy machine does not fail cheap work. Without <c>/proc</c> it counts elapsed time.
 /// </summary>
-internal sealed class ThreadCpuLimit : IDisposable
+public sealed class ThreadCpuLimit : IDisposable
 {
     private const int MillisecondsPerTick = 10;
 

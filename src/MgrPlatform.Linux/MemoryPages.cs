@@ -1,9 +1,7 @@
-using System.Runtime.InteropServices;
-
-namespace MgrPlatform.Commands;
+namespace MgrPlatform.Linux;
 
 /// <summary>Returns memory to the operating system without waiting for the garbage collector, which may keep it for hours.</summary>
-public static partial class MemoryPages
+public static class MemoryPages
 {
     private const int DontNeed = 4; // MADV_DONTNEED
     private const int PopulateWrite = 23; // MADV_POPULATE_WRITE
@@ -12,7 +10,7 @@ public static partial class MemoryPages
     public static void Discard(Span<byte> bytes) => Advise(bytes, DontNeed);
 
     /// <summary>Maps fresh pages in one call, which is cheaper than a page fault for each.</summary>
-    internal static void Populate(Span<byte> bytes) => Advise(bytes, PopulateWrite);
+    public static void Populate(Span<byte> bytes) => Advise(bytes, PopulateWrite);
 
     private static unsafe void Advise(Span<byte> bytes, int advice)
     {
@@ -21,13 +19,10 @@ public static partial class MemoryPages
         {
             var start = ((nuint)first + mask) & ~mask;
             var end = ((nuint)first + (nuint)bytes.Length) & ~mask;
-            if (OperatingSystem.IsLinux() && start < end)
+            if (start < end)
             {
-                _ = Advise(start, end - start, advice); // A failure costs only time or memory.
+                _ = Libc.Advise(start, end - start, advice); // A failure costs only time or memory.
             }
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "madvise")]
-    private static partial int Advise(nuint address, nuint length, int advice);
 }

@@ -2,17 +2,15 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Runtime.InteropServices;
 using System.Text;
-using MgrPlatform.Modules.Basics;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Linux;
 
 /// <summary>
 /// Reads what the kernel reports about processes. It calls the C library because this runs several times a second: .NET's file API makes
 /// twice as many system calls, and throws for every process that has exited or belongs to another user.
 /// </summary>
-internal static partial class ProcessTable
+public static class ProcessTable
 {
-    private const int ReadOnlyCloseOnExec = 0x80000;
     private const int StatLength = 1024;
     private const int MaxEnvironmentLength = 256 * 1024;
 
@@ -32,13 +30,13 @@ internal static partial class ProcessTable
     public static unsafe List<int> Numbers(string directory)
     {
         List<int> numbers = [];
-        var stream = OpenDirectory(directory);
+        var stream = Libc.OpenDirectory(directory);
         if (stream == 0)
         {
             return numbers;
         }
 
-        for (var entry = ReadDirectory(stream); entry != 0; entry = ReadDirectory(stream))
+        for (var entry = Libc.ReadDirectory(stream); entry != 0; entry = Libc.ReadDirectory(stream))
         {
             var name = MemoryMarshal.CreateReadOnlySpanFromNullTerminated((byte*)entry + EntryNameOffset);
             if (Utf8Parser.TryParse(name, out int number, out var length) && length == name.Length)
@@ -47,7 +45,7 @@ internal static partial class ProcessTable
             }
         }
 
-        _ = CloseDirectory(stream);
+        _ = Libc.CloseDirectory(stream);
         return numbers;
     }
 
@@ -55,11 +53,11 @@ internal static partial class ProcessTable
     public static long? CpuNanoseconds(int processId)
     {
         // The clock id that clock_getcpuclockid(3) computes.
-        return GetClockTime((~processId << 3) | 2, out var time) == 0 ? (time.Seconds * 1_000_000_000L) + time.Nanoseconds : null;
+        return Libc.GetClockTime((~processId << 3) | 2, out var time) == 0 ? time.TotalNanoseconds : null;
     }
 
     /// <summary>Negative when the process is gone.</summary>
-    public static int SessionOf(int processId) => GetSessionId(processId);
+    public static int SessionOf(int processId) => Libc.SessionOf(processId);
 
     /// <summary>The id that was last given to a process or thread; 0 if unknown.</summary>
     public static long LastProcessId()
@@ -75,7 +73,8 @@ internal static partial class ProcessTable
         Span<byte> buffer = stackalloc byte[4096];
         var status = buffer[..Read($"/proc/{processId}/status", buffer)];
         var label = "\nRssShmem:"u8;
-        return status.IndexOf(label) is >= 0 and var start ? ParseNumber(status[(start + label.Length)..].TrimStart("\t "u8)) * 1024 : 0;
+        var start = status.IndexOf(label);
+        return start >= 0 ? ParseNumber(status[(start + label.Length)..].TrimStart("\t "u8)) * 1024 : 0;
     }
 
     /// <summary>A variable of the environment with which the process was started.</summary>
@@ -106,7 +105,7 @@ internal static partial class ProcessTable
         foreach (var descriptor in descriptors)
         {
             var link = $"/proc/{processId}/fd/{descriptor}";
-            var target = buffer[..(int)Math.Max(0, ReadLink(link, ref MemoryMarshal.GetReference(buffer), buffer.Length))];
+            var target = buffer[..(int)Math.Max(0, Libc.ReadLink(link, buffer, buffer.Length))];
             if (target.EndsWith(" (deleted)"u8) && Posix.TryStat(link, followLink: true) is { IsFile: true } stat)
             {
                 files.Add(new UnnamedFile(Encoding.UTF8.GetString(target), stat.Inode, stat.AllocatedBytes));
@@ -127,44 +126,14 @@ internal static partial class ProcessTable
     /// <returns>The number of bytes; 0 if the file cannot be read. /proc fills the buffer in one call.</returns>
     private static int Read(string path, Span<byte> buffer)
     {
-        var file = Open(path, ReadOnlyCloseOnExec);
+        var file = Libc.Open(path, Libc.ReadOnly | Libc.CloseOnExec);
         if (file < 0)
         {
             return 0;
         }
 
-        var length = ReadFile(file, ref MemoryMarshal.GetReference(buffer), buffer.Length);
-        _ = Close(file);
+        var length = Libc.Read(file, buffer, buffer.Length);
+        Libc.Close(file);
         return (int)Math.Max(0, length);
     }
-
-    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "read")]
-    private static partial nint ReadFile(int file, ref byte buffer, nint length);
-
-    [LibraryImport("libc", EntryPoint = "close")]
-    private static partial int Close(int file);
-
-    [LibraryImport("libc", EntryPoint = "opendir", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint OpenDirectory(string path);
-
-    [LibraryImport("libc", EntryPoint = "readdir")]
-    private static partial nint ReadDirectory(nint stream);
-
-    [LibraryImport("libc", EntryPoint = "closedir")]
-    private static partial int CloseDirectory(nint stream);
-
-    [LibraryImport("libc", EntryPoint = "readlink", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint ReadLink(string path, ref byte buffer, nint length);
-
-    [LibraryImport("libc", EntryPoint = "getsid")]
-    private static partial int GetSessionId(int processId);
-
-    [LibraryImport("libc", EntryPoint = "clock_gettime")]
-    private static partial int GetClockTime(int clock, out TimeSpec time);
-
-    [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct TimeSpec(nint Seconds, nint Nanoseconds);
 }

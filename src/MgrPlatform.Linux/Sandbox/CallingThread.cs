@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Linux.Sandbox;
 
 /// <summary>
 /// The memory and files of a module's thread that waits in a supervised call. A failure throws a Win32Exception with the errno.
@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Sandbox.Kernel;
 /// <param name="isWaiting">False once the call was abandoned. The ID may then belong to another process.</param>
 internal sealed unsafe class CallingThread(int id, Func<bool> isWaiting)
 {
-    private const int NotPermitted = 1, BadDescriptor = 9, BadAddress = 14, NameTooLong = 36;
+    private const int NotPermitted = 1, NotFound = 2, BadDescriptor = 9, BadAddress = 14, NameTooLong = 36;
     private const string OwnDescriptors = "/proc/self/fd/";
 
     public bool IsWaiting => isWaiting();
@@ -39,7 +39,7 @@ internal sealed unsafe class CallingThread(int id, Func<bool> isWaiting)
         {
             return PinnedFile.Open(descriptor == PinnedFile.CurrentDirectory ? $"/proc/{id}/cwd" : $"/proc/{id}/fd/{descriptor}");
         }
-        catch (Win32Exception error) when (error.NativeErrorCode == Commands.Errno.NotFound)
+        catch (Win32Exception error) when (error.NativeErrorCode == NotFound)
         {
             throw new Win32Exception(BadDescriptor);
         }

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Linux;
 
 /// <summary>An open file that no directory lists.</summary>
 /// <param name="Path">As /proc shows it, such as <c>/memfd:cache (deleted)</c>.</param>

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Runtime.InteropServices;
 
-namespace MgrPlatform.Commands;
+namespace MgrPlatform.Linux;
 
 /// <summary>What <c>ceph mon metadata</c> and <c>ceph mgr metadata</c> show of a daemon's host, under Ceph's keys.</summary>
 public static class HostMetadata
@@ -17,9 +17,10 @@ public static class HostMetadata
     {
         var metadata = ReadSystem();
         metadata["hostname"] = hostName;
-        var isInContainer = Copy("POD_NAME", "pod_name") | Copy("CONTAINER_NAME", "container_name");
-        isInContainer |= Copy("CONTAINER_IMAGE", "container_image");
-        if (isInContainer)
+        var hasPodName = Copy("POD_NAME", "pod_name");
+        var hasContainerName = Copy("CONTAINER_NAME", "container_name");
+        var hasImage = Copy("CONTAINER_IMAGE", "container_image");
+        if (hasPodName || hasContainerName || hasImage)
         {
             Copy("POD_NAMESPACE", "pod_namespace");
             if (Copy("NODE_NAME", "hostname"))

@@ -1,11 +1,11 @@
 using System.Buffers.Text;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Linux;
 
 /// <summary>The fields of /proc/PID/stat that the host uses.</summary>
 /// <param name="ChildrenCpuTime">The total for the children that it has waited for.</param>
 /// <param name="Started">In ticks since boot. It distinguishes a process from a later one with the same id.</param>
-internal readonly record struct ProcessStat(
+public readonly record struct ProcessStat(
     char State, int Parent, int Session, TimeSpan CpuTime, TimeSpan ChildrenCpuTime, int Threads, long Started, long ResidentBytes)
 {
     private const int MillisecondsPerTick = 10; // USER_HZ is 100 on every Linux that .NET runs on.
