@@ -25,11 +25,17 @@ public sealed class ReferenceTests
         ["Snapshots"] = ["Configuration", "Wire"],
         ["DevCluster"] = ["Client", "Commands", "Messenger", "Snapshots", "Wire"],
         ["CephTool"] = ["Client", "Commands", "Configuration", "Linux", "Wire"],
+        ["Logging"] = ["Commands"],
+        ["DevHost"] =
+        [
+            "CephTool", "Client", "Commands", "Configuration", "DevCluster", "Logging", "Manager", "Messenger", "Modules", "Monitor",
+            "Snapshots", "Wire",
+        ],
         ["Cli.Native"] = ["CephTool"],
         ["Host.Native"] = ["CephTool", "Cli"],
         ["Cli"] =
         [
-            "CephTool", "Client", "Commands", "Configuration", "DevCluster", "Linux", "Manager", "Messenger",
+            "CephTool", "Client", "Commands", "Configuration", "DevCluster", "DevHost", "Linux", "Logging", "Manager", "Messenger",
             "Modules", "Monitor", "Snapshots", "Wire",
         ],
         ["PluginSdk"] = [],

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Logging;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Daemons;

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using MgrPlatform.DevHost;
+using MgrPlatform.Modules.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
@@ -48,4 +50,8 @@ internal sealed class RunOptions
     public string NodeOf(ParseResult parsed) => parsed.GetRequiredValue(_node);
 
     public bool IsHeld(ParseResult parsed) => parsed.GetValue(_hold);
+
+    /// <summary>Options for a dev cluster that runs only this plugin. The caller supplies the directory.</summary>
+    public DevOptions ClusterFor(ParseResult parsed, Plugin plugin) =>
+        new("", 1, 1, null, [plugin.Folder], PythonOf(parsed), NodeOf(parsed), LogLevel.Information) { HasBundledModules = false };
 }

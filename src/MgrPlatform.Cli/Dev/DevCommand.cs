@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 
 namespace MgrPlatform.Cli.Dev;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Monitor.Store;
 using Microsoft.Extensions.Logging;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Commands;
+using MgrPlatform.DevHost;
 using MgrPlatform.Manager.Hosting;
 
 namespace MgrPlatform.Cli.Dev;

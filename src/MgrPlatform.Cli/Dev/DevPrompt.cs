@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 
 namespace MgrPlatform.Cli.Dev;
 

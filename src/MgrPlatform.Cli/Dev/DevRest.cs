@@ -1,4 +1,4 @@
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Cli.Dev;

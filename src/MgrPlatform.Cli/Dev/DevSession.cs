@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Numerics;
 using MgrPlatform.DevCluster.Replicas;
+using MgrPlatform.DevHost;
 
 namespace MgrPlatform.Cli.Dev;
 

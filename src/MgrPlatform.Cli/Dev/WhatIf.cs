@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Cli.Dev;

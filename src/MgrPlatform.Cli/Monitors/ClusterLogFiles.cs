@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Logging;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services.Log;
 using MgrPlatform.Wire.Messages.Mon;

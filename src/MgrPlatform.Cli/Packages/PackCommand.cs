@@ -1,6 +1,5 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
@@ -89,7 +88,7 @@ internal sealed class PackCommand
         var package = PackageWriter.Write(files.Packed, found, files.Scratch);
         if (isChecked)
         {
-            await PackageTrial.RunAsync(package, DevOptions.Alone(_interpreters, parsed, plugin), cancellationToken);
+            await PackageTrial.RunAsync(package, _interpreters.ClusterFor(parsed, plugin), cancellationToken);
         }
 
         var folder = parsed.GetRequiredValue(_folder);

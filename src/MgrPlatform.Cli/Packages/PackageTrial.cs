@@ -1,5 +1,5 @@
-using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Plugins;
+using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
 

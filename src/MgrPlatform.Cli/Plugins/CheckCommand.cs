@@ -2,9 +2,8 @@ using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Cli.Dev;
-using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Commands;
+using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
@@ -38,7 +37,7 @@ internal static class CheckCommand
             var (offline, now) = (parsed.GetValue(skip) ? null : new OfflineMode(), DateTimeOffset.UtcNow);
 
             // The clock stands still, so that no schedule becomes due while the module has the network.
-            var cluster = DevOptions.Alone(options, parsed, plugin) with
+            var cluster = options.ClusterFor(parsed, plugin) with
             {
                 AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
             };

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Linux;
+using MgrPlatform.Logging;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
@@ -34,7 +35,7 @@ internal static class ModuleDevCommand
         command.SetAction((parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
-            var cluster = DevOptions.Alone(options, parsed, plugin) with
+            var cluster = options.ClusterFor(parsed, plugin) with
             {
                 Directory = parsed.GetValue(directory) is { Length: > 0 } kept ? OutsideOf(plugin, kept) : "",
                 Monitors = null,

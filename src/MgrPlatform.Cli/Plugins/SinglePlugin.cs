@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Dev;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes;

@@ -3,10 +3,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
-using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Cli.Plugins.Testing;
 using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Replicas;
+using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;
 
@@ -36,7 +36,7 @@ internal static class TestClusterCommand
                 var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
                 var clock = new TestClock();
                 var scrubs = new ScrubOrders();
-                var options = ForTests(storage.Apply(parsed, DevOptions.Alone(run, parsed, plugin)), clock, scrubs);
+                var options = ForTests(storage.Apply(parsed, run.ClusterFor(parsed, plugin)), clock, scrubs);
                 await SinglePlugin.WithClusterAsync(plugin, options, PrintWarning, StartAsync, cancellationToken);
                 return ExitCode.Success;
 

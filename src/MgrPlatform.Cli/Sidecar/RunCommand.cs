@@ -3,11 +3,11 @@ using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Plugins;
-using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Client;
 using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes;
@@ -161,6 +161,6 @@ internal static class RunCommand
         });
         return new SavedCluster(
             snapshot.MonMap, snapshot.OsdMap, snapshot.FsMap, snapshot.PgMap, snapshot.Metadata, new([.. options]), snapshot.Health,
-            SnapshotContent.SourceOf(snapshot), snapshot.MgrMapJson);
+            DataSource.Of(snapshot), snapshot.MgrMapJson);
     }
 }

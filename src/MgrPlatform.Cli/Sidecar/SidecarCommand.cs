@@ -1,13 +1,14 @@
 using System.CommandLine;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Configuration.CommandLines;
+using MgrPlatform.DevHost;
+using MgrPlatform.Logging;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.Sidecar;

@@ -54,14 +54,6 @@ internal sealed record SnapshotContent(ClusterSnapshot Snapshot, IReadOnlyDictio
         return new SnapshotContent(cluster.Snapshot, documents);
     }
 
-    /// <summary>What a module is told about the limits of this file.</summary>
-    public static DataSource SourceOf(ClusterSnapshot snapshot) => snapshot switch
-    {
-        { IsFromReport: true } => DataSource.Report with { OldestOsdEpoch = snapshot.OldestOsdEpoch },
-        { HasOptions: false } => DataSource.Snapshot with { Options = "none" },
-        _ => DataSource.Snapshot,
-    };
-
     private static OfflineDocuments DocumentsOf(CapturedCluster cluster)
     {
         var snapshot = cluster.Snapshot;
@@ -72,6 +64,6 @@ internal sealed record SnapshotContent(ClusterSnapshot Snapshot, IReadOnlyDictio
             new MonitorEvent.MgrMapChanged(cluster.MgrMap),
             new MonitorEvent.DigestArrived(MonStatus: "", cluster.Health is { } health ? JsonBytes.Text(json => health.WriteTo(json)) : ""),
         ];
-        return new OfflineDocuments(snapshot.OsdMap, snapshot.PgMap, maps, snapshot.Metadata, SourceOf(snapshot));
+        return new OfflineDocuments(snapshot.OsdMap, snapshot.PgMap, maps, snapshot.Metadata, DataSource.Of(snapshot));
     }
 }

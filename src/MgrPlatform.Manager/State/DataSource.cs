@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Snapshots;
 
 namespace MgrPlatform.Manager.State;
 
@@ -12,6 +13,14 @@ public sealed record DataSource(string Kind, string Options, bool AreSizesEstima
     public static DataSource Snapshot { get; } = new("snapshot", "some");
 
     public static DataSource Report { get; } = new("report", "none", AreSizesEstimated: true);
+
+    /// <summary>Describes to modules which data a snapshot file lacks.</summary>
+    public static DataSource Of(ClusterSnapshot snapshot) => snapshot switch
+    {
+        { IsFromReport: true } => Report with { OldestOsdEpoch = snapshot.OldestOsdEpoch },
+        { HasOptions: false } => Snapshot with { Options = "none" },
+        _ => Snapshot,
+    };
 
     /// <summary>The oldest OSD map that the monitors kept, if the file records it.</summary>
     public uint? OldestOsdEpoch { get; init; }

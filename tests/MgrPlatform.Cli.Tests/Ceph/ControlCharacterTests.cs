@@ -1,5 +1,6 @@
 using MgrPlatform.CephTool.Replies;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Tests.Ceph;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Tests.Dev;

@@ -1,4 +1,4 @@
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 
 namespace MgrPlatform.Cli.Tests.Dev;
 

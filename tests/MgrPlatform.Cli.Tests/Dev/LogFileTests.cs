@@ -1,5 +1,5 @@
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Cli.Dev;
+using MgrPlatform.Logging;
 using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.PluginSdk.Testing;
 
 namespace MgrPlatform.Cli.Tests.Dev;

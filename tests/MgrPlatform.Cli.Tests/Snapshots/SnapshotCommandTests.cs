@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Cli.Dev;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Snapshots;
 using MgrPlatform.TestKit;
 using Microsoft.Extensions.Logging;

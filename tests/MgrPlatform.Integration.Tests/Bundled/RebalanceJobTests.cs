@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Processes;

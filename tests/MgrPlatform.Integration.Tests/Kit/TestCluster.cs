@@ -1,8 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MgrPlatform.Cli.Dev;
-using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Commands;
+using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;

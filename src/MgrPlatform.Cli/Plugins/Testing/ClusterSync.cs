@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Pg;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.DevHost;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Cli.Plugins.Testing;

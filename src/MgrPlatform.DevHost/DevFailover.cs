@@ -1,7 +1,7 @@
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>Fails a dev cluster's manager over to a standby.</summary>
-internal static class DevFailover
+public static class DevFailover
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 

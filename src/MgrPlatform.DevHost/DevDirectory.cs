@@ -3,20 +3,19 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>
 /// The files of a dev cluster: its ceph.conf says for ever which cluster it is and where its monitors listen; whatever else
 /// is not there yet is made at the next start, so that a start that was interrupted does no harm.
 /// </summary>
-internal sealed class DevDirectory(string path)
+public sealed class DevDirectory(string path)
 {
     // Below the ports that the system gives away: a restart must find its own free again.
     private const int FirstPort = 21000;

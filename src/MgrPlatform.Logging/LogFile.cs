@@ -1,16 +1,15 @@
 using System.Globalization;
 using System.Text;
 using System.Threading.Channels;
-using MgrPlatform.Cli.Dev;
 
-namespace MgrPlatform.Cli.Daemons;
+namespace MgrPlatform.Logging;
 
 /// <summary>
 /// Appends lines to a file in the background. Never makes a writer wait: lines that come faster than the disk takes them
 /// are dropped, and counted in the file. So are those that it does not take, for instance because it is full: the next ones are tried
 /// again. At <see cref="MaximumLength"/> the file is set aside as <c>NAME.1</c>.
 /// </summary>
-internal sealed class LogFile : IAsyncDisposable
+public sealed class LogFile : IAsyncDisposable
 {
     public const long MaximumLength = 32 * 1024 * 1024;
 

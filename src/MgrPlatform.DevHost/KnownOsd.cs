@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>An OSD as the cluster's map has it.</summary>
 /// <param name="Uuid">What <c>osd new</c> was told.</param>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Settings;
@@ -11,11 +10,11 @@ using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>The managers of a dev cluster.</summary>
 /// <param name="tell">Told of a manager's warnings and errors.</param>
-internal sealed class DevManagers(
+public sealed class DevManagers(
     DevDirectory directory, DevOptions options, DevAdmin admin, DevLogs logs, StartupWaiter waiter, Action<LogLevel, string> tell)
     : DaemonGroup<ManagerHost>(line => tell(LogLevel.Error, line))
 {

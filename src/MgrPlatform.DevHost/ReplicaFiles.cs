@@ -7,10 +7,10 @@ using MgrPlatform.Monitor.Services.Config;
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Encoding;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>A replica's files in the dev cluster's directory. A generated cluster is the replica of a generated snapshot.</summary>
-internal sealed class ReplicaFiles(DevDirectory directory)
+public sealed class ReplicaFiles(DevDirectory directory)
 {
     public const string NeedsReplica = "needs a replica or a generated cluster; start one with --from FILE, or with --osds N --pgs N";
 

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>
 /// Daemons of one kind in this process, stopped and started by name as often as one likes. One that ends by itself is news, and no reason
 /// for the others to end: as in a cluster of processes. Disposing stops them all.
 /// </summary>
 /// <param name="warn">Told of what nobody asked for.</param>
-internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup, IAsyncDisposable
+public abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup, IAsyncDisposable
     where TDaemon : class, IAsyncDisposable
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(20);
@@ -76,6 +76,7 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
 
     public virtual async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         _isStopping = true;
         try
         {

@@ -1,11 +1,11 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Daemons;
+namespace MgrPlatform.Logging;
 
 /// <summary>A daemon's log: one line each to stderr, where a service manager collects it, and to its file when it has one.</summary>
 /// <param name="stderr">Where lines go without a file; the process's own if it is left out.</param>
-internal sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWriter? stderr = null) : ILoggerProvider
+public sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWriter? stderr = null) : ILoggerProvider
 {
     private readonly Lock _lock = new();
     private readonly TextWriter _stderr = stderr ?? Console.Error;

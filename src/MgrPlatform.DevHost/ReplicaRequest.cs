@@ -1,8 +1,8 @@
 using MgrPlatform.Snapshots;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>The replica that the command line asks for.</summary>
 /// <param name="Origin">Identifies the snapshot or the generated size, for messages and for comparison with an existing replica.</param>
 /// <param name="Create">Makes the replica's own snapshot; not called when the replica exists.</param>
-internal sealed record ReplicaRequest(string Origin, Func<ClusterSnapshot> Create);
+public sealed record ReplicaRequest(string Origin, Func<ClusterSnapshot> Create);

@@ -4,20 +4,20 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.DevCluster.Daemons;
 using MgrPlatform.DevCluster.Fleet;
 using MgrPlatform.DevCluster.Replicas;
+using MgrPlatform.Logging;
 using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>The OSDs and metadata servers of a replica. The OSD map decides which OSDs exist and which of them are started.</summary>
-internal sealed class ReplicaStorage(
+public sealed class ReplicaStorage(
     ClusterSnapshot snapshot, DevDirectory directory, DevAdmin admin, DevLogs logs, StartupWaiter waiter, Action<string> warn)
     : SimulatedStorage(warn)
 {

@@ -1,10 +1,10 @@
 using MgrPlatform.Commands;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Daemons;
+namespace MgrPlatform.Logging;
 
 /// <summary>Hands on level, the category's last word, text and exception of each message.</summary>
-internal sealed class LineLogger(string category, Action<LogLevel, string, string, Exception?> write) : ILogger
+public sealed class LineLogger(string category, Action<LogLevel, string, string, Exception?> write) : ILogger
 {
     private readonly string _category = category[(category.LastIndexOf('.') + 1)..];
 

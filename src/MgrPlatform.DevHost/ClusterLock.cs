@@ -1,7 +1,7 @@
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>Ensures that only one process at a time runs the cluster in a folder.</summary>
-internal static class ClusterLock
+public static class ClusterLock
 {
     /// <summary>EWOULDBLOCK, which .NET hands on as it is when somebody else has locked a file.</summary>
     private const int Held = 11;

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
-using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Logging;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>A log for each daemon of a dev cluster, the same one when it is started again.</summary>
-internal sealed class DevLogs(DevDirectory directory, LogLevel level) : IAsyncDisposable
+public sealed class DevLogs(DevDirectory directory, LogLevel level) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<(LoggerFactory Loggers, LogFile File)>> _logs = new(StringComparer.Ordinal);
 

@@ -1,12 +1,12 @@
 using MgrPlatform.DevCluster.Daemons;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>
 /// What a new dev cluster has from the beginning. Each part is made once, and what is changed later stays changed; a part that was cut off
 /// is gone through again, and whatever is there already stays as it is.
 /// </summary>
-internal sealed class DevSeed(DevAdmin admin)
+public sealed class DevSeed(DevAdmin admin)
 {
     private const string Filesystem = "cephfs";
     private const string Profile = "k2";

@@ -1,18 +1,15 @@
 using System.Collections.Immutable;
-using System.CommandLine;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Manager.Settings;
-using MgrPlatform.Modules.Catalog;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Dev;
+namespace MgrPlatform.DevHost;
 
 /// <summary>What a cluster in this process consists of.</summary>
 /// <param name="Directory">Absolute.</param>
 /// <param name="Monitors">Null for as many as there are, or one.</param>
 /// <param name="Osds">Null for as many as there are, or three.</param>
 /// <param name="PluginPaths">Those that were given; the bundled ones come last.</param>
-internal sealed record DevOptions(
+public sealed record DevOptions(
     string Directory,
     int? Monitors,
     int Managers,
@@ -54,8 +51,4 @@ internal sealed record DevOptions(
 
     /// <summary>Changes the options of each manager, for tests that must not depend on its timeouts.</summary>
     public Func<ManagerOptions, ManagerOptions> AdjustManager { get; init; } = static options => options;
-
-    /// <summary>Options for a single-plugin cluster. The caller supplies the folder.</summary>
-    public static DevOptions Alone(RunOptions run, ParseResult parsed, Plugin plugin) =>
-        new("", 1, 1, null, [plugin.Folder], run.PythonOf(parsed), run.NodeOf(parsed), LogLevel.Information) { HasBundledModules = false };
 }

@@ -1,6 +1,6 @@
 using MgrPlatform.Monitor.Daemon;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>
 /// What the monitors of a dev cluster are told differently: a developer's disk may be fuller than a server's, and the machine busier.

@@ -1,12 +1,12 @@
 using System.Globalization;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>
 /// Every wait of a start: on a busy machine each may take minutes, and is no reason to give up. What takes longer than some seconds says
 /// what it is, so that nobody sits before a silent terminal.
 /// </summary>
-internal sealed class StartupWaiter(Action<string> report, TimeProvider time)
+public sealed class StartupWaiter(Action<string> report, TimeProvider time)
 {
     /// <summary>Longer than any machine needs that still gets anywhere.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);

@@ -4,10 +4,10 @@ using MgrPlatform.DevCluster.Daemons;
 using MgrPlatform.DevCluster.Fleet;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>The simulated OSDs and metadata servers of a dev cluster.</summary>
-internal abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRecordedDaemon>(warn)
+public abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRecordedDaemon>(warn)
 {
     protected const string OsdCaps = """["mon","allow profile osd","mgr","allow profile osd","osd","allow *"]""";
     protected const string MdsCaps = """["mon","profile mds","osd","allow *","mds","allow","mgr","profile mds"]""";

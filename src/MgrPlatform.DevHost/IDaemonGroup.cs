@@ -1,7 +1,7 @@
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>Daemons that are stopped and started by name; each call returns what to tell about it.</summary>
-internal interface IDaemonGroup
+public interface IDaemonGroup
 {
     IReadOnlyList<string> Names { get; }
 

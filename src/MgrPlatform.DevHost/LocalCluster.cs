@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
-using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Client;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Snapshots;
@@ -10,13 +10,13 @@ using MgrPlatform.Wire.Maps.Mgr;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>
 /// Monitors, managers and recorded daemons in this process, and the steps of their start in their order. Disposing stops what runs.
 /// </summary>
 /// <param name="report">Told what the start waits for, and what goes wrong with a daemon.</param>
-internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> report) : IAsyncDisposable
+public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> report) : IAsyncDisposable
 {
     private static readonly string[] ManagerNames = ["x", "y", "z", "w", "v"];
 
@@ -106,7 +106,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         {
             await replica.StartAllAsync(options.BackfillSpeed, cancellationToken);
             Managers.EarlierStatistics = () => replica.Fleet.DownStatistics;
-            Managers.DataSource = SnapshotContent.SourceOf(Replica!.Snapshot) with { IsReplica = true };
+            Managers.DataSource = DataSource.Of(Replica!.Snapshot) with { IsReplica = true };
             return;
         }
 

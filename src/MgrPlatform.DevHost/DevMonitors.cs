@@ -1,11 +1,11 @@
-using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Logging;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Monitor.Daemon;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>The monitors of a dev cluster.</summary>
-internal sealed class DevMonitors(DevDirectory directory, DevLogs logs, StartupWaiter waiter, Action<string> warn)
+public sealed class DevMonitors(DevDirectory directory, DevLogs logs, StartupWaiter waiter, Action<string> warn)
     : DaemonGroup<MonitorDaemon>(warn)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);

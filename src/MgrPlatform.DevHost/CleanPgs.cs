@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>Waits until every placement group is clean, and the monitors say so too.</summary>
 /// <param name="knownPgs">For a replica, whose PGs need not be clean: waits only until this many have a known state.</param>

@@ -1,11 +1,11 @@
 using System.Globalization;
-using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Logging;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Dev;
+namespace MgrPlatform.DevHost;
 
 /// <summary>Writes every line to the log file and passes its level, category and text to the terminal's filter.</summary>
-internal sealed class DevLogProvider(LogFile file, TimeProvider time, Action<LogLevel, string, string> toTerminal) : ILoggerProvider
+public sealed class DevLogProvider(LogFile file, TimeProvider time, Action<LogLevel, string, string> toTerminal) : ILoggerProvider
 {
     public ILogger CreateLogger(string categoryName) => new LineLogger(categoryName, Write);
 

@@ -1,13 +1,13 @@
 using System.Globalization;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.DevCluster.Daemons;
 using MgrPlatform.DevCluster.Fleet;
+using MgrPlatform.Logging;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>The recorded OSDs and metadata servers of a dev cluster.</summary>
-internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs logs, StartupWaiter waiter, Action<string> warn)
+public sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs logs, StartupWaiter waiter, Action<string> warn)
     : SimulatedStorage(warn)
 {
     private const int Listed = 6;

@@ -6,10 +6,10 @@ using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace MgrPlatform.Cli.Dev.Cluster;
+namespace MgrPlatform.DevHost;
 
 /// <summary>The client with full permissions that initializes a dev cluster.</summary>
-internal sealed class DevAdmin : IAsyncDisposable
+public sealed class DevAdmin : IAsyncDisposable
 {
     private readonly DevDirectory _directory;
     private readonly ClusterClient _client;

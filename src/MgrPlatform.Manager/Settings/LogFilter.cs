@@ -1,10 +1,9 @@
-using MgrPlatform.Manager.Settings;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Daemons;
+namespace MgrPlatform.Manager.Settings;
 
 /// <summary>Lets a manager's own verbosity, which may change while it runs, decide on each line.</summary>
-internal static class LogFilter
+public static class LogFilter
 {
     public static LoggerFilterOptions Of(LogVerbosity verbosity) => new()
     {
