@@ -57,12 +57,13 @@ public sealed class LayerTests
     }
 
     [Theory]
-    [InlineData("Manager", "ManagerServices.cs")]
+    [InlineData("Manager", "ManagerServices.cs", "TermServices.cs")]
     [InlineData("Modules", "HostServices.cs")]
-    public void Only_the_registrations_use_the_container(string project, string registrations) => Assert.Equal(
-        [registrations],
+    public void Only_the_registrations_use_the_container(string project, params string[] registrations) => Assert.Equal(
+        registrations,
         Files(project, "").Where(path => Repository.Read(path).Contains("IServiceProvider", StringComparison.Ordinal))
-            .Select(Path.GetFileName));
+            .Select(path => path.Split('/')[^1])
+            .Order());
 
     private static IEnumerable<string> Files(string project, string folder) =>
         Repository.Files(Path.Join($"src/MgrPlatform.{project}", folder), "*.cs");

@@ -29,7 +29,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private static readonly TimeSpan TimerSlack = TimeSpan.FromMilliseconds(10); // A timer may fire slightly early.
 
     private readonly ManagerOptions _options;
-    private readonly Func<ManagerTellCommands, ActiveTerm> _openTerm;
+    private readonly Func<ActiveTerm> _openTerm;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly long _started;
@@ -59,8 +59,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private string? _mapProblem;
 
     internal ManagerDaemon(
-        ManagerOptions options, MonitorLogin login, MonitorClient monitors, RunningOptions running,
-        Func<ManagerTellCommands, ActiveTerm> openTerm,
+        ManagerOptions options, MonitorLogin login, MonitorClient monitors, RunningOptions running, Func<ActiveTerm> openTerm,
         ILoggerFactory loggers)
     {
         (_options, _login, _monitors, _running, _openTerm, _time) = (options, login, monitors, running, openTerm, options.Time);
@@ -125,6 +124,8 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 
     /// <summary>Faults when the manager cannot continue. The caller then exits the process.</summary>
     public Task Running => _loop;
+
+    internal ManagerTellCommands TellCommands => _tell;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -405,7 +406,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     {
         await Task.Yield(); // The loop goes on: beacons must not wait for us.
         var token = Volatile.Read(ref _standby).Token;
-        var term = _openTerm(_tell);
+        var term = _openTerm();
         _next = term;
         ImmutableSortedSet<string> modules;
         do

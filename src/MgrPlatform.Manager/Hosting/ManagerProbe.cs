@@ -24,7 +24,7 @@ public sealed class ManagerProbe
         await _monitors.SubscribeAsync("mgrdigest");
         await ReadVersionAsync("mgrstat", cancellationToken);
         await WhenTickedAsync(cancellationToken);
-        _term.TickEarly();
+        _term.Timer.PostTick();
         await WhenTickedAsync(cancellationToken);
         return _term.PublishedStatistics;
     }
@@ -48,7 +48,7 @@ public sealed class ManagerProbe
 
     private async Task WhenTickedAsync(CancellationToken cancellationToken)
     {
-        while (_term.IsTickPending)
+        while (_term.Timer.IsPending)
         {
             await Task.Delay(PollInterval, cancellationToken);
         }

@@ -1,16 +1,11 @@
-using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Configuration;
-using MgrPlatform.Manager.Backend;
-using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Manager.Tell;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
@@ -40,40 +35,10 @@ internal static class ManagerServices
         .AddSingleton(s => new MonitorLogin(options, s.Get<MonitorClient>()))
         .AddSingleton<IHostLifetime>(static s => s.Get<MonitorLogin>())
         .AddSingleton(s => new ManagerDaemon(
-            options, s.Get<MonitorLogin>(), s.Get<MonitorClient>(), s.Get<RunningOptions>(), tell => OpenTerm(s.CreateAsyncScope(), tell),
-            s.Get<ILoggerFactory>()))
+            options, s.Get<MonitorLogin>(), s.Get<MonitorClient>(), s.Get<RunningOptions>(),
+            () => TermServices.Open(s.CreateAsyncScope()), s.Get<ILoggerFactory>()))
         .AddHostedService(static s => s.Get<ManagerDaemon>());
 
-    public static IServiceCollection AddTerm(this IServiceCollection services) => services
-        .AddModuleHost()
-        .AddScoped(static s => TermOptions.Host(s.Get<ManagerOptions>()))
-        .AddScoped(static s => s.Get<ManagerDaemon>().CreateFence())
-        .AddScoped(static s => new DaemonClient(s.Get<MonitorClient>(), s.Get<MessengerEndpoint>(), s.Get<TimeProvider>()))
-        .AddScoped(static _ => new ServiceRegistry())
-        .AddScoped(static s => new DaemonStateIndex(s.Get<ServiceRegistry>()))
-        .AddScoped(static s =>
-            new ClusterState(s.Get<RunningOptions>()) { InstalledRelease = ClusterFacts.NumberOf(s.Get<MonitorLogin>().Facts.Version) })
-        .AddScoped(static s => new ClusterCommands(
-            s.Get<MonitorClient>(), s.Get<DaemonClient>(), s.Get<ClusterState>(), s.Get<TermFence>()))
-        .AddScoped(static s => new ManagerBackend(
-            s.Get<MonitorLogin>().Identity, s.Get<ClusterState>(), s.Get<DaemonStateIndex>(), s.Get<ClusterCommands>(),
-            s.Get<TimeProvider>())
-        {
-            ActiveCheck = s.Get<TermFence>().ConfirmActiveAsync,
-        })
-        .AddScoped<IModuleBackend>(static s => s.Get<ManagerBackend>());
-
-    // The term owns its scope, because it must still follow the monitors while the modules stop.
-    private static ActiveTerm OpenTerm(AsyncServiceScope scope, ManagerTellCommands tell)
-    {
-        var s = scope.ServiceProvider;
-        return new ActiveTerm(
-            scope, s.Get<ManagerOptions>(), s.Get<MonitorLogin>().Place, s.Get<RunningOptions>(), tell,
-            s.Get<MonitorClient>(), s.Get<DaemonClient>(), s.Get<TermFence>(), s.Get<ClusterCommands>(),
-            s.Get<ServiceRegistry>(), s.Get<DaemonStateIndex>(), s.Get<ClusterState>(), s.Get<ManagerBackend>(), s.Get<ModuleHost>(),
-            s.Get<ILoggerFactory>());
-    }
-
-    private static T Get<T>(this IServiceProvider services)
+    public static T Get<T>(this IServiceProvider services)
         where T : notnull => services.GetRequiredService<T>();
 }

@@ -1,4 +1,5 @@
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Wire.Maps.Mgr;
 using Microsoft.Extensions.Logging;
@@ -7,7 +8,7 @@ namespace MgrPlatform.Manager.Term;
 
 /// <summary>Fetches daemon metadata from the monitors: for all daemons at the start, then for each new one.</summary>
 internal sealed partial class MetadataFetcher(
-    MonitorClient monitors, DaemonStateIndex daemons, Action<TermInput> post, ILogger logger, CancellationToken stopping)
+    MonitorClient monitors, DaemonStateIndex daemons, InputQueue<TermInput> inputs, ILogger logger, CancellationToken stopping)
 {
     private const int AskedOneByOne = 16;
 
@@ -91,7 +92,7 @@ internal sealed partial class MetadataFetcher(
                 MetadataQuery.Command(type, id).ToJsonString(), default, TimeSpan.FromSeconds(30), stopping);
             if (reply.IsSuccess)
             {
-                post(new TermInput.MetadataKnown(type, id, reply.Output));
+                inputs.Post(new TermInput.MetadataKnown(type, id, reply.Output));
             }
             else if (id is null)
             {

@@ -42,7 +42,7 @@ internal sealed partial class MonitorReporter(
             monitors.GlobalId,
             backend.Health.All,
             _evaluation.Checks,
-            services.Next(ActiveTerm.Seconds(now)),
+            services.Next(UnixSeconds.Of(now)),
             backend.Progress.ToWire(now),
             _evaluation.Digest,
             out problem);

@@ -1,0 +1,91 @@
+using MgrPlatform.Manager.Basics;
+using MgrPlatform.Manager.Role;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Hosting;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>The one loop that owns the state of a term. It handles one input at a time.</summary>
+internal sealed class TermLoop(
+    InputQueue<TermInput> inputs,
+    TickTimer timer,
+    TermCancellation cancellation,
+    ClusterState state,
+    MapFollower maps,
+    MetadataFetcher metadata,
+    TermServer server,
+    TermTick tick,
+    TimeProvider time)
+{
+    private readonly TaskCompletionSource _hasBegun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The number of inputs that the loop has taken.</summary>
+    public int Turns { get; private set; }
+
+    public TickTimer Timer => timer;
+
+    public async Task RunAsync(StallTimer stalls)
+    {
+        await foreach (var input in inputs.ReadAllAsync())
+        {
+            Turns++;
+            stalls.SetStep(input.GetType().Name);
+            await HandleAsync(input);
+            stalls.SetStep(null);
+        }
+    }
+
+    /// <summary>Makes the term active. Completes when the loop has also handled all earlier inputs.</summary>
+    public Task BeginAsync()
+    {
+        inputs.Post(new TermInput.Begun());
+        return _hasBegun.Task;
+    }
+
+    /// <summary>The replies arrive as inputs.</summary>
+    public void FetchAllMetadata() => metadata.AskAll();
+
+    /// <summary>Cancels background work and ignores further ticks. The loop still follows the maps, for the modules that stop.</summary>
+    public Task CancelWorkAsync() => cancellation.CancelAsync();
+
+    /// <summary>Lets <see cref="RunAsync"/> return after the inputs that are queued.</summary>
+    public void Complete() => inputs.Complete();
+
+    /// <inheritdoc cref="TermTick.WhenDoneAsync"/>
+    public Task WhenWorkIsDoneAsync() => tick.WhenDoneAsync();
+
+    private async Task HandleAsync(TermInput input)
+    {
+        switch (input)
+        {
+            case TermInput.FromMonitor received:
+                maps.Apply(received.What, time.GetUtcNow());
+                break;
+            case TermInput.Begun:
+                maps.Begin(time.GetUtcNow());
+                _hasBegun.TrySetResult();
+                break;
+            case TermInput.OptionsChanged:
+                state.PublishConfig();
+                server.Configure(state.Config);
+                timer.SetPeriod(TermOptions.TickPeriod(state.Config));
+                break;
+            case TermInput.QueriesChanged:
+                server.SendChangedQueries();
+                break;
+            case TermInput.AllOsdsReported:
+                timer.Restart(); // The first report to the monitors need not wait for the next tick.
+                break;
+            case TermInput.MetadataKnown known:
+                metadata.TakeMetadata(known);
+                break;
+            case TermInput.Tick when !cancellation.Token.IsCancellationRequested:
+                await tick.RunAsync(timer.Period, time.GetUtcNow());
+                timer.MarkHandled();
+                break;
+            default:
+                break;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using MgrPlatform.Manager.Basics;
+using MgrPlatform.Manager.Role;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>Posts a tick to the term's loop every <c>mgr_tick_period</c>.</summary>
+internal sealed class TickTimer(InputQueue<TermInput> inputs, TimeSpan period, TimeProvider time)
+{
+    private ITimer? _timer;
+    private bool _isPending;
+
+    public TimeSpan Period { get; private set; } = period;
+
+    /// <summary>A tick is queued, or the loop is handling one.</summary>
+    public bool IsPending => Volatile.Read(ref _isPending);
+
+    public void Start() => _timer = time.CreateTimer(_ => PostTick(), null, Period, Period);
+
+    public ValueTask StopAsync() => _timer?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    public void SetPeriod(TimeSpan changed)
+    {
+        if (changed != Period)
+        {
+            Period = changed;
+            _timer?.Change(changed, changed);
+        }
+    }
+
+    /// <summary>Fires now, and counts the next period from now.</summary>
+    public void Restart() => _timer?.Change(TimeSpan.Zero, Period);
+
+    /// <summary>Does nothing while a tick is pending. Ticks that piled up behind a slow one would leave no time for other inputs.</summary>
+    public void PostTick()
+    {
+        if (!Interlocked.Exchange(ref _isPending, true))
+        {
+            inputs.Post(new TermInput.Tick());
+        }
+    }
+
+    public void MarkHandled() => Volatile.Write(ref _isPending, false);
+}
