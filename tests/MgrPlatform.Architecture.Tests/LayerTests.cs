@@ -57,7 +57,7 @@ public sealed class LayerTests
     }
 
     [Theory]
-    [InlineData("Manager", "ManagerServices.cs", "TermServices.cs")]
+    [InlineData("Manager", "ManagerServices.cs", "SidecarServices.cs", "TermServices.cs")]
     [InlineData("Modules", "HostServices.cs")]
     public void Only_the_registrations_use_the_container(string project, params string[] registrations) => Assert.Equal(
         registrations,

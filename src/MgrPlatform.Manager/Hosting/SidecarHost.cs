@@ -3,7 +3,6 @@ using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Backend;
-using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Manager.Term;
@@ -11,7 +10,6 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Manager.Hosting;
 
@@ -20,51 +18,31 @@ public sealed class SidecarHost : IAsyncDisposable
 {
     private static readonly TimeSpan FailedStopTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly IClusterSource _source;
-    private readonly ManagerBackend _backend;
-    private readonly SidecarCommands _commands;
     private readonly ServiceProvider _services;
+    private readonly ManagerBackend _backend;
+    private readonly IClusterSource _source;
+    private readonly SidecarCommands _commands;
+    private readonly SidecarStatus _status;
 
-    private SidecarHost(IClusterSource source, SidecarOptions options, ILoggerFactory loggers)
+    private SidecarHost(ServiceProvider services)
     {
-        var settings = new LocalSettings(new LocalStore(options.StoreDirectory, source.Identity.Fsid), loggers.CreateLogger<SidecarHost>());
-        _source = source;
-        _commands = new SidecarCommands(source, settings);
-        _backend = new ManagerBackend(source.Identity, source.View.State, source.View.Daemons, _commands, TimeProvider.System)
-        {
-            ActiveCheck = _ => options.StoreDirectory is null
-                ? throw new CommandException(Errno.NotSupported, "'mgrp run' exits after one command; use 'mgrp sidecar' or the manager")
-                : Task.FromResult<uint?>(settings.Term),
-            KeySender = settings,
-            Preparation = PrepareAsync,
-            PerfQueries = null,
-        };
-        settings.Load(_backend, options);
-        _services = new ServiceCollection()
-            .AddSingleton(options.Host with
-            {
-                IsSidecar = true,
-                RunsSchedules = options.StoreDirectory is not null,
-                ObservesByDefault = !options.Acts,
-                CommandLine = options.CommandLine,
-            })
-            .AddSingleton<IModuleBackend>(_backend)
-            .AddSingleton(TimeProvider.System)
-            .AddSingleton(loggers)
-            .AddModuleHost()
-            .BuildServiceProvider();
-        _commands.Host = _services.GetRequiredService<ModuleHost>();
-        _commands.Status = new SidecarStatus(_backend, source);
+        _services = services;
+        _backend = services.Get<ManagerBackend>();
+        _source = services.GetDeferred<IClusterSource>();
+        services.GetDeferred<LocalSettings>().Load(services.Get<SidecarOptions>()); // Before the module host reads the settings.
+        Modules = services.Get<ModuleHost>();
+        _status = services.Get<SidecarStatus>();
+        _commands = services.GetDeferred<SidecarCommands>();
     }
 
-    public ModuleHost Modules => _commands.Host;
+    public ModuleHost Modules { get; }
 
-    public ClusterIdentity Identity => _source.Identity;
+    public ClusterIdentity Identity => _backend.Identity;
 
     public CommandTable Commands => _commands.Table;
 
     /// <summary>The addresses at which modules listen.</summary>
-    public IReadOnlyDictionary<string, string> Services => _commands.Status.Services;
+    public IReadOnlyDictionary<string, string> Services => _status.Services;
 
     /// <inheritdoc cref="IClusterSource.StaleReason"/>
     public string? StaleReason => _source.StaleReason;
@@ -83,19 +61,27 @@ public sealed class SidecarHost : IAsyncDisposable
         var query = new ClientCommands(client, view.State).QueryAsync(MetadataQuery.Command("mon", null));
         var facts = ClusterFacts.Read(MetadataQuery.Read("mon", null, await query.WaitAsync(cancellationToken)));
         var identity = new ClusterIdentity(SidecarOptions.ManagerId, client.Monitors.Maps.MonMap!.Fsid, facts.Version, facts.Release);
-        var source = new ClientSource(
-            client, identity, view, options.StoreDirectory is not null, TimeProvider.System, loggers.CreateLogger<SidecarHost>());
         var host = options.Host with
         {
             Rados = options.Acts ? RadosLogins.Of(configuration) : null, // The host cannot observe what librados does.
             AdviseOnDenial = (plugin, daemonType) => CapsAdvice.For(configuration.Name.ToString(), plugin, daemonType),
         };
-        return await StartAsync(source, options with { Host = host }, loggers, cancellationToken);
+        var services = new ServiceCollection()
+            .AddSingleton(loggers)
+            .AddSidecar(options with { Host = host }, identity, view, backend => new ClientSource(
+                client, backend, view, options.StoreDirectory is not null, TimeProvider.System, loggers.CreateLogger<SidecarHost>()));
+        return await StartAsync(services, cancellationToken);
     }
 
     public static Task<SidecarHost> StartAsync(
-        SavedCluster cluster, SidecarOptions options, ILoggerFactory loggers, CancellationToken cancellationToken) =>
-        StartAsync(new FileSource(cluster, TimeProvider.System), options, loggers, cancellationToken);
+        SavedCluster cluster, SidecarOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
+    {
+        var view = new ClusterView(new ConfigSnapshot(ManagerKeys.All), TimeProvider.System);
+        var services = new ServiceCollection()
+            .AddSingleton(loggers)
+            .AddSidecar(options, FileSource.IdentityOf(cluster), view, backend => new FileSource(cluster, backend, view));
+        return StartAsync(services, cancellationToken);
+    }
 
     /// <summary>Runs only this module. Completes when it has started or failed.</summary>
     public Task RunOnlyAsync(string module, CancellationToken cancellationToken)
@@ -122,13 +108,12 @@ public sealed class SidecarHost : IAsyncDisposable
         await _source.DisposeAsync();
     }
 
-    private static async Task<SidecarHost> StartAsync(
-        IClusterSource source, SidecarOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
+    private static async Task<SidecarHost> StartAsync(IServiceCollection services, CancellationToken cancellationToken)
     {
-        var sidecar = new SidecarHost(source, options, loggers);
+        var sidecar = new SidecarHost(services.BuildServiceProvider());
         try
         {
-            await source.StartAsync(sidecar._backend, cancellationToken);
+            await sidecar._source.StartAsync(cancellationToken);
             await sidecar.Modules.StartAsync(cancellationToken);
             return sidecar;
         }
@@ -138,10 +123,4 @@ public sealed class SidecarHost : IAsyncDisposable
             throw;
         }
     }
-
-    private Task PrepareAsync(string name, CancellationToken cancellationToken) =>
-        name is "counters" or "daemon_status" or "modified_config_options" or DaemonStateIndex.HealthMetricsName
-            ? throw new ModuleCallException(
-                -Errno.NotSupported, $"'{name}' is not available here, because daemons report it only to the active manager")
-            : _source.PrepareAsync(name, cancellationToken);
 }

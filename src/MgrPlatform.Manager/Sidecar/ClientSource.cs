@@ -15,10 +15,7 @@ namespace MgrPlatform.Manager.Sidecar;
 /// <summary>
 /// Follows a cluster as an ordinary client. It never subscribes to config-keys: Ceph 16.2 would send it the secrets of ceph-mgr's modules.
 /// </summary>
-/// <param name="isLongRunning">It also follows the health and the cluster log.</param>
-internal sealed class ClientSource(
-    ClusterClient client, ClusterIdentity identity, ClusterView view, bool isLongRunning, TimeProvider time, ILogger logger)
-    : IClusterSource
+internal sealed class ClientSource : IClusterSource
 {
     private const string Digest = "mgrdigest";
 
@@ -27,14 +24,20 @@ internal sealed class ClientSource(
     private static readonly TimeSpan MetadataInterval = TimeSpan.FromSeconds(30);
     private static readonly string[] Maps = ["osdmap", "mgrmap", "fsmap", "servicemap"];
 
+    private readonly ClusterClient _client;
+    private readonly ManagerBackend _backend;
+    private readonly ClusterView _view;
+    private readonly bool _isLongRunning;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly InputQueue<TermInput> _inputs = TermQueue.Create();
-    private readonly ClientCommands _commands = new(client, view.State);
+    private readonly ClientCommands _commands;
     private readonly TaskCompletionSource _hasMaps = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _hasDigest = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private FetchedStatistics _statistics = null!;
-    private PacedFetch _metadata = null!;
-    private PacedFetch _devices = null!;
-    private SidecarHealth _health = null!;
+    private readonly FetchedStatistics _statistics;
+    private readonly PacedFetch _metadata;
+    private readonly PacedFetch _devices;
+    private readonly SidecarHealth _health;
     private IDisposable? _listening;
     private ITimer? _timer;
     private volatile bool _areMonitorsLost;
@@ -42,42 +45,64 @@ internal sealed class ClientSource(
     private bool _showsOutage;
     private string? _shownRefusal;
 
-    public ClusterIdentity Identity => identity;
-
-    public ClusterView View => view;
-
-    public Task Running { get; private set; } = Task.CompletedTask;
-
-    public string? StaleReason =>
-        _areMonitorsLost ? client.Monitors.Refusal ?? "the monitors are unreachable"
-        : view.State.MgrMap is { Available: false } ? ClientCommands.NoManager
-        : client.Monitors.Maps.Problem ?? _statistics.Fetch.Problem ?? _metadata.Problem ?? _devices.Problem;
-
-    public async Task StartAsync(ManagerBackend backend, CancellationToken cancellationToken)
+    /// <param name="isLongRunning">It also follows the health and the cluster log.</param>
+    public ClientSource(
+        ClusterClient client, ManagerBackend backend, ClusterView view, bool isLongRunning, TimeProvider time, ILogger logger)
     {
+        _client = client;
+        _backend = backend;
+        _view = view;
+        _isLongRunning = isLongRunning;
+        _time = time;
+        _logger = logger;
+        _commands = new ClientCommands(client, view.State);
         var daemons = new FetchedDaemons(view, backend, _commands.QueryAsync);
         _statistics = new FetchedStatistics(view, () => _commands.QueryAsync(new JsonObject { ["prefix"] = "pg getmap" }), time);
         _metadata = new PacedFetch("the daemons' metadata", daemons.FetchMetadataAsync, time);
         _devices = new PacedFetch("the devices", daemons.FetchDevicesAsync, time);
         _health = new SidecarHealth(view.State, backend, () => StaleReason);
-        view.State.IsStale = () => StaleReason is not null;
-        view.State.AddSource(_statistics.Find);
+    }
 
-        _listening = client.Monitors.Listen(happened => _inputs.Post(new TermInput.FromMonitor(happened)));
-        TermQueue.Replay(client.Monitors.Maps, _inputs);
-        Running = Task.Run(() => RunAsync(backend), CancellationToken.None);
-        foreach (var subscription in isLongRunning ? [.. Maps, Digest, "log-info"] : Maps)
+    public Task Running { get; private set; } = Task.CompletedTask;
+
+    public string? StaleReason
+    {
+        get
         {
-            await client.Monitors.SubscribeAsync(subscription);
+            if (_areMonitorsLost)
+            {
+                return _client.Monitors.Refusal ?? "the monitors are unreachable";
+            }
+
+            if (_view.State.MgrMap is { Available: false })
+            {
+                return ClientCommands.NoManager;
+            }
+
+            return _client.Monitors.Maps.Problem ?? _statistics.Fetch.Problem ?? _metadata.Problem ?? _devices.Problem;
+        }
+    }
+
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        _view.State.IsStale = () => StaleReason is not null;
+        _view.State.AddSource(_statistics.Find);
+
+        _listening = _client.Monitors.Listen(happened => _inputs.Post(new TermInput.FromMonitor(happened)));
+        TermQueue.Replay(_client.Monitors.Maps, _inputs);
+        Running = Task.Run(RunAsync, CancellationToken.None);
+        foreach (var subscription in _isLongRunning ? [.. Maps, Digest, "log-info"] : Maps)
+        {
+            await _client.Monitors.SubscribeAsync(subscription);
         }
 
         if (!await ArrivesAsync(_hasMaps.Task, cancellationToken))
         {
             throw new CommandException(
-                Errno.TimedOut, client.Monitors.Maps.Problem ?? $"the monitors did not send their maps; {ClientCommands.NeededCaps}");
+                Errno.TimedOut, _client.Monitors.Maps.Problem ?? $"the monitors did not send their maps; {ClientCommands.NeededCaps}");
         }
 
-        _timer = time.CreateTimer(_ => _inputs.Post(new TermInput.Tick()), null, TickPeriod, TickPeriod);
+        _timer = _time.CreateTimer(_ => _inputs.Post(new TermInput.Tick()), null, TickPeriod, TickPeriod);
     }
 
     public bool Has(string document) => true;
@@ -115,16 +140,16 @@ internal sealed class ClientSource(
 
     private async Task<bool> ArrivesAsync(Task arrival, CancellationToken cancellationToken)
     {
-        await Task.WhenAny(arrival.WaitAsync(MapTimeout, time, cancellationToken));
+        await Task.WhenAny(arrival.WaitAsync(MapTimeout, _time, cancellationToken));
         cancellationToken.ThrowIfCancellationRequested();
         return arrival.IsCompleted;
     }
 
     private async Task WaitForDigestAsync(CancellationToken cancellationToken)
     {
-        if (!isLongRunning && !_hasDigest.Task.IsCompleted)
+        if (!_isLongRunning && !_hasDigest.Task.IsCompleted)
         {
-            await client.Monitors.SubscribeAsync(Digest);
+            await _client.Monitors.SubscribeAsync(Digest);
         }
 
         if (!await ArrivesAsync(_hasDigest.Task, cancellationToken))
@@ -133,29 +158,29 @@ internal sealed class ClientSource(
         }
     }
 
-    private async Task RunAsync(ManagerBackend backend)
+    private async Task RunAsync()
     {
-        var watch = new MonitorWatch(view.State, _ => ShowOutage(backend), logger);
+        var watch = new MonitorWatch(_view.State, _ => ShowOutage(), _logger);
         await foreach (var input in _inputs.ReadAllAsync())
         {
             if (input is TermInput.FromMonitor { What: var happened })
             {
-                backend.Apply(happened);
+                _backend.Apply(happened);
                 Follow(happened, watch);
             }
             else
             {
-                Tick(backend, watch);
+                Tick(watch);
             }
         }
     }
 
-    private void ShowOutage(ManagerBackend backend)
+    private void ShowOutage()
     {
         _areMonitorsLost = true;
         _showsOutage = true;
-        _shownRefusal = client.Monitors.Refusal;
-        backend.Apply(OutageDigest.Create(view.State, TermOptions.MonitorTimeout(view.State.Config), "the sidecar", _shownRefusal));
+        _shownRefusal = _client.Monitors.Refusal;
+        _backend.Apply(OutageDigest.Create(_view.State, TermOptions.MonitorTimeout(_view.State.Config), "the sidecar", _shownRefusal));
     }
 
     private void Follow(MonitorEvent happened, MonitorWatch watch)
@@ -172,20 +197,20 @@ internal sealed class ClientSource(
         {
             _areMonitorsLost = happened is MonitorEvent.SessionLost;
         }
-        else if (view.State is { OsdMap: not null, MgrMap: not null, FsMap: not null, ServiceMap: not null })
+        else if (_view.State is { OsdMap: not null, MgrMap: not null, FsMap: not null, ServiceMap: not null })
         {
             _hasMaps.TrySetResult();
         }
     }
 
-    private void Tick(ManagerBackend backend, MonitorWatch watch)
+    private void Tick(MonitorWatch watch)
     {
         if (_hasDigest.Task.IsCompleted)
         {
             watch.OnTick(TickPeriod);
-            if (_showsOutage && _areMonitorsLost && client.Monitors.Refusal != _shownRefusal)
+            if (_showsOutage && _areMonitorsLost && _client.Monitors.Refusal != _shownRefusal)
             {
-                ShowOutage(backend);
+                ShowOutage();
             }
 
             _health.Publish();
@@ -194,14 +219,14 @@ internal sealed class ClientSource(
         _statistics.Fetch.Retry(_statistics.Interval);
         _metadata.Retry(MetadataInterval);
         _devices.Retry(MetadataInterval);
-        view.Pgs.DropUnused();
+        _view.Pgs.DropUnused();
 
         // Nothing is fetched for this, but a module that reads the statistics only when it is notified must get its turn.
         _sinceNotified += TickPeriod;
         if (_sinceNotified > _statistics.Interval + TickPeriod)
         {
             _sinceNotified = TimeSpan.Zero;
-            backend.Announce(new BackendEvent.Notified(NotifyTypes.PgSummary, JsonValue.Create(""), 0));
+            _backend.Announce(new BackendEvent.Notified(NotifyTypes.PgSummary, JsonValue.Create(""), 0));
         }
     }
 }

@@ -13,38 +13,34 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Sidecar;
 
 /// <summary>Serves a saved cluster exactly as it was saved. Unlike a replica, it simulates nothing.</summary>
-internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClusterSource
+internal sealed class FileSource(SavedCluster cluster, ManagerBackend backend, ClusterView view) : IClusterSource
 {
-    public ClusterIdentity Identity { get; } = IdentityOf(cluster);
-
-    public ClusterView View { get; } = new(new ConfigSnapshot(ManagerKeys.All), time);
-
     public string? StaleReason => null;
 
     public Task Running => Task.CompletedTask;
 
-    public Task StartAsync(ManagerBackend backend, CancellationToken cancellationToken)
+    public Task StartAsync(CancellationToken cancellationToken)
     {
         backend.Apply(new MonitorEvent.MonMapChanged(cluster.MonMap));
         backend.Apply(new MonitorEvent.ConfigChanged(ManagerOptions()));
         backend.Apply(new MonitorEvent.FsMapChanged(cluster.FsMap));
         backend.Apply(new MonitorEvent.OsdMapChanged(cluster.OsdMap, IsWhole: true));
         backend.Apply(new MonitorEvent.DigestArrived(MonStatus: "", cluster.Health));
-        cluster.Source.PublishIn(View.State);
+        cluster.Source.PublishIn(view.State);
         if (cluster.MgrMap is { } managers)
         {
-            View.State.Documents.Publish("mgr_map", Encoding.UTF8.GetBytes(managers));
+            view.State.Documents.Publish("mgr_map", Encoding.UTF8.GetBytes(managers));
         }
 
         foreach (var (name, metadata) in cluster.Metadata)
         {
             var parts = name.Split('.', 2);
-            View.Daemons.SetMetadata(new DaemonKey(parts[0], parts[^1]), metadata);
+            view.Daemons.SetMetadata(new DaemonKey(parts[0], parts[^1]), metadata);
         }
 
         backend.RefreshDaemons();
-        View.Pgs.Map = PgMap.Restore(cluster.OsdMap, cluster.Statistics);
-        View.State.AddSource(View.Pgs.Find);
+        view.Pgs.Map = PgMap.Restore(cluster.OsdMap, cluster.Statistics);
+        view.State.AddSource(view.Pgs.Find);
         return Task.CompletedTask;
     }
 
@@ -68,7 +64,7 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
         {
             "config dump" when isJson && cluster.Source.Options != "none" => CommandResult.Success(cluster.Options.ToJsonString()),
             "osd df" or "pg stat" or "pg dump" or "pg ls" or "pg ls-by-pool" or "pg ls-by-osd" =>
-                BuiltInCommands.Reply(command, new BuiltInContext(View.Pgs.Map, View.Pgs.Map.Stamp) { Release = View.State.Release })
+                BuiltInCommands.Reply(command, new BuiltInContext(view.Pgs.Map, view.Pgs.Map.Stamp) { Release = view.State.Release })
                     ?.Result,
             _ => null,
         };
@@ -80,7 +76,7 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
     private static string Unavailable(string name) =>
         $"'{name}' is not available with --from; use a cluster, or start a replica with 'mgrp dev --from'";
 
-    private static ClusterIdentity IdentityOf(SavedCluster cluster)
+    public static ClusterIdentity IdentityOf(SavedCluster cluster)
     {
         var builds = cluster.Metadata.Values.Select(static daemon => CephBuild.Parse(daemon.GetValueOrDefault("ceph_version")));
         var oldest = builds.OfType<CephBuild>().MinBy(static build => build.Number);

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Manager.Backend;
 using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Sidecar;
@@ -8,10 +7,6 @@ namespace MgrPlatform.Manager.Sidecar;
 /// <summary>Where a sidecar gets its cluster from: a client connection, or a file.</summary>
 internal interface IClusterSource : IAsyncDisposable
 {
-    ClusterIdentity Identity { get; }
-
-    ClusterView View { get; }
-
     /// <summary>Why the data is out of date; null when it is current.</summary>
     string? StaleReason { get; }
 
@@ -19,7 +14,7 @@ internal interface IClusterSource : IAsyncDisposable
     Task Running { get; }
 
     /// <summary>Completes when the backend has the maps.</summary>
-    Task StartAsync(ManagerBackend backend, CancellationToken cancellationToken);
+    Task StartAsync(CancellationToken cancellationToken);
 
     /// <summary>False if the source can never provide this document.</summary>
     bool Has(string document);

@@ -14,7 +14,7 @@ namespace MgrPlatform.Manager.Sidecar;
 /// <summary>
 /// Takes the monitors' place for keys, module options, enabled modules and the log. It has no connection to the cluster. Thread-safe.
 /// </summary>
-internal sealed partial class LocalSettings(LocalStore store, ILogger logger) : ICommandSender
+internal sealed partial class LocalSettings(LocalStore store, ManagerBackend backend, ILogger logger) : ICommandSender
 {
     private const string Keys = "key/";
     private const string Options = "option/";
@@ -22,16 +22,14 @@ internal sealed partial class LocalSettings(LocalStore store, ILogger logger) : 
     private const string Starts = "starts";
 
     private readonly TaskFactory _writer = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
-    private ManagerBackend _backend = null!;
     private ImmutableArray<ModuleReport> _modules = [];
 
     /// <summary>Counts the starts. It takes the place of the manager map's epoch in the records of schedules.</summary>
     public uint Term { get; private set; }
 
     /// <summary>Gives the backend the stored values, and every change from now on.</summary>
-    public void Load(ManagerBackend backend, SidecarOptions options)
+    public void Load(SidecarOptions options)
     {
-        _backend = backend;
         backend.ModulesReported += modules => _modules = modules;
         if (!uint.TryParse(store.Find(Starts), CultureInfo.InvariantCulture, out var starts))
         {
@@ -100,7 +98,7 @@ internal sealed partial class LocalSettings(LocalStore store, ILogger logger) : 
                 CommandResult.Success(new JsonArray([.. store.Below(Keys).Select(static entry => (JsonNode)entry.Key)]).ToJsonString()),
             "config set" => SetOption(OptionKey(command), Validate(command)),
             "config rm" => SetOption(OptionKey(command), null),
-            "config get" when key.Length == 0 => ToJson(_backend.Options, static value => new JsonObject { ["value"] = value }),
+            "config get" when key.Length == 0 => ToJson(backend.Options, static value => new JsonObject { ["value"] = value }),
             "config get" => GetOption(OptionKey(command)),
             "mgr module enable" => Enable(Text(command, "module"), IsForced(command)),
             "mgr module disable" => Disable(Text(command, "module")),
@@ -126,7 +124,7 @@ internal sealed partial class LocalSettings(LocalStore store, ILogger logger) : 
         store.Set(Keys + key, value);
         if (key.StartsWith(StoreKey.Root, StringComparison.Ordinal))
         {
-            _backend.Keys.Store.Apply([new(key, value is null ? null : Encoding.UTF8.GetString(value))]);
+            backend.Keys.Store.Apply([new(key, value is null ? null : Encoding.UTF8.GetString(value))]);
         }
 
         return CommandResult.Done;
@@ -147,7 +145,7 @@ internal sealed partial class LocalSettings(LocalStore store, ILogger logger) : 
     private CommandResult GetOption(StoreKey key)
     {
         var declared = Require(key.Owner).Options.FirstOrDefault(option => option.Name == key.Name);
-        return _backend.Options.TryGetValue(key.ToString(), out var value) || declared is not null
+        return backend.Options.TryGetValue(key.ToString(), out var value) || declared is not null
             ? CommandResult.Success($"{value ?? declared?.Default?.ToString()}\n")
             : CommandResult.Failure(Errno.NotFound, $"module {key.Owner} has no option '{key.Name}'");
     }
@@ -155,7 +153,7 @@ internal sealed partial class LocalSettings(LocalStore store, ILogger logger) : 
     private CommandResult SetOption(StoreKey key, string? value)
     {
         store.Set(Options + key, Bytes(value));
-        _backend.Keys.Options.Apply([new(key.ToString(), value)]);
+        backend.Keys.Options.Apply([new(key.ToString(), value)]);
         return CommandResult.Done;
     }
 
@@ -183,7 +181,7 @@ internal sealed partial class LocalSettings(LocalStore store, ILogger logger) : 
 
     private CommandResult PublishEnabled()
     {
-        _backend.SetEnabledModules(store.Below(Enabled).Select(static entry => entry.Key).ToImmutableSortedSet(StringComparer.Ordinal));
+        backend.SetEnabledModules(store.Below(Enabled).Select(static entry => entry.Key).ToImmutableSortedSet(StringComparer.Ordinal));
         return CommandResult.Done;
     }
 }

@@ -8,7 +8,7 @@ using MgrPlatform.Modules.Hosting;
 namespace MgrPlatform.Manager.Sidecar;
 
 /// <summary>Decides whether the sidecar or the cluster handles a command. An operator's commands never go to the cluster.</summary>
-internal sealed class SidecarCommands(IClusterSource source, LocalSettings settings) : ICommandSender
+internal sealed class SidecarCommands(IClusterSource source, LocalSettings settings, ModuleHost host, SidecarStatus status) : ICommandSender
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
     private static readonly string[] StatusCommands = ["status", "health", "mgr services"];
@@ -17,12 +17,7 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
     // In a manager, such a command would come back through a monitor, which cannot relay administrative commands.
     private static readonly CommandCaller Relayed = new("mon.", static asked => asked.Permission != CommandPermission.Everything);
 
-    /// <summary>This and <see cref="Status"/> depend on the backend, which depends on this class.</summary>
-    public ModuleHost Host { get; set; } = null!;
-
-    public SidecarStatus Status { get; set; } = null!;
-
-    public CommandTable Table => BuiltIn.Or(Host.Commands);
+    public CommandTable Table => BuiltIn.Or(host.Commands);
 
     private static CommandTable BuiltIn => field ??= CommandTable.Empty
         .With(CommandTable.ClusterOwner, StatusCommands.Concat(SettingCommands).Select(static prefix => CommandCatalog.Monitor[prefix]))
@@ -33,7 +28,7 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
     {
         if (StatusCommands.Contains(request.Prefix))
         {
-            return await Status.ExecuteAsync(request, cancellationToken);
+            return await status.ExecuteAsync(request, cancellationToken);
         }
 
         if (SettingCommands.Contains(request.Prefix))
@@ -42,14 +37,14 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
                 ?? await ChangeSettingAsync(admitted, cancellationToken);
         }
 
-        if (Host.Commands.Find(request.Prefix) is { } entry && Host.IsStarting(entry))
+        if (host.Commands.Find(request.Prefix) is { } entry && host.IsStarting(entry))
         {
-            await WaitAsync(limit => Host.WhenArrivedAsync(entry, limit), cancellationToken);
+            await WaitAsync(limit => host.WhenArrivedAsync(entry, limit), cancellationToken);
         }
 
-        var module = Host.Commands.Find(request.Prefix)?.Owner ?? "";
-        var missed = await Host.DeliverFirstNotificationsAsync(module, source.Has, cancellationToken);
-        var result = await Host.ExecuteAsync(request, cancellationToken);
+        var module = host.Commands.Find(request.Prefix)?.Owner ?? "";
+        var missed = await host.DeliverFirstNotificationsAsync(module, source.Has, cancellationToken);
+        var result = await host.ExecuteAsync(request, cancellationToken);
         if (missed.Count > 0)
         {
             var types = string.Join(", ", missed);
@@ -72,9 +67,9 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
         return request.Prefix switch
         {
             CommandDescriptions.Prefix => await DescribeAsync(target, command, cancellationToken),
-            "health" => await Status.ExecuteAsync(request, cancellationToken),
+            "health" => await status.ExecuteAsync(request, cancellationToken),
             _ when settings.Owns(command) => await settings.SendAsync(target, command, input, cancellationToken),
-            var prefix when IsOfHost(prefix) => await Host.ExecuteAsync(request, cancellationToken),
+            var prefix when IsOfHost(prefix) => await host.ExecuteAsync(request, cancellationToken),
             _ => await source.SendAsync(target, command, input, cancellationToken),
         };
     }
@@ -93,7 +88,7 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
     }
 
     // A module must not be able to intercept the monitor commands of other modules by declaring them.
-    private bool IsOfHost(string prefix) => Host.Commands.Find(prefix) is not null && CommandCatalog.Monitor.Table.Find(prefix) is null;
+    private bool IsOfHost(string prefix) => host.Commands.Find(prefix) is not null && CommandCatalog.Monitor.Table.Find(prefix) is null;
 
     /// <summary>The next line of a script may use the module that this one enables.</summary>
     private async Task<CommandResult> ChangeSettingAsync(CommandRequest request, CancellationToken cancellationToken)
@@ -101,7 +96,7 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
         var result = await settings.SendAsync(new CommandTarget("mon", ""), request.Command, request.Input, cancellationToken);
         if (result.IsSuccess && request.Prefix == "mgr module enable")
         {
-            await WaitAsync(Host.WhenSettledAsync, cancellationToken);
+            await WaitAsync(host.WhenSettledAsync, cancellationToken);
         }
 
         return result;
@@ -109,7 +104,7 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
 
     private async Task<CommandResult> DescribeAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)
     {
-        var table = CommandCatalog.Manager.Table.Or(Host.Commands);
+        var table = CommandCatalog.Manager.Table.Or(host.Commands);
         if (target.Type == "mon" && source.StaleReason is null
             && await source.SendAsync(target, command, default, cancellationToken) is { IsSuccess: true } reply)
         {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.State;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Manager.Sidecar;
@@ -11,10 +12,13 @@ internal sealed class SidecarStatus
 {
     private readonly ManagerBackend _backend;
     private readonly IClusterSource _source;
+    private readonly ClusterState _state;
 
-    public SidecarStatus(ManagerBackend backend, IClusterSource source)
+    public SidecarStatus(ManagerBackend backend, IClusterSource source, ClusterState state)
     {
-        (_backend, _source) = (backend, source);
+        _backend = backend;
+        _source = source;
+        _state = state;
         backend.UrisChanged += uris => Services = uris;
     }
 
@@ -80,7 +84,7 @@ internal sealed class SidecarStatus
         ["fsid"] = _backend.Identity.Fsid,
         ["health"] = health,
         ["stale"] = _source.StaleReason is not null,
-        ["osdmap_epoch"] = _source.View.State.OsdMap!.Epoch,
+        ["osdmap_epoch"] = _state.OsdMap!.Epoch,
         ["modules"] = new JsonArray([.. _backend.EnabledModules.Select(static name => (JsonNode)name)]),
     };
 
@@ -90,7 +94,7 @@ internal sealed class SidecarStatus
             health:  {string.Join("\n             ", Lines(health))}
 
           sidecar:
-            data:    {(_source.StaleReason is null ? "current" : "stale")}, OSD map epoch {_source.View.State.OsdMap!.Epoch}
+            data:    {(_source.StaleReason is null ? "current" : "stale")}, OSD map epoch {_state.OsdMap!.Epoch}
             modules: {string.Join(", ", _backend.EnabledModules)}
 
         """;
