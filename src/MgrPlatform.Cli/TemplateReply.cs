@@ -40,11 +40,25 @@ internal static class TemplateReply
     };
 
     /// <summary>A number that <c>{{#if}}</c> can test for zero and that prints as the cluster wrote it.</summary>
-    private static object Number(JsonElement json) =>
-        json.TryGetInt64(out var whole) ? whole
-        : json.TryGetUInt64(out var large) ? large
-        : json.TryGetDecimal(out var exact) ? exact
-        : json.GetDouble();
+    private static object Number(JsonElement json)
+    {
+        if (json.TryGetInt64(out var whole))
+        {
+            return whole;
+        }
+
+        if (json.TryGetUInt64(out var large))
+        {
+            return large;
+        }
+
+        if (json.TryGetDecimal(out var exact))
+        {
+            return exact;
+        }
+
+        return json.GetDouble();
+    }
 
     private static string FirstLine(string message) => message.ReplaceLineEndings("\n").Split('\n')[0].TrimEnd('.');
 

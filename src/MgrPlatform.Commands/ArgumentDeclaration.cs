@@ -34,7 +34,20 @@ public sealed record ArgumentDeclaration(string Name, ArgumentType Type)
     {
         get
         {
-            var text = Type == ArgumentType.Bool ? Option : IsPositional && !IsFormat ? Placeholder : $"{Option} {Placeholder}";
+            string text;
+            if (Type == ArgumentType.Bool)
+            {
+                text = Option;
+            }
+            else if (IsPositional && !IsFormat)
+            {
+                text = Placeholder;
+            }
+            else
+            {
+                text = $"{Option} {Placeholder}";
+            }
+
             text = IsList ? text + "..." : text;
             return IsRequired ? text : $"[{text}]";
         }

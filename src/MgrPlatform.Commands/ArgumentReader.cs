@@ -85,9 +85,17 @@ internal static class ArgumentReader
         }
 
         var typeName = values.GetValueOrDefault("type", "");
-        return ArgumentTypeNames.TryParse(typeName, out type) ? ""
-            : typeName.Length == 0 ? $"the field 'type' is missing in {where}"
-            : $"the field 'type' in {where} is '{typeName}'; the types are {ArgumentTypeNames.All}";
+        if (ArgumentTypeNames.TryParse(typeName, out type))
+        {
+            return "";
+        }
+
+        if (typeName.Length == 0)
+        {
+            return $"the field 'type' is missing in {where}";
+        }
+
+        return $"the field 'type' in {where} is '{typeName}'; the types are {ArgumentTypeNames.All}";
     }
 
     private static string ReadFlag(

@@ -61,9 +61,17 @@ public sealed class CommandArguments
             return null;
         }
 
-        return value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var number) ? number
-            : long.TryParse(Text(value), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number) ? number
-            : throw Wrong(name, "an integer");
+        if (value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var number))
+        {
+            return number;
+        }
+
+        if (long.TryParse(Text(value), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number))
+        {
+            return number;
+        }
+
+        throw Wrong(name, "an integer");
     }
 
     public long Integer(string name) => FindInteger(name) ?? throw Missing(name);
@@ -89,10 +97,20 @@ public sealed class CommandArguments
             || (value.ValueKind == JsonValueKind.String && Text(value) is not ("false" or "no" or "0" or "")));
 
     /// <summary>Empty when it was not sent.</summary>
-    public string[] Strings(string name) =>
-        !_values.TryGetValue(name, out var value) ? []
-        : value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray().Select(Text)]
-        : [Text(value)];
+    public string[] Strings(string name)
+    {
+        if (!_values.TryGetValue(name, out var value))
+        {
+            return [];
+        }
+
+        if (value.ValueKind == JsonValueKind.Array)
+        {
+            return [.. value.EnumerateArray().Select(Text)];
+        }
+
+        return [Text(value)];
+    }
 
     /// <summary>
     /// As text, for capabilities that restrict arguments. The pairs of <c>caps</c> are arguments of their own: <c>caps_mon</c>, by which

@@ -96,7 +96,12 @@ public static class CommandHelp
             ArgumentType.EntityAddr => "IP address with optional port and nonce: 10.0.0.1:6800/123",
             _ => "directory fragment: 0xVALUE/BITS",
         };
-        text += argument.IsRepeated ? "; one or more" : argument.Count > 1 ? $"; {argument.Count} of them" : "";
+        text += argument switch
+        {
+            { IsRepeated: true } => "; one or more",
+            { Count: > 1 } => $"; {argument.Count} of them",
+            _ => "",
+        };
         text += argument.IsPositional || argument.Type == ArgumentType.Bool ? "" : $"; given as --{argument.Name.Replace('_', '-')}";
         return argument.IsRequired ? text : text + " (optional)";
     }

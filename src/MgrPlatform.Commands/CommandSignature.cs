@@ -89,10 +89,23 @@ public sealed class CommandSignature
         var name = string.Join(' ', words);
         var names = new HashSet<string>(StringComparer.Ordinal);
         var twice = arguments.FirstOrDefault(argument => !names.Add(argument.Name.Replace('-', '_')));
-        error = words.IsEmpty ? "the declaration has no prefix; start it with the command's name"
-            : arguments.Length > MaximumArguments ? $"'{name}' has {arguments.Length} arguments; at most {MaximumArguments} are allowed"
-            : twice is not null ? $"'{name}' declares the argument '{twice.Name}' twice"
-            : "";
+        if (words.IsEmpty)
+        {
+            error = "the declaration has no prefix; start it with the command's name";
+        }
+        else if (arguments.Length > MaximumArguments)
+        {
+            error = $"'{name}' has {arguments.Length} arguments; at most {MaximumArguments} are allowed";
+        }
+        else if (twice is not null)
+        {
+            error = $"'{name}' declares the argument '{twice.Name}' twice";
+        }
+        else
+        {
+            error = "";
+        }
+
         if (error.Length > 0)
         {
             return false;

@@ -28,7 +28,10 @@ public static class EditDistance
                 }
             }
 
-            (beforePrevious, previous, current) = (previous, current, beforePrevious);
+            var oldest = beforePrevious;
+            beforePrevious = previous;
+            previous = current;
+            current = oldest;
         }
 
         return previous[right.Length];

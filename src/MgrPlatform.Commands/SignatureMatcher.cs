@@ -240,9 +240,20 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
     {
         var typed = NameAlone().Match(word).Groups[1].Value.Replace('-', '_');
         var nearest = _byName.Keys.OrderBy(name => EditDistance.Between(typed, name)).FirstOrDefault();
-        var hint = nearest is not null && EditDistance.Between(typed, nearest) is > 0 and <= 2
-            ? $"; did you mean --{nearest.Replace('_', '-')}?"
-            : typed.Length > 0 && _byName.ContainsKey(typed) ? "; it needs a value" : "";
+        string hint;
+        if (nearest is not null && EditDistance.Between(typed, nearest) is > 0 and <= 2)
+        {
+            hint = $"; did you mean --{nearest.Replace('_', '-')}?";
+        }
+        else if (typed.Length > 0 && _byName.ContainsKey(typed))
+        {
+            hint = "; it needs a value";
+        }
+        else
+        {
+            hint = "";
+        }
+
         return SignatureMatch.Fail(MatchOutcome.Wrong, $"unknown option '{word}'{hint}")
             with { CephCliError = $"Unexpected argument '{word}'" };
     }

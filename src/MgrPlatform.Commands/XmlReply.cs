@@ -15,7 +15,8 @@ public static class XmlReply
     /// <returns>The XML, or the unchanged JSON if the command asks for another format.</returns>
     public static ReadOnlyMemory<byte> IfAsked(CommandArguments command, ReadOnlyMemory<byte> json)
     {
-        if (command.Find("format") is not (("xml" or "xml-pretty") and var format))
+        var format = command.Find("format");
+        if (format is not ("xml" or "xml-pretty"))
         {
             return json;
         }

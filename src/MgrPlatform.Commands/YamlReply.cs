@@ -55,10 +55,20 @@ public static class YamlReply
     private static Scalar Text(string text) =>
         new(AnchorName.Empty, TagName.Empty, text, StyleOf(text), isPlainImplicit: true, isQuotedImplicit: true);
 
-    private static ScalarStyle StyleOf(string text) =>
-        text.Contains('\n', StringComparison.Ordinal) && !text.Contains('\r', StringComparison.Ordinal) ? ScalarStyle.Literal
-        : IsReadAsText(text) ? ScalarStyle.Any
-        : ScalarStyle.DoubleQuoted;
+    private static ScalarStyle StyleOf(string text)
+    {
+        if (text.Contains('\n', StringComparison.Ordinal) && !text.Contains('\r', StringComparison.Ordinal))
+        {
+            return ScalarStyle.Literal;
+        }
+
+        if (IsReadAsText(text))
+        {
+            return ScalarStyle.Any;
+        }
+
+        return ScalarStyle.DoubleQuoted;
+    }
 
     /// <summary>
     /// Whether YAML parses the unquoted text as a string, and not as a number, a date, null or one of YAML 1.1's many booleans.

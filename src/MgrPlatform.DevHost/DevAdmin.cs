@@ -17,8 +17,13 @@ public sealed class DevAdmin : IAsyncDisposable
     private readonly Action<string>? _whenReplied;
     private readonly ConcurrentDictionary<object, string> _unanswered = [];
 
-    private DevAdmin(DevDirectory directory, ClusterClient client, StartupWaiter waiter, Action<string>? whenReplied) =>
-        (_directory, _client, _waiter, _whenReplied) = (directory, client, waiter, whenReplied);
+    private DevAdmin(DevDirectory directory, ClusterClient client, StartupWaiter waiter, Action<string>? whenReplied)
+    {
+        _directory = directory;
+        _client = client;
+        _waiter = waiter;
+        _whenReplied = whenReplied;
+    }
 
     public ClusterClient Client => _client;
 

@@ -156,9 +156,17 @@ public sealed class DevManagers(
             return modules.Length > 0 ? $"{name} to load its modules: {string.Join(", ", modules)}" : $"{name} to become active";
         }
 
-        return admin.MgrMap is not { ActiveName.Length: > 0 } map ? "the monitors to choose a manager"
-            : IsOurs(map) ? $"the monitors to drop the previous instance of mgr.{map.ActiveName}"
-            : $"mgr.{map.ActiveName}, which is active in another process, to respond or to time out";
+        if (admin.MgrMap is not { ActiveName.Length: > 0 } map)
+        {
+            return "the monitors to choose a manager";
+        }
+
+        if (IsOurs(map))
+        {
+            return $"the monitors to drop the previous instance of mgr.{map.ActiveName}";
+        }
+
+        return $"mgr.{map.ActiveName}, which is active in another process, to respond or to time out";
     }
 
     private ManagerOptions OptionsOf(string name) => new()

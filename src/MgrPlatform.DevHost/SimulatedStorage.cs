@@ -32,11 +32,20 @@ public abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRecor
     }
 
     /// <inheritdoc cref="SetLatency"/>
-    public string SetCounter(string name, string path, string figure) =>
-        !long.TryParse(figure, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-            ? throw new CommandLineException($"'{figure}' is not a non-negative integer")
-        : Osd(name).TrySetCounter(path, value) ? $"{name} reports {path} = {value} until it is stopped"
-        : throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
+    public string SetCounter(string name, string path, string figure)
+    {
+        if (!long.TryParse(figure, NumberStyles.None, CultureInfo.InvariantCulture, out var value))
+        {
+            throw new CommandLineException($"'{figure}' is not a non-negative integer");
+        }
+
+        if (Osd(name).TrySetCounter(path, value))
+        {
+            return $"{name} reports {path} = {value} until it is stopped";
+        }
+
+        throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
+    }
 
     /// <summary>Makes an OSD report to the manager now.</summary>
     public void RequestReport(string name) => (Running.GetValueOrDefault(name) as ISimulatedOsd)?.RequestReport();

@@ -34,9 +34,17 @@ internal abstract class CephDaemon(EntityType type, ObeyedOptions obeyed)
         var arguments = new DaemonArguments(words, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
         try
         {
-            return arguments.Has("help") ? Print($"usage: {Program} -i ID [OPTION...]    ({Product.VersionLine})\n{Options}\n{Usage}")
-                : arguments.Has("version") ? await PrintVersionAsync(arguments, cancellationToken)
-                : await RunAsync(arguments, words, cancellationToken);
+            if (arguments.Has("help"))
+            {
+                return Print($"usage: {Program} -i ID [OPTION...]    ({Product.VersionLine})\n{Options}\n{Usage}");
+            }
+
+            if (arguments.Has("version"))
+            {
+                return await PrintVersionAsync(arguments, cancellationToken);
+            }
+
+            return await RunAsync(arguments, words, cancellationToken);
         }
         catch (Exception error) when (error is ClientException or MonitorStoreException or IOException or UnauthorizedAccessException)
         {

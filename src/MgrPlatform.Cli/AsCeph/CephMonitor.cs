@@ -27,12 +27,21 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys
     protected override Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken) =>
         Task.FromResult(CephVersion.Print(FindInstalled()?.Text));
 
-    protected override Func<CancellationToken, Task<int>>? FindOneShot(DaemonArguments arguments, CephConfiguration configuration) =>
-        arguments.Has("mkfs") ? token => CephMkfs.RunAsync(configuration, new MonitorDirectory(Data(configuration)), FindInstalled(), token)
-        : arguments.Has("extract-monmap") || arguments.Has("inject-monmap")
-            ? _ => Task.FromResult(
-                MonMapCommand.Run(Data(configuration), [], arguments["inject-monmap"], arguments["extract-monmap"], Console.Out))
-            : null;
+    protected override Func<CancellationToken, Task<int>>? FindOneShot(DaemonArguments arguments, CephConfiguration configuration)
+    {
+        if (arguments.Has("mkfs"))
+        {
+            return token => CephMkfs.RunAsync(configuration, new MonitorDirectory(Data(configuration)), FindInstalled(), token);
+        }
+
+        if (arguments.Has("extract-monmap") || arguments.Has("inject-monmap"))
+        {
+            return _ => Task.FromResult(
+                MonMapCommand.Run(Data(configuration), [], arguments["inject-monmap"], arguments["extract-monmap"], Console.Out));
+        }
+
+        return null;
+    }
 
     protected override async Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken)
     {

@@ -35,10 +35,20 @@ internal static class ListenPlace
         string? given, Func<string, string?> find, IPEndPoint monitor, Func<IReadOnlyList<IPAddress>> own)
     {
         var named = (given ?? find("public_addr")) is { Length: > 0 } text ? Parse(text) : null;
-        var address = named is { } endPoint && !endPoint.Address.Equals(IPAddress.Any) && !endPoint.Address.Equals(IPAddress.IPv6Any)
-            ? endPoint.Address // "Any" is no address that others could come to.
-            : find("public_network") is { } networks && !string.IsNullOrWhiteSpace(networks) ? In(networks, monitor, Allowed(own(), find))
-            : LocalAddress.Towards(monitor);
+        IPAddress address;
+        if (named is { } endPoint && !endPoint.Address.Equals(IPAddress.Any) && !endPoint.Address.Equals(IPAddress.IPv6Any))
+        {
+            address = endPoint.Address; // Peers cannot connect to a wildcard address.
+        }
+        else if (find("public_network") is { } networks && !string.IsNullOrWhiteSpace(networks))
+        {
+            address = In(networks, monitor, Allowed(own(), find));
+        }
+        else
+        {
+            address = LocalAddress.Towards(monitor);
+        }
+
         if (named is { Port: > 0 })
         {
             return new ListenRange(address, named.Port, named.Port);
@@ -109,8 +119,18 @@ internal static class ListenPlace
         throw new CommandLineException($"public_network = {all} is not a list of networks like 10.0.0.0/24", ExitCode.Failure);
     }
 
-    private static int Port(Func<string, string?> find, string option, int otherwise) =>
-        find(option) is not { Length: > 0 } text ? otherwise
-        : ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0 ? port
-        : throw new CommandLineException($"{option} = {text} is not a port number", ExitCode.Failure);
+    private static int Port(Func<string, string?> find, string option, int otherwise)
+    {
+        if (find(option) is not { Length: > 0 } text)
+        {
+            return otherwise;
+        }
+
+        if (ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0)
+        {
+            return port;
+        }
+
+        throw new CommandLineException($"{option} = {text} is not a port number", ExitCode.Failure);
+    }
 }

@@ -96,7 +96,9 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 
     private void ReportReady(ClusterDirectory files, LocalCluster cluster)
     {
-        var (directory, modules, storage) = (cluster.Directory, cluster.Managers.Modules, cluster.Storage);
+        var directory = cluster.Directory;
+        var modules = cluster.Managers.Modules;
+        var storage = cluster.Storage;
         var shown = files.Shown(Environment.CurrentDirectory);
         var where = shown == ClusterDirectory.DefaultName ? "" : $"--dir {shown} ";
         terminal.Print("");

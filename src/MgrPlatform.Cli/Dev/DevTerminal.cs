@@ -41,10 +41,16 @@ internal sealed class DevTerminal
         _ => Style.Plain,
     });
 
-    public void Print(LogLevel level, string line) =>
-        Write(
-            $"{Now()} {line}",
-            level >= LogLevel.Error ? new Style(Color.Red) : level == LogLevel.Warning ? new Style(Color.Yellow) : Style.Plain);
+    public void Print(LogLevel level, string line)
+    {
+        var style = level switch
+        {
+            >= LogLevel.Error => new Style(Color.Red),
+            LogLevel.Warning => new Style(Color.Yellow),
+            _ => Style.Plain,
+        };
+        Write($"{Now()} {line}", style);
+    }
 
     private string Now() => _time.GetLocalNow().ToString("HH:mm:ss", System.Globalization.CultureInfo.InvariantCulture);
 

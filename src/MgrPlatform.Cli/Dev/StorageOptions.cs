@@ -49,7 +49,9 @@ internal sealed class StorageOptions
     /// <exception cref="CommandLineException">A value is out of range, or the options contradict each other.</exception>
     public DevOptions Apply(ParseResult parsed, DevOptions options)
     {
-        var (from, osds, pgs) = (parsed.GetValue(_from), parsed.GetValue(_osds), parsed.GetValue(_pgs));
+        var from = parsed.GetValue(_from);
+        var osds = parsed.GetValue(_osds);
+        var pgs = parsed.GetValue(_pgs);
         if (osds is < 0 or > MaxOsds)
         {
             throw new CommandLineException($"--osds must be 0 to {MaxOsds}, not {osds}");

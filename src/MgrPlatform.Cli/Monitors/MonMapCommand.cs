@@ -49,9 +49,16 @@ internal static class MonMapCommand
             using var monitor = StoppedMonitor.Open(new MonitorDirectory(data));
             var lost = monitor.Map.Ranks.Except(keep).ToList();
             var now = UTime.From(DateTimeOffset.UtcNow);
-            var old = keep.Length > 0 ? monitor.Keep(keep, now)
-                : from is not null ? monitor.Replace(File.ReadAllBytes(from), now)
-                : null;
+            string? old = null;
+            if (keep.Length > 0)
+            {
+                old = monitor.Keep(keep, now);
+            }
+            else if (from is not null)
+            {
+                old = monitor.Replace(File.ReadAllBytes(from), now);
+            }
+
             if (to is not null)
             {
                 File.WriteAllBytes(to, WireWriter.Encode(monitor.Map));

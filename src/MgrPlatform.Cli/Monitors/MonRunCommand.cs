@@ -151,14 +151,33 @@ internal static class MonRunCommand
         }
     }
 
-    internal static IPEndPoint? BindAddress(string text) => text is "" or "-" ? null
-        : EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddress? address) && address.EndPoint is { } endPoint
-            ? endPoint
-            : throw new CommandLineException($"public_bind_addr '{text}' is not an address; use IP or IP:PORT", ExitCode.Failure);
+    internal static IPEndPoint? BindAddress(string text)
+    {
+        if (text is "" or "-")
+        {
+            return null;
+        }
 
-    private static EntityAddressVector Address(string text) =>
-        MonitorAddresses.Usual(text) is { } both ? both
-        : EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses) && addresses.Msgr2 is not null
-            ? addresses
-            : throw new CommandLineException($"'{text}' is not an address; use IP:PORT");
+        if (EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddress? address) && address.EndPoint is { } endPoint)
+        {
+            return endPoint;
+        }
+
+        throw new CommandLineException($"public_bind_addr '{text}' is not an address; use IP or IP:PORT", ExitCode.Failure);
+    }
+
+    private static EntityAddressVector Address(string text)
+    {
+        if (MonitorAddresses.Usual(text) is { } both)
+        {
+            return both;
+        }
+
+        if (EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses) && addresses.Msgr2 is not null)
+        {
+            return addresses;
+        }
+
+        throw new CommandLineException($"'{text}' is not an address; use IP:PORT");
+    }
 }

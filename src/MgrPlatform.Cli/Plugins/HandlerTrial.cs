@@ -112,10 +112,19 @@ internal sealed partial class HandlerTrial(ModuleHost host, Plugin plugin, Offli
 
     private IEnumerable<Handler> FindRoutes() =>
         from route in ModuleRoute.All(host, plugin.Name)
-        let skip = route is not { Method: "GET", Permission: "r" } ? "it makes changes"
-            : route.Path.Contains('{', StringComparison.Ordinal) ? "it needs arguments"
-            : null
+        let isReadOnly = route is { Method: "GET", Permission: "r" }
+        let skip = ReasonToSkip(isReadOnly, needsArguments: route.Path.Contains('{', StringComparison.Ordinal))
         select new Handler($"route {route.Method} {route.Path}", skip, token => GetAsync(route.Path, token));
+
+    private static string? ReasonToSkip(bool isReadOnly, bool needsArguments)
+    {
+        if (!isReadOnly)
+        {
+            return "it makes changes";
+        }
+
+        return needsArguments ? "it needs arguments" : null;
+    }
 
     private IEnumerable<Handler> FindCommands() => host.Commands.Entries
         .Where(entry => entry.Owner == plugin.Name)
@@ -139,9 +148,8 @@ internal sealed partial class HandlerTrial(ModuleHost host, Plugin plugin, Offli
 
     private Handler ForCommand(string name, CommandEntry entry, JsonObject command)
     {
-        var skip = entry.Declaration.Permission != "r" ? "it makes changes"
-            : entry.Signature.Arguments.Any(argument => argument.IsRequired && !command.ContainsKey(argument.Name)) ? "it needs arguments"
-            : null;
+        var needsArguments = entry.Signature.Arguments.Any(argument => argument.IsRequired && !command.ContainsKey(argument.Name));
+        var skip = ReasonToSkip(isReadOnly: entry.Declaration.Permission == "r", needsArguments);
         command["prefix"] = entry.Prefix;
         return new Handler(name, skip, token => ExecuteAsync(command, token));
     }

@@ -126,7 +126,8 @@ internal sealed class SidecarCommand(
         await WaitForModulesAsync(sidecar, cancellationToken);
         PrintReady(sidecar);
         notices.ReportReady(_ => Task.FromResult(sidecar.StaleReason ?? "following the cluster"));
-        await await Task.WhenAny(sidecar.Running, client.Monitors.Running).WaitAsync(cancellationToken);
+        var stopped = await Task.WhenAny(sidecar.Running, client.Monitors.Running).WaitAsync(cancellationToken);
+        await stopped; // Throws its failure.
         return ExitCode.Failure;
     }
 

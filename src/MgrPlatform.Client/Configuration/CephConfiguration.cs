@@ -17,7 +17,9 @@ public sealed class CephConfiguration
 
     private CephConfiguration(CephConfigurationSource source, CephConfFile file, Dictionary<string, string> environment)
     {
-        (Name, Cluster, _file) = (source.Name, source.Cluster, file);
+        Name = source.Name;
+        Cluster = source.Cluster;
+        _file = file;
         _source = source;
         _environment = environment;
         var texts = new Dictionary<string, string>(StringComparer.Ordinal);

@@ -166,9 +166,12 @@ public static class MonitorHosts
     private static EntityAddress Settle(EntityAddress address)
     {
         var port = address.EndPoint?.Port ?? 0;
-        var type = address.Type != EntityAddressType.Any ? address.Type
-            : port == LegacyPort ? EntityAddressType.Legacy
-            : EntityAddressType.Msgr2;
+        var type = address.Type;
+        if (type == EntityAddressType.Any)
+        {
+            type = port == LegacyPort ? EntityAddressType.Legacy : EntityAddressType.Msgr2;
+        }
+
         var settled = address with { Type = type };
         return port == 0 && type == EntityAddressType.Msgr2 && address.EndPoint is { } endPoint
             ? settled with { EndPoint = new IPEndPoint(endPoint.Address, DefaultPort) }

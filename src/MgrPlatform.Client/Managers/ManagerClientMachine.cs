@@ -36,10 +36,14 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
     private bool _isOver;
 
     /// <summary>What pending commands are waiting for, to show in a timeout message.</summary>
-    public string WaitingFor => _map is null ? "the monitors have sent no mgrmap"
-        : _session is { IsOpen: true } ? $"mgr.{_map.ActiveName} is not responding"
-        : !IsAvailable ? _map.ActiveName.Length > 0 ? $"mgr.{_map.ActiveName} is not available yet" : "no manager is active"
-        : $"no connection to mgr.{_map.ActiveName}{(_lastFailure.Length > 0 ? ": " + _lastFailure : "")}";
+    public string WaitingFor => _map switch
+    {
+        null => "the monitors have sent no mgrmap",
+        _ when _session is { IsOpen: true } => $"mgr.{_map.ActiveName} is not responding",
+        _ when IsAvailable => $"no connection to mgr.{_map.ActiveName}{(_lastFailure.Length > 0 ? ": " + _lastFailure : "")}",
+        { ActiveName.Length: > 0 } => $"mgr.{_map.ActiveName} is not available yet",
+        _ => "no manager is active",
+    };
 
     public TimeSpan NextWake
     {

@@ -35,10 +35,28 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
     public int Count { get; private set; }
 
     /// <summary>When <see cref="Take"/> will next return a batch, or null if there is nothing to send.</summary>
-    public TimeSpan? NextSend => Count == 0 ? null
-        : _lastSent == TimeSpan.MinValue ? TimeSpan.Zero
-        : _lastSequence > _sentUpTo ? _lastSent + Interval
-        : _lastSent + ReplyTimeout;
+    public TimeSpan? NextSend
+    {
+        get
+        {
+            if (Count == 0)
+            {
+                return null;
+            }
+
+            if (_lastSent == TimeSpan.MinValue)
+            {
+                return TimeSpan.Zero;
+            }
+
+            if (_lastSequence > _sentUpTo)
+            {
+                return _lastSent + Interval;
+            }
+
+            return _lastSent + ReplyTimeout;
+        }
+    }
 
     private IEnumerable<LogEntry> Entries => _backlogs.Values.SelectMany(static backlog => backlog.Entries);
 

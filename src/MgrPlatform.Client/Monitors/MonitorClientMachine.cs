@@ -70,10 +70,7 @@ public sealed class MonitorClientMachine
     public string? Refusal { get; private set; }
 
     /// <summary>What the client is waiting for, to show in a timeout message.</summary>
-    public string WaitingFor => _session is null ? _hunt.LastFailure
-        : MonMap is null ? "the monitor has sent no monmap"
-        : !_inbox.HasConfig ? "the monitor has sent no configuration"
-        : "the monitor has sent no rotating keys";
+    public string WaitingFor => _session is null ? _hunt.LastFailure : $"the monitor has sent no {_inbox.FirstMissing}";
 
     /// <summary>The driver must deliver <see cref="MonitorClientInput.TimePassed"/> at this time, at the latest.</summary>
     public TimeSpan NextWake

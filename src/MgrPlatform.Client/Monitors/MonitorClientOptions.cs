@@ -107,6 +107,7 @@ public sealed record MonitorClientOptions
             methods = [AuthMethod.None];
         }
 
+        var daemonModeOption = configuration.Name.Type == EntityType.Manager ? "ms_mon_service_mode" : "ms_cluster_mode";
         return new MonitorClientOptions
         {
             Name = configuration.Name,
@@ -119,9 +120,7 @@ public sealed record MonitorClientOptions
             NoKey = noKey,
             Warnings = key?.Warnings ?? [],
             MonitorModes = ConnectionModes.Read(configuration, isClient ? "ms_mon_client_mode" : "ms_mon_cluster_mode"),
-            DaemonModes = ConnectionModes.Read(
-                configuration,
-                isClient ? "ms_client_mode" : configuration.Name.Type == EntityType.Manager ? "ms_mon_service_mode" : "ms_cluster_mode"),
+            DaemonModes = ConnectionModes.Read(configuration, isClient ? "ms_client_mode" : daemonModeOption),
             RotatingService = isClient ? EntityType.None : configuration.Name.Type,
             HuntParallel = configuration.Snapshot.Get(ClientKeys.HuntParallel),
             HuntInterval = configuration.Snapshot.Get(ClientKeys.HuntInterval),

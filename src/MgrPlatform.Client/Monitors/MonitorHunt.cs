@@ -45,9 +45,23 @@ internal sealed class MonitorHunt
     /// <summary>The reason for the most recent failed attempt, to show in a timeout message.</summary>
     public string LastFailure { get; private set; } = "no monitor has responded";
 
-    public TimeSpan NextWake => !IsOn ? TimeSpan.MaxValue
-        : _attempts.Count < _options.HuntParallel ? Min(_roundEnd, NextRetry())
-        : _roundEnd;
+    public TimeSpan NextWake
+    {
+        get
+        {
+            if (!IsOn)
+            {
+                return TimeSpan.MaxValue;
+            }
+
+            if (_attempts.Count < _options.HuntParallel)
+            {
+                return Min(_roundEnd, NextRetry());
+            }
+
+            return _roundEnd;
+        }
+    }
 
     /// <param name="isAgain">Whether a session was lost. The rounds then get longer, to avoid overloading busy monitors.</param>
     public void Begin(TimeSpan now, bool isAgain, ClientTickets? tickets, ICollection<MonitorClientEffect> effects)

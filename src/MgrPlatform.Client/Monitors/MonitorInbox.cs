@@ -34,6 +34,14 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
     /// <summary>Whether the monitors have sent this entity's options, which may be empty.</summary>
     public bool HasConfig { get; private set; }
 
+    /// <summary>What a session that is not ready yet waits for.</summary>
+    public string FirstMissing => this switch
+    {
+        { MonMap: null } => "monmap",
+        { HasConfig: false } => "configuration",
+        _ => "rotating keys",
+    };
+
     /// <summary>The last OSD map message could not be applied, and a full map was requested.</summary>
     public bool NeedsWholeOsdMap => _osdMaps.NeedsWhole;
 

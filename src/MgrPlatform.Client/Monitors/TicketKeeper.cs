@@ -236,6 +236,11 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         var left = keys[^2].Expires.ToTimeSpan() - now.ToTimeSpan();
         var life = keys[^1].Expires.ToTimeSpan() - keys[^2].Expires.ToTimeSpan();
         var again = life / 8;
-        return left > TimeSpan.Zero ? left + RotationDelay : again > Pause ? again : Pause;
+        if (left > TimeSpan.Zero)
+        {
+            return left + RotationDelay;
+        }
+
+        return again > Pause ? again : Pause;
     }
 }

@@ -12,9 +12,20 @@ internal static partial class AdminSocketReply
     internal static byte[] Encode(CommandResult result, bool withResult)
     {
         // A success answers its output alone. Ceph loses the status then; where it is all there is, we send it.
-        var before = result.Code < 0 ? Encoding.UTF8.GetBytes($"{ErrorLine(result.Code)}\n{result.Status}\n")
-            : result.Output.IsEmpty ? Encoding.UTF8.GetBytes(result.Status)
-            : [];
+        byte[] before;
+        if (result.Code < 0)
+        {
+            before = Encoding.UTF8.GetBytes($"{ErrorLine(result.Code)}\n{result.Status}\n");
+        }
+        else if (result.Output.IsEmpty)
+        {
+            before = Encoding.UTF8.GetBytes(result.Status);
+        }
+        else
+        {
+            before = [];
+        }
+
         var parts = withResult
             ? JsonSerializer.SerializeToUtf8Bytes(new Parts(result.Code, result.Status, result.Output.Length), Strict.Default.Parts)
             : [];

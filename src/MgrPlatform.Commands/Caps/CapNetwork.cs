@@ -5,9 +5,7 @@ namespace MgrPlatform.Commands.Caps;
 /// <summary>The network from which a grant may be used, such as <c>10.0.0.0/8</c>. An invalid network matches no address.</summary>
 public sealed class CapNetwork(string text)
 {
-    private readonly IPNetwork? _network = IPNetwork.TryParse(text, out var network) ? network
-        : TryMask(text, out var masked) ? masked
-        : null;
+    private readonly IPNetwork? _network = ParseNetwork(text);
 
     public string Text { get; } = text;
 
@@ -37,5 +35,15 @@ public sealed class CapNetwork(string text)
 
         network = new IPNetwork(new IPAddress(bytes), length);
         return true;
+    }
+
+    private static IPNetwork? ParseNetwork(string text)
+    {
+        if (IPNetwork.TryParse(text, out var network))
+        {
+            return network;
+        }
+
+        return TryMask(text, out var masked) ? masked : null;
     }
 }

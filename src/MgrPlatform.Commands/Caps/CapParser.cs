@@ -55,8 +55,12 @@ public ref struct CapParser
     }
 
     /// <summary>What the permission of a command's declaration asks for: <c>rw</c>.</summary>
-    public static CapPermissions Needs(string letters) => letters.Aggregate(CapPermissions.None, static (needed, letter) =>
-        needed | (letter == 'r' ? CapPermissions.Read : letter == 'w' ? CapPermissions.Write : CapPermissions.Execute));
+    public static CapPermissions Needs(string letters) => letters.Aggregate(CapPermissions.None, static (needed, letter) => letter switch
+    {
+        'r' => needed | CapPermissions.Read,
+        'w' => needed | CapPermissions.Write,
+        _ => needed | CapPermissions.Execute,
+    });
 
     private bool TryGrant(out CapGrant grant)
     {

@@ -14,7 +14,6 @@ using MgrPlatform.Manager.Term;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Processes;
 using MgrPlatform.Wire.Maps.Mgr;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -62,7 +61,12 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         ManagerOptions options, MonitorLogin login, MonitorClient monitors, RunningOptions running, Func<ActiveTerm> openTerm,
         ILoggerFactory loggers)
     {
-        (_options, _login, _monitors, _running, _openTerm, _time) = (options, login, monitors, running, openTerm, options.Time);
+        _options = options;
+        _login = login;
+        _monitors = monitors;
+        _running = running;
+        _openTerm = openTerm;
+        _time = options.Time;
         _logger = loggers.CreateLogger<ManagerDaemon>();
         _started = _time.GetTimestamp();
         _identity = login.Identity;
@@ -73,33 +77,9 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         _meter = ManagerMeter.Create(_identity.ManagerId, Counters);
         _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, monitors.Maps.MonMap!.Fsid);
         _queries = new MonitorQueries(monitors, login.Facts, Post, _time, _logger);
-        // Before the first beacon, which would make the monitors mistake a second process of this name for a restart of the first.
-        if (options.AdminSocket is { } path)
-        {
-            _socket = new AdminSocketServer(
-                new AdminSocketOptions
-                {
-                    Path = path,
-                    CephVersion = () => _identity.CephVersion,
-                    FindRefusal = ModuleProcesses.FindRefusal,
-                    OnRefused = (peer, reason) => _term?.Backend.WriteClusterLog(
-                        new ClusterLogEntry("audit", "warning", $"from='{peer}': access denied: {reason}")),
-                },
-                // Clients check this first, and a standby must report that it is a standby.
-                () => ManagerTellCommands.With(Commands),
-                ExecuteAsync,
-                loggers.CreateLogger<AdminSocketServer>(),
-                _time);
-            try
-            {
-                _socket.Start();
-            }
-            catch (UnauthorizedAccessException)
-            {
-                Log.AdminSocketDenied(_logger, path); // Only the user ceph can write to /var/run/ceph.
-            }
-        }
 
+        // Before the first beacon, which would make the monitors mistake a second process of this name for a restart of the first.
+        _socket = options.AdminSocket is { } path ? ManagerAdminSocket.Start(this, path, _time, loggers) : null;
         _standby = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
     }
 

@@ -61,10 +61,20 @@ internal sealed record ClusterFacts(string Version, string Release, MonitorKind 
         return metadata.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 
-    private static MonitorKind KindOf(Dictionary<string, string> metadata) =>
-        metadata.ContainsKey("mgrp_fencing") ? MonitorKind.MgrpWithFencing
-        : metadata.ContainsKey("mgrp_command_table") ? MonitorKind.Mgrp
-        : MonitorKind.Ceph;
+    private static MonitorKind KindOf(Dictionary<string, string> metadata)
+    {
+        if (metadata.ContainsKey("mgrp_fencing"))
+        {
+            return MonitorKind.MgrpWithFencing;
+        }
+
+        if (metadata.ContainsKey("mgrp_command_table"))
+        {
+            return MonitorKind.Mgrp;
+        }
+
+        return MonitorKind.Ceph;
+    }
 
     private static string ReleaseIn(string version) => CephBuild.Parse(version)?.ReleaseName ?? Unknown.Release;
 }

@@ -44,10 +44,16 @@ internal sealed class ConfirmationQueue(Func<Task<CommandResult>> confirm, TimeP
                 return CommandResult.Failure(Errno.TryAgain, $"too many changes are waiting for the monitors ({MaxWaiting})");
             }
 
-            _waiting.Add(position, verdict => sent.SetResult(
-                cancellationToken.IsCancellationRequested ? Task.FromCanceled<CommandResult>(cancellationToken)
-                : verdict.IsSuccess ? send()
-                : Task.FromResult(verdict)));
+            _waiting.Add(position, verdict =>
+            {
+                if (cancellationToken.IsCancellationRequested)
+                {
+                    sent.SetResult(Task.FromCanceled<CommandResult>(cancellationToken));
+                    return;
+                }
+
+                sent.SetResult(verdict.IsSuccess ? send() : Task.FromResult(verdict));
+            });
             (wasReleasing, _isReleasing) = (_isReleasing, true);
         }
 
@@ -58,7 +64,8 @@ internal sealed class ConfirmationQueue(Func<Task<CommandResult>> confirm, TimeP
 
         try
         {
-            return await await sent.Task.WaitAsync(cancellationToken);
+            var reply = await sent.Task.WaitAsync(cancellationToken);
+            return await reply;
         }
         finally
         {

@@ -137,10 +137,23 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     }
 
     /// <summary>This manager's modules in the latest map.</summary>
-    private IReadOnlyList<MgrModule> Known =>
-        IsNamed ? _map!.AvailableModules
-        : _map is { } map && map.Standbys.TryGetValue(_gid, out var standby) ? standby.AvailableModules
-        : [];
+    private IReadOnlyList<MgrModule> Known
+    {
+        get
+        {
+            if (IsNamed)
+            {
+                return _map!.AvailableModules;
+            }
+
+            if (_map is { } map && map.Standbys.TryGetValue(_gid, out var standby))
+            {
+                return standby.AvailableModules;
+            }
+
+            return [];
+        }
+    }
 
     /// <summary>Modules already write to the cluster while the manager is starting.</summary>
     private bool IsStartingOrActive => Role is ManagerRole.Starting or ManagerRole.Active;

@@ -29,7 +29,9 @@ internal sealed class TermFence
     /// <param name="readMap">Returns the map that the monitors have now, or throws a <see cref="CommandException"/>.</param>
     public TermFence(Func<CancellationToken, Task<MgrMap>> readMap, Func<MonitorKind> monitorKind, TimeProvider time)
     {
-        (_readMap, _monitorKind, _time) = (readMap, monitorKind, time);
+        _readMap = readMap;
+        _monitorKind = monitorKind;
+        _time = time;
         _queue = new ConfirmationQueue(ConfirmAsync, time);
     }
 

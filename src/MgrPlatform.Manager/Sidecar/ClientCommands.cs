@@ -42,8 +42,11 @@ internal sealed class ClientCommands(ClusterClient client, ClusterState state)
         return result.IsSuccess ? result.Output : throw new CommandException(-result.Code, $"'{command["prefix"]}' failed: {reason}");
     }
 
-    private static bool IsForManager(JsonObject command) =>
-        $"{command["prefix"]}" is not CommandDescriptions.Prefix and var prefix && CommandCatalog.Manager.Table.Find(prefix) is not null;
+    private static bool IsForManager(JsonObject command)
+    {
+        var prefix = $"{command["prefix"]}";
+        return prefix != CommandDescriptions.Prefix && CommandCatalog.Manager.Table.Find(prefix) is not null;
+    }
 
     private async Task<CommandResult> RouteAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout, CancellationToken cancellationToken)

@@ -21,7 +21,8 @@ internal sealed partial class CommandLearner(
     {
         var reading = ReadAsync();
         Reading = Task.WhenAll(Reading, reading);
-        await await Task.WhenAny(reading, Task.Delay(MaxDelay, time, cancellationToken));
+        var first = await Task.WhenAny(reading, Task.Delay(MaxDelay, time, cancellationToken));
+        await first; // Throws if it failed or was cancelled.
     }
 
     private async Task ReadAsync()

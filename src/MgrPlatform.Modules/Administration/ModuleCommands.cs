@@ -192,12 +192,20 @@ internal sealed class ModuleCommands(
 
     private static string OneLine(ModuleStatus status)
     {
-        var text = status.ReloadProblem.Length > 0 ? $"not reloaded: {status.ReloadProblem}"
-            : status is { State: ModuleState.Disabled, Reason.Length: > 0 } ? $"would not run: {status.Reason}"
-            : status.State is ModuleState.Running or ModuleState.Disabled ? status.LastError
-            : status.Reason;
+        var text = status switch
+        {
+            { ReloadProblem.Length: > 0 } => $"not reloaded: {status.ReloadProblem}",
+            { State: ModuleState.Disabled, Reason.Length: > 0 } => $"would not run: {status.Reason}",
+            { State: ModuleState.Running or ModuleState.Disabled } => status.LastError,
+            _ => status.Reason,
+        };
         text = text.ReplaceLineEndings(" ");
-        return text.Length == 0 ? "-" : text.Length > 160 ? text[..160] + "…" : text;
+        return text.Length switch
+        {
+            0 => "-",
+            > 160 => text[..160] + "…",
+            _ => text,
+        };
     }
 
     private async Task<CommandResult> ReloadAsync(string module, CancellationToken cancellationToken)

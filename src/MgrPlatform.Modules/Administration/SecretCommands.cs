@@ -142,7 +142,8 @@ internal sealed class SecretCommands(HostEnvironment env, ModuleDirectory module
         foreach (var option in declared.Union(stored).Order(StringComparer.Ordinal))
         {
             var secret = secrets.Find(agent.Name, option);
-            var state = secrets.ExposedKeys(agent.Name, option).Any() ? "exposed" : secret is null ? "unset" : "set";
+            var setOrUnset = secret is null ? "unset" : "set";
+            var state = secrets.ExposedKeys(agent.Name, option).Any() ? "exposed" : setOrUnset;
             yield return new Row(agent.Name, option, state, secret is null ? null : CellText.Time(secret.Changed));
         }
     }

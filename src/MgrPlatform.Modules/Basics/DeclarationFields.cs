@@ -51,10 +51,17 @@ internal static class DeclarationFields
             return [];
         }
 
-        return value.ValueKind != JsonValueKind.Array ? throw new FormatException($"'{where}{name}' is not a list")
-            : value.GetArrayLength() > max
-                ? throw new FormatException($"'{where}{name}' has {value.GetArrayLength()} entries; at most {max} are allowed")
-            : [.. value.EnumerateArray()];
+        if (value.ValueKind != JsonValueKind.Array)
+        {
+            throw new FormatException($"'{where}{name}' is not a list");
+        }
+
+        if (value.GetArrayLength() > max)
+        {
+            throw new FormatException($"'{where}{name}' has {value.GetArrayLength()} entries; at most {max} are allowed");
+        }
+
+        return [.. value.EnumerateArray()];
     }
 
     public static string Text(JsonElement parent, string name, string where, string? fallback = null)
@@ -70,17 +77,40 @@ internal static class DeclarationFields
     }
 
     // Ceph's own modules write "poll": "true".
-    public static bool Flag(JsonElement parent, string name, string where, bool fallback) =>
-        !TryGet(parent, name, out var value) ? fallback
-        : value.ValueKind is JsonValueKind.True or JsonValueKind.False ? value.GetBoolean()
-        : value.ValueKind == JsonValueKind.String && bool.TryParse(value.GetString(), out var flag) ? flag
-        : throw new FormatException($"'{where}{name}' is neither true nor false");
+    public static bool Flag(JsonElement parent, string name, string where, bool fallback)
+    {
+        if (!TryGet(parent, name, out var value))
+        {
+            return fallback;
+        }
 
-    public static JsonNode? Scalar(JsonElement parent, string name, string where) =>
-        !TryGet(parent, name, out var value) ? null
-        : value.ValueKind is JsonValueKind.Object or JsonValueKind.Array
-            ? throw new FormatException($"'{where}{name}' must be a string, a number or a boolean")
-        : JsonNode.Parse(Bounded(value.GetRawText(), name, where));
+        if (value.ValueKind is JsonValueKind.True or JsonValueKind.False)
+        {
+            return value.GetBoolean();
+        }
+
+        if (value.ValueKind == JsonValueKind.String && bool.TryParse(value.GetString(), out var flag))
+        {
+            return flag;
+        }
+
+        throw new FormatException($"'{where}{name}' is neither true nor false");
+    }
+
+    public static JsonNode? Scalar(JsonElement parent, string name, string where)
+    {
+        if (!TryGet(parent, name, out var value))
+        {
+            return null;
+        }
+
+        if (value.ValueKind is JsonValueKind.Object or JsonValueKind.Array)
+        {
+            throw new FormatException($"'{where}{name}' must be a string, a number or a boolean");
+        }
+
+        return JsonNode.Parse(Bounded(value.GetRawText(), name, where));
+    }
 
     public static bool TryGet(JsonElement parent, string name, out JsonElement value) =>
         parent.TryGetProperty(name, out value) && value.ValueKind != JsonValueKind.Null;

@@ -96,7 +96,9 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
     private async Task<Action<Utf8JsonWriter>?> SetModuleOptionAsync(
         ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var (module, name, value) = (Text(parameters, "module"), Text(parameters, "name"), OptionalText(parameters, "value"));
+        var module = Text(parameters, "module");
+        var name = Text(parameters, "name");
+        var value = OptionalText(parameters, "value");
         var localized = Flag(parameters, "localized");
         if (module == caller.Agent.Name)
         {

@@ -162,7 +162,12 @@ public static partial class ManifestReader
                 _ => null,
             };
             _problems.AddRange(problem is null ? [] : [problem]);
-            return (isolation, isJint ? ScriptEngine.Jint : engine == "node" ? ScriptEngine.Node : ScriptEngine.Auto);
+            if (isJint)
+            {
+                return (isolation, ScriptEngine.Jint);
+            }
+
+            return (isolation, engine == "node" ? ScriptEngine.Node : ScriptEngine.Auto);
         }
 
         private ImmutableArray<string> Command(JsonElement root, JsonElement command)

@@ -89,15 +89,7 @@ internal sealed partial class ModuleRegistry(
             NoteMissing([.. env.Backend.EnabledModules.Where(name => !Scanner.Has(name) && !Scanner.Coming.Contains(name))]);
             foreach (var agent in modules.All)
             {
-                var isOff = agent.State is ModuleState.Disabled or ModuleState.Draining;
-                var isDown = isOff || agent.State == ModuleState.Discovered;
-                ModuleInput? input = !IsWanted(agent) ? (isOff ? null : new ModuleInput.Disabled())
-                    : !IsStandby && (isDown || agent.IsStandby) ? new ModuleInput.Enabled()
-                    : IsStandby && isDown && IsKeptWarm(agent) ? new ModuleInput.Warmed()
-                    : IsStandby && isDown && IsServedOnStandby(agent) ? new ModuleInput.StandbyServed()
-                    : agent.ServesStandby && !IsServedOnStandby(agent) ? new ModuleInput.Disabled()
-                    : null;
-                if (input is not null)
+                if (NextInputFor(agent) is { } input)
                 {
                     agent.Post(input);
                 }
@@ -124,6 +116,34 @@ internal sealed partial class ModuleRegistry(
         {
             await agent.DisposeAsync();
         }
+    }
+
+    /// <summary>The input that moves a module towards the state that it should have; null if it needs none.</summary>
+    private ModuleInput? NextInputFor(ModuleAgent agent)
+    {
+        var isOff = agent.State is ModuleState.Disabled or ModuleState.Draining;
+        var isDown = isOff || agent.State == ModuleState.Discovered;
+        if (!IsWanted(agent))
+        {
+            return isOff ? null : new ModuleInput.Disabled();
+        }
+
+        if (!IsStandby && (isDown || agent.IsStandby))
+        {
+            return new ModuleInput.Enabled();
+        }
+
+        if (IsStandby && isDown && IsKeptWarm(agent))
+        {
+            return new ModuleInput.Warmed();
+        }
+
+        if (IsStandby && isDown && IsServedOnStandby(agent))
+        {
+            return new ModuleInput.StandbyServed();
+        }
+
+        return agent.ServesStandby && !IsServedOnStandby(agent) ? new ModuleInput.Disabled() : null;
     }
 
     // A host that skips nothing keeps an agent without a folder, which reports the folder as missing.

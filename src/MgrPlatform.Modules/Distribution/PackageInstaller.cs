@@ -62,9 +62,20 @@ internal sealed class PackageInstaller(
         var records = await store.ReadAsync(cancellationToken);
         var old = records.Find(contents.Name);
         var review = Review(order, contents, sha256, records);
-        var effect = old is null ? "would be installed"
-            : old.Current.Sha256 == sha256 ? "is installed already"
-            : $"would replace {old.Current.Version}";
+        string effect;
+        if (old is null)
+        {
+            effect = "would be installed";
+        }
+        else if (old.Current.Sha256 == sha256)
+        {
+            effect = "is installed already";
+        }
+        else
+        {
+            effect = $"would replace {old.Current.Version}";
+        }
+
         var mode = order.Observes || modes.IsObserved(contents.Name) ? ", in observe mode" : "";
         var condition = old?.Current.Sha256 != sha256 && UnfinishedJobs.Of(env.Backend, contents.Name) is [_, ..] jobs
             ? $"; it needs the code for {UnfinishedJobs.Describe(jobs)}, which a dry run cannot check"
@@ -303,9 +314,20 @@ internal sealed class PackageInstaller(
             await store.SetEnabledAsync(module, isEnabled: true, cancellationToken);
         }
 
-        var effect = isSame && wanted.Watch is null ? "was installed already"
-            : wanted.Previous is { } previous ? $"has replaced {previous.Version}"
-            : "is installed";
+        string effect;
+        if (isSame && wanted.Watch is null)
+        {
+            effect = "was installed already";
+        }
+        else if (wanted.Previous is { } previous)
+        {
+            effect = $"has replaced {previous.Version}";
+        }
+        else
+        {
+            effect = "is installed";
+        }
+
         return (new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference), wanted);
     }
 

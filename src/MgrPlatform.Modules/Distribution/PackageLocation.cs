@@ -13,12 +13,21 @@ internal static class PackageLocation
     private static readonly TimeSpan DownloadTimeout = TimeSpan.FromMinutes(10);
 
     /// <exception cref="CommandException">It is neither, or holds a password.</exception>
-    public static Uri Parse(string text) =>
-        !Uri.TryCreate(text is ['/', ..] ? AsUrl(text) : text, UriKind.Absolute, out var uri)
-        || uri.Scheme is not ("file" or "http" or "https")
-            ? throw new CommandException(Errno.Invalid, "use an http or https URL, or an absolute path that exists on every manager host")
-            : uri.UserInfo.Length > 0 ? throw new CommandException(Errno.Invalid, "the URL must not contain a user name or password")
-            : uri;
+    public static Uri Parse(string text)
+    {
+        if (!Uri.TryCreate(text is ['/', ..] ? AsUrl(text) : text, UriKind.Absolute, out var uri)
+            || uri.Scheme is not ("file" or "http" or "https"))
+        {
+            throw new CommandException(Errno.Invalid, "use an http or https URL, or an absolute path that exists on every manager host");
+        }
+
+        if (uri.UserInfo.Length > 0)
+        {
+            throw new CommandException(Errno.Invalid, "the URL must not contain a user name or password");
+        }
+
+        return uri;
+    }
 
     /// <summary>Shows only a URL's origin, because its path or query may contain a token.</summary>
     public static string Show(Uri uri) => uri.IsFile ? ControlCharacters.Replace(uri.LocalPath) : $"{uri.Scheme}://{uri.Authority}";

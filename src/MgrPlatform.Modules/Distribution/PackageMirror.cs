@@ -215,7 +215,9 @@ internal sealed partial class PackageMirror(
 
         lock (_lock)
         {
-            (fetch.IsThere, fetch.Problem, fetch.Again) = (problem is null, problem, env.Clock() + fetch.Pause);
+            fetch.IsThere = problem is null;
+            fetch.Problem = problem;
+            fetch.Again = env.Clock() + fetch.Pause;
             fetch.Pause = fetch.Pause * 2 < MaxRetryDelay ? fetch.Pause * 2 : MaxRetryDelay;
         }
 

@@ -42,8 +42,16 @@ public sealed partial class ModuleHost : IAsyncDisposable
         ModuleRegistry registry, ModuleCommandTable commands, CommandRouter router, AgentFactory factory, EventForwarder events,
         HostSignals signals, RunFolder runFolder)
     {
-        (_env, _features, _modules, _registry, _commands) = (env, features, modules, registry, commands);
-        (_router, _factory, _events, _signals, _runFolder) = (router, factory, events, signals, runFolder);
+        _env = env;
+        _features = features;
+        _modules = modules;
+        _registry = registry;
+        _commands = commands;
+        _router = router;
+        _factory = factory;
+        _events = events;
+        _signals = signals;
+        _runFolder = runFolder;
         _reports = new HostReports(env, features, modules, registry);
         _stalls = new StallPolicy(env, modules);
         _declarations = new DeclarationCache(env, features, modules, commands, signals);

@@ -128,7 +128,20 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
 
     private bool IsRunning(string module) => IsEnabled(module) && _modules.Find(module)?.Current is { HasStarted: true };
 
-    private string? FindObstacle(string module) => !IsRunning(module) ? "the module" : _statistics.IsCollecting() ? "OSD statistics" : null;
+    private string? FindObstacle(string module)
+    {
+        if (!IsRunning(module))
+        {
+            return "the module";
+        }
+
+        if (_statistics.IsCollecting())
+        {
+            return "OSD statistics";
+        }
+
+        return null;
+    }
 
     private IEnumerable<JobStatus> StatusOf(string module)
     {

@@ -33,7 +33,8 @@ internal sealed record JobStep(string Result, string Message, JsonElement? State
     /// <exception cref="FormatException">The module's result is invalid.</exception>
     public static JobStep Read(JsonElement json, Func<string, string> maskSecrets)
     {
-        if (CallParameters.TextOrNull(json, "result") is not ((Next or Blocked or Done) and var result))
+        var result = CallParameters.TextOrNull(json, "result");
+        if (result is not (Next or Blocked or Done))
         {
             throw new FormatException("a step must return a JobStep: next, blocked or done");
         }

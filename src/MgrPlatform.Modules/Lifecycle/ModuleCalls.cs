@@ -82,7 +82,9 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
         {
             foreach (var line in lines.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.Object))
             {
-                var (level, source, text) = (OptionalText(line, "level"), OptionalText(line, "name"), OptionalText(line, "message") ?? "");
+                var level = OptionalText(line, "level");
+                var source = OptionalText(line, "name");
+                var text = OptionalText(line, "message") ?? "";
                 if (plugin.IsCephPlugin && CephLogPrefix.Split(agent.Name, text) is { } parts)
                 {
                     (level, source, text) = parts;

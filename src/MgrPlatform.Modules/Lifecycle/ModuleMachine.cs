@@ -440,7 +440,12 @@ public sealed class ModuleMachine(RestartBudget budget)
 
     private void End(ModuleState state, ShutdownReason cause, ICollection<ModuleEffect> effects)
     {
-        var reason = _stopping ? "the manager is stopping" : _wanted ? "the manager is becoming active" : "the module is disabled";
+        var reason = (_stopping, _wanted) switch
+        {
+            (true, _) => "the manager is stopping",
+            (_, true) => "the manager is becoming active",
+            _ => "the module is disabled",
+        };
         _isHeld = ServesStandby = _attachNext = false;
         if (_candidate is { } candidate)
         {

@@ -124,8 +124,20 @@ public sealed class OptionTable
     private static string Text(JsonNode node) =>
         node.GetValueKind() == JsonValueKind.String ? node.GetValue<string>() : node.ToJsonString();
 
-    private static string Shown(OptionDeclaration option, string text) =>
-        option.IsSecret ? Commands.SecretArguments.Mask : text.Length <= 100 ? text : text[..97] + "...";
+    private static string Shown(OptionDeclaration option, string text)
+    {
+        if (option.IsSecret)
+        {
+            return Commands.SecretArguments.Mask;
+        }
+
+        if (text.Length <= 100)
+        {
+            return text;
+        }
+
+        return text[..97] + "...";
+    }
 
     private static OptionDeclaration Builtin(string name, string type, JsonNode value, ImmutableArray<string> allowed, string help) =>
         new(name, type, value, help, "", null, null, allowed, [], [], Runtime: true);

@@ -70,11 +70,18 @@ internal sealed class PackageRecords(KeySnapshot keys)
                 : "";
         }
 
-        return PackageSigner.Of(package, TrustedKeys).Name is { } signer
-            ? $" (signed by {signer})"
-            : !RequiresSignature && !TrustedKeys.Any() ? " (signature not verified: no key is trusted)"
-            : throw new CommandException(
-                Errno.PermissionDenied,
-                "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls' and 'trust add'");
+        if (PackageSigner.Of(package, TrustedKeys).Name is { } signer)
+        {
+            return $" (signed by {signer})";
+        }
+
+        if (!RequiresSignature && !TrustedKeys.Any())
+        {
+            return " (signature not verified: no key is trusted)";
+        }
+
+        throw new CommandException(
+            Errno.PermissionDenied,
+            "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls' and 'trust add'");
     }
 }

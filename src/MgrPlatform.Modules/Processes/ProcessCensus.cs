@@ -31,7 +31,8 @@ internal sealed class ProcessCensus
         foreach (var id in ProcessTable.Numbers("/proc"))
         {
             // Kernel threads have session 0. A changed session means that the process called setsid, or that its id was reused.
-            if (ProcessTable.SessionOf(id) is not (> 0 and var session))
+            var session = ProcessTable.SessionOf(id);
+            if (session <= 0)
             {
                 continue;
             }

@@ -116,7 +116,11 @@ internal sealed class ProcessFamily
 
     private ProcessUsage Sum()
     {
-        var (cpu, resident, shared, processes, hasRunnable) = (_cpuOfOrphans, 0L, 0L, 0, false);
+        var cpu = _cpuOfOrphans;
+        var resident = 0L;
+        var shared = 0L;
+        var processes = 0;
+        var hasRunnable = false;
         HashSet<UnnamedFile> files = new(SameFile.Instance); // A child inherits its parent's descriptors.
         foreach (var member in _members.Values)
         {

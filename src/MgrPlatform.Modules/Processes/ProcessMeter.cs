@@ -95,6 +95,8 @@ internal sealed class ProcessMeter(int processId, long started)
         var descriptors = ProcessTable.Numbers($"/proc/{processId}/fd");
         Files = ProcessTable.UnnamedFiles(processId, descriptors);
         SharedBytes = Files.Count > 0 ? ProcessTable.SharedBytes(processId) : 0;
-        (_cpuAtFileScan, _lastFileScan, _descriptors) = (_cpu, Stopwatch.GetTimestamp(), descriptors.Count);
+        _cpuAtFileScan = _cpu;
+        _lastFileScan = Stopwatch.GetTimestamp();
+        _descriptors = descriptors.Count;
     }
 }

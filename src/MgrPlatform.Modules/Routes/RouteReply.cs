@@ -67,9 +67,12 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
                 : throw new FormatException("'body_base64' is not base64");
         }
 
-        var text = !TryGet(response, "body", out var body) ? ""
-            : body.ValueKind == JsonValueKind.String ? body.GetString()!
-            : throw new FormatException("'body' is not a string");
+        var text = "";
+        if (TryGet(response, "body", out var body))
+        {
+            text = body.ValueKind == JsonValueKind.String ? body.GetString()! : throw new FormatException("'body' is not a string");
+        }
+
         return (Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8");
     }
 

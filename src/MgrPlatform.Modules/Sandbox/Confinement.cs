@@ -30,7 +30,13 @@ public sealed class Confinement
         ModuleLog log, ModuleAccount account, Plugin plugin, SandboxPolicy policy, KernelSupport kernel, ModuleHostOptions options,
         DocumentLinks links)
     {
-        (_log, _account, _options, _links, Plugin, Policy, Kernel) = (log, account, options, links, plugin, policy, kernel);
+        _log = log;
+        _account = account;
+        _options = options;
+        _links = links;
+        Plugin = plugin;
+        Policy = policy;
+        Kernel = kernel;
         Rules = new LandlockRules(kernel.LandlockAbi, Sandbox);
     }
 

@@ -50,9 +50,20 @@ internal sealed record SandboxPolicy(OperatorSandbox Operator)
 
         if (policy.Operator.ApplyTo(plugin.Manifest?.Sandbox) is not { } sandbox)
         {
-            var reason = policy.Operator.IsOff ? $"{key} is 'off'"
-                : plugin.Manifest is null ? "the module has no manifest"
-                : "its manifest has no \"sandbox\"";
+            string reason;
+            if (policy.Operator.IsOff)
+            {
+                reason = $"{key} is 'off'";
+            }
+            else if (plugin.Manifest is null)
+            {
+                reason = "the module has no manifest";
+            }
+            else
+            {
+                reason = "its manifest has no \"sandbox\"";
+            }
+
             return policy with { Reason = reason };
         }
 

@@ -145,7 +145,12 @@ internal sealed class ScheduleMachine
         Change(_claim!.Before);
     }
 
-    private void Change(ScheduleRecord record) => (Record, _phase, _isUnsaved) = (record, Phase.Idle, true);
+    private void Change(ScheduleRecord record)
+    {
+        Record = record;
+        _phase = Phase.Idle;
+        _isUnsaved = true;
+    }
 
     /// <returns>When to check again.</returns>
     private DateTimeOffset? Advance(ScheduleSettings settings, DateTimeOffset now, ICollection<ScheduleEffect> effects)

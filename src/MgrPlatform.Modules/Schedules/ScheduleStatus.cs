@@ -20,11 +20,33 @@ internal sealed record ScheduleStatus(
     /// <summary>Also while the next run is in progress, so that the health check does not flap.</summary>
     public bool IsFailing => Error.Length > 0 && !Settings.IsPaused && !IsDisabled;
 
-    public string State => IsEnabled && Record is { IsRunning: true } ? "running"
-        : Settings.IsPaused ? "paused"
-        : IsDisabled ? "disabled"
-        : IsFailing ? "failing"
-        : "waiting";
+    public string State
+    {
+        get
+        {
+            if (IsEnabled && Record is { IsRunning: true })
+            {
+                return "running";
+            }
+
+            if (Settings.IsPaused)
+            {
+                return "paused";
+            }
+
+            if (IsDisabled)
+            {
+                return "disabled";
+            }
+
+            if (IsFailing)
+            {
+                return "failing";
+            }
+
+            return "waiting";
+        }
+    }
 
     /// <summary>What keeps a due run from starting, or null.</summary>
     public string? WaitingFor => State is ("waiting" or "failing") && Settings.AwaitsStatistics ? "OSD statistics" : null;

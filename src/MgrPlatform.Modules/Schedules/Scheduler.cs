@@ -26,7 +26,11 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
 
     public Scheduler(HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers, HostSignals signals)
     {
-        (_env, _options, _modules, _triggers, _stopping) = (env, options, modules, triggers, signals.Stopping);
+        _env = env;
+        _options = options;
+        _modules = modules;
+        _triggers = triggers;
+        _stopping = signals.Stopping;
         _statistics = new StatisticsGate(env.Backend);
         _loop = new WorkLoop(env, TickAll, error => Failed(env.Logger, error));
     }

@@ -73,7 +73,9 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
 
         public View(KeySnapshot store, KeySnapshot plain)
         {
-            (_store, Plain, Merged) = (store, plain, plain);
+            _store = store;
+            Plain = plain;
+            Merged = plain;
             foreach (var (name, secret) in StoredSecret.Records.List(store))
             {
                 Secrets[StoreKey.Root + name] = secret;

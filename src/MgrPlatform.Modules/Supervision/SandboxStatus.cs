@@ -23,14 +23,37 @@ internal sealed class SandboxStatus
         var policy = sandboxes.PolicyOf(run?.Plugin ?? plugin);
         var refusal = run is null ? sandboxes.FindRefusal(plugin, policy) : null;
         var kernel = sandboxes.Kernel;
-        (_declared, _operator, _landlockAbi) = ((run?.Plugin ?? plugin).Manifest?.Sandbox, policy.Operator, kernel.LandlockAbi);
-        _effective = run is not null ? run.Runner.Confinement?.Sandbox : refusal is null ? policy.Sandbox : null;
+        _declared = (run?.Plugin ?? plugin).Manifest?.Sandbox;
+        _operator = policy.Operator;
+        _landlockAbi = kernel.LandlockAbi;
+        if (run is not null)
+        {
+            _effective = run.Runner.Confinement?.Sandbox;
+        }
+        else if (refusal is null)
+        {
+            _effective = policy.Sandbox;
+        }
+
         if (_effective is null)
         {
-            _summary = refusal is not null ? $"the module cannot start: {refusal}"
-                : run is { IsAttached: true } ? "none: the runner was started by hand"
-                : policy.Reason.Length > 0 ? $"none: {policy.Reason}"
-                : "none: the running code was started without one and has not been reloaded";
+            if (refusal is not null)
+            {
+                _summary = $"the module cannot start: {refusal}";
+            }
+            else if (run is { IsAttached: true })
+            {
+                _summary = "none: the runner was started by hand";
+            }
+            else if (policy.Reason.Length > 0)
+            {
+                _summary = $"none: {policy.Reason}";
+            }
+            else
+            {
+                _summary = "none: the running code was started without one and has not been reloaded";
+            }
+
             return;
         }
 

@@ -27,11 +27,28 @@ internal sealed record KernelSupport(int LandlockAbi, bool HasSeccomp, bool CanS
     public bool ConfinesUdpPorts => LandlockAbi >= 10;
 
     /// <summary>What is missing to keep a module from the manager's key and from other processes; null when nothing is.</summary>
-    public string? MissingSupport =>
-        !ConfinesFiles ? "Landlock (Linux 5.13 or later, with 'landlock' among the enabled security modules)"
-        : !HasSeccomp ? "seccomp filters for this architecture"
-        : !CanSupervise ? "seccomp user notifications, or the container runtime already uses them"
-        : null;
+    public string? MissingSupport
+    {
+        get
+        {
+            if (!ConfinesFiles)
+            {
+                return "Landlock (Linux 5.13 or later, with 'landlock' among the enabled security modules)";
+            }
+
+            if (!HasSeccomp)
+            {
+                return "seccomp filters for this architecture";
+            }
+
+            if (!CanSupervise)
+            {
+                return "seccomp user notifications, or the container runtime already uses them";
+            }
+
+            return null;
+        }
+    }
 
     /// <summary>What <see cref="MissingSupport"/> means for a module with a sandbox.</summary>
     public string? Warning => MissingSupport switch
