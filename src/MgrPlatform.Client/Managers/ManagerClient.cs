@@ -226,15 +226,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
         }
     }
 
-    private void ArmTimer()
-    {
-        var wake = _machine.NextWake;
-        var longest = TimeSpan.FromDays(1);
-        var due = wake == TimeSpan.MaxValue ? Timeout.InfiniteTimeSpan : wake == TimeSpan.MinValue ? TimeSpan.Zero : wake - Uptime;
-        _timer.Change(
-            due == Timeout.InfiniteTimeSpan ? due : due < TimeSpan.Zero ? TimeSpan.Zero : due > longest ? longest : due,
-            Timeout.InfiniteTimeSpan);
-    }
+    private void ArmTimer() => _timer.Change(TimerDelay.Until(_machine.NextWake, Uptime), Timeout.InfiniteTimeSpan);
 
     private void Execute(ManagerClientEffect effect)
     {

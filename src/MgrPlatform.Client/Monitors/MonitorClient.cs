@@ -322,17 +322,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         _ = _connected.Task.Exception; // Mark the exception as observed, in case no caller is waiting.
     }
 
-    private void ArmTimer()
-    {
-        var wake = _machine.NextWake;
-        var due = wake == TimeSpan.MaxValue ? Timeout.InfiniteTimeSpan : wake - Uptime;
-
-        // ITimer rejects negative delays and delays longer than about 49 days, so clamp the value.
-        var longest = TimeSpan.FromDays(1);
-        _timer.Change(
-            due == Timeout.InfiniteTimeSpan ? due : due < TimeSpan.Zero ? TimeSpan.Zero : due > longest ? longest : due,
-            Timeout.InfiniteTimeSpan);
-    }
+    private void ArmTimer() => _timer.Change(TimerDelay.Until(_machine.NextWake, Uptime), Timeout.InfiniteTimeSpan);
 
     private void Execute(MonitorClientEffect effect)
     {
