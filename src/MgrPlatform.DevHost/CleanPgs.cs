@@ -58,8 +58,8 @@ internal sealed class CleanPgs(DevAdmin admin, StartupWaiter waiter, Func<long>?
                 $"{state.GetProperty("num")} {state.GetProperty("name")}")));
         }
 
-        using var told = await admin.ReadAsync("status", cancellationToken);
-        var isKnown = IsClean(told.RootElement.GetProperty("pgmap").GetProperty("pgs_by_state"), "state_name", "count");
+        using var status = await admin.ReadAsync("status", cancellationToken);
+        var isKnown = IsClean(status.RootElement.GetProperty("pgmap").GetProperty("pgs_by_state"), "state_name", "count");
         return (isKnown, "the monitors have no PG statistics yet");
     }
 

@@ -52,8 +52,8 @@ public sealed class DevSeed(DevAdmin admin)
             await Task.WhenAll(pools.Where(pool => !exists.Contains(pool.Name)).Select(pool =>
             {
                 var kind = pool.IsErasure ? $$""","pool_type":"erasure","erasure_code_profile":"{{Profile}}" """ : "";
-                var groups = $""" "pg_num":{pool.PgCount},"pgp_num":{pool.PgCount} """;
-                return admin.AskAsync($$"""{"prefix":"osd pool create","pool":"{{pool.Name}}",{{groups}}{{kind}}}""", cancellationToken);
+                var pgCounts = $""" "pg_num":{pool.PgCount},"pgp_num":{pool.PgCount} """;
+                return admin.AskAsync($$"""{"prefix":"osd pool create","pool":"{{pool.Name}}",{{pgCounts}}{{kind}}}""", cancellationToken);
             }));
             await Task.WhenAll(pools.Where(static pool => pool.Application != Filesystem).Select(pool => admin.AskAsync(
                 $$"""{"prefix":"osd pool application enable","pool":"{{pool.Name}}","app":"{{pool.Application}}"}""", cancellationToken)));

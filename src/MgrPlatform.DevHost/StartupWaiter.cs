@@ -23,13 +23,13 @@ public sealed class StartupWaiter(Action<string> report, TimeProvider time)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         var began = time.GetTimestamp();
         var doing = work(either.Token);
-        var (told, reportedAt) = ("", TimeSpan.Zero);
+        var (reported, reportedAt) = ("", TimeSpan.Zero);
         while (await Task.WhenAny(doing, Task.Delay(Silence, time, CancellationToken.None)) != doing)
         {
             var now = time.GetElapsedTime(began);
-            if (what() is var text && (text != told || now - reportedAt >= Repetition))
+            if (what() is var text && (text != reported || now - reportedAt >= Repetition))
             {
-                (told, reportedAt) = (text, now);
+                (reported, reportedAt) = (text, now);
                 report(string.Create(CultureInfo.InvariantCulture, $"waiting for {text} ({now.TotalSeconds:0} s)"));
             }
         }

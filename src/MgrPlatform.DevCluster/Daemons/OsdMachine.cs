@@ -7,7 +7,7 @@ namespace MgrPlatform.DevCluster.Daemons;
 /// The life of an OSD as the OSD map sees it: it boots until the map says that it is up, boots again when the map wrongly says that it is
 /// down, and stops when it is asked to, or when the map says so. Pure.
 /// </summary>
-internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> groupsToCreate)
+internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> pgsToCreate)
 {
     /// <summary>Ceph's osd_beacon_report_interval.</summary>
     public static readonly TimeSpan BeaconInterval = TimeSpan.FromMinutes(5);
@@ -109,9 +109,9 @@ internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> groups
 
         if (_phase == Phase.Up)
         {
-            foreach (var group in groupsToCreate(map))
+            foreach (var pg in pgsToCreate(map))
             {
-                effects.Add(new OsdEffect.Created(map.Epoch, group));
+                effects.Add(new OsdEffect.Created(map.Epoch, pg));
             }
         }
     }

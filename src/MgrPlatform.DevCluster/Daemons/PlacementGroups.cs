@@ -121,20 +121,20 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
 
     private PlacementGroup Find(PgId id, PgPool pool, DateTimeOffset now)
     {
-        if (!_pgs.TryGetValue(id, out var group))
+        if (!_pgs.TryGetValue(id, out var pg))
         {
             var name = _map!.Client.PoolNames.GetValueOrDefault(id.Pool, "");
             var rate = recorded.RateOf(name);
             var share = 1.0 / Math.Max(1, pool.PgCount);
-            group = new PlacementGroup(
+            pg = new PlacementGroup(
                 recorded.Pg(name, id.Seed),
                 new ClientRate(rate.Reads * share, rate.ReadKb * share, rate.Writes * share, rate.WriteKb * share),
                 _map.Epoch,
                 now,
                 TestClock);
-            _pgs[id] = group;
+            _pgs[id] = pg;
         }
 
-        return group;
+        return pg;
     }
 }

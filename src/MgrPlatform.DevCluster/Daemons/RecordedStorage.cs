@@ -42,12 +42,12 @@ public sealed class RecordedStorage
         }
 
         Pools = pools;
-        foreach (var group in RecordedFiles.Json(moment, "pg_dump")["pg_map"]!["pg_stats"]!.AsArray())
+        foreach (var pg in RecordedFiles.Json(moment, "pg_dump")["pg_map"]!["pg_stats"]!.AsArray())
         {
-            var id = group!["pgid"]!.GetValue<string>().Split('.');
+            var id = pg!["pgid"]!.GetValue<string>().Split('.');
             _pgs[(
                 names[int.Parse(id[0], CultureInfo.InvariantCulture)],
-                uint.Parse(id[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture))] = Sum(group["stat_sum"]!.AsObject());
+                uint.Parse(id[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture))] = Sum(pg["stat_sum"]!.AsObject());
         }
 
         foreach (var pool in RecordedFiles.Json(moment, "osd_pool_stats").AsArray())

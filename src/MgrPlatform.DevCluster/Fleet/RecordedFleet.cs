@@ -20,11 +20,11 @@ public sealed class RecordedFleet : OsdFleet, ISimulatedOsd
     private ISimulatedOsd? _osd;
     private OsdMap? _map;
 
-    private RecordedFleet(PlacementGroups groups, RecordedDaemonOptions options, MonitorClientOptions client, ILoggerFactory loggers)
+    private RecordedFleet(PlacementGroups pgs, RecordedDaemonOptions options, MonitorClientOptions client, ILoggerFactory loggers)
         : base(options, client, loggers)
     {
         _id = int.Parse(client.Name.Id, CultureInfo.InvariantCulture);
-        _pgs = groups;
+        _pgs = pgs;
     }
 
     public Task<string> Completion { get; private set; } = Task.FromResult("");
@@ -33,13 +33,13 @@ public sealed class RecordedFleet : OsdFleet, ISimulatedOsd
 
     /// <summary>Authenticates and starts to boot the OSD.</summary>
     /// <param name="uuid">The UUID that was passed to <c>osd new</c>.</param>
-    /// <param name="groups">The data of all OSDs of this process.</param>
+    /// <param name="pgs">The data of all OSDs of this process.</param>
     /// <exception cref="Client.ClientException">The monitors refuse the OSD's key, or do not respond.</exception>
     public static async Task<ISimulatedOsd> StartAsync(
-        Guid uuid, PlacementGroups groups, RecordedDaemonOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
+        Guid uuid, PlacementGroups pgs, RecordedDaemonOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         var client = await MonitorClientOptions.FromAsync(options.Configuration, cancellationToken);
-        var fleet = new RecordedFleet(groups, options, client, loggers);
+        var fleet = new RecordedFleet(pgs, options, client, loggers);
         try
         {
             await fleet.ConnectAsync(cancellationToken);

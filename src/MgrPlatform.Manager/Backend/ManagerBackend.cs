@@ -88,7 +88,7 @@ public sealed class ManagerBackend(
     }
 
     /// <summary>Applies an event from the monitors.</summary>
-    public void Apply(MonitorEvent told) => Change(events => state.Apply(told, events));
+    public void Apply(MonitorEvent monitorEvent) => Change(events => state.Apply(monitorEvent, events));
 
     /// <summary>What daemons are has changed.</summary>
     public void RefreshDaemons() => Change(_ => state.SetDaemons(daemons.Daemons, daemons.ModifiedOptions()));

@@ -215,11 +215,11 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         };
     }
 
-    private void OnEvent(MonitorEvent told)
+    private void OnEvent(MonitorEvent monitorEvent)
     {
-        _term?.Fence.Follow(told);
-        _queries.Follow(told);
-        switch (told)
+        _term?.Fence.Follow(monitorEvent);
+        _queries.Follow(monitorEvent);
+        switch (monitorEvent)
         {
             case MonitorEvent.MonMapChanged:
                 if ((_term ?? _next) is { } term)

@@ -19,13 +19,13 @@ namespace MgrPlatform.Manager.Term;
 /// </summary>
 internal static class ReportBuilder
 {
-    /// <param name="groupChecks">Of the placement groups.</param>
+    /// <param name="pgChecks">Of the placement groups.</param>
     /// <param name="digest">Proved by its own guard.</param>
     /// <param name="problem">Why it must not be sent; empty when it may.</param>
     public static MMonMgrReport Build(
         ulong gid,
         ImmutableSortedDictionary<string, ModuleHealthCheck> checks,
-        IReadOnlyDictionary<string, WireHealthCheck> groupChecks,
+        IReadOnlyDictionary<string, WireHealthCheck> pgChecks,
         ServiceMap? services,
         IReadOnlyDictionary<string, WireProgress> progress,
         ReadOnlyMemory<byte> digest,
@@ -34,7 +34,7 @@ internal static class ReportBuilder
         var report = new MMonMgrReport
         {
             Gid = gid,
-            HealthChecks = new HealthCheckMap(Merge(checks, groupChecks)),
+            HealthChecks = new HealthCheckMap(Merge(checks, pgChecks)),
             ServiceMap = services,
             ProgressEvents = progress,
             Data = digest,
@@ -44,7 +44,7 @@ internal static class ReportBuilder
     }
 
     private static SortedDictionary<string, WireHealthCheck> Merge(
-        ImmutableSortedDictionary<string, ModuleHealthCheck> checks, IReadOnlyDictionary<string, WireHealthCheck> groupChecks)
+        ImmutableSortedDictionary<string, ModuleHealthCheck> checks, IReadOnlyDictionary<string, WireHealthCheck> pgChecks)
     {
         var all = new SortedDictionary<string, WireHealthCheck>(StringComparer.Ordinal);
         foreach (var (code, check) in checks)
@@ -52,7 +52,7 @@ internal static class ReportBuilder
             all[ControlCharacters.Replace(code)] = Printable(Convert(check));
         }
 
-        foreach (var (code, check) in groupChecks)
+        foreach (var (code, check) in pgChecks)
         {
             all[ControlCharacters.Replace(code)] = Printable(check);
         }

@@ -18,7 +18,7 @@ internal static class TermQueue
     /// <summary>Posts the maps that the monitors sent before the term began.</summary>
     public static void Replay(ClusterMaps maps, InputQueue<TermInput> inputs)
     {
-        foreach (var told in new MonitorEvent?[]
+        foreach (var monitorEvent in new MonitorEvent?[]
         {
             maps.MonMap is { } monMap ? new MonitorEvent.MonMapChanged(monMap) : null,
             maps.Config is { } config ? new MonitorEvent.ConfigChanged(config) : null,
@@ -28,9 +28,9 @@ internal static class TermQueue
             maps.ServiceMap is { } serviceMap ? new MonitorEvent.ServiceMapChanged(serviceMap) : null,
         })
         {
-            if (told is not null)
+            if (monitorEvent is not null)
             {
-                inputs.Post(new TermInput.FromMonitor(told));
+                inputs.Post(new TermInput.FromMonitor(monitorEvent));
             }
         }
     }
@@ -38,7 +38,7 @@ internal static class TermQueue
     private static object KindOf(TermInput input) => input switch
     {
         TermInput.FromMonitor { What: MonitorEvent.KeysChanged changed } => changed.Keys.Prefix,
-        TermInput.FromMonitor told => told.What.GetType(),
+        TermInput.FromMonitor received => received.What.GetType(),
         TermInput.MetadataKnown known => (known.Type, known.Id),
         _ => input.GetType(),
     };

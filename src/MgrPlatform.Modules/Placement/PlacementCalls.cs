@@ -46,13 +46,13 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
             return writer => WritePage(writer, first, page);
         }
 
-        var groups = await ComputeAsync(() => placement.FindPgs(pool, seed, draft), cancellationToken) ?? throw NoPool(pool);
+        var pgs = await ComputeAsync(() => placement.FindPgs(pool, seed, draft), cancellationToken) ?? throw NoPool(pool);
         return writer =>
         {
             writer.WriteStartArray("groups");
-            foreach (var group in groups)
+            foreach (var pg in pgs)
             {
-                WritePg(writer, group);
+                WritePg(writer, pg);
             }
 
             writer.WriteEndArray();
@@ -85,9 +85,9 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         {
             writer.WriteNumber("moves", plan.Moves);
             writer.WriteStartObject("upmap_items");
-            foreach (var (group, items) in plan.Items)
+            foreach (var (pg, items) in plan.Items)
             {
-                writer.WriteStartArray(group);
+                writer.WriteStartArray(pg);
                 foreach (var (from, to) in items)
                 {
                     writer.WriteStartArray();
@@ -200,34 +200,34 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
     {
         writer.WriteNumber("pg_num", page.PgCount);
         writer.WriteStartArray("up");
-        foreach (var group in page.Pgs)
+        foreach (var pg in page.Pgs)
         {
-            WriteOsds(writer, group.Up);
+            WriteOsds(writer, pg.Up);
         }
 
         writer.WriteEndArray();
         writer.WriteStartObject("others");
-        foreach (var (index, group) in page.Pgs.Index().Where(static entry => !FollowsFromUp(entry.Item)))
+        foreach (var (index, pg) in page.Pgs.Index().Where(static entry => !FollowsFromUp(entry.Item)))
         {
             writer.WritePropertyName((first + index).ToString(CultureInfo.InvariantCulture));
-            WritePg(writer, group);
+            WritePg(writer, pg);
         }
 
         writer.WriteEndObject();
     }
 
-    private static bool FollowsFromUp(PlacedPg group) =>
-        group.Up is [var leader, ..] && group.UpPrimary == leader && group.ActingPrimary == leader && group.Up.SequenceEqual(group.Acting);
+    private static bool FollowsFromUp(PlacedPg pg) =>
+        pg.Up is [var leader, ..] && pg.UpPrimary == leader && pg.ActingPrimary == leader && pg.Up.SequenceEqual(pg.Acting);
 
-    private static void WritePg(Utf8JsonWriter writer, PlacedPg group)
+    private static void WritePg(Utf8JsonWriter writer, PlacedPg pg)
     {
         writer.WriteStartObject();
         writer.WritePropertyName("up");
-        WriteOsds(writer, group.Up);
-        writer.WriteNumber("up_primary", group.UpPrimary);
+        WriteOsds(writer, pg.Up);
+        writer.WriteNumber("up_primary", pg.UpPrimary);
         writer.WritePropertyName("acting");
-        WriteOsds(writer, group.Acting);
-        writer.WriteNumber("acting_primary", group.ActingPrimary);
+        WriteOsds(writer, pg.Acting);
+        writer.WriteNumber("acting_primary", pg.ActingPrimary);
         writer.WriteEndObject();
     }
 
