@@ -3,15 +3,15 @@ using System.Text.Json;
 
 namespace MgrPlatform.DevHost;
 
-/// <summary>Waits until every placement group is clean, and the monitors say so too.</summary>
+/// <summary>Waits until both the manager and the monitors report every PG as clean.</summary>
 /// <param name="knownPgs">For a replica, whose PGs need not be clean: waits only until this many have a known state.</param>
 internal sealed class CleanPgs(DevAdmin admin, StartupWaiter waiter, Func<long>? knownPgs = null)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Goes on for as long as something changes: a cluster that somebody broke on purpose starts all the same.</summary>
-    /// <param name="stallTimeout">So long without a change, and it is taken for broken.</param>
+    /// <summary>Waits while the PG states keep changing, so that a cluster that was broken on purpose still starts.</summary>
+    /// <param name="stallTimeout">The wait stops after this long without a change.</param>
     /// <returns>Whether they are clean.</returns>
     public Task<bool> WaitAsync(TimeSpan stallTimeout, CancellationToken cancellationToken)
     {
@@ -41,13 +41,13 @@ internal sealed class CleanPgs(DevAdmin admin, StartupWaiter waiter, Func<long>?
             cancellationToken);
     }
 
-    /// <summary>The manager hears the OSDs; the monitors may still tell what they were told before the last stop.</summary>
+    /// <summary>Asks the manager first, because the monitors may still have the statistics of the previous run.</summary>
     private async Task<(bool IsClean, string States)> LookAsync(CancellationToken cancellationToken)
     {
         var reply = await admin.AskManagerAsync("""{"prefix":"pg stat","format":"json"}""", ReplyTimeout, cancellationToken);
         if (!reply.IsSuccess)
         {
-            return (false, reply.Status); // Another manager takes over.
+            return (false, reply.Status); // A failover is in progress.
         }
 
         using var seen = JsonDocument.Parse(reply.Output);

@@ -3,11 +3,11 @@ namespace MgrPlatform.DevHost;
 /// <summary>Ensures that only one process at a time runs the cluster in a folder.</summary>
 public static class ClusterLock
 {
-    /// <summary>EWOULDBLOCK, which .NET hands on as it is when somebody else has locked a file.</summary>
+    /// <summary>EWOULDBLOCK, which .NET passes on as the HResult when another process has locked a file.</summary>
     private const int Held = 11;
 
-    /// <summary>Makes the folder (0700) when it is not there, and takes it until the result is disposed of.</summary>
-    /// <exception cref="IOException">Another process has it, or it cannot be used; the message says what to do.</exception>
+    /// <summary>Creates the directory (0700) if necessary, and locks it until the result is disposed.</summary>
+    /// <exception cref="IOException">Another process holds the lock, or the directory cannot be used.</exception>
     public static FileStream Take(string directory, string what = "cluster")
     {
         try

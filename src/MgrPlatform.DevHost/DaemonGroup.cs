@@ -3,10 +3,10 @@ using System.Collections.Concurrent;
 namespace MgrPlatform.DevHost;
 
 /// <summary>
-/// Daemons of one kind in this process, stopped and started by name as often as one likes. One that ends by itself is news, and no reason
-/// for the others to end: as in a cluster of processes. Disposing stops them all.
+/// Daemons of one kind in this process, which can be stopped and started by name. If one exits, that is reported and the others keep
+/// running. Disposing stops them all.
 /// </summary>
-/// <param name="warn">Told of what nobody asked for.</param>
+/// <param name="warn">Receives a message when a daemon exits unexpectedly or does not stop.</param>
 public abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup, IAsyncDisposable
     where TDaemon : class, IAsyncDisposable
 {
@@ -16,17 +16,17 @@ public abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup, 
     private readonly SemaphoreSlim _one = new(1);
     private volatile bool _isStopping;
 
-    /// <summary>With their kind: <c>osd.2</c>. Whether or not they run now.</summary>
+    /// <summary>The names of all daemons, running or not, such as <c>osd.2</c>.</summary>
     public virtual IReadOnlyList<string> Names { get; protected set; } = [];
 
-    /// <summary>All of them in a few words.</summary>
+    /// <summary>A short description of all the daemons.</summary>
     public virtual string Summary => string.Join(", ", Names);
 
     protected IReadOnlyDictionary<string, TDaemon> Running => _running;
 
     protected Action<string> Warn => warn;
 
-    /// <summary>All of them are stopped for good: what they say now is no news.</summary>
+    /// <summary>The group is being disposed, so its daemons' warnings are no longer reported.</summary>
     protected bool IsStopping => _isStopping;
 
     public bool IsRunning(string name) => _running.TryGetValue(name, out var known) && !EndOf(known).IsCompleted;
@@ -58,7 +58,7 @@ public abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup, 
         }
     }
 
-    /// <summary>Stops those of the daemons that run, all at once, and returns them.</summary>
+    /// <summary>Stops the named daemons in parallel, and returns those that were running.</summary>
     public async Task<IReadOnlyList<string>> StopAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         await _one.WaitAsync(cancellationToken);
@@ -88,10 +88,10 @@ public abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup, 
         }
     }
 
-    /// <summary>Makes one and starts it.</summary>
+    /// <summary>Creates and starts a daemon.</summary>
     protected abstract Task<TDaemon> CreateAsync(string name, CancellationToken cancellationToken);
 
-    /// <summary>Completes with the reason when it has ended.</summary>
+    /// <summary>Completes with the reason when the daemon has exited.</summary>
     protected abstract Task<string> EndOf(TDaemon daemon);
 
     protected async Task OpenAsync(string name, CancellationToken cancellationToken)
@@ -112,7 +112,7 @@ public abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup, 
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            reason = error.Message; // A daemon that breaks is news here, and no reason for the rest to end.
+            reason = error.Message; // A failed daemon is reported, and the others keep running.
         }
 
         if (!_isStopping && _running.TryGetValue(name, out var known) && known == daemon)

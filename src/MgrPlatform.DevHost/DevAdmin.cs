@@ -27,10 +27,10 @@ public sealed class DevAdmin : IAsyncDisposable
 
     public ClusterClient Client => _client;
 
-    /// <summary>Null before the monitors have told.</summary>
+    /// <summary>Null until the monitors have sent it.</summary>
     public MgrMap? MgrMap => _client.Monitors.Maps.MgrMap;
 
-    /// <param name="whenReplied">Told of each command that the monitors have carried out or refused; what it throws ends the step.</param>
+    /// <param name="whenReplied">Called with each command that the monitors have replied to. An exception from it fails the step.</param>
     /// <exception cref="ClientException">The monitors refuse client.admin.</exception>
     public static async Task<DevAdmin> ConnectAsync(
         DevDirectory directory, StartupWaiter waiter, CancellationToken cancellationToken, Action<string>? whenReplied = null)
@@ -40,12 +40,12 @@ public sealed class DevAdmin : IAsyncDisposable
                 directory.Load(new EntityName(EntityType.Client, "admin")), StartupWaiter.Limit, NullLoggerFactory.Instance, token),
             static () => "the monitors to authenticate client.admin",
             cancellationToken);
-        await client.Manager.StartAsync(); // From now on we know which manager is active.
+        await client.Manager.StartAsync(); // Subscribes to the manager map.
         return new DevAdmin(directory, client, waiter, whenReplied);
     }
 
     /// <summary>Runs one step of cluster initialization, however long the monitors take.</summary>
-    /// <exception cref="CommandLineException">The monitors refuse something, or do not answer in time.</exception>
+    /// <exception cref="CommandLineException">The monitors refuse a command, or time out.</exception>
     public Task StepAsync(Func<CancellationToken, Task> step, CancellationToken cancellationToken) => _waiter.AwaitAsync(
         step,
         () => _unanswered.Values.FirstOrDefault() is { } command ? $"the monitors to reply to '{PrefixOf(command)}'" : "the monitors",
@@ -67,7 +67,7 @@ public sealed class DevAdmin : IAsyncDisposable
     public async Task<JsonDocument> ReadAsync(string prefix, CancellationToken cancellationToken) =>
         JsonDocument.Parse(await AskAsync($$"""{"prefix":"{{prefix}}","format":"json"}""", cancellationToken));
 
-    /// <summary>What clients are told that they can send.</summary>
+    /// <summary>The commands that the monitors list to clients.</summary>
     public async Task<CommandTable> ReadCommandsAsync(CancellationToken cancellationToken)
     {
         using var described = await ReadAsync(CommandDescriptions.Prefix, cancellationToken);
@@ -82,16 +82,16 @@ public sealed class DevAdmin : IAsyncDisposable
         return reply.IsSuccess ? JsonDocument.Parse(reply.Output) : null;
     }
 
-    /// <summary>Asks the active manager, whichever that is now, a command for managers.</summary>
-    /// <param name="limit">Then the answer is ETIMEDOUT.</param>
+    /// <summary>Sends a command to the active manager.</summary>
+    /// <param name="limit">After this timeout, the result is ETIMEDOUT.</param>
     public Task<CommandResult> AskManagerAsync(string command, TimeSpan limit, CancellationToken cancellationToken) =>
         _client.Manager.CommandAsync(command, default, limit, cancellationToken);
 
-    /// <summary>Waits until the map of the managers is as it should be.</summary>
+    /// <summary>Waits until the manager map meets a condition.</summary>
     public Task WhenManagersAsync(Func<MgrMap, bool> isRight, CancellationToken cancellationToken) =>
         _client.Monitors.WhenAsync(maps => maps.MgrMap is { } map && isRight(map) ? map : null, cancellationToken);
 
-    /// <summary>Where a module of the active manager listens; null when the monitors have not heard of it within the limit.</summary>
+    /// <summary>The URI of a module of the active manager; null if the manager map does not list it within the limit.</summary>
     public async Task<string?> FindServiceAsync(string module, TimeSpan limit, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -107,7 +107,7 @@ public sealed class DevAdmin : IAsyncDisposable
     }
 
     /// <summary>
-    /// Makes sure that an entity has a key, and that its folder has it too. Capabilities that somebody has changed stay as they are.
+    /// Creates an entity's key if necessary, and writes it to the entity's directory. Existing capabilities are not changed.
     /// </summary>
     /// <param name="caps">A JSON array, as the command takes it.</param>
     public async Task MakeKeyAsync(string entity, string caps, CancellationToken cancellationToken) =>

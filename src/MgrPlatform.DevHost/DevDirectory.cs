@@ -12,12 +12,12 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.DevHost;
 
 /// <summary>
-/// The files of a dev cluster: its ceph.conf says for ever which cluster it is and where its monitors listen; whatever else
-/// is not there yet is made at the next start, so that a start that was interrupted does no harm.
+/// The files of a dev cluster. Its ceph.conf permanently defines the fsid and the monitors' addresses. Any other missing file is created at
+/// the next start, so an interrupted start does no harm.
 /// </summary>
 public sealed class DevDirectory(string path)
 {
-    // Below the ports that the system gives away: a restart must find its own free again.
+    // Below the ephemeral port range, so that the ports are still free after a restart.
     private const int FirstPort = 21000;
     private const int PortCount = 4000;
 
@@ -30,7 +30,7 @@ public sealed class DevDirectory(string path)
     /// <summary>What a client needs, 0600.</summary>
     public string AdminKeyring => Path.Combine(path, "ceph.client.admin.keyring");
 
-    /// <summary>The key of the monitors among themselves, and client.admin's for their stores: 0600.</summary>
+    /// <summary>The <c>mon.</c> key, and the key of client.admin for new monitor stores. Mode 0600.</summary>
     public string MonitorsKeyring => Path.Combine(path, "ceph.mon.keyring");
 
     public string Daemon(string name) => Path.Combine(path, name);
@@ -41,10 +41,10 @@ public sealed class DevDirectory(string path)
 
     public MonitorDirectory Monitor(string name) => new(Daemon($"mon.{name}"));
 
-    /// <summary>Makes what is missing; the names of the monitors, and whether the cluster was there already.</summary>
-    /// <param name="asked">So many monitors; null for as many as there are, or one.</param>
+    /// <summary>Creates the missing files. Returns the monitors' names, and whether the cluster already existed.</summary>
+    /// <param name="asked">The number of monitors; null for the existing number, or one in a new cluster.</param>
     /// <param name="replica">What a new cluster starts with; null for an empty one.</param>
-    /// <exception cref="CommandLineException">Another number of monitors lives here, or the folder cannot be used.</exception>
+    /// <exception cref="CommandLineException">The cluster has a different number of monitors, or its files are unusable.</exception>
     public (IReadOnlyList<string> Monitors, bool IsKept) Prepare(int? asked, ClusterSnapshot? replica = null)
     {
         var isKept = File.Exists(Conf);
@@ -66,7 +66,7 @@ public sealed class DevDirectory(string path)
                 ExitCode.Failure);
         }
 
-        // Tools of every release can read these keys; a newer cipher is for clusters that have none of Pacific or Reef.
+        // Every Ceph release can read AES keys. The newer cipher does not work with Pacific or Reef.
         var now = UTime.From(DateTimeOffset.UtcNow);
         if (!File.Exists(MonitorsKeyring))
         {
@@ -118,7 +118,7 @@ public sealed class DevDirectory(string path)
 
     public bool HasDaemonKey(string name) => File.Exists(Path.Combine(Daemon(name), "keyring"));
 
-    /// <summary>How many OSDs the cluster is to have: as many as asked for, or as the last time, or this number.</summary>
+    /// <summary>Returns and stores the number of OSDs: the requested one, else that of the last run, else the default.</summary>
     public int CountOsds(int? asked, int otherwise)
     {
         var file = Path.Combine(path, "osds");
@@ -131,7 +131,7 @@ public sealed class DevDirectory(string path)
         return count;
     }
 
-    /// <summary>What an OSD is known by to the monitors, from the first time on that somebody asks.</summary>
+    /// <summary>The UUID of an OSD, which is generated and stored on first use.</summary>
     public Guid OsdUuid(int osd)
     {
         var file = Path.Combine(MakeDaemon($"osd.{osd}"), "fsid");
@@ -144,7 +144,7 @@ public sealed class DevDirectory(string path)
         return uuid;
     }
 
-    /// <summary>The cluster knows the OSD by this already, whatever its folder says.</summary>
+    /// <summary>Stores the UUID that the OSD map already has for an OSD, in place of any earlier one.</summary>
     public void KeepOsdUuid(int osd, Guid uuid) => WriteWhole(Path.Combine(MakeDaemon($"osd.{osd}"), "fsid"), $"{uuid}\n");
 
     private string MakeDaemon(string name) => Directory.CreateDirectory(Daemon(name), OwnerOnly | UnixFileMode.UserExecute).FullName;
@@ -181,7 +181,9 @@ public sealed class DevDirectory(string path)
         PopulatedMkfs.Run(Monitor(request.Name), request with { Map = map }, ReplicaFiles.ContentsOf(replica));
     }
 
-    /// <summary>Each folder looks elsewhere first: a cluster that does not run now wants its ports back one day.</summary>
+    /// <summary>
+    /// The search starts at a hash of the directory, so that a cluster rarely takes the ports of another one that is stopped.
+    /// </summary>
     private static int FindPorts(int count, string folder)
     {
         var blocks = PortCount / count;
@@ -213,7 +215,7 @@ public sealed class DevDirectory(string path)
         }
     }
 
-    /// <summary>New keys beside old stores would lock everybody out, without a word about why.</summary>
+    /// <summary>New keys would not match the existing stores, and every client would fail to authenticate.</summary>
     private void RefuseStores()
     {
         if (File.Exists(Monitor("a").Store))

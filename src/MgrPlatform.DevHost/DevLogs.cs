@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.DevHost;
 
-/// <summary>A log for each daemon of a dev cluster, the same one when it is started again.</summary>
+/// <summary>The log of each daemon of a dev cluster. A restarted daemon gets the same log.</summary>
 public sealed class DevLogs(DevDirectory directory, LogLevel level) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<(LoggerFactory Loggers, LogFile File)>> _logs = new(StringComparer.Ordinal);

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.DevHost;
 
 /// <summary>The managers of a dev cluster.</summary>
-/// <param name="tell">Told of a manager's warnings and errors.</param>
+/// <param name="tell">Receives a manager's warnings and errors.</param>
 public sealed class DevManagers(
     DevDirectory directory, DevOptions options, DevAdmin admin, DevLogs logs, StartupWaiter waiter, Action<LogLevel, string> tell)
     : DaemonGroup<ManagerHost>(line => tell(LogLevel.Error, line))
@@ -23,10 +23,10 @@ public sealed class DevManagers(
 
     private readonly ConcurrentDictionary<string, LogVerbosity> _verbosity = new(StringComparer.Ordinal);
 
-    /// <summary>Told the manager's name and what is new; called from any thread.</summary>
+    /// <summary>Raised on any thread, with the manager's name and the module's new status.</summary>
     public event Action<string, ModuleStatus>? ModuleChanged;
 
-    /// <summary>Gets level, category and text of every line of the logs; without it only warnings are told.</summary>
+    /// <summary>Receives the level, category and text of every log line. Without it, only warnings and errors are reported.</summary>
     public Action<LogLevel, string, string>? Echo { get; set; }
 
     /// <inheritdoc cref="ManagerOptions.EarlierStatistics"/>
@@ -34,16 +34,16 @@ public sealed class DevManagers(
 
     public DataSource DataSource { get; set; } = DataSource.Cluster;
 
-    /// <summary>Null when none is, or one of another process.</summary>
+    /// <summary>Null if no manager of this process is active.</summary>
     public ManagerDaemon? Active => Find(static role => role == ManagerRole.Active).Daemon;
 
     public IReadOnlyList<ModuleStatus> Modules => Active?.Modules ?? [];
 
     /// <summary>
-    /// Makes the managers' keys and starts them; the name of the one that serves, once its modules have settled. That may be one of another
-    /// process, which the cluster had already.
+    /// Creates the managers' keys and starts them. Returns the name of the active manager once its modules have settled. That manager may
+    /// run in another process.
     /// </summary>
-    /// <exception cref="CommandLineException">None serves in time.</exception>
+    /// <exception cref="CommandLineException">No manager becomes active before the timeout.</exception>
     public async Task<string> StartAllAsync(IReadOnlyList<string> ids, CancellationToken cancellationToken)
     {
         Names = [.. ids.Select(static id => $"mgr.{id}")];
@@ -123,7 +123,9 @@ public sealed class DevManagers(
         }
     }
 
-    /// <summary>A manager of another process that serves this cluster; the map alone may speak of one that is long dead.</summary>
+    /// <summary>
+    /// Finds an active manager in another process. It must reply to a command, because the map may name one that has exited.
+    /// </summary>
     private async Task<string?> FindStrangerAsync(CancellationToken cancellationToken) =>
         admin.MgrMap is { Available: true } map && !IsOurs(map)
             && (await admin.AskManagerAsync("""{"prefix":"pg stat"}""", ForeignManagerTimeout, cancellationToken)).IsSuccess
@@ -131,7 +133,7 @@ public sealed class DevManagers(
             ? $"mgr.{map.ActiveName}"
             : null;
 
-    /// <summary>Each life of a manager has another number; the map may still have one of an earlier start.</summary>
+    /// <summary>Each start of a manager has a new global ID, and the map may still list that of an earlier start.</summary>
     private static IEnumerable<ulong> GidsOf(string name, MgrMap? map) => map is null ? [] :
     [
         .. $"mgr.{map.ActiveName}" == name ? [map.ActiveGid] : (ulong[])[],
@@ -180,13 +182,13 @@ public sealed class DevManagers(
         Python = options.Python,
         Node = options.Node,
         BuildSources = true,
-        Role = new RoleOptions { TableQuiet = TimeSpan.Zero }, // Our monitors take a table at any time, and an author waits for it.
+        Role = new RoleOptions { TableQuiet = TimeSpan.Zero }, // mgrp monitors accept a new command table at any time.
         AdminSocket = directory.AdminSocket(name),
         EarlierStatistics = EarlierStatistics,
         DataSource = DataSource,
     };
 
-    /// <summary>What the host remarks of a module in passing is shown as the module's news already.</summary>
+    /// <summary>Lines below the warning level are dropped, because the modules' state changes are printed separately.</summary>
     private void Remark(string name, LogLevel level, string category, string line)
     {
         if (Echo is { } echo)
@@ -197,7 +199,7 @@ public sealed class DevManagers(
         {
             var isNamed = line.StartsWith($"{category}: ", StringComparison.Ordinal)
                 || line.StartsWith($"{name} ", StringComparison.Ordinal);
-            var first = line.Split('\n', 2)[0]; // A stack is for the log.
+            var first = line.Split('\n', 2)[0]; // Stack traces go only to the log file.
             tell(level, isNamed ? first : $"{name}: {first}");
         }
     }

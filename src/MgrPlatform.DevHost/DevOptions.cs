@@ -6,9 +6,9 @@ namespace MgrPlatform.DevHost;
 
 /// <summary>What a cluster in this process consists of.</summary>
 /// <param name="Directory">Absolute.</param>
-/// <param name="Monitors">Null for as many as there are, or one.</param>
-/// <param name="Osds">Null for as many as there are, or three.</param>
-/// <param name="PluginPaths">Those that were given; the bundled ones come last.</param>
+/// <param name="Monitors">Null for the existing number, or one in a new cluster.</param>
+/// <param name="Osds">Null for the existing number, or three in a new cluster.</param>
+/// <param name="PluginPaths">The paths from the command line. The bundled modules are searched after them.</param>
 public sealed record DevOptions(
     string Directory,
     int? Monitors,
@@ -37,10 +37,10 @@ public sealed record DevOptions(
     /// <summary>The bundled modules that a new cluster enables.</summary>
     public ImmutableArray<string> BundledModules { get; init; } = ["fsstatus", "rest", "webhook"];
 
-    /// <summary>False where one plugin is tried alone.</summary>
+    /// <summary>False for a cluster that runs a single plugin.</summary>
     public bool HasBundledModules { get; init; } = true;
 
-    /// <summary>The recorded daemons hold their moment from the beginning.</summary>
+    /// <summary>The recorded daemons start with their counters and traffic paused.</summary>
     public bool IsHeld { get; init; }
 
     /// <inheritdoc cref="DevCluster.Daemons.RecordedDaemonOptions.TestClock"/>

@@ -3,15 +3,15 @@ using MgrPlatform.DevCluster.Daemons;
 namespace MgrPlatform.DevHost;
 
 /// <summary>
-/// What a new dev cluster has from the beginning. Each part is made once, and what is changed later stays changed; a part that was cut off
-/// is gone through again, and whatever is there already stays as it is.
+/// The initial contents of a dev cluster. Each part is created once, so later changes by the user persist. An interrupted part is repeated
+/// at the next start, and keeps what already exists.
 /// </summary>
 public sealed class DevSeed(DevAdmin admin)
 {
     private const string Filesystem = "cephfs";
     private const string Profile = "k2";
 
-    /// <summary>The bundled modules, before a manager is there.</summary>
+    /// <summary>Enables the bundled modules, before any manager runs.</summary>
     /// <exception cref="CommandLineException">The monitors refuse something.</exception>
     public async Task PlantModulesAsync(IEnumerable<string> modules, CancellationToken cancellationToken)
     {
@@ -21,13 +21,13 @@ public sealed class DevSeed(DevAdmin admin)
             {
                 foreach (var module in modules)
                 {
-                    // Nobody has told the monitors yet which modules there are.
+                    // Forced, because no manager has reported its modules yet.
                     await admin.AskAsync($$"""{"prefix":"mgr module enable","module":"{{module}}","force":true}""", cancellationToken);
                 }
             },
             cancellationToken);
 
-        // Another cluster may run beside this one.
+        // Another dev cluster may run on this host.
         await OnceAsync(
             "mgrp/dev/rest-port",
             () => admin.AskAsync(
@@ -35,7 +35,7 @@ public sealed class DevSeed(DevAdmin admin)
             cancellationToken);
     }
 
-    /// <summary>The recorded pools and their file system, when there are OSDs to hold them; whether they are new.</summary>
+    /// <summary>Creates the recorded pools and their file system, which need OSDs. Returns whether they were created now.</summary>
     /// <exception cref="CommandLineException">The monitors refuse something.</exception>
     public Task<bool> PlantPoolsAsync(CancellationToken cancellationToken) => OnceAsync(
         "mgrp/dev/pools",
@@ -47,7 +47,7 @@ public sealed class DevSeed(DevAdmin admin)
                 $$"""{"prefix":"osd erasure-code-profile set","name":"{{Profile}}","profile":["k=2","m=1"],"force":true}""",
                 cancellationToken);
 
-            // Sent at once, the monitors take them in their order and make one epoch of them.
+            // The commands are sent together, so the monitors apply them in order and commit them as one epoch.
             var pools = new RecordedStorage().Pools;
             await Task.WhenAll(pools.Where(pool => !exists.Contains(pool.Name)).Select(pool =>
             {
@@ -58,13 +58,13 @@ public sealed class DevSeed(DevAdmin admin)
             await Task.WhenAll(pools.Where(static pool => pool.Application != Filesystem).Select(pool => admin.AskAsync(
                 $$"""{"prefix":"osd pool application enable","pool":"{{pool.Name}}","app":"{{pool.Application}}"}""", cancellationToken)));
 
-            // By force, for the recorded groups hold objects, and the manager may have told of them by now.
+            // Forced, because the recorded PGs contain objects, which the manager may already have reported.
             await admin.AskAsync(
                 $$"""{"prefix":"fs new","fs_name":"{{Filesystem}}","metadata":"fsmeta","data":"fsdata","force":true}""", cancellationToken);
         },
         cancellationToken);
 
-    /// <summary>Does what was not done to its end before; whether that was now.</summary>
+    /// <summary>Runs a step unless it has completed before. Returns whether it ran now.</summary>
     private async Task<bool> OnceAsync(string marker, Func<Task> plant, CancellationToken cancellationToken)
     {
         var kept = await admin.AskAsync("""{"prefix":"config-key ls","format":"json"}""", cancellationToken);

@@ -3,15 +3,15 @@ using MgrPlatform.Monitor.Daemon;
 namespace MgrPlatform.DevHost;
 
 /// <summary>
-/// What the monitors of a dev cluster are told differently: a developer's disk may be fuller than a server's, and the machine busier.
+/// The monitor options that differ in a dev cluster, because a developer's disk may be fuller and the machine busier than a server.
 /// </summary>
 internal static class DevSettings
 {
     private static readonly string[] Settings = ["mon_data_avail_warn=5", "mon_data_avail_crit=0"];
 
     /// <summary>
-    /// All monitors live in one process: one that is silent for a moment has no processor, as the others, and an election only costs more.
-    /// One that is stopped closes its connections, and is missed at once.
+    /// All monitors share one process, so a silent one is only starved of CPU, and an election would add more load. A stopped monitor
+    /// closes its connections, which the others notice immediately.
     /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 

@@ -18,7 +18,7 @@ public sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs l
     private int _count;
     private HashSet<string> _staysDown = [];
 
-    /// <summary>Many OSDs are a range.</summary>
+    /// <summary>Many OSDs are shown as a range.</summary>
     public override string Summary => _count <= Listed
         ? base.Summary
         : string.Create(CultureInfo.InvariantCulture, $"osd.0 to osd.{_count - 1}, {string.Join(", ", Names.Skip(_count))}");
@@ -26,8 +26,8 @@ public sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs l
     public override IEnumerable<string> MdsOn(string host) =>
         MdsNames.Where((_, index) => RecordedMetadata.HostOf(index, _count) == host).Select(static mds => $"mds.{mds}");
 
-    /// <summary>Makes what is missing of so many OSDs: numbers, places in the CRUSH map, keys.</summary>
-    /// <param name="isAsked">Somebody wants so many now: those that were removed from the cluster come back.</param>
+    /// <summary>Creates the missing IDs, CRUSH entries and keys for this number of OSDs.</summary>
+    /// <param name="isAsked">The user gave the number explicitly, so OSDs that were removed from the cluster are created again.</param>
     /// <exception cref="CommandLineException">The monitors refuse something.</exception>
     public async Task MakeAsync(int count, bool isAsked, CancellationToken cancellationToken)
     {
@@ -36,7 +36,7 @@ public sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs l
         using var dump = await admin.ReadAsync("osd dump", cancellationToken);
         var known = KnownOsd.ReadAll(dump.RootElement);
 
-        // A key is made last of all: who has one had the rest, whatever interrupted us. Asked for the rest again monitors change nothing.
+        // The key is created last, so an OSD that has a key is complete. The other commands are idempotent.
         int[] missing =
             [.. Enumerable.Range(0, count).Where(osd => !directory.HasDaemonKey($"osd.{osd}") || (isAsked && !known.ContainsKey(osd)))];
         foreach (var osd in missing.Where(known.ContainsKey))
@@ -69,8 +69,8 @@ public sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs l
             Task.WhenAll(missing.Select(osd => admin.AskAsync(command(osd), cancellationToken)));
     }
 
-    /// <summary>Starts all of them; they are up when it returns, but for those that somebody keeps down.</summary>
-    /// <exception cref="CommandLineException">They do not come up in time.</exception>
+    /// <summary>Starts all daemons and waits until they are up, except for those that <c>noup</c> keeps down.</summary>
+    /// <exception cref="CommandLineException">They are not up before the timeout.</exception>
     public async Task StartAllAsync(CancellationToken cancellationToken)
     {
         await waiter.AwaitAsync(
@@ -90,7 +90,7 @@ public sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs l
             () => string.Join(", ", coming.Where(static one => !one.Up.IsCompleted).Select(static one => one.Name)) + " to be up",
             cancellationToken);
 
-        // One that has ended will not come up, and has said why.
+        // A daemon that has exited will not come up, and its exit has been reported.
         Task WhenUpAsync(IRecordedDaemon daemon) => Task.WhenAny(daemon.WhenUpAsync(cancellationToken), daemon.Completion);
     }
 

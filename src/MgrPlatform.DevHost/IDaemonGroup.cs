@@ -1,6 +1,6 @@
 namespace MgrPlatform.DevHost;
 
-/// <summary>Daemons that are stopped and started by name; each call returns what to tell about it.</summary>
+/// <summary>Daemons that are stopped and started by name. Each call returns a line to print.</summary>
 public interface IDaemonGroup
 {
     IReadOnlyList<string> Names { get; }

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace MgrPlatform.DevHost;
 
 /// <summary>An OSD as the cluster's map has it.</summary>
-/// <param name="Uuid">What <c>osd new</c> was told.</param>
+/// <param name="Uuid">The UUID that was passed to <c>osd new</c>.</param>
 /// <param name="StaysDown">The flag <c>noup</c> is set, for it or for all.</param>
 internal sealed record KnownOsd(Guid Uuid, bool StaysDown)
 {

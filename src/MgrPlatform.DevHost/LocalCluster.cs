@@ -12,24 +12,22 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.DevHost;
 
-/// <summary>
-/// Monitors, managers and recorded daemons in this process, and the steps of their start in their order. Disposing stops what runs.
-/// </summary>
-/// <param name="report">Told what the start waits for, and what goes wrong with a daemon.</param>
+/// <summary>Runs monitors, managers and simulated daemons in this process, and starts them in order. Disposing stops them.</summary>
+/// <param name="report">Receives what the start is waiting for, and the daemons' warnings and errors.</param>
 public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> report) : IAsyncDisposable
 {
     private static readonly string[] ManagerNames = ["x", "y", "z", "w", "v"];
 
-    // Starting children and reading folders blocks threads; leases and beacons must not wait for the pool to notice.
+    // Starting processes and reading directories blocks threads. Leases and beacons must not wait for the pool to grow.
     private const int Threads = 32;
 
     /// <summary>As many as the recording has.</summary>
     private const int DefaultOsds = 3;
 
-    /// <summary>Groups that are not clean and do not change for so long have been broken by somebody.</summary>
+    /// <summary>If unclean PGs do not change for this long, the user has probably broken the cluster on purpose.</summary>
     private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Nobody can have broken a new cluster, but its machine may be busy.</summary>
+    /// <summary>A new cluster cannot have been broken yet, but its machine may be busy.</summary>
     private static readonly TimeSpan NewClusterStallTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Disabled modules are loaded one at a time and at low priority, so many of them could delay the start for long.</summary>
@@ -46,7 +44,7 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
 
     public StartupWaiter StartupWaiter { get; } = new(line => report(LogLevel.Information, line), TimeProvider.System);
 
-    /// <summary>This and the next three: from <see cref="StartMonitorsAsync"/> on.</summary>
+    /// <summary><see cref="StartMonitorsAsync"/> sets this property and the next three.</summary>
     public DevMonitors Monitors { get; private set; } = null!;
 
     public DevAdmin Admin { get; private set; } = null!;
@@ -69,7 +67,7 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
         _ => null,
     };
 
-    /// <summary>Takes the folder and makes what it lacks; whether a cluster was there already.</summary>
+    /// <summary>Locks the directory and creates its missing files. Returns whether the cluster already existed.</summary>
     public bool Prepare()
     {
         ThreadPool.SetMinThreads(Threads, Threads);
@@ -99,7 +97,7 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
             .Publish(new ClusterDirectory(options.Directory));
     }
 
-    /// <summary>Before the managers: the first thing that modules see is a whole cluster.</summary>
+    /// <summary>Runs before the managers start, so that modules see a complete cluster from the beginning.</summary>
     public async Task StartStorageAsync(CancellationToken cancellationToken)
     {
         if (Storage is ReplicaStorage replica)
@@ -158,7 +156,7 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
         await WhenCleanAsync(cancellationToken);
     }
 
-    /// <summary>Clients look commands up with the monitors, which learn a manager's a moment after it has them.</summary>
+    /// <summary>Waits until the monitors list the modules' commands, because clients look commands up there.</summary>
     public Task WhenCommandsAreKnownAsync(CancellationToken cancellationToken) => StartupWaiter.AwaitAsync(
         async token =>
         {

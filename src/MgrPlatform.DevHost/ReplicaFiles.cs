@@ -19,7 +19,7 @@ public sealed class ReplicaFiles(DevDirectory directory)
 
     public string StateFile => Path.Combine(directory.FullPath, "replica.state");
 
-    /// <summary>Says what the replica is of. It is written last, and tells a later start whether its options ask for the same.</summary>
+    /// <summary>Names the replica's source. It is written last, and a later start compares its options with it.</summary>
     private string OriginFile => Path.Combine(directory.FullPath, "replica.origin");
 
     private string SnapshotFile => Path.Combine(directory.FullPath, "replica.snapshot");

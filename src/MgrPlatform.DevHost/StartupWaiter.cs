@@ -3,20 +3,20 @@ using System.Globalization;
 namespace MgrPlatform.DevHost;
 
 /// <summary>
-/// Every wait of a start: on a busy machine each may take minutes, and is no reason to give up. What takes longer than some seconds says
-/// what it is, so that nobody sits before a silent terminal.
+/// Runs each wait of a cluster's start. A wait may take minutes on a busy machine, so the timeout is long, and a wait of more than a few
+/// seconds is reported.
 /// </summary>
 public sealed class StartupWaiter(Action<string> report, TimeProvider time)
 {
-    /// <summary>Longer than any machine needs that still gets anywhere.</summary>
+    /// <summary>Long enough for any machine that still makes progress.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Repetition = TimeSpan.FromSeconds(30);
 
-    /// <summary>Does the work, and says what it waits for: after some seconds, when that changes, and every half minute.</summary>
-    /// <param name="what">Called again and again while the work goes on: <c>osd.1 to be up</c>.</param>
-    /// <exception cref="CommandLineException">The time is over.</exception>
+    /// <summary>Runs the work. Reports what it waits for after a few seconds, whenever that changes, and every 30 s.</summary>
+    /// <param name="what">Called repeatedly for a description, such as <c>osd.1 to be up</c>.</param>
+    /// <exception cref="CommandLineException">The limit was exceeded.</exception>
     public async Task<T> AwaitAsync<T>(Func<CancellationToken, Task<T>> work, Func<string> what, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(Limit, time);

@@ -13,7 +13,7 @@ public readonly record struct ProcessStat(
 
     public bool IsRunnable => State == 'R';
 
-    /// <summary>A process whose main thread has exited is shown as a zombie while its other threads go on.</summary>
+    /// <summary>A process whose main thread has exited is shown as a zombie while its other threads still run.</summary>
     public bool HasExited => State is 'Z' or 'X' && Threads <= 1;
 
     public static ProcessStat? Parse(ReadOnlySpan<byte> line)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Logging;
 
-/// <summary>A daemon's log: one line each to stderr, where a service manager collects it, and to its file when it has one.</summary>
+/// <summary>A daemon's log. It writes one line per message to its file, or to stderr if it has none.</summary>
 /// <param name="stderr">Where lines go without a file; the process's own if it is left out.</param>
 public sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWriter? stderr = null) : ILoggerProvider
 {
@@ -42,7 +42,7 @@ public sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWrit
             }
             catch (IOException)
             {
-                _missing++; // It may be a file on a full disk. No daemon ends for its log.
+                _missing++; // stderr may be a file on a full disk, which must not stop the daemon.
             }
         }
     }

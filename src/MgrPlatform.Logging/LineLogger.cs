@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Logging;
 
-/// <summary>Hands on level, the category's last word, text and exception of each message.</summary>
+/// <summary>Passes each message's level, short category, text and exception to a callback.</summary>
 public sealed class LineLogger(string category, Action<LogLevel, string, string, Exception?> write) : ILogger
 {
     private readonly string _category = category[(category.LastIndexOf('.') + 1)..];

@@ -5,9 +5,8 @@ using System.Threading.Channels;
 namespace MgrPlatform.Logging;
 
 /// <summary>
-/// Appends lines to a file in the background. Never makes a writer wait: lines that come faster than the disk takes them
-/// are dropped, and counted in the file. So are those that it does not take, for instance because it is full: the next ones are tried
-/// again. At <see cref="MaximumLength"/> the file is set aside as <c>NAME.1</c>.
+/// Appends lines to a file in the background, so that writers never wait. Lines are dropped if the disk is too slow or a write fails, and
+/// their number is logged later. At <see cref="MaximumLength"/>, the file is renamed to <c>NAME.1</c>.
 /// </summary>
 public sealed class LogFile : IAsyncDisposable
 {
@@ -27,10 +26,10 @@ public sealed class LogFile : IAsyncDisposable
     private FileStream? _file;
     private bool _isStale;
     private long _dropped;
-    private long _missing; // Not taken by the disk.
+    private long _missing; // Lines that were lost to failed writes.
     private string _trouble = "";
 
-    /// <param name="complaints">Told once when the disk begins to refuse lines; stderr if it is left out.</param>
+    /// <param name="complaints">Gets one message when writes begin to fail; by default stderr.</param>
     /// <exception cref="IOException">The file cannot be opened.</exception>
     public LogFile(string path, TextWriter? complaints = null)
     {
@@ -40,10 +39,10 @@ public sealed class LogFile : IAsyncDisposable
         _writing = Task.Run(WriteAllAsync);
     }
 
-    /// <summary>False where logrotate looks after the file.</summary>
+    /// <summary>False if logrotate manages the file.</summary>
     public bool RotatesItself { get; init; } = true;
 
-    /// <summary>The next line goes to the file that has the name then.</summary>
+    /// <summary>Opens the path again before the next line, for use after a rotation.</summary>
     public void Reopen() => Volatile.Write(ref _isStale, true);
 
     /// <param name="isFatal">The process may exit next, so this waits briefly until the line is in the file.</param>
@@ -66,7 +65,7 @@ public sealed class LogFile : IAsyncDisposable
         Close();
     }
 
-    // Without a buffer: what the disk has refused must not come back with later lines, or when the file is closed.
+    // Unbuffered, so that the data of a failed write is not written later or when the file is closed.
     private FileStream Open() => new(_path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
     private void WriteFatal(string line)
@@ -106,7 +105,7 @@ public sealed class LogFile : IAsyncDisposable
 
         if (_missing > 0)
         {
-            await AppendAsync("", 0); // There may be room again, and no line came since.
+            await AppendAsync("", 0); // Tries once more to record the number of lost lines.
         }
     }
 
@@ -122,7 +121,7 @@ public sealed class LogFile : IAsyncDisposable
             _file ??= Open();
             if (_missing > 0)
             {
-                // On a line of its own: the last one may have got half way.
+                // Starts with a newline, because the last line may be incomplete.
                 text = string.Create(CultureInfo.InvariantCulture, $"\n({_missing} lines were dropped: {_trouble})\n{text}");
             }
 
@@ -155,7 +154,7 @@ public sealed class LogFile : IAsyncDisposable
         }
         catch (IOException)
         {
-            // Nobody reads that either.
+            // There is nowhere else to report it.
         }
     }
 

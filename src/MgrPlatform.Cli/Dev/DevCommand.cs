@@ -5,7 +5,7 @@ using MgrPlatform.DevHost;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary><c>mgrp dev</c>: a cluster here, in the foreground, until Ctrl-C.</summary>
+/// <summary><c>mgrp dev</c>: runs a local cluster in the foreground until Ctrl-C.</summary>
 internal static class DevCommand
 {
     private const int MaxMonitors = 7;

@@ -4,19 +4,21 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>Lines that are typed while a dev cluster runs: they stop and start daemons, all else is sent to the cluster.</summary>
+/// <summary>
+/// Reads the lines that are typed while a dev cluster runs. Some stop and start daemons, and the rest are sent to the cluster.
+/// </summary>
 internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 {
     private static readonly string[] Overridable =
         ["failover", "latency", "hold", "play", "document", "counter", "fill", "backfill", "deletion"];
 
-    /// <summary>A module that is being tried: its commands go before the words of the prompt.</summary>
+    /// <summary>The module under development. Its commands take precedence over the prompt's built-in commands.</summary>
     public string? Module { get; init; }
 
     /// <summary>For a replica, prints what it was created from and what it does not reproduce.</summary>
     public static void Introduce(LocalCluster cluster, DevTerminal terminal)
     {
-        // That sizes are estimates is a warning, which must be seen also when the output is redirected.
+        // Estimated sizes are a warning, which must be visible even if the output is redirected.
         Action<string> print = cluster.Replica?.Snapshot.IsFromReport == true ? Console.Error.WriteLine : terminal.Print;
         foreach (var line in cluster.Replica?.Introduction ?? [])
         {
@@ -24,14 +26,14 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         }
     }
 
-    /// <summary>Until it is cancelled, also when the input ends before.</summary>
+    /// <summary>Runs until it is cancelled, even if the input ends first.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await Task.Run(() => ReadAsync(cancellationToken), CancellationToken.None).WaitAsync(cancellationToken);
         await Task.Delay(Timeout.Infinite, cancellationToken);
     }
 
-    /// <summary>Ends with the input or with the process: a read from a terminal cannot be cancelled.</summary>
+    /// <summary>Returns only at the end of the input, because a read from a terminal cannot be cancelled.</summary>
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested && await Console.In.ReadLineAsync(CancellationToken.None) is { } line)
@@ -46,7 +48,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             }
             catch (OperationCanceledException)
             {
-                return; // Ctrl-C meanwhile.
+                return; // The user pressed Ctrl-C.
             }
         }
     }

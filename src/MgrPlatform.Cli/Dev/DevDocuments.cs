@@ -6,7 +6,7 @@ using MgrPlatform.Manager.Hosting;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>The prompt's word <c>document</c>: shows an author what modules read, and lets her put in her own.</summary>
+/// <summary>The prompt's <c>document</c> command, which shows the documents that modules read and can override them.</summary>
 internal static class DevDocuments
 {
     private const int MaxFileSize = 64 * 1024 * 1024;

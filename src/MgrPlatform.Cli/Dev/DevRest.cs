@@ -25,7 +25,7 @@ internal sealed record DevRest(string Address, string? Key)
             return null;
         }
 
-        // The module shows a key once, so it is kept beside client.admin's.
+        // The module shows a key only once, so it is stored next to the keyring of client.admin.
         var made = await cluster.Admin.AskManagerAsync(
             """{"prefix":"auth_key_create","key_name":"console"}""", RestTimeout, cancellationToken);
         var key = cluster.Directory.KeepConsoleKey(made.IsSuccess ? $"console:{made.OutputText.Trim()}" : null);

@@ -9,14 +9,13 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.Dev;
 
 /// <summary>
-/// One dev cluster from its start to Ctrl-C: monitors, managers and recorded daemons in this process, their logs in files, their news on
-/// the terminal.
+/// Runs one dev cluster until Ctrl-C. Its daemons run in this process and log to files, and their events are printed on the terminal.
 /// </summary>
 internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 {
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
-    /// <exception cref="CommandLineException">The cluster does not start; the message says what to do.</exception>
+    /// <exception cref="CommandLineException">The cluster fails to start.</exception>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
         var files = new ClusterDirectory(options.Directory);

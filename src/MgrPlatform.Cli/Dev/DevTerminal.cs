@@ -4,9 +4,7 @@ using Spectre.Console;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>
-/// What <c>mgrp dev</c> and <c>mgrp module dev</c> say while they run: a line for each thing, coloured where colours are wanted.
-/// </summary>
+/// <summary>The output of <c>mgrp dev</c> and <c>mgrp module dev</c>: one line per event, in color if that is enabled.</summary>
 internal sealed class DevTerminal
 {
     private readonly Lock _gate = new();
@@ -27,7 +25,7 @@ internal sealed class DevTerminal
         });
     }
 
-    /// <summary>Somebody watches: progress may be redrawn in place, and lines may be typed.</summary>
+    /// <summary>A user is at the terminal, so progress can be redrawn in place and commands can be typed.</summary>
     public bool IsInteractive { get; }
 
     public IStartProgress CreateProgress() => IsInteractive ? new LiveStartProgress(_console, this) : new PlainStartProgress(this);

@@ -1,13 +1,11 @@
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>
-/// Shows modules coming up: redrawn in place on a terminal, a line for each change elsewhere. Afterwards a line for each change in both.
-/// </summary>
+/// <summary>Shows the modules as they start: as a live table on a terminal, and otherwise as one line per change.</summary>
 internal interface IStartProgress
 {
     void Show(ModuleLine module);
 
-    /// <summary>They are up: what comes now is news.</summary>
+    /// <summary>Startup is complete. Later changes are printed as events.</summary>
     void Close();
 
     /// <summary>Runs <paramref name="start"/> while the progress is shown.</summary>

@@ -24,7 +24,7 @@ internal sealed class JitProfile : IDisposable
 
         try
         {
-            // The runtime reads and writes one file, without a lock: each process gives it a copy, and a whole one is renamed into place.
+            // The runtime reads and writes its profile without a lock. Each process therefore uses a copy, and renames it into place.
             var folder = Directory.CreateDirectory(cache).FullName;
             var (own, kept) = (Path.Combine(folder, Path.GetRandomFileName()), Path.Combine(folder, "start.jit"));
             if (File.Exists(kept))
@@ -43,14 +43,14 @@ internal sealed class JitProfile : IDisposable
         }
     }
 
-    /// <summary>The start is over: what it compiled is for the next one.</summary>
+    /// <summary>Stores the profile for the next start.</summary>
     public void Keep() => End(() => File.Move(_own, _kept, overwrite: true));
 
     public void Dispose() => End(() => File.Delete(_own));
 
     private static void End(Action withFile)
     {
-        ProfileOptimization.StartProfile(null); // Ends the recording and writes it.
+        ProfileOptimization.StartProfile(null); // Stops the recording and writes the profile.
         try
         {
             withFile();

@@ -3,7 +3,7 @@ using Spectre.Console;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>A table that is redrawn while modules come up, and stays when they have.</summary>
+/// <summary>A table that is redrawn while modules start, and stays on the screen afterwards.</summary>
 internal sealed class LiveStartProgress(IAnsiConsole console, DevTerminal terminal) : IStartProgress
 {
     private readonly Lock _gate = new();
@@ -56,7 +56,7 @@ internal sealed class LiveStartProgress(IAnsiConsole console, DevTerminal termin
         }
     });
 
-    /// <summary>Never less than two lines: Spectre goes one line up, over what stands above, to redraw a single one.</summary>
+    /// <summary>Always at least two lines, because Spectre overwrites the previous line when it redraws a single one.</summary>
     private Rows Render()
     {
         var table = new Table().NoBorder().HideHeaders().AddColumns("", "", "", "");

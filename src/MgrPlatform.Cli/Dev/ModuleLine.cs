@@ -2,9 +2,9 @@ using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>What an operator is told of a module in one line.</summary>
-/// <param name="State">In small letters, as <c>module ls</c> has it, or what has just happened: <c>reloaded</c>.</param>
-/// <param name="Reason">Why; empty when all is well.</param>
+/// <summary>A module's status as one line for the operator.</summary>
+/// <param name="State">The state in lower case, as in <c>module ls</c>, or an event such as <c>reloaded</c>.</param>
+/// <param name="Reason">The reason for the state; empty if the module is healthy.</param>
 internal sealed record ModuleLine(string Name, string Kind, string State, string Reason, ModuleSeverity Severity)
 {
     public static ModuleLine Of(ModuleStatus status) => status.ReloadProblem.Length > 0

@@ -8,7 +8,7 @@ internal sealed class ModuleNews
 {
     private readonly ConcurrentDictionary<string, ModuleStatus> _known = new(StringComparer.Ordinal);
 
-    /// <summary>The line to show, or null when nothing is new that an operator would look at.</summary>
+    /// <summary>The line to print, or null if nothing relevant has changed.</summary>
     public ModuleLine? Next(ModuleStatus status)
     {
         ModuleStatus? before = null;

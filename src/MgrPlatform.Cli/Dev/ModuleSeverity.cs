@@ -1,6 +1,6 @@
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>How a module's state reads at a glance.</summary>
+/// <summary>The severity of a module's state, for its color.</summary>
 internal enum ModuleSeverity
 {
     Busy,

@@ -1,13 +1,13 @@
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>A line for each change, for logs and for people who pipe.</summary>
+/// <summary>Prints one line per change, for output that is not a terminal.</summary>
 internal sealed class PlainStartProgress(DevTerminal terminal) : IStartProgress
 {
     public void Show(ModuleLine module) => terminal.Print(module);
 
     public void Close()
     {
-        // What comes now is shown as before.
+        // Later changes are printed in the same way.
     }
 
     public Task RunAsync(Func<Task> start) => start();

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>Splits a line into words as a shell does: blanks part them, quotes and backslashes keep them together.</summary>
+/// <summary>Splits a line into arguments as a shell does, with its rules for quotes and backslashes.</summary>
 internal static class ShellWords
 {
     private const string EscapedInDoubleQuotes = "\"\\$`";
@@ -11,7 +11,7 @@ internal static class ShellWords
     public static List<string> Split(string line)
     {
         List<string> words = [];
-        StringBuilder? word = null; // Null between two words: '' is a word too.
+        StringBuilder? word = null; // Null between arguments, because '' is an argument too.
         var quote = '\0';
         var opened = 0;
         for (var i = 0; i < line.Length; i++)

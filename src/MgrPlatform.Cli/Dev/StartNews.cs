@@ -3,14 +3,14 @@ using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>What the managers' modules do, shown as progress while they start and as lines from then on. Safe from any thread.</summary>
+/// <summary>Shows the modules' state changes as progress during the start, and as lines afterwards. Thread-safe.</summary>
 internal sealed class StartNews(IStartProgress progress)
 {
     private readonly ConcurrentDictionary<string, ModuleNews> _managers = new(StringComparer.Ordinal);
 
     public void Show(string manager, ModuleStatus status)
     {
-        // What a manager stops because another one serves is no news: that one's modules are.
+        // Modules that a manager stops after a failover are not reported. The new active manager's modules are.
         if (_managers.GetOrAdd(manager, static _ => new ModuleNews()).Next(status) is { } line
             && status.State is not (ModuleState.Draining or ModuleState.Stopped))
         {

@@ -1,9 +1,9 @@
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>A command that somebody typed where a cluster runs, or pasted from a guide.</summary>
+/// <summary>A command that was typed or pasted at the prompt of a dev cluster.</summary>
 internal static class TypedLine
 {
-    /// <summary>Its words, as a shell splits them; <c>mgrp ceph</c> before them says nothing new.</summary>
+    /// <summary>The arguments, split as a shell does. A leading <c>mgrp ceph</c> is ignored.</summary>
     /// <exception cref="CommandLineException">A quote is not closed.</exception>
     public static string[] Words(string line) => ShellWords.Split(line).ToArray() switch
     {

@@ -1,4 +1,4 @@
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>What clients do to a pool in a second.</summary>
+/// <summary>The client operations on a pool per second.</summary>
 internal readonly record struct ClientRate(double Reads, double ReadKb, double Writes, double WriteKb);

@@ -10,9 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>
-/// All that connects one daemon with its cluster: where it listens, its session with the monitors, its session with the manager.
-/// </summary>
+/// <summary>A daemon's connections to its cluster: its listener, and its sessions with the monitors and the manager.</summary>
 internal sealed class DaemonLink : IAsyncDisposable
 {
     private static readonly ConnectionMode[] Modes = [ConnectionMode.Crc, ConnectionMode.Secure];
@@ -35,10 +33,10 @@ internal sealed class DaemonLink : IAsyncDisposable
 
     public EntityAddressVector Addresses => _endpoint.Self.Addresses;
 
-    /// <summary>Listens, logs in at the monitors, and follows the active manager.</summary>
-    /// <param name="handler">Owns the connections of those who come to us.</param>
-    /// <param name="listener">Hears the monitors, from the first message on.</param>
-    /// <exception cref="Client.ClientException">The cluster refuses us, or is not there.</exception>
+    /// <summary>Listens, authenticates with the monitors, and follows the active manager.</summary>
+    /// <param name="handler">Owns the incoming connections.</param>
+    /// <param name="listener">Receives every event from the monitors, including the first.</param>
+    /// <exception cref="Client.ClientException">The monitors refuse the daemon, or are unreachable.</exception>
     public static async Task<DaemonLink> OpenAsync(
         RecordedDaemonOptions options,
         IReadOnlyList<string> subscriptions,
@@ -72,7 +70,7 @@ internal sealed class DaemonLink : IAsyncDisposable
         }
     }
 
-    /// <summary>Says goodbye to the manager and the monitors.</summary>
+    /// <summary>Closes the sessions with the manager and the monitors.</summary>
     public async ValueTask DisposeAsync()
     {
         await (_manager?.DisposeAsync() ?? ValueTask.CompletedTask);

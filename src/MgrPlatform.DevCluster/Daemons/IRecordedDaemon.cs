@@ -1,11 +1,11 @@
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>A daemon of a recorded cluster that lives on real monitors. Disposing stops it as SIGTERM stops Ceph's.</summary>
+/// <summary>A recorded daemon that is connected to real monitors. Disposing stops it as SIGTERM stops a Ceph daemon.</summary>
 public interface IRecordedDaemon : IAsyncDisposable
 {
-    /// <summary>Completes with the reason when it has ended.</summary>
+    /// <summary>Completes with the reason when the daemon has exited.</summary>
     Task<string> Completion { get; }
 
-    /// <summary>Completes when the cluster knows it.</summary>
+    /// <summary>Completes when the cluster map lists the daemon.</summary>
     Task WhenUpAsync(CancellationToken cancellationToken);
 }

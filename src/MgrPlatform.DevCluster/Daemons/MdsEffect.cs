@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>What a recorded metadata server does.</summary>
+/// <summary>An effect of a recorded metadata server's state machine.</summary>
 internal abstract record MdsEffect
 {
     private MdsEffect()
@@ -12,7 +12,7 @@ internal abstract record MdsEffect
 
     public sealed record Beacon(ulong Sequence, ulong Epoch, MdsState State, CompatSet Compat) : MdsEffect;
 
-    /// <summary>It has another state in the map.</summary>
+    /// <summary>Its state in the map has changed.</summary>
     public sealed record Moved(MdsState State) : MdsEffect;
 
     /// <param name="Restarts">It restarts with a new identity, because the cluster removed it from the map.</param>

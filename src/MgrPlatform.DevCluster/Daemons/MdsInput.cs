@@ -2,19 +2,19 @@ using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>What a recorded metadata server hears.</summary>
+/// <summary>An input to the state machine of a recorded metadata server.</summary>
 internal abstract record MdsInput
 {
     private MdsInput()
     {
     }
 
-    /// <summary>The map of its file system, or of none with at most itself in it.</summary>
+    /// <summary>The map of its file system, or an otherwise empty map if it has none.</summary>
     public sealed record MapSeen(MdsMap Map) : MdsInput;
 
     public sealed record SessionOpened : MdsInput;
 
-    /// <summary>The monitors know this beacon.</summary>
+    /// <summary>The monitors have acknowledged this beacon.</summary>
     public sealed record Acknowledged(ulong Sequence) : MdsInput;
 
     public sealed record TimePassed : MdsInput;

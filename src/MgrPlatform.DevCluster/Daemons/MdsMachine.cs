@@ -6,7 +6,7 @@ namespace MgrPlatform.DevCluster.Daemons;
 /// The lifecycle of an MDS as the FS map sees it: it boots, becomes a standby, gets a rank, passes through Ceph's states until it is
 /// active, and restarts when it is removed. Pure.
 /// </summary>
-/// <param name="gid">Who it is to the monitors, for this life.</param>
+/// <param name="gid">The global ID of this instance of the daemon.</param>
 internal sealed class MdsMachine(ulong gid)
 {
     /// <summary>Ceph's mds_beacon_interval.</summary>

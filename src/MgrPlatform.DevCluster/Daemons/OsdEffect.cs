@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>What a recorded OSD does.</summary>
+/// <summary>An effect of a recorded OSD's state machine.</summary>
 internal abstract record OsdEffect
 {
     private OsdEffect()
@@ -12,15 +12,15 @@ internal abstract record OsdEffect
     /// <summary>Asks to be marked up.</summary>
     public sealed record Boot(uint Epoch) : OsdEffect;
 
-    /// <summary>Asks to be marked down, for it stops.</summary>
+    /// <summary>Asks to be marked down, because it is stopping.</summary>
     public sealed record MarkMeDown(uint Epoch) : OsdEffect;
 
     public sealed record Beacon(uint Epoch) : OsdEffect;
 
-    /// <summary>A group that was to be made is there.</summary>
+    /// <summary>A PG has been created.</summary>
     public sealed record Created(uint Epoch, PgId Pg) : OsdEffect;
 
-    /// <summary>Something that an operator would want to read.</summary>
+    /// <summary>A line for the log.</summary>
     public sealed record Noted(string Text) : OsdEffect;
 
     public sealed record Ended(string Reason) : OsdEffect;

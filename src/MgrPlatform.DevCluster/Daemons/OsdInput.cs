@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>What a recorded OSD hears.</summary>
+/// <summary>An input to the state machine of a recorded OSD.</summary>
 internal abstract record OsdInput
 {
     private OsdInput()
@@ -11,7 +11,7 @@ internal abstract record OsdInput
 
     public sealed record MapSeen(OsdMap Map) : OsdInput;
 
-    /// <summary>There is a session with a monitor again: what was sent to the one before may be lost.</summary>
+    /// <summary>A new monitor session has opened. Messages that were sent in the previous one may be lost.</summary>
     public sealed record SessionOpened : OsdInput;
 
     public sealed record TimePassed : OsdInput;

@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>
-/// The life of an OSD as the OSD map sees it: it boots until the map says that it is up, boots again when the map wrongly says that it is
-/// down, and stops when it is asked to, or when the map says so. Pure.
+/// The pure state machine of an OSD. It boots until the OSD map shows it as up, and boots again if the map wrongly shows it as down. It
+/// stops on request, or when the map requires it.
 /// </summary>
 internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> pgsToCreate)
 {
@@ -13,7 +13,7 @@ internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> pgsToC
     public static readonly TimeSpan BeaconInterval = TimeSpan.FromMinutes(5);
     public static readonly TimeSpan BootRetry = TimeSpan.FromSeconds(5);
 
-    /// <summary>An OSD that was marked down takes a moment before it is back: long enough to be seen.</summary>
+    /// <summary>An OSD that was marked down waits this long before it boots again, so that the change is visible.</summary>
     public static readonly TimeSpan BackAfter = TimeSpan.FromSeconds(4);
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
@@ -34,7 +34,7 @@ internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> pgsToC
     /// <summary>The newest map; null before the first.</summary>
     public OsdMap? Map { get; private set; }
 
-    /// <summary>Where we listen; known before the first input.</summary>
+    /// <summary>Sets the OSD's addresses. Call it before the first input.</summary>
     public void ListensAt(EntityAddressVector addresses) => _addresses = addresses;
 
     public void Step(OsdInput input, TimeSpan now, ICollection<OsdEffect> effects)

@@ -15,7 +15,7 @@ namespace MgrPlatform.DevCluster.Daemons;
 internal sealed class PlacementGroup(
     ObjectStatSum recorded, ClientRate rate, uint created, DateTimeOffset start, Func<DateTimeOffset>? testClock = null)
 {
-    /// <summary>A whole copy takes so long.</summary>
+    /// <summary>The time that a full copy takes.</summary>
     private static readonly TimeSpan CopyTime = TimeSpan.FromSeconds(20);
 
     /// <summary>After this much downtime, all objects count as rewritten.</summary>
@@ -23,7 +23,7 @@ internal sealed class PlacementGroup(
 
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(15);
 
-    /// <summary>Nobody worked in a longer pause: its primary was away.</summary>
+    /// <summary>A longer gap means that the primary was down, so it counts as no more than this.</summary>
     private static readonly TimeSpan MaxStep = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<int, double> _missing = [];
@@ -61,13 +61,13 @@ internal sealed class PlacementGroup(
     /// <summary>The scrub runs before the next report in which the PG is clean.</summary>
     public void RequestScrub(ScrubKind kind) => _requestedScrub = kind > _requestedScrub ? kind : _requestedScrub;
 
-    /// <summary>What the primary tells now.</summary>
+    /// <summary>The statistics that the primary reports now.</summary>
     /// <param name="isHeld">No client has worked since the last report.</param>
     public PgStat Report(PgPlacement placement, PgPool pool, OsdMap map, DateTimeOffset now, bool isHeld = false)
     {
         if (_state.HasFlag(PgState.Active))
         {
-            Work(now, isHeld); // By those who had it until now.
+            Work(now, isHeld); // Accounts for the time under the previous placement.
         }
 
         _last = now;
@@ -88,7 +88,7 @@ internal sealed class PlacementGroup(
         TransitionTo(StateOf(isActive, members.Count < pool.Size, degraded > 0, missing > 0), epoch, stamp);
         if (_state.HasFlag(PgState.Clean))
         {
-            _away.Clear(); // What they have is of no use any more.
+            _away.Clear(); // Their copies are no longer needed.
             _holders.Clear();
             RunScrub(stamp);
         }
@@ -119,7 +119,7 @@ internal sealed class PlacementGroup(
             _mappingEpoch = epoch;
         }
 
-        // In the beginning its OSDs come one after the other, and each brings its copy with it.
+        // At startup, the OSDs come up one at a time, and each already has its copy.
         var isNew = now - _start < Settling || (_missing.Count == 0 && _away.Count == 0);
         foreach (var osd in _missing.Keys.Except(members).ToList())
         {
@@ -134,7 +134,7 @@ internal sealed class PlacementGroup(
         }
     }
 
-    /// <summary>Clients go on, and what is missing is copied, one OSD after the other.</summary>
+    /// <summary>Advances client I/O, and copies missing data to one OSD at a time.</summary>
     private void Work(DateTimeOffset now, bool isHeld)
     {
         var step = now - _last < MaxStep ? now - _last : MaxStep;

@@ -30,7 +30,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
         }
     }
 
-    /// <summary>The groups that an OSD leads of pools that are being made.</summary>
+    /// <summary>The PGs of pools that are being created and whose primary is this OSD.</summary>
     internal IReadOnlyList<PgId> Creating(int osd, OsdMap map)
     {
         lock (_gate)
@@ -41,7 +41,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
         }
     }
 
-    /// <summary>What an OSD tells of itself and of the groups that it leads.</summary>
+    /// <summary>An OSD's report of its own statistics and of the PGs whose primary it is.</summary>
     internal MPGStats Report(int osd, OsdMap map, bool isHeld)
     {
         lock (_gate)
@@ -59,7 +59,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
                     stats[id] = Find(id, pool, now).Report(place, pool, _map, now, isHeld);
                 }
 
-                stored.TryAdd(id.Pool, 0UL); // Else the manager goes on counting what has moved away.
+                stored.TryAdd(id.Pool, 0UL); // Otherwise the manager would keep counting data that has moved away.
                 if (place.Acting.Contains(osd))
                 {
                     held++;
@@ -100,7 +100,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
 
     private static StoreStatfs Filled(ulong stored) => StoreStatfs.Zero with { Allocated = (long)stored, DataStored = (long)stored };
 
-    /// <summary>Where everything lies by the newest map that any of the OSDs has.</summary>
+    /// <summary>Places all PGs by the newest map that any OSD has.</summary>
     private void Place(OsdMap map)
     {
         if (_map is not null && map.Epoch <= _map.Epoch)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>The clock by which the recorded clients work; held, counters and traffic stand still. Safe from any thread.</summary>
+/// <summary>The clock of the recorded clients. While it is held, counters and traffic do not advance. Thread-safe.</summary>
 public sealed class Playback(TimeProvider time)
 {
     private readonly Lock _gate = new();

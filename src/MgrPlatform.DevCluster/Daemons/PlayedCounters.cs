@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>The counters of a recorded daemon, which go on from what was recorded at the recorded speed.</summary>
+/// <summary>The counters of a recorded daemon, which advance from their recorded values at the recorded rates.</summary>
 internal sealed class PlayedCounters(IReadOnlyList<RecordedCounter> counters, Playback playback)
 {
     private readonly TimeSpan _since = playback.Played;
@@ -11,7 +11,7 @@ internal sealed class PlayedCounters(IReadOnlyList<RecordedCounter> counters, Pl
     public IReadOnlyList<(PerfCounterType Type, PerfCounterValue Value)> Read() =>
         [.. Now().Select(static now => (now.Type, new PerfCounterValue((ulong)now.Value, (ulong)now.Count, (ulong)now.Count)))];
 
-    /// <summary>The same counters, where each operation of a client takes so long from now on.</summary>
+    /// <summary>The same counters, with this latency for each client operation from now on.</summary>
     public PlayedCounters WithLatency(TimeSpan latency) => new(
         [
             .. Now().Select(counter => counter.Type.Path is "osd.op_latency" or "osd.op_r_latency" or "osd.op_w_latency"
@@ -20,7 +20,7 @@ internal sealed class PlayedCounters(IReadOnlyList<RecordedCounter> counters, Pl
         ],
         playback);
 
-    /// <summary>The same counters, where one stands at a value from now on; null when there is none of that path.</summary>
+    /// <summary>The same counters, with one of them fixed at a value; null if no counter has that path.</summary>
     public PlayedCounters? With(string path, long value) => counters.Any(counter => counter.Type.Path == path)
         ? new([.. Now().Select(one => one.Type.Path == path ? one with { Value = value, ValuePerSecond = 0 } : one)], playback)
         : null;

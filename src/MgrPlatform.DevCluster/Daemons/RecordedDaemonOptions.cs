@@ -3,16 +3,16 @@ using MgrPlatform.Client.Configuration;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>Who a recorded daemon is and where it lives.</summary>
+/// <summary>The identity and configuration of a recorded daemon.</summary>
 public sealed record RecordedDaemonOptions
 {
     /// <summary>Of <c>osd.0</c> or <c>mds.m</c>: the daemon's name, where the monitors are, its key.</summary>
     public required CephConfiguration Configuration { get; init; }
 
-    /// <summary>What it tells of itself and its host; <c>hostname</c> and <c>ceph_version</c> at least.</summary>
+    /// <summary>The daemon's metadata, with at least <c>hostname</c> and <c>ceph_version</c>.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>What an OSD answers to <c>smart</c>: a JSON object of smartctl's answers, by device.</summary>
+    /// <summary>An OSD's reply to <c>smart</c>: a JSON object with the output of smartctl for each device.</summary>
     public string Smart { get; init; } = "{}";
 
     /// <summary>How long the first session with a monitor may take.</summary>

@@ -47,8 +47,8 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
 
     public Task WhenUpAsync(CancellationToken cancellationToken) => _known.Task.WaitAsync(cancellationToken);
 
-    /// <summary>Logs in and sends its first beacon.</summary>
-    /// <exception cref="ClientException">The cluster refuses it, or is not there.</exception>
+    /// <summary>Authenticates, and sends the first beacon.</summary>
+    /// <exception cref="ClientException">The monitors refuse the daemon, or are unreachable.</exception>
     public static async Task<RecordedMds> StartAsync(
         RecordedDaemonOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
@@ -62,7 +62,7 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
 
     public DaemonReport Collect(MMgrConfigure wanted) => new() { Counters = (_isActive ? _busy : _idle).Read() };
 
-    /// <summary>Tells the monitors, waits a little for their answer, and leaves.</summary>
+    /// <summary>Notifies the monitors, waits briefly for their reply, and disconnects.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -96,11 +96,11 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
         };
         if (input is not null)
         {
-            inputs.TryWrite(input); // One that finds no room is followed by another.
+            inputs.TryWrite(input); // An input that is dropped from a full queue is superseded by a later one.
         }
     }
 
-    /// <summary>One life after the other, until it is asked to stop.</summary>
+    /// <summary>Runs the daemon, and restarts it when necessary, until it is asked to stop.</summary>
     private async Task<string> RunAsync(DaemonLink link)
     {
         while (true)

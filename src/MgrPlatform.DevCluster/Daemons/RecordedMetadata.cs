@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>What the recorded daemons told of themselves, made to fit another daemon.</summary>
+/// <summary>The recorded daemons' metadata, adapted to a simulated daemon.</summary>
 public static class RecordedMetadata
 {
     /// <summary>Addresses come from the daemon's own session.</summary>

@@ -62,7 +62,7 @@ public sealed class RecordedStorage
     /// <summary>In the order in which they were made.</summary>
     public IReadOnlyList<RecordedPool> Pools { get; }
 
-    /// <summary>What a group held; nothing when the recording has no such group.</summary>
+    /// <summary>The recorded contents of a PG; empty if the recording has no such PG.</summary>
     internal ObjectStatSum Pg(string pool, uint seed) => _pgs.GetValueOrDefault((pool, seed), ObjectStatSum.Zero);
 
     internal ClientRate RateOf(string pool) => _rates.GetValueOrDefault(pool);

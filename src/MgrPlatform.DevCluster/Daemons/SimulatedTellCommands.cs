@@ -9,8 +9,8 @@ using MgrPlatform.Wire.Messages.Commands;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>Answers <c>ceph tell osd.0 …</c>: the few words that a recorded daemon has something to say to.</summary>
-/// <param name="words">By prefix: what it is for, and the answer.</param>
+/// <summary>Handles the few <c>ceph tell</c> commands that a simulated daemon supports.</summary>
+/// <param name="words">The help text and the handler of each command prefix.</param>
 internal sealed class SimulatedTellCommands(IReadOnlyDictionary<string, (string Help, Func<JsonNode> Reply)> words) : IPeerHandler
 {
     public ValueTask OnReadyAsync(PeerConnection connection) => ValueTask.CompletedTask;

@@ -37,7 +37,7 @@ internal sealed class OsdReporter(int osd, OsdFleet fleet)
         _repeatUntil = now + RepeatTime;
     }
 
-    /// <summary>May be called beside the fleet's loop.</summary>
+    /// <summary>May be called concurrently with the fleet's loop.</summary>
     public void SetLatency(uint milliseconds)
     {
         _latencyMilliseconds = (int)milliseconds;

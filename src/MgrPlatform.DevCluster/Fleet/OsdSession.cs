@@ -27,7 +27,7 @@ internal sealed class OsdSession(OsdFleet fleet) : IPeerHandler
 
     public CloseReason? Closed => _closed;
 
-    /// <summary>What the manager wants reported; null before it has said so.</summary>
+    /// <summary>What the manager wants reported; null until it has sent its configuration.</summary>
     public MMgrConfigure? Configuration => _configuration;
 
     public void Send(Message message)

@@ -14,7 +14,7 @@ namespace MgrPlatform.DevCluster.Model;
 /// </summary>
 internal sealed class ClusterModel
 {
-    /// <summary>Work that ends by itself in a real cluster. A module that waits for it to end must not wait forever.</summary>
+    /// <summary>States that clear without intervention in a real cluster. A module that waits for that must not wait forever.</summary>
     private const PgState Transient = PgState.Scrubbing | PgState.DeepScrub | PgState.Repair | PgState.SnapTrim | PgState.SnapTrimWait
         | PgState.Recovering | PgState.RecoveryWait | PgState.Peering | PgState.Activating | PgState.Creating | PgState.Premerge
         | PgState.Laggy | PgState.Wait;

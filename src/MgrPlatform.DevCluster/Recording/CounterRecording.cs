@@ -8,10 +8,10 @@ namespace MgrPlatform.DevCluster.Recording;
 /// <summary>The perf counters of the recorded daemons: what they are, what they showed, and their speed.</summary>
 internal static class CounterRecording
 {
-    /// <summary>A daemon reports its counters from this priority on, unless it is told otherwise.</summary>
+    /// <summary>By default, a daemon reports the counters of this priority or higher.</summary>
     private const int ReportedPriority = 5;
 
-    /// <summary>A daemon that was not there the moment after had been running for about this long.</summary>
+    /// <summary>The assumed uptime of a daemon that is missing from the next recorded moment.</summary>
     private const double UptimeSeconds = 75;
 
     private static readonly StatusMetrics Figures = StatusMetrics.Read(RecordedFiles.Healthy);

@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.DevCluster.Recording;
 
-/// <summary>The files of <c>Recordings/</c>, which travel inside the assembly.</summary>
+/// <summary>The files of <c>Recordings/</c>, which are embedded in the assembly.</summary>
 internal static class RecordedFiles
 {
-    /// <summary>The folder of what is the same in every moment.</summary>
+    /// <summary>The directory of the files that all recorded moments share.</summary>
     public const string Cluster = "cluster";
 
     /// <summary>The moment that is played.</summary>

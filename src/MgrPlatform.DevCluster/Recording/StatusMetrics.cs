@@ -5,12 +5,12 @@ using System.Text.RegularExpressions;
 namespace MgrPlatform.DevCluster.Recording;
 
 /// <summary>
-/// The figures of the two tables that the real status module printed in a moment. The commands of a moment ran within
-/// seconds, not at one instant; these figures win over the other files, so that the same tables come out again.
+/// The values in the two tables that Ceph's status module printed for a recorded moment. The moment's commands ran seconds apart, so these
+/// values take precedence over the other files, and the same tables are reproduced.
 /// </summary>
 internal sealed partial class StatusMetrics
 {
-    /// <param name="WriteOps">A second, and so are the others.</param>
+    /// <param name="WriteOps">Per second, like the other rates.</param>
     public sealed record Osd(long WriteOps, long WriteBytes, long ReadOps, long ReadBytes);
 
     private StatusMetrics(ImmutableArray<Osd> osds, long requests, ImmutableDictionary<string, long> mds)

@@ -16,7 +16,7 @@ namespace MgrPlatform.DevCluster.Replicas;
 /// </summary>
 public static class ReplicaSnapshot
 {
-    /// <summary>Each metadata server follows the maps by itself.</summary>
+    /// <summary>Each metadata server has its own subscription to the maps.</summary>
     internal const int MaxMds = 64;
 
     private const int MaxMdsNameLength = 100;

@@ -10,7 +10,7 @@ using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Manager.Backend;
 
-/// <summary>The cluster as the module host sees it: state from the monitors, daemons from their reports, and the way out.</summary>
+/// <summary>The cluster as the module host sees it: the monitors' maps, the daemons' reports, and a way to send commands.</summary>
 public sealed class ManagerBackend(
     ClusterIdentity identity, ClusterState state, DaemonStateIndex daemons, ICommandSender sender, TimeProvider time) : IModuleBackend
 {
@@ -24,7 +24,7 @@ public sealed class ManagerBackend(
     /// <summary>Raised with the complete list of module reports.</summary>
     public event Action<ImmutableArray<ModuleReport>>? ModulesReported;
 
-    /// <summary>Some module answers elsewhere now; all addresses by module.</summary>
+    /// <summary>Raised with the service URIs of all modules when one of them changes.</summary>
     public event Action<ImmutableSortedDictionary<string, string>>? UrisChanged;
 
     /// <summary>Raised with the complete list of the modules' cluster clients.</summary>
@@ -90,7 +90,7 @@ public sealed class ManagerBackend(
     /// <summary>Applies an event from the monitors.</summary>
     public void Apply(MonitorEvent monitorEvent) => Change(events => state.Apply(monitorEvent, events));
 
-    /// <summary>What daemons are has changed.</summary>
+    /// <summary>Call this when the daemons or their metadata have changed.</summary>
     public void RefreshDaemons() => Change(_ => state.SetDaemons(daemons.Daemons, daemons.ModifiedOptions()));
 
     public void SetEnabledModules(ImmutableSortedSet<string> modules) => Change(events =>

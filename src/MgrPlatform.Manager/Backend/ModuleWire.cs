@@ -28,7 +28,7 @@ internal static partial class ModuleWire
     public static IReadOnlyList<MonCommand> Commands(CommandTable table, Release monitors) =>
     [
         .. table.Entries
-            .Where(static entry => entry.Prefix != CommandDescriptions.Prefix) // Each daemon answers that for itself.
+            .Where(static entry => entry.Prefix != CommandDescriptions.Prefix) // Each daemon handles this one itself.
             .Select(static entry => entry.Declaration.ToManagerCommand())
             .Select(command =>
                 monitors < Release.Quincy ? command with { Signature = Positional().Replace(command.Signature, "") } : command),

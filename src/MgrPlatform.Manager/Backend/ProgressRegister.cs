@@ -6,7 +6,7 @@ using WireProgress = MgrPlatform.Wire.Maps.Health.ProgressEvent;
 
 namespace MgrPlatform.Manager.Backend;
 
-/// <summary>What modules are busy with, as <c>ceph -s</c> shows it. For any thread.</summary>
+/// <summary>The modules' progress events, as <c>ceph -s</c> shows them. Thread-safe.</summary>
 public sealed class ProgressRegister
 {
     private const int BarLength = 28;
@@ -28,7 +28,7 @@ public sealed class ProgressRegister
             events.RemoveRange(events.Where(entry => entry.Value.Event.Owner == owner).Select(static entry => entry.Key)),
         owner);
 
-    /// <summary>As the monitors get them.</summary>
+    /// <summary>The events in the form that is sent to the monitors.</summary>
     public IReadOnlyDictionary<string, WireProgress> ToWire(DateTimeOffset now) => _events.ToDictionary(
         static entry => entry.Key,
         entry => new WireProgress(

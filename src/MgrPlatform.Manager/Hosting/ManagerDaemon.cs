@@ -47,8 +47,8 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private IDisposable? _listening;
     private ITimer? _timer;
     private Task _loop = Task.CompletedTask;
-    private volatile ActiveTerm? _term; // While we serve.
-    private volatile ActiveTerm? _next; // While we stand by: the term that would begin.
+    private volatile ActiveTerm? _term; // Set while the manager is active.
+    private volatile ActiveTerm? _next; // Set on a standby: the term that a failover would begin.
     private ImmutableSortedSet<string> _modules = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private int _turns;
     private bool _isSkippingTicks;
@@ -85,13 +85,13 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 
     public ManagerRole Role => _machine.Role;
 
-    /// <summary>A module of the present term has another state. Called from any thread; must neither wait nor throw.</summary>
+    /// <summary>Raised on any thread when a module of the current term changes state. Handlers must not block or throw.</summary>
     public event Action<ModuleStatus>? ModuleChanged;
 
-    /// <summary>The modules of the present term; none on a standby.</summary>
+    /// <summary>The modules of the current term; none on a standby.</summary>
     public IReadOnlyList<ModuleStatus> Modules => _term?.Host.Modules ?? [];
 
-    /// <summary>What it answers while it is active, each command with its owner.</summary>
+    /// <summary>The commands that the manager handles when it is active, each with its owner.</summary>
     public CommandTable Commands => (_term ?? _next)?.Commands ?? CommandTable.Empty;
 
     /// <summary>The cluster as its modules see it; null on a standby.</summary>
@@ -137,7 +137,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         return Task.CompletedTask;
     }
 
-    /// <summary>Completes when every enabled module runs, or has failed, or cannot run here; at once on a standby.</summary>
+    /// <summary>Completes when every enabled module runs, has failed or cannot run. On a standby, it completes immediately.</summary>
     public Task WhenSettledAsync(CancellationToken cancellationToken) => _term?.WhenSettledAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>Completes when its loop and its term's have each taken an input; never while one is stuck.</summary>
@@ -277,7 +277,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         {
             if (_changing.IsFaulted)
             {
-                await _changing; // A term that cannot begin or end: nothing to go on with.
+                await _changing; // The manager cannot continue after a term has failed to start or stop.
             }
 
             if ((_term ?? _next)?.Running is { IsFaulted: true } broken)
@@ -384,7 +384,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     /// <summary>Enters standby and prepares the next term in advance.</summary>
     private async Task PrepareAsync()
     {
-        await Task.Yield(); // The loop goes on: beacons must not wait for us.
+        await Task.Yield(); // Returns to the loop, which must keep sending beacons.
         var token = Volatile.Read(ref _standby).Token;
         var term = _openTerm();
         _next = term;
@@ -415,7 +415,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // It is needed already, or the manager ends.
+            // The manager is becoming active, or is stopping.
         }
     }
 

@@ -14,7 +14,7 @@ public sealed class ManagerHost(IHost host) : IAsyncDisposable
 
     /// <summary>Authenticates with the monitors and starts as a standby.</summary>
     /// <exception cref="Client.ClientException">
-    /// The cluster refuses us, or is not there, or nobody could come to us; the message says what to do.
+    /// The monitors refuse the manager or are unreachable, or the manager cannot listen.
     /// </exception>
     /// <exception cref="IOException">The admin socket's path cannot be used.</exception>
     public static async Task<ManagerHost> StartAsync(ManagerOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)

@@ -25,7 +25,7 @@ internal sealed class MonitorLogin(ManagerOptions options, MonitorClient monitor
         var configured = monitors.Maps.Config ?? ReadOnlyDictionary<string, string>.Empty;
         Place = options.ChooseAddress?.Invoke(options.Configuration.Snapshot.With(ConfigLevel.Monitor, configured).FindSet) ?? Place;
 
-        // The monitors must not choose one that cannot serve: for as long as it tries the cluster has no manager.
+        // A manager that cannot listen must not become active, because the cluster would have no manager while it tries.
         await Place.CheckAsync(options.Transport, cancellationToken);
         var facts = await MonitorQueries.ReadFactsAsync(monitors, cancellationToken);
         Facts = facts.With(InstalledCeph.FindForModules(options.PluginPaths)?.Text);

@@ -47,7 +47,7 @@ public sealed class SidecarHost : IAsyncDisposable
     /// <inheritdoc cref="IClusterSource.StaleReason"/>
     public string? StaleReason => _source.StaleReason;
 
-    /// <summary>With a client, it ends only when one of the loops fails.</summary>
+    /// <summary>With a client, it completes only when one of the loops fails.</summary>
     public Task Running => Task.WhenAny(_source.Running, Modules.Running).Unwrap();
 
     /// <param name="client">It must outlive the result.</param>

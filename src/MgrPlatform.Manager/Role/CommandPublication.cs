@@ -13,7 +13,8 @@ namespace MgrPlatform.Manager.Role;
 internal sealed class CommandPublication(RoleOptions options)
 {
     private IReadOnlyList<MonCommand> _wanted = [];
-    private IReadOnlyList<MonCommand> _offered = []; // Ceph's monitors keep the list of the beacon with which we become available.
+    // ceph-mon keeps the command list of the beacon in which the manager becomes available.
+    private IReadOnlyList<MonCommand> _offered = [];
     private IReadOnlyList<MonCommand> _published = [];
     private TimeSpan? _changedFirst;
     private TimeSpan _changedLast;
@@ -48,7 +49,7 @@ internal sealed class CommandPublication(RoleOptions options)
     public void Confirm(IReadOnlyDictionary<string, string> stored, ulong gid) =>
         IsUnconfirmed &= stored.GetValueOrDefault(CommandDescriptions.VersionKey) != VersionOf(gid);
 
-    /// <summary>A term begins, or ends.</summary>
+    /// <summary>Called when a term begins or ends.</summary>
     public void Withhold()
     {
         Phase = CommandPhase.Withheld;

@@ -3,13 +3,13 @@ using MgrPlatform.Wire.Maps.Mgr;
 namespace MgrPlatform.Manager.Role;
 
 /// <summary>
-/// How a beacon lists the modules. Ceph's monitors take a list only when a name or "can run" differs from theirs at some place, so options
-/// that become known later would never reach them: then one beacon has the list in another order. None is left out for that, because the
-/// monitors refuse the options of a module that the map lacks.
+/// Orders the module list of a beacon. ceph-mon stores a new list only if a name or a "can run" flag differs at some position, so options
+/// that become known later would never reach it. One beacon therefore sends the list in a different order. No module is omitted, because
+/// the monitors refuse the options of a module that is not in the map.
 /// </summary>
 internal sealed class ModuleListing
 {
-    // A monitor that does not keep options at all must not be asked for ever.
+    // Limits the retries, because some monitors never store the options.
     private const int Attempts = 3;
 
     private IReadOnlyList<MgrModule> _sent = [];

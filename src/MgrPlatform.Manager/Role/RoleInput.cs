@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Role;
 
-/// <summary>What happens to a <see cref="RoleMachine"/>.</summary>
+/// <summary>An input to a <see cref="RoleMachine"/>.</summary>
 public abstract record RoleInput
 {
     private RoleInput()
@@ -21,13 +21,13 @@ public abstract record RoleInput
     /// <summary>The monitors treat this manager as a standby, regardless of the latest map it has received.</summary>
     public sealed record Dismissed : RoleInput;
 
-    /// <summary>The answer to <see cref="RoleEffect.Start"/>: all that serves is there, at these addresses.</summary>
+    /// <summary>The result of <see cref="RoleEffect.Start"/>: the manager listens on these addresses.</summary>
     public sealed record Started(EntityAddressVector Addresses) : RoleInput;
 
     /// <summary>The modules that shall run do, or never will.</summary>
     public sealed record Settled : RoleInput;
 
-    /// <summary>The answer to <see cref="RoleEffect.Stop"/>.</summary>
+    /// <summary>The result of <see cref="RoleEffect.Stop"/>.</summary>
     public sealed record Stopped : RoleInput;
 
     /// <summary>The complete list of commands that this manager handles.</summary>
@@ -35,7 +35,7 @@ public abstract record RoleInput
 
     public sealed record ModulesChanged(IReadOnlyList<MgrModule> Modules) : RoleInput;
 
-    /// <summary>Where modules answer, by module.</summary>
+    /// <summary>The service URI of each module.</summary>
     public sealed record ServicesChanged(IReadOnlyDictionary<string, string> Services) : RoleInput;
 
     /// <summary>The complete list of the modules' cluster clients, with their names and addresses.</summary>

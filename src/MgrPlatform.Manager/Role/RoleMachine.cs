@@ -19,7 +19,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     private ulong _termGid; // The global ID of the current or last term.
     private MgrMap? _map;
     private string? _mapProblem;
-    private UTime _term; // When the monitors made us active; another time is another term.
+    private UTime _term; // When the monitors made this manager active. A different time means a new term.
     private EntityAddressVector _addresses = EntityAddressVector.Empty;
     private bool _isStarted;
     private bool _isSettled;
@@ -45,7 +45,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     /// <summary>Whether the monitors have confirmed exactly these commands.</summary>
     public bool HasPublished(IReadOnlyList<MonCommand> commands) => _commands.HasPublished(commands);
 
-    /// <summary>For how long ticks have no effect, unless another input arrives. Zero or less if the next one may have.</summary>
+    /// <summary>How long ticks have no effect, unless another input arrives. Zero or less if the next tick may have one.</summary>
     public TimeSpan IdleTime(TimeSpan now)
     {
         var isSettled = Role == ManagerRole.Standby || (Role == ManagerRole.Active && _commands.IsSettled && !_hasNews);
@@ -73,7 +73,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
                 Follow(now, effects);
                 break;
             case RoleInput.Dismissed when IsNamed && Role == ManagerRole.Active:
-                _map = null; // The one that names us is out of date, and its successor is on its way.
+                _map = null; // The map that names this manager is out of date, and a newer one will arrive.
                 Leave("the monitors report that this manager is not active", effects);
                 break;
             case RoleInput.Dismissed:

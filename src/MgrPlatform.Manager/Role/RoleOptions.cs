@@ -23,7 +23,9 @@ public sealed record RoleOptions
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan TableTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Between two publications of the table to Ceph's monitors: each makes new clients wait for a second.</summary>
+    /// <summary>
+    /// The minimum time between two publications of the table to ceph-mon, because each one delays new clients by a second.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]
     public TimeSpan TableSpacing { get; init; } = TimeSpan.FromSeconds(5);
 }

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MgrPlatform.Manager.Settings;
 
-/// <summary>An address of this machine with the ports that a manager may take there: the first one that is free.</summary>
+/// <summary>A local address and a range of ports. The manager listens on the first free one.</summary>
 public sealed record ListenRange(IPAddress Address, int FirstPort, int LastPort)
 {
     /// <summary>Finds out whether one could listen here now, and does not.</summary>

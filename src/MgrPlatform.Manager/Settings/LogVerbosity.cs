@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Manager.Settings;
 
 /// <summary>
-/// How much a manager logs: what it was started with, until <c>debug_mgr</c> or, for its connections, <c>debug_ms</c> are set. For any
-/// thread; a filter of loggers asks it for each line.
+/// A manager's log level. It is the level from the command line until <c>debug_mgr</c> is set, or <c>debug_ms</c> for connections. The
+/// loggers' filter checks it for each line. Thread-safe.
 /// </summary>
 public sealed class LogVerbosity
 {

@@ -38,8 +38,8 @@ public sealed record ManagerOptions
     public string? AdminSocket { get; init; }
 
     /// <summary>
-    /// Chooses among the addresses of this machine when the cluster's own options are known, too; null: any free loopback port. Is
-    /// given what finds an option that somebody has set.
+    /// Chooses the listen address once the monitors' options are known. Its argument looks up an option that was set explicitly. If it is
+    /// null, the manager uses any free loopback port.
     /// </summary>
     public Func<Func<string, string?>, ListenRange>? ChooseAddress { get; init; }
 

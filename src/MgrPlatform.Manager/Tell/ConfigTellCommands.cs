@@ -144,13 +144,13 @@ internal static class ConfigTellCommands
         return (0, "");
     }
 
-    // As Ceph: nothing of a level of logs, nor when all is as it was.
+    // As in Ceph, nothing is printed for a log level or for an unchanged value.
     private static string DescribeChange(string name, ConfigSnapshot before, ConfigSnapshot now) =>
         now.Schema.Find(name)?.Type == ConfigOption.DebugType || before.Find(name) == now.Find(name) ? ""
         : $"{name} = '{now.Find(name)}' "
             + (now.Obeyed.Find(name) is { Use: OptionUse.Runtime } ? "" : "(not observed, change may require restart) ");
 
-    /// <param name="reason">What Ceph keeps to itself.</param>
+    /// <param name="reason">The cause, which Ceph does not print.</param>
     private static CommandResult Refuse(int errno, string what, string reason = "")
     {
         var error = errno switch

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Maps;
 
 namespace MgrPlatform.Manager.Tell;
 
-/// <summary>What a manager does at a moment.</summary>
+/// <summary>A snapshot of a manager's role and state.</summary>
 /// <param name="State">Ceph's name for its role: <c>active</c>, <c>standby</c> or, in transition, <c>starting</c>.</param>
 /// <param name="MapEpoch">The epoch of its latest manager map.</param>
 /// <param name="Active">The active manager according to that map; empty if there is none.</param>

@@ -21,7 +21,7 @@ internal sealed partial class BackgroundJob(string name, ILogger logger)
         }
         catch (OperationCanceledException)
         {
-            // The term ends.
+            // The term is stopping.
         }
         catch (Exception error)
         {

@@ -82,7 +82,7 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
         var sent = monitors.LogAsync(level, entry.Channel, entry.Message, entry.Module);
         if (!sent.IsCompleted)
         {
-            sent.AsTask(); // The client's queue is full: it is taken when there is room, or dropped when the client ends.
+            sent.AsTask(); // The client's queue is full. The entry is queued when there is room, or dropped when the client closes.
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed partial class CommandLearner(
         }
         catch (JsonException)
         {
-            // As good as none.
+            // A malformed reply is handled like a failed command.
         }
 
         CommandsUnknown(logger, reply.Status);

@@ -101,7 +101,7 @@ internal sealed partial class MetadataFetcher(
         }
         catch (OperationCanceledException)
         {
-            // The term ends.
+            // The term is stopping.
         }
     }
 

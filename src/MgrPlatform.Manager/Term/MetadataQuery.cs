@@ -5,7 +5,7 @@ using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>The monitors' command for the metadata of daemons, and its answer.</summary>
+/// <summary>Builds the monitor command for daemon metadata, and parses its reply.</summary>
 internal static class MetadataQuery
 {
     public static readonly string[] Types = ["osd", "mds", "mon", "mgr"];
@@ -36,9 +36,7 @@ internal static class MetadataQuery
     }
 
     /// <summary>One daemon's object, or a list of them. What has no name is left out.</summary>
-    /// <param name="asked">
-    /// The one daemon that was asked for: of a monitor or a metadata server the answer does not repeat the name.
-    /// </param>
+    /// <param name="asked">The ID of the requested daemon. The reply for one monitor or metadata server does not repeat its name.</param>
     public static IEnumerable<(DaemonKey Key, Dictionary<string, string> Metadata)> Read(
         string type, string? asked, ReadOnlyMemory<byte> reply)
     {
@@ -87,7 +85,7 @@ internal static class MetadataQuery
         }
         catch (JsonException)
         {
-            return null; // An older or younger monitor says it in another way: the metadata stays unknown.
+            return null; // A monitor of another release may use a different format. The metadata then stays unknown.
         }
     }
 

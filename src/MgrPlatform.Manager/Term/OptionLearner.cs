@@ -12,8 +12,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>
-/// Learns the options of the cluster's version. A monitor reports all its defaults; what is new among them, or has changed, the monitors
-/// describe. That is some hundred questions, so the answers are kept in a file.
+/// Learns the options of the cluster's Ceph version. A monitor reports all its defaults, and this class requests the description of each
+/// option that is new or changed. That takes hundreds of commands, so the result is cached in a file.
 /// </summary>
 internal sealed partial class OptionLearner(
     RunningOptions options, string folder, Func<string, CancellationToken, Task<CommandResult>> askMonitors, ILogger logger)

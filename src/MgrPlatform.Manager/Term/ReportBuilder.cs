@@ -19,7 +19,7 @@ namespace MgrPlatform.Manager.Term;
 /// </summary>
 internal static class ReportBuilder
 {
-    /// <param name="pgChecks">Of the placement groups.</param>
+    /// <param name="pgChecks">The health checks of the PGs.</param>
     /// <param name="digest">Proved by its own guard.</param>
     /// <param name="problem">Why it must not be sent; empty when it may.</param>
     public static MMonMgrReport Build(

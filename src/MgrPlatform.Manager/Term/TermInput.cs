@@ -14,7 +14,7 @@ internal abstract record TermInput
 
     public sealed record FromMonitor(MonitorEvent What) : TermInput;
 
-    /// <summary>Other options hold.</summary>
+    /// <summary>The daemon's options have changed.</summary>
     public sealed record OptionsChanged : TermInput;
 
     public sealed record AllOsdsReported : TermInput;
@@ -23,7 +23,7 @@ internal abstract record TermInput
 
     public sealed record Tick : TermInput;
 
-    /// <summary>The monitors answered what they know of daemons.</summary>
+    /// <summary>The monitors' reply to a query for daemon metadata.</summary>
     /// <param name="Id">The one that was asked for; null for all of the kind.</param>
     public sealed record MetadataKnown(string Type, string? Id, ReadOnlyMemory<byte> Reply) : TermInput;
 }

@@ -22,7 +22,7 @@ public interface IModuleBackend : IClusterStore
     Document? FindDocument(string name);
 
     /// <summary>
-    /// Calls <paramref name="handler"/> for every event from now on, in order, on the backend's own thread: it must only hand over.
+    /// Calls <paramref name="handler"/> for every later event, in order, on the backend's thread. It must only queue the event.
     /// </summary>
     IDisposable Subscribe(Action<BackendEvent> handler);
 
@@ -71,7 +71,7 @@ public interface IModuleBackend : IClusterStore
 
     void WriteClusterLog(ClusterLogEntry entry);
 
-    /// <summary>Publishes (null: withdraws) where a module answers; shown by <c>mgr services</c>.</summary>
+    /// <summary>Publishes a module's URI for <c>mgr services</c>. Null withdraws it.</summary>
     void SetServiceUri(string module, string? uri);
 
     /// <summary>Sets the complete list of the modules' own cluster clients. They are blocklisted on failover.</summary>

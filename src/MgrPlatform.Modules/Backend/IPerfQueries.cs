@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Backend;
 
-/// <summary>The queries that daemons are asked to answer with their reports. For any thread.</summary>
+/// <summary>The performance queries whose results daemons include in their reports. Thread-safe.</summary>
 public interface IPerfQueries
 {
     long Add(PerfQuery query);

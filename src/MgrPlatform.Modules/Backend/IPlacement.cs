@@ -17,11 +17,11 @@ public interface IPlacement
     /// <param name="pools">Names; those that there are not are passed over.</param>
     /// <param name="maxDeviation">By how many PGs an OSD may deviate from its share before anything is moved.</param>
     /// <param name="maxMoves">The maximum number of PG replicas to move.</param>
-    /// <param name="cancellationToken">Ends the search early: what was found by then is the answer.</param>
+    /// <param name="cancellationToken">Stops the search early, and the best plan so far is returned.</param>
     UpmapPlan Balance(
         IReadOnlyCollection<string> pools, int maxDeviation, int maxMoves, OsdMapDraft draft, CancellationToken cancellationToken);
 
-    /// <summary>Fetches what only a model needs. It ends within seconds, also without monitors.</summary>
+    /// <summary>Fetches the data that only a model needs. It completes within seconds, even without monitors.</summary>
     Task PrepareModelAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Writes the result of <c>get_assessment</c> for the newest map. It may take minutes.</summary>

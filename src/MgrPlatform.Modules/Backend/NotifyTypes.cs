@@ -14,6 +14,6 @@ public static class NotifyTypes
     public const string Command = "command";
     public const string PerfSchemaUpdate = "perf_schema_update";
 
-    /// <summary>Each event of these counts by itself; of all others only the latest.</summary>
+    /// <summary>Every notification of these types is delivered. Of the other types, only the latest is.</summary>
     public static bool IsQueued(string type) => type is ClusterLog or Command;
 }

@@ -5,7 +5,7 @@ internal static class PrivateFolder
 {
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Makes sure that the folder is there and private; returns its path.</summary>
+    /// <summary>Creates the directory if necessary, ensures that it is private, and returns its path.</summary>
     public static string Ensure(string path)
     {
         Directory.CreateDirectory(path, Mode);

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Catalog;
 /// </summary>
 public static class FolderTrust
 {
-    /// <summary>Says who else can change a file or a directory's list of entries; null if no other user can.</summary>
+    /// <summary>Describes which other users can change a file or a directory's entries; null if none can.</summary>
     /// <param name="isParent">Only the entries that exist matter, so the sticky bit protects them.</param>
     public static string? FindOtherWriter(string path, bool isParent = false) => FindWriter(path, isParent, trustedOwner: 0)?.Description;
 
@@ -47,7 +47,7 @@ public static class FolderTrust
     {
         if (Posix.TryStat(path) is not { } stat)
         {
-            return null; // Gone meanwhile: it cannot be loaded either.
+            return null; // It was deleted meanwhile, so it cannot be loaded either.
         }
 
         // A link has no permissions of its own, what it leads to has.

@@ -7,7 +7,7 @@ using MgrPlatform.Modules.Storage;
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>
-/// Limits that an operator sets for one module, as options of it: they count more than its manifest, and a module of ceph-mgr has none.
+/// The limits that an operator sets as options of a module. They override the manifest, which ceph-mgr's modules do not have.
 /// </summary>
 internal static class OperatorLimits
 {
@@ -15,7 +15,7 @@ internal static class OperatorLimits
     private const string Memory = "memory_mib";
     private const string Processes = "processes";
     private const string Data = "data_mib";
-    private const int MaxDeadline = 30 * 24 * 3600; // What a timer can wait.
+    private const int MaxDeadline = 30 * 24 * 3600; // The longest time that a timer supports.
     private const int MaxAmount = 1 << 24;
 
     /// <summary>The options reported to the cluster for every module, in addition to its own.</summary>

@@ -4,7 +4,7 @@ using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Catalog;
 
-/// <summary>Finds plugins in the plugin paths. Stateless: each scan is a new answer, and the host compares.</summary>
+/// <summary>Finds plugins in the plugin paths. It keeps no state, so the host compares the results of successive scans.</summary>
 public static class PluginCatalog
 {
     /// <summary>
@@ -59,7 +59,9 @@ public static class PluginCatalog
                 || File.Exists(Path.Combine(folder, "module.py")));
     }
 
-    /// <summary>Ceph's packages import their Module in __init__.py; a plain Python package beside them is no plugin.</summary>
+    /// <summary>
+    /// Ceph's modules import their Module class in __init__.py. A plain Python package in the same directory is not a plugin.
+    /// </summary>
     private static bool HasPythonModule(string folder) => Exports(folder, "Module", ".module");
 
     private static bool Exports(string folder, params string[] anyOf)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Catalog;
 
-/// <summary>What a module may cost. Over a limit only that module pays.</summary>
+/// <summary>A module's resource limits. Exceeding one affects only that module.</summary>
 public sealed record PluginLimits
 {
     public const int Unlimited = int.MaxValue;
@@ -14,18 +14,18 @@ public sealed record PluginLimits
     /// <summary>Disk space of the module's data directory, in MiB.</summary>
     public int DataMib { get; init; } = Unlimited;
 
-    /// <summary>A command that has no answer by then is answered ETIMEDOUT; infinite: it may take as long as it takes.</summary>
+    /// <summary>A command without a reply after this time fails with ETIMEDOUT. It may be infinite.</summary>
     public TimeSpan CommandDeadline { get; init; } = TimeSpan.FromSeconds(30);
 
     public bool HasDeadline => CommandDeadline != Timeout.InfiniteTimeSpan;
 
-    /// <summary>Commands that may wait; further ones are answered EAGAIN.</summary>
+    /// <summary>The number of commands that may wait. Further ones fail with EAGAIN.</summary>
     public int QueueLength { get; init; } = 128;
 
-    /// <summary>Commands that the module answers at the same time.</summary>
+    /// <summary>The number of commands that the module handles concurrently.</summary>
     public int Concurrency { get; init; } = 64;
 
-    /// <summary>From the start of the child to the answer of <c>initialize</c>.</summary>
+    /// <summary>The time from the start of the process to its reply to <c>initialize</c>.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long <c>shutdown</c> may take before the child is killed.</summary>

@@ -5,8 +5,8 @@ using MgrPlatform.Script;
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>
-/// Tells the two kinds of TypeScript plugins apart: the runner loads the sources itself, or the plugin's build script compiles them.
-/// Only <c>mgrp module dev</c> and <c>mgrp module pack</c> run that script. A manager never does.
+/// Distinguishes TypeScript plugins whose sources the runner loads from those that a build script compiles. Only <c>mgrp module dev</c> and
+/// <c>mgrp module pack</c> run that script. A manager never does.
 /// </summary>
 public static class TypeScriptProject
 {

@@ -54,14 +54,14 @@ internal sealed partial class ModuleRegistry(
         }
     }
 
-    /// <summary>Takes a changed package now. Null when its code answers, otherwise why it does not.</summary>
+    /// <summary>Loads a changed package now. Returns null when its code runs, or else the reason why it does not.</summary>
     public Task<string?> FollowPackagesAsync(string module, CancellationToken cancellationToken)
     {
         Apply();
         return Scanner.LoadOf(module).WaitAsync(cancellationToken);
     }
 
-    /// <summary>Replaces a module's code by what is on disk. Null when it answers now, otherwise why it does not.</summary>
+    /// <summary>Reloads a module's code from disk. Returns null when the new code runs, or else the reason why it does not.</summary>
     public async Task<string?> ReloadAsync(string module, CancellationToken cancellationToken)
     {
         Scan(isFirst: false, atOnce: module);
@@ -97,7 +97,7 @@ internal sealed partial class ModuleRegistry(
         }
     }
 
-    /// <summary>Ends the agents whose folder is gone and whose module has stopped.</summary>
+    /// <summary>Disposes the agents of stopped modules whose directory was removed.</summary>
     public async Task ForgetGoneAsync()
     {
         List<ModuleAgent> gone;

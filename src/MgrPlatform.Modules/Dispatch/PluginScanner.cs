@@ -26,7 +26,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
 
     public bool Has(string name) => _catalog.ContainsKey(name);
 
-    /// <summary>What becomes of the module's last change on disk: null when it answers, else why it does not.</summary>
+    /// <summary>The result of loading the module's last change on disk: null if it runs, or else the reason.</summary>
     public Task<string?> LoadOf(string name) => _loads.GetValueOrDefault(name) ?? Task.FromResult<string?>(null);
 
     /// <summary>Scans when a package was added or removed.</summary>
@@ -42,8 +42,8 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
     /// <summary>
     /// Compares the plugin paths with what is known. A changed folder must look the same twice before it is loaded: it may be half written.
     /// </summary>
-    /// <param name="isFirst">Nothing runs yet: take all as it is.</param>
-    /// <param name="atOnce">A module that is about to be reloaded: what its folder holds now is what is wanted.</param>
+    /// <param name="isFirst">No module runs yet, so every directory is accepted immediately.</param>
+    /// <param name="atOnce">A module that is about to be reloaded. Its directory is accepted immediately.</param>
     public void Scan(bool isFirst, string? atOnce = null)
     {
         var (packages, _, _, coming) = features.FollowPackages();
@@ -122,7 +122,8 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
         else if (isNews)
         {
             Log.PluginChanged(env.Logger, plugin.Name);
-            _loads[plugin.Name] = agent.ReloadAsync(CancellationToken.None); // Ends a refusal, too, of a module that is not enabled yet.
+            // This also clears the refusal of a module that is not enabled yet.
+            _loads[plugin.Name] = agent.ReloadAsync(CancellationToken.None);
         }
     }
 

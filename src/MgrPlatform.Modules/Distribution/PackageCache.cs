@@ -24,7 +24,7 @@ internal sealed class PackageCache(ModuleHostOptions options)
     public string FolderOf(string sha256, string module) => Path.Combine(options.PackageDirectory, sha256, module);
 
     /// <summary>Makes sure that a package of the cluster is here.</summary>
-    /// <exception cref="CommandException">It cannot be had, or cannot run here.</exception>
+    /// <exception cref="CommandException">The package cannot be fetched, or cannot run here.</exception>
     public async Task EnsureAsync(string module, StoredPackage package, PackageStore store, CancellationToken cancellationToken)
     {
         var contents = FindIntact(package.Sha256) ?? (await AddAsync(
@@ -34,7 +34,7 @@ internal sealed class PackageCache(ModuleHostOptions options)
 
     /// <param name="expected">Its checksum, where that is known.</param>
     /// <param name="admit">May refuse it, before anything is unpacked.</param>
-    /// <exception cref="CommandException">It is refused; nothing of it is left.</exception>
+    /// <exception cref="CommandException">The package is refused, and its files have been removed.</exception>
     public async Task<(PackageContents Contents, string Sha256)> AddAsync(
         Func<Stream, Task> write, string? expected, Action<PackageReader> admit, CancellationToken cancellationToken)
     {

@@ -54,7 +54,7 @@ internal sealed class PackageCommands(
         }
         catch (Exception error) when (error is CommandException or ModuleCallException or IOException or UnauthorizedAccessException)
         {
-            cancellationToken.ThrowIfCancellationRequested(); // Then the next manager answers.
+            cancellationToken.ThrowIfCancellationRequested(); // The next active manager then handles the command.
             var errno = (error as CommandException)?.Errno ?? Errno.InputOutput;
             return CommandResult.Failure(errno, ControlCharacters.ReplaceKeepingLines(error.Message));
         }

@@ -36,7 +36,7 @@ internal static class PackageLocation
         ? Parse(Path.Combine(Path.GetDirectoryName(index.LocalPath)!, file))
         : new Uri(index, Uri.EscapeDataString(file));
 
-    /// <exception cref="CommandException">It cannot be had, or is longer than <paramref name="maxBytes"/>.</exception>
+    /// <exception cref="CommandException">It cannot be fetched, or is longer than <paramref name="maxBytes"/>.</exception>
     public static async Task CopyAsync(Uri uri, Stream target, long maxBytes, CancellationToken cancellationToken)
     {
         using var whole = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

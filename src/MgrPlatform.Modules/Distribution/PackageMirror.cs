@@ -170,7 +170,7 @@ internal sealed partial class PackageMirror(
             }
             catch (CommandException error)
             {
-                _problems[module] = error.Message; // What runs goes on.
+                _problems[module] = error.Message; // The running version keeps running.
             }
         }
 

@@ -1,7 +1,7 @@
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>A package to install in the cluster: <paramref name="Input"/>, or what is at <paramref name="Url"/>.</summary>
-/// <param name="Module">Whose it must be; null for any.</param>
+/// <param name="Module">The module that the package must contain; null for any.</param>
 internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, Uri? Url, string? Sha256, bool IsUpgrade, bool Enables)
 {
     /// <summary>The version that it must have; null for any.</summary>

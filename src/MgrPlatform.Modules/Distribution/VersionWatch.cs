@@ -7,8 +7,8 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>
-/// Finds managers that would not go on with what runs now. Each keeps a key with its versions: beacons have no field for them, and a
-/// standby has no session with the active one. For the host's loop.
+/// Finds managers that could not run the current modules after a failover. Each manager stores its versions in a key, because beacons have
+/// no field for them and a standby has no session with the active manager. Owned by the host's loop.
 /// </summary>
 internal sealed class VersionWatch(
     HostEnvironment env, PackageOptions options, ModuleDirectory modules, ModuleCommandTable commands, PackageMirror mirror,

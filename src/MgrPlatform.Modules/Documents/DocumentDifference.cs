@@ -12,8 +12,8 @@ namespace MgrPlatform.Modules.Documents;
 internal static class DocumentDifference
 {
     /// <summary>
-    /// <c>{"set":{member:value},"items":{member:[[index,value]]}}</c>, or null when the members are not the same ones in the same order, or
-    /// the changes would be longer than <paramref name="max"/> bytes: the whole document is the better answer then.
+    /// Returns <c>{"set":{member:value},"items":{member:[[index,value]]}}</c>. Returns null if the whole document should be sent: the
+    /// members or their order differ, or the changes would exceed <paramref name="max"/> bytes.
     /// </summary>
     public static ReadOnlyMemory<byte>? Find(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int max)
     {
@@ -71,7 +71,7 @@ internal static class DocumentDifference
                 return true;
             }
 
-            old = oldValue; // The array is shorter than it was: the member is told whole.
+            old = oldValue; // The array has shrunk, so the whole member is sent.
         }
         else
         {
@@ -91,7 +91,7 @@ internal static class DocumentDifference
         return true;
     }
 
-    /// <summary>False when elements are gone; the reader is at the array's end either way.</summary>
+    /// <summary>False if elements were removed. The reader is at the end of the array in either case.</summary>
     private static bool TryCompareElements(
         ReadOnlySpan<byte> after, ref Utf8JsonReader reader, ref Cursor old, ArrayBufferWriter<byte> elements)
     {

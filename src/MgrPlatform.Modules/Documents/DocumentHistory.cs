@@ -10,7 +10,7 @@ internal sealed class DocumentHistory(TimeProvider time)
 {
     private const int MaxNames = 32;
 
-    // Two versions of a larger one, such as pg_stats, would stay in memory for good, and they hardly resemble each other.
+    // A larger document, such as pg_stats, would keep two versions in memory permanently, and they differ almost everywhere.
     private const int MaxDocumentSize = 32 * 1024 * 1024;
 
     // Beyond this part of the document, applying the changes is no cheaper than reading all of it.

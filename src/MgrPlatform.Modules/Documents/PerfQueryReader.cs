@@ -109,7 +109,9 @@ internal static partial class PerfQueryReader
 
     private static ModuleCallException Wrong(string reason) => new(-Errno.Invalid, reason);
 
-    /// <summary>What C++ reads as .NET does. A daemon that cannot compile a pattern misreads the rest of the message.</summary>
+    /// <summary>
+    /// The syntax that C++ and .NET interpret alike. A daemon that cannot compile a pattern misreads the rest of the message.
+    /// </summary>
     [GeneratedRegex(@"\A(?>\\[^1-9]|\[(?:\\.|[^\]\\])+\]|\(\?[:=!]|\((?!\?)|\{\d{1,3}(?:,\d{0,3})?\}|[^\\\[({])*\z")]
     private static partial Regex PortablePattern();
 }

@@ -64,7 +64,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         await Backend.PrepareAsync(name, cancellationToken);
         var (have, changes) = (Number(parameters, "have"), Flag(parameters, "changes"));
 
-        // These take seconds in a large cluster. Meanwhile the connection must go on reading, or the module seems to ignore pings.
+        // These take seconds in a large cluster. The connection must keep reading meanwhile, or the module seems to ignore pings.
         var isSlow = name is "pg_stats" or "pg_dump" or "pg_progress" or "active_clean_pgs" or "osd_stats";
         return isSlow ? await Task.Run(Get, cancellationToken) : Get();
 
@@ -293,7 +293,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     {
         writer.WriteStartObject(counter.Schema.Path);
         WriteSchema(writer, counter.Schema);
-        var sample = counter.Latest() ?? default; // Nothing reported yet counts as nothing done: every reader expects a value.
+        var sample = counter.Latest() ?? default; // A counter without a sample is zero, because every reader expects a value.
         writer.WriteNumber("value", sample.Value);
         if (counter.Schema.IsAverage)
         {
@@ -328,7 +328,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             writer.WriteString("ceph_version", daemon.Metadata.GetValueOrDefault("ceph_version", ""));
             if (daemon.Metadata.GetValueOrDefault("id") is { Length: > 0 } name)
             {
-                writer.WriteString("name", name); // An RGW's: its number says little.
+                writer.WriteString("name", name); // For an RGW, whose numeric ID is not meaningful.
             }
 
             writer.WriteEndObject();

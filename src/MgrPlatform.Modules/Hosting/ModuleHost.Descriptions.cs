@@ -54,7 +54,7 @@ public sealed partial class ModuleHost
     /// <summary>The options of a module that has been loaded.</summary>
     public OptionTable OptionsOf(string module) => new(module, _modules.Find(module)?.Declarations.Options ?? []);
 
-    /// <summary>Begins when no module is coming up: they go first.</summary>
+    /// <summary>Starts only when no enabled module is starting, because those have priority.</summary>
     private void DescribeDisabled()
     {
         if (_env.Options.DescribesDisabled && _describing.IsCompleted

@@ -49,7 +49,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     /// <summary>The jobs of the enabled modules. It is the same instance until one of them changes.</summary>
     public ImmutableList<JobStatus> Current => _current;
 
-    /// <summary>What holds jobs up outside their modules, for the health check.</summary>
+    /// <summary>What blocks jobs outside their modules, for the health check.</summary>
     public IEnumerable<string> Problems => _loop.StalledOn is null ? _storeErrors : ["All jobs are stalled; restart the manager"];
 
     public void Register(FeatureRegistry registry)

@@ -25,7 +25,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private Route _route = new(null, "it has not been started yet");
     private ModuleRun? _held;
     private StateHandOver? _handOver; // From a switch until the retirement that follows it in the same step.
-    private volatile bool _isStandby; // As the machine says after its last input.
+    private volatile bool _isStandby; // A copy of the machine's state after its last input.
     private volatile Standing _standing = new(ModuleState.Discovered, "");
     private int _restarts;
     private string? _switchedVersion;
@@ -64,7 +64,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public ModuleState State => _standing.State;
 
-    /// <summary>The run that answers commands, or null.</summary>
+    /// <summary>The run that handles commands, or null.</summary>
     public ModuleRun? Current => Volatile.Read(ref _route).Run;
 
     /// <summary>The active run, or the one that will be activated when the manager becomes active.</summary>
@@ -103,7 +103,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public Task<string?> RequestAsync(ModuleInput input, CancellationToken cancellationToken) =>
         _inbox.Add(input).WaitAsync(cancellationToken);
 
-    /// <summary>Ends a run that must not go on.</summary>
+    /// <summary>Stops a run that has failed.</summary>
     public void Fault(int run, string reason)
     {
         Account.SetLastError(reason, _env.Time.GetUtcNow());
@@ -112,7 +112,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public ModuleStatus Status()
     {
-        var restarts = Volatile.Read(ref _restarts); // First: nobody sees a restart beside the state from before it.
+        var restarts = Volatile.Read(ref _restarts); // Read first, so that a restart is never shown together with the state from before it.
         var standing = _standing;
         var (state, reason) = standing;
         var plugin = Plugin;
@@ -323,7 +323,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Log.Write(LogLevel.Error, ModuleLog.ReloadSource, $"the new code failed to load; the old code still runs: {failed.Reason}");
                 break;
             default:
-                break; // Of a run that has ended meanwhile: its end is in the queue.
+                break; // It comes from a run that has exited, and that exit is already queued.
         }
     }
 
@@ -348,7 +348,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
     }
 
-    /// <summary>Published as one: the machine is ahead while its effects are carried out, and has the reason of the next state.</summary>
+    /// <summary>Published together, because the machine already has the next state's reason while its effects are carried out.</summary>
     private sealed record Standing(ModuleState State, string Reason)
     {
         public bool IsAttaching { get; init; }

@@ -13,11 +13,12 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
         CommandTable.Empty.With(CommandTable.HostOwner, CommandCatalog.ModuleHost.Declarations).Table;
 
     private readonly Lock _tableLock = new();
-    private CommandTable _replied = Own; // By the host and the modules that run.
-    private readonly SortedDictionary<string, ImmutableArray<CommandDeclaration>> _declared = new(StringComparer.Ordinal); // What runs.
-    private CommandTable _offered = CommandTable.Empty; // By the others, if they were enabled.
-    private CommandTable _elsewhere = CommandTable.Empty; // By modules of the manager before us.
-    private FrozenSet<string> _monitors = []; // What the monitors answer themselves.
+    private CommandTable _replied = Own; // The commands of the host and of the running modules.
+    // The declarations of the running modules.
+    private readonly SortedDictionary<string, ImmutableArray<CommandDeclaration>> _declared = new(StringComparer.Ordinal);
+    private CommandTable _offered = CommandTable.Empty; // The commands that the other modules would have if they were enabled.
+    private CommandTable _elsewhere = CommandTable.Empty; // The commands of the previous manager's modules.
+    private FrozenSet<string> _monitors = []; // The commands that the monitors handle themselves.
     private ImmutableSortedSet<string> _missing = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private CommandTable _table = Own;
     private bool _isTakingOver;

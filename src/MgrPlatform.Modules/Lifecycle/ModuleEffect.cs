@@ -18,13 +18,15 @@ public abstract record ModuleEffect
     /// <summary>From now on commands and notifications go to this run, in one step.</summary>
     public sealed record Switch(int Run) : ModuleEffect;
 
-    /// <summary>No run answers; commands get EAGAIN with this reason.</summary>
+    /// <summary>No run handles commands. They fail with EAGAIN and this reason.</summary>
     public sealed record Withdraw(string Reason) : ModuleEffect;
 
     /// <summary>Let the module's serve run.</summary>
     public sealed record StartServe(int Run) : ModuleEffect;
 
-    /// <summary>Let the run finish what it answers, ask it to shut down, end it; then report <see cref="ModuleInput.RunEnded"/>.</summary>
+    /// <summary>
+    /// Lets the run finish its calls, asks it to shut down and stops it. Then reports <see cref="ModuleInput.RunEnded"/>.
+    /// </summary>
     public sealed record Retire(int Run, ShutdownReason Reason) : ModuleEffect;
 
     /// <summary>Kill the run at once; then report <see cref="ModuleInput.RunEnded"/> if it was active or draining.</summary>

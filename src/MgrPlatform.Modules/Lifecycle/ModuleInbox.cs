@@ -51,7 +51,7 @@ internal sealed class ModuleInbox
         }
     }
 
-    /// <summary>For one reader. Ends after <see cref="Close"/>.</summary>
+    /// <summary>For one reader. Completes after <see cref="Close"/>.</summary>
     public async IAsyncEnumerable<Entry> ReadAllAsync()
     {
         await foreach (var _ in _wake.Reader.ReadAllAsync())

@@ -12,12 +12,12 @@ public abstract record ModuleInput
     /// <summary>Wanted, but on a standby: load it, and hold it back until <see cref="Enabled"/>.</summary>
     public sealed record Warmed : ModuleInput;
 
-    /// <summary>Wanted on a standby, to serve there: such a run ends at <see cref="Enabled"/>, and another takes charge.</summary>
+    /// <summary>The module should serve on a standby. At <see cref="Enabled"/>, that run stops and a new one replaces it.</summary>
     public sealed record StandbyServed : ModuleInput;
 
     public sealed record Disabled : ModuleInput;
 
-    /// <summary>The host ends: its manager exits, or is no longer the active one.</summary>
+    /// <summary>The host is stopping, because its manager exits or is no longer active.</summary>
     public sealed record Stop(bool IsFailover = false) : ModuleInput;
 
     /// <summary>The code on disk changed, or an operator asks for a reload.</summary>
@@ -50,10 +50,10 @@ public abstract record ModuleInput
     /// <summary>The run failed to start. A permanent failure requires a code change.</summary>
     public sealed record RunNotStarted(int Run, string Reason, bool IsPermanent) : ModuleInput;
 
-    /// <summary>A run that was up has ended and everything of it is gone. Blameless: another module took it along.</summary>
+    /// <summary>A run has exited and was cleaned up. It is blameless if another module in its process caused the exit.</summary>
     public sealed record RunEnded(int Run, string Reason, bool IsBlameless = false) : ModuleInput;
 
-    /// <summary>The run must not go on: its serve threw, it hangs, it is over a limit.</summary>
+    /// <summary>The run must be stopped: its <c>serve</c> threw, it hangs, or it exceeds a limit.</summary>
     public sealed record RunFaulted(int Run, string Reason) : ModuleInput;
 
     /// <summary>The time of <see cref="ModuleEffect.ArmBackoff"/> of this number is over; an older one counts no more.</summary>

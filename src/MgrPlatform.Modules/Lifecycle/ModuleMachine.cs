@@ -5,8 +5,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
 /// A module's lifecycle as a pure state machine from inputs to effects. It owns no process, timer or clock. A reload starts the new run
-/// beside the old one, and switches only when the new one is ready; the new serve starts when the old run is gone, so that both never hold
-/// one port.
+/// while the old one still runs, and switches only when the new one is ready. The new <c>serve</c> starts after the old run has exited, so
+/// that the two never compete for a port.
 /// </summary>
 public sealed class ModuleMachine(RestartBudget budget)
 {
@@ -16,7 +16,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     private int _lastRun;
     private int? _candidate;   // Coming up.
     private int? _current;     // The active run.
-    private readonly HashSet<int> _leaving = []; // Draining, or being killed: not gone yet.
+    private readonly HashSet<int> _leaving = []; // Runs that are draining or being killed, and have not exited yet.
     private int? _serving;     // The last run whose serve was started.
     private int _lastBackoff;
     private bool _reloadAgain; // A reload was asked for when none could begin.
@@ -24,7 +24,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     private int? _attachedRun; // The last run that was to be started by hand.
     private string? _attachLine;
     private bool _wanted;
-    private bool _isHeld;      // Wanted on a standby: what is loaded takes no commands and does not serve.
+    private bool _isHeld;      // The module is loaded on a standby, where it handles no commands and does not serve.
     private bool _stopping;
     private string? _refusal;
 
@@ -135,7 +135,7 @@ public sealed class ModuleMachine(RestartBudget budget)
                 Start(Reason, effects);
                 break;
             default:
-                break; // News of a run that is no more.
+                break; // The input is from a run that has exited.
         }
     }
 
@@ -225,7 +225,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         effects.Add(new ModuleEffect.LoadFailed(ModuleEffect.LoadFailed.AnyRun, reason));
         if (_current is not null)
         {
-            ReloadProblem = reason; // What runs is still what was trusted.
+            ReloadProblem = reason; // The running code is still the version that was trusted.
         }
         else if (_wanted && _candidate is null)
         {
@@ -293,7 +293,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         StartServe(effects);
     }
 
-    /// <summary>What a former serve holds (a port, a lock) is free only when its run is gone.</summary>
+    /// <summary>The previous run holds its ports and locks until it has exited.</summary>
     private void StartServe(ICollection<ModuleEffect> effects)
     {
         if (_current is { } current && (!_isHeld || ServesStandby) && _leaving.Count == 0 && _serving != current)
@@ -360,7 +360,7 @@ public sealed class ModuleMachine(RestartBudget budget)
             if (ended.IsBlameless && _candidate is null)
             {
                 effects.Add(new ModuleEffect.Withdraw(ended.Reason));
-                Start(ended.Reason, effects); // At once, and not from its budget.
+                Start(ended.Reason, effects); // Immediately, and without using its restart budget.
             }
             else
             {
@@ -369,7 +369,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
         else if (ended.Run == _candidate)
         {
-            OnNotStarted(ended.Reason, ModuleState.Backoff, now, effects); // Its end overtook the news that it was ready.
+            OnNotStarted(ended.Reason, ModuleState.Backoff, now, effects); // Its exit was reported before its readiness.
         }
     }
 
@@ -451,7 +451,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         {
             _candidate = null;
             effects.Add(new ModuleEffect.Kill(candidate, "it is no longer needed"));
-            _reloadAgain = true; // Somebody may wait for it.
+            _reloadAgain = true; // A caller may be waiting for this reload.
         }
 
         if (_reloadAgain)

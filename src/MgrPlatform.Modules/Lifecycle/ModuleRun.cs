@@ -76,7 +76,7 @@ internal sealed class ModuleRun
 
     public Plugin Plugin => _plugin;
 
-    /// <summary>What counts now: an operator may change it while the module runs.</summary>
+    /// <summary>The current limits. An operator may change them while the module runs.</summary>
     public PluginLimits Limits => IsAttached ? _limits() with { CommandDeadline = Timeout.InfiniteTimeSpan } : _limits();
 
     /// <summary>Started manually, so it may be paused in a debugger indefinitely.</summary>

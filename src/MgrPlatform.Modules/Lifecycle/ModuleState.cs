@@ -12,16 +12,16 @@ public enum ModuleState
     /// <summary>Loaded but not started on a standby. It starts as soon as the manager becomes active.</summary>
     Warm,
 
-    /// <summary>Answers commands.</summary>
+    /// <summary>Handles commands.</summary>
     Running,
 
-    /// <summary>Finishes what it is answering, then ends.</summary>
+    /// <summary>Finishes the calls in progress, and then exits.</summary>
     Draining,
 
-    /// <summary>Ended because the host ends.</summary>
+    /// <summary>Stopped because the host is stopping.</summary>
     Stopped,
 
-    /// <summary>Failed a short while ago; is started again by itself.</summary>
+    /// <summary>Failed recently, and is restarted automatically after a delay.</summary>
     Backoff,
 
     /// <summary>Failed too often, or its code does not load; waits for a change or for <c>module reload</c>.</summary>

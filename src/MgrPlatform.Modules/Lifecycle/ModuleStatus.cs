@@ -11,8 +11,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <param name="Reason">Why it is in this state; empty when all is well.</param>
 /// <param name="ReloadProblem">Why the newest code does not run, when older code does.</param>
 /// <param name="CpuPercent">CPU usage as a percentage of one core.</param>
-/// <param name="Restarts">Runs that a failure ended.</param>
-/// <param name="RestartReason">Why the last of these ended; there may have been other errors since.</param>
+/// <param name="Restarts">The number of runs that failed.</param>
+/// <param name="RestartReason">Why the last of these runs failed. There may have been other errors since.</param>
 /// <param name="Runs">Runs that were started, reloads included.</param>
 /// <param name="CurrentRun">Number of the run whose code is loaded; another one after each reload.</param>
 public sealed record ModuleStatus(

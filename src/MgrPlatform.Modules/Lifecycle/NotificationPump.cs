@@ -120,7 +120,7 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
             notified.Id.WriteTo(writer);
             writer.WriteNumber("version", notified.Version);
         });
-        _ = AwaitAsync(state, notified.Type, call); // Ends with the run: every call under way does.
+        _ = AwaitAsync(state, notified.Type, call); // Every call in progress completes when the run exits.
     }
 
     private async Task AwaitAsync(TypeState state, string type, RunnerCall call)

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>The runs of a module: their start, their serve, their end.</summary>
+/// <summary>Starts the runs of a module, calls their <c>serve</c>, and cleans up after their exit.</summary>
 internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment env, AgentFactory shared) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, ModuleRun> _runs = new();
@@ -30,7 +30,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     /// <summary>The runners that are still loading.</summary>
     public ImmutableList<IRunner> Candidates => Volatile.Read(ref _candidates);
 
-    /// <summary>From which code runs, that which is being retired too.</summary>
+    /// <summary>The directories of all running code, including runs that are being retired.</summary>
     public IEnumerable<string> Folders => _runs.Values.Select(static run => run.Plugin.Folder);
 
     public RunRetirement Retirement { get; } = new(agent, agent.Log, env);
@@ -195,7 +195,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
         catch (OperationCanceledException)
         {
-            // The agent ends.
+            // The agent is stopping.
         }
     }
 
@@ -275,7 +275,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                 agent.Post(new ModuleInput.RunReady(number));
                 if (cancel.IsCancellationRequested)
                 {
-                    runner.Kill("it is no longer needed"); // Said between the last look and the entry among the runs.
+                    runner.Kill("it is no longer needed"); // The run was cancelled after the last check and before it was registered.
                 }
             }
             finally

@@ -16,7 +16,7 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     /// <summary>A longer line is cut.</summary>
     public const int LineLength = 8 * 1024;
 
-    /// <summary>Characters that a module may write at once after a quiet time, and every second from then on.</summary>
+    /// <summary>A token bucket: a module may write this many characters in a burst, and then the following number per second.</summary>
     public const int Burst = 4 * 1024 * 1024;
     public const int PerSecond = 512 * 1024;
 
@@ -37,7 +37,7 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
 
     public string Module { get; } = module;
 
-    /// <summary>Lines lost because there were too many, over the module's life.</summary>
+    /// <summary>The lines that were dropped because of the rate limit, over the module's lifetime.</summary>
     public long Dropped => Volatile.Read(ref _dropped);
 
     /// <summary>Called with each kept line, on the writer's thread: must be quick.</summary>

@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace MgrPlatform.Modules.Packages;
 
 /// <summary>What a manager has of the cluster's packages, by module.</summary>
-/// <param name="Folders">The plugin folders that are there.</param>
+/// <param name="Folders">The plugin directories that exist.</param>
 /// <param name="Versions">The cluster's desired state.</param>
-/// <param name="Problems">Why that is not what is there.</param>
+/// <param name="Problems">Why a wanted package is not available, by module.</param>
 /// <param name="Coming">Being fetched for the first time.</param>
 internal sealed record MirrorState(
     ImmutableDictionary<string, string> Folders,

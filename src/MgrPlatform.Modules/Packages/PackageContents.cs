@@ -32,7 +32,7 @@ public sealed partial record PackageContents(
     [JsonIgnore]
     public string FileName => $"{Name}-{Version}{Extension}";
 
-    /// <exception cref="CommandException">It is no such list, or breaks a limit.</exception>
+    /// <exception cref="CommandException">It is not a valid list, or exceeds a limit.</exception>
     internal static PackageContents Parse(ReadOnlySpan<byte> json)
     {
         var contents = PackageJson.Read(json, PackageJson.Default.PackageContents, CurrentFormat, EntryName);

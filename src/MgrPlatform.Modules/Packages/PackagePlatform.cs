@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace MgrPlatform.Modules.Packages;
 
 /// <summary>
-/// Finds what in a plugin was built for another processor, Python or .NET. To load the module would not show it: a library may be imported
-/// only when it is needed.
+/// Finds files in a plugin that were built for another CPU, Python or .NET. Loading the module would not reveal them, because a library may
+/// be imported only when it is needed.
 /// </summary>
 /// <param name="Python">The interpreter's version; null when the plugin has no use for one.</param>
 internal sealed partial record PackagePlatform(Architecture Processor, Version DotNet, Version? Python)

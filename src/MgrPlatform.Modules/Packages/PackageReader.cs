@@ -6,8 +6,8 @@ using MgrPlatform.Modules.Catalog;
 namespace MgrPlatform.Modules.Packages;
 
 /// <summary>
-/// Reads a package, once and from the front: a tar.gz of <c>contents.json</c>, perhaps <c>contents.sig</c>, then the files that the first
-/// names. Paths and sizes are taken from the contents alone; an entry that differs ends the reading before its data is inflated.
+/// Reads a package in one pass. It is a tar.gz of <c>contents.json</c>, an optional <c>contents.sig</c>, and the files that the first one
+/// lists. Paths and sizes come only from that list, and an entry that differs is rejected before it is decompressed.
 /// </summary>
 public sealed class PackageReader : IDisposable
 {
@@ -43,7 +43,7 @@ public sealed class PackageReader : IDisposable
     /// <summary>Empty when it is not signed.</summary>
     public ReadOnlyMemory<byte> Signature { get; }
 
-    /// <exception cref="CommandException">It is no package, or breaks a limit.</exception>
+    /// <exception cref="CommandException">It is not a package, or exceeds a limit.</exception>
     public static PackageReader Open(string path)
     {
         var tar = new TarReader(new TarGuard(File.OpenRead(path)));

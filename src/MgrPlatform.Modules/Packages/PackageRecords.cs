@@ -42,7 +42,7 @@ internal sealed class PackageRecords(KeySnapshot keys)
 
     public string? Index => keys.GetValueOrDefault(IndexKey);
 
-    /// <summary>A damaged one is there and verifies nothing.</summary>
+    /// <summary>A damaged key is still listed, but verifies no signature.</summary>
     public IEnumerable<(string Name, byte[] Key)> TrustedKeys =>
         from trusted in keys.Below(TrustPrefix)
         select (trusted.Key, Base64.IsValid(trusted.Value) ? Convert.FromBase64String(trusted.Value) : []);

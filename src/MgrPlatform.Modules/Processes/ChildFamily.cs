@@ -4,8 +4,8 @@ using MgrPlatform.Linux;
 namespace MgrPlatform.Modules.Processes;
 
 /// <summary>
-/// A child and all that it started, found in /proc: by parenthood, by its session for those whose parent is gone, and by a mark in the
-/// environment for those that left the session.
+/// A child process and its descendants. They are found in /proc by parent, by session if the parent has exited, and by a marker in the
+/// environment if they left the session.
 /// </summary>
 internal static class ChildFamily
 {
@@ -48,7 +48,7 @@ internal static class ChildFamily
     {
         if (session is { } ended && Directory.Exists($"/proc/{ended}"))
         {
-            session = null; // Its number is another process's already: nobody was left who kept it taken.
+            session = null; // The PID was reused, so no process of the session is left.
         }
 
         var killed = 0;
@@ -85,7 +85,7 @@ internal static class ChildFamily
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // It ended meanwhile.
+            // It exited meanwhile.
         }
     }
 }

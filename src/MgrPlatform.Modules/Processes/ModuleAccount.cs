@@ -31,7 +31,7 @@ public sealed class ModuleAccount
 
     public long Calls => Volatile.Read(ref _calls);
 
-    /// <summary>Commands that ended with an exception, a broken answer, or with the run.</summary>
+    /// <summary>Commands that failed because of an exception, a malformed reply or the exit of the run.</summary>
     public long Failures => Volatile.Read(ref _failures);
 
     /// <summary>Calls to the host that the manifest does not allow.</summary>
@@ -127,7 +127,7 @@ public sealed class ModuleAccount
         }
         else
         {
-            // A new run, or none: what the former one used stays in the account.
+            // The run has changed or exited. The CPU time of the previous run stays in the account.
             _endedCpu += _usage?.CpuTime ?? TimeSpan.Zero;
             Volatile.Write(ref _cpuPercent, 0);
             _busySince = null;

@@ -4,8 +4,8 @@ using MgrPlatform.Modules.Basics;
 namespace MgrPlatform.Modules.Processes;
 
 /// <summary>
-/// A host's private folder for sockets and documents, in memory (/dev/shm) where there is such a place. It holds a lock that ends with its
-/// owner, however he ends. Process numbers would not do: managers in containers may share the place and not see each other.
+/// A host's private directory for sockets and documents, in /dev/shm if that exists. A lock, which the kernel releases when the owner
+/// exits, marks it as in use. A PID would not work, because managers in containers may share /dev/shm but not their PIDs.
 /// </summary>
 internal sealed class RunFolder : IDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class RunFolder : IDisposable
         var unlocked = PrivateFolder.Ensure(Path.Combine(parent, "." + name));
         _lock = Open(unlocked, FileMode.Create);
         FullName = Path.Combine(parent, name);
-        Directory.Move(unlocked, FullName); // Nobody finds it without its lock.
+        Directory.Move(unlocked, FullName); // It gets its final name only once it is locked.
         OnDisk = Path.Combine(stateDirectory, StateFolder.Documents, name);
     }
 
@@ -33,7 +33,7 @@ internal sealed class RunFolder : IDisposable
     /// <summary>The folder for documents that do not fit in memory. Its users create it.</summary>
     public string OnDisk { get; }
 
-    /// <summary>Ends the children of hosts that were killed, and removes their folders.</summary>
+    /// <summary>Kills the child processes of hosts that were killed, and removes their directories.</summary>
     /// <param name="tell">Called with each folder and the number of its child processes.</param>
     public void RemoveAbandoned(Action<string, int> tell)
     {
@@ -109,11 +109,11 @@ internal sealed class RunFolder : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return false; // Its owner has it, or another manager that starts now and looks at it too.
+            return false; // Its owner holds the lock, or another starting manager is checking it.
         }
     }
 
-    /// <summary>Another manager that starts now sees it too: it belongs to the one that moves it away first.</summary>
+    /// <summary>Another starting manager may find it too. The first one to move it away removes it.</summary>
     private void Remove(string folder)
     {
         var taken = Path.Combine(FullName, Path.GetFileName(folder));

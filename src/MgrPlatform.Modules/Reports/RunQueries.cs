@@ -4,7 +4,9 @@ using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Reports;
 
-/// <summary>Whose each performance query is: only that run reads it, and it ends with that run. For any thread.</summary>
+/// <summary>
+/// Tracks which run owns each performance query. Only that run reads it, and it is removed when the run exits. Thread-safe.
+/// </summary>
 internal sealed class RunQueries(IModuleBackend backend)
 {
     // Every operation of every OSD is matched against each of them.

@@ -89,7 +89,7 @@ internal sealed class RunReports(IModuleBackend backend)
         }
     }
 
-    /// <param name="replaces">Its other clients of this name are there no more.</param>
+    /// <param name="replaces">Removes the module's other clients of this name.</param>
     /// <exception cref="ModuleCallException">There are too many.</exception>
     public void AddClient(string module, int run, ModuleClient client, bool replaces)
     {

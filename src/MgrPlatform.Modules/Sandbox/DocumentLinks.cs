@@ -19,7 +19,9 @@ internal sealed class DocumentLinks(string documents, string onDisk, TimeProvide
     private readonly Dictionary<string, (string Source, long Time)> _handedOut = [];
     private readonly HashSet<string> _runDirectories = [];
 
-    /// <summary>Creates a run's directory for links on disk. It must exist before the sandbox does, and ends with the run's.</summary>
+    /// <summary>
+    /// Creates a run's directory for links on disk. It must exist before the sandbox is set up, and is removed with the run directory.
+    /// </summary>
     public string CreateDiskFolder(string runDirectory)
     {
         lock (_lock)

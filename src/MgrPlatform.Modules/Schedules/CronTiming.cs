@@ -16,7 +16,7 @@ internal sealed class CronTiming : ScheduleTiming
     /// <exception cref="FormatException">The message describes the error.</exception>
     public static CronTiming Parse(string cron, string zone) => new(new CronTimes(cron, zone), zone);
 
-    /// <summary>A daily run is not repeated after a correction of the clock, and one that is due every minute goes on.</summary>
+    /// <summary>A daily run is not repeated after a clock correction, and a run that is due every minute continues.</summary>
     public override TimeSpan ToleratedClockStep(DateTimeOffset handled) =>
         After(handled) - handled is { } gap && gap < MaxClockStep ? gap : MaxClockStep;
 

@@ -40,10 +40,10 @@ public sealed record ModuleHostOptions
     public int? HighestLandlockAbi { get; init; } =
         int.TryParse(Environment.GetEnvironmentVariable("MGRP_LANDLOCK_ABI"), CultureInfo.InvariantCulture, out var abi) ? abi : null;
 
-    /// <summary>How long a module without a process of its own may compute on after it was ended.</summary>
+    /// <summary>How long a module in a shared process may keep running after it was aborted.</summary>
     public TimeSpan AbortTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>What modules with a librados of their own log in with; null: there is no cluster for them.</summary>
+    /// <summary>The credentials for modules that use librados; null if they have no cluster.</summary>
     public RadosLogin? Rados { get; init; }
 
     /// <summary>
@@ -106,12 +106,10 @@ public sealed record ModuleHostOptions
 
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>
-    /// After its deadline a command may go on this long, or as long as the deadline if that is longer, before the run is ended.
-    /// </summary>
+    /// <summary>A run is killed when a command exceeds its deadline by this much, or by the deadline itself if that is longer.</summary>
     public TimeSpan StuckGrace { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often memory and processor use are looked at.</summary>
+    /// <summary>How often memory and CPU use are sampled.</summary>
     public TimeSpan AccountInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A module that uses a full core for this long is reported in health.</summary>

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Settings;
 
-/// <summary>Lets <c>mgrp module check</c> start modules without the network, so that their handlers cannot alert anybody.</summary>
+/// <summary>Lets <c>mgrp module check</c> start modules without the network, so that their handlers cannot send real alerts.</summary>
 public sealed class OfflineMode
 {
     private volatile bool _isOn;

@@ -15,12 +15,12 @@ public sealed record RpcLimits
     /// <summary>Longest line, in bytes, either way.</summary>
     public int MessageBytes { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>Bytes that may wait for a runner that does not read; past it the connection ends.</summary>
+    /// <summary>The bytes that may be queued for a runner that does not read. Above this, the connection is closed.</summary>
     public long OutboxBytes { get; init; } = 64L * 1024 * 1024;
 
     /// <summary>Messages that may wait for a runner that does not read.</summary>
     public int OutboxMessages { get; init; } = 4096;
 
-    /// <summary>Requests of the runner that may be in progress at once; further ones are answered EAGAIN.</summary>
+    /// <summary>The number of a runner's requests that may be in progress. Further ones fail with EAGAIN.</summary>
     public int RequestsInFlight { get; init; } = 256;
 }
