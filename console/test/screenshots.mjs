@@ -10,12 +10,14 @@ try {
   const shoot = (name) => page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
   const shootBoth = (name) => shootAtBothWidths(page, join(folder, name));
   await dev.ceph('module', 'install', '-i', await dev.packGreeter('1.0.0'));
+  // Moving the OSDs degrades the pools, and Ceph then overstates their sizes.
+  const { pools } = JSON.parse(await dev.ceph('df', '-f', 'json'));
   for (let osd = 0; osd < 48; osd++) {
     const [rack, host] = [osd < 24 ? 'a' : 'b', Math.floor(osd / 8)];
     dev.type(`osd crush set osd.${osd} 1 root=default rack=rack-${rack} host=store-${host}`);
     dev.type(`latency osd.${osd} ${osd === 29 ? 250 : host === 3 ? 60 : (osd * 7) % 12}`);
   }
-  for (const { id, name, stats: { stored } } of JSON.parse(await dev.ceph('df', '-f', 'json')).pools.filter((pool) => pool.stats.stored)) {
+  for (const { id, name, stats: { stored } } of pools.filter((pool) => pool.stats.stored)) {
     const past = Array.from({ length: 100 }, (_, step) => [
       Date.now() / 1000 - (100 - step) * 10800, stored * (0.4 + 0.006 * step + 0.01 * Math.sin(step / 1.3))].map(Math.round).join(':'));
     await dev.ceph('config-key', 'set', `mgr/rest/growth/${id}`, past.join(' '));
