@@ -8,8 +8,8 @@ using McMaster.NETCore.Plugins;
 namespace MgrPlatform.PluginSdk.Runner;
 
 /// <summary>
-/// A plugin's assemblies: loaded in one way by the runner, mgrp-shared and the host, which compiles this file too. They are read into
-/// memory, so that a build may overwrite them. The SDK and the framework are the loader's own; all else is the plugin's.
+/// A plugin's assemblies: loaded in one way by the runner, mgrp-shared and the host, which compiles this file too. The SDK and the
+/// framework are the loader's own; all else is the plugin's.
 /// </summary>
 internal sealed class PluginCode
 {
@@ -21,7 +21,9 @@ internal sealed class PluginCode
 
     public PluginCode(string path, bool isUnloadable)
     {
-        var config = new PluginConfig(path) { LoadInMemory = true, IsUnloadable = isUnloadable };
+        // .NET uses ReadyToRun code only from a mapped file, and never in an unloadable context. A file that is overwritten while it is
+        // mapped can crash the process, so code that shares its process is read into memory. The host gives each run a private copy.
+        var config = new PluginConfig(path) { LoadInMemory = isUnloadable, IsUnloadable = isUnloadable };
         config.SharedAssemblies.Add(typeof(MgrModule).Assembly.GetName());
         var files = Directory.GetFiles(Path.GetDirectoryName(path)!);
         foreach (var copy in files.Where(static file => Framework.Contains(Path.GetFileName(file))))

@@ -140,6 +140,28 @@ public sealed class RuntimeTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_dotnet_module_maps_a_private_copy_of_its_assembly_so_that_precompiled_code_is_used()
+    {
+        const string Name = "trusted_net";
+        var built = await BuiltGreeter.BuildAsync(Name, "v1");
+        var installed = "";
+        await using var test = await TestModuleHost.StartAsync((plugins, backend) =>
+        {
+            BuiltGreeter.Install(built, Name, plugins);
+            TestModules.Place(Name, plugins, "child");
+            installed = Path.Combine(plugins, Name, $"{Name}.dll");
+            backend.Enable(Name);
+        });
+        await test.UntilRunningAsync(Name);
+
+        var mapped = await File.ReadAllTextAsync($"/proc/{test.Module(Name).ProcessId}/maps", Token);
+
+        Assert.Contains($"/{Name}.dll", mapped, StringComparison.Ordinal);
+        Assert.DoesNotContain(installed, mapped, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void What_jint_lacks_is_named_with_its_line_unless_the_manifest_asks_for_node()
     {
         var plugins = Directory.CreateTempSubdirectory("mgrp-").FullName;
