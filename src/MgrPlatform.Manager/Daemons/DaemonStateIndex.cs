@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Globalization;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
@@ -99,7 +101,10 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
             session.Record = record;
             session.Layout = CounterLayout.Empty;
             session.IsService = open.ServiceDaemon;
-            record.NeedsMetadata = !open.ServiceDaemon;
+
+            // An OSD's metadata changes only when it boots, which the OSD map shows. After a failover it is therefore fetched only once.
+            var isKnownOsd = key.Type == "osd" && record.State.Metadata.Count > 0 && !record.NeedsMetadata;
+            record.NeedsMetadata = !open.ServiceDaemon && !isKnownOsd;
         }
 
         SetConfig(record, open.Config);
@@ -222,6 +227,19 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         if (_records.GetOrAdd(key, static key => new DaemonRecord(key)).SetMetadata(metadata) || isNew)
         {
             Interlocked.Increment(ref _metadataVersion);
+        }
+    }
+
+    /// <summary>Adds the OSDs that have booted to <see cref="WithoutMetadata"/>. Their old metadata stays until the new arrives.</summary>
+    public void ExpireMetadataOfBootedOsds(IReadOnlyList<OsdInfo> before, IReadOnlyList<OsdInfo> after)
+    {
+        for (var osd = 0; osd < after.Count; osd++)
+        {
+            var bootedBefore = osd < before.Count ? before[osd].UpFrom : 0;
+            if (after[osd].UpFrom != bootedBefore)
+            {
+                _records.GetValueOrDefault(new DaemonKey("osd", osd.ToString(CultureInfo.InvariantCulture)))?.NeedsMetadata = true;
+            }
         }
     }
 

@@ -3,6 +3,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
+using MgrPlatform.Wire.Maps.Osd;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;
@@ -11,8 +12,9 @@ namespace MgrPlatform.Manager.Term;
 internal sealed partial class DaemonRoster(DaemonStateIndex daemons, ClusterState state, ManagerBackend backend, ILogger logger)
 {
     private long _publishedVersion = -1;
+    private IReadOnlyList<OsdInfo> _osdInfos = [];
 
-    /// <summary>Removes the daemons that a new map no longer lists.</summary>
+    /// <summary>Removes the daemons that a new map no longer lists, and notes the OSDs that have booted.</summary>
     public void Follow(MonitorEvent monitorEvent)
     {
         switch (monitorEvent)
@@ -20,6 +22,8 @@ internal sealed partial class DaemonRoster(DaemonStateIndex daemons, ClusterStat
             case MonitorEvent.OsdMapChanged { Map: var map }:
                 var osds = Enumerable.Range(0, map.Client.OsdStates.Count).Where(map.Exists);
                 Cull("osd", [.. osds.Select(static osd => osd.ToString(CultureInfo.InvariantCulture))]);
+                daemons.ExpireMetadataOfBootedOsds(_osdInfos, map.Daemons.Infos);
+                _osdInfos = map.Daemons.Infos;
                 break;
             case MonitorEvent.FsMapChanged { Map: var map }:
                 var ranked = map.Filesystems.SelectMany(static system => system.MdsMap.Daemons.Values);

@@ -1,6 +1,7 @@
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
@@ -154,6 +155,23 @@ public sealed class DaemonStateIndexTests
         Assert.Equal(1, _index.Cull("osd", new HashSet<string> { "1" }));
 
         Assert.Equal("osd.1", Assert.Single(_index.Daemons).Key.ToString());
+    }
+
+    [Fact]
+    public void An_OSDs_metadata_is_fetched_again_after_a_boot_and_not_after_a_reconnect()
+    {
+        var key = new DaemonKey("osd", "1");
+        _index.SetMetadata(key, new Dictionary<string, string> { ["hostname"] = "vm" });
+        var booted = default(OsdInfo) with { UpFrom = 5 };
+
+        Opened(1);
+        _index.ExpireMetadataOfBootedOsds([booted, booted], [booted with { UpFrom = 9 }, booted with { UpThru = 9 }]);
+        Assert.Empty(_index.WithoutMetadata);
+
+        _index.ExpireMetadataOfBootedOsds([booted, booted], [booted, booted with { UpFrom = 9 }]);
+        Opened(1);
+        Assert.Equal([key], _index.WithoutMetadata);
+        Assert.Equal("vm", _index.Find(key)!.Hostname);
     }
 
     [Fact]
