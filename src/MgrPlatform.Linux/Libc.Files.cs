@@ -94,6 +94,15 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "inotify_add_watch")]
     public static partial int AddWatch(SafeFileHandle inotify, ReadOnlySpan<byte> path, uint mask);
 
+    [LibraryImport(Library, EntryPoint = "epoll_create1", SetLastError = true)]
+    public static partial int CreateEpoll(int flags);
+
+    [LibraryImport(Library, EntryPoint = "epoll_ctl")]
+    public static partial int ControlEpoll(SafeFileHandle epoll, int operation, SafeHandle descriptor, ReadOnlySpan<byte> wanted);
+
+    [LibraryImport(Library, EntryPoint = "epoll_wait")]
+    public static partial int WaitForEpoll(SafeFileHandle epoll, Span<byte> events, int capacity, int milliseconds);
+
     [LibraryImport(Library, EntryPoint = "poll", SetLastError = true)]
     public static partial int Poll(PollEntry* entries, nint count, int milliseconds);
 

@@ -108,6 +108,12 @@ public sealed partial class PeerConnection
     internal Link? Current => Volatile.Read(ref _link);
 
     /// <summary>
+    /// Lets this peer's messages wait up to 100 ms, so that they are read together with those of other peers, which costs less CPU time.
+    /// Call it from the handler. It lasts until the socket is closed, and needs <see cref="Transport.SocketTransport.CanBatchReads"/>.
+    /// </summary>
+    public void ReadInBatches() => Current?.SocketReader?.IsBatched = true;
+
+    /// <summary>
     /// Queues a message, encoded for the peer's features, and never blocks. Returns false if the connection is closed or its queue
     /// is full. A full queue means that the peer is too slow, and the caller decides what to drop.
     /// </summary>

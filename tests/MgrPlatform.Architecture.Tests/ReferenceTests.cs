@@ -11,7 +11,7 @@ public sealed class ReferenceTests
     {
         ["Wire"] = [],
         ["Linux"] = [],
-        ["Messenger"] = ["Wire"],
+        ["Messenger"] = ["Linux", "Wire"],
         ["Commands"] = ["Linux", "Wire"],
         ["Configuration"] = ["Wire"],
         ["Client"] = ["Commands", "Configuration", "Linux", "Messenger", "Wire"],

@@ -233,6 +233,12 @@ public sealed partial class DaemonServer(
             Log.Opened(logger, Name(peer)); // One whose connection flaps says so once a while.
         }
 
+        // Readers see an OSD's reports only after the next tick. Other daemons also send commands, which should not wait.
+        if (peer.Identity.Name.Type == EntityType.Osd)
+        {
+            connection.ReadInBatches();
+        }
+
         SendConfiguration([connection]);
     }
 

@@ -55,7 +55,7 @@ public sealed record ManagerOptions
     public RoleOptions Role { get; init; } = new();
 
     /// <summary>The transport for outgoing and incoming connections.</summary>
-    public ITransport Transport { get; init; } = new SocketTransport();
+    public ITransport Transport { get; init; } = new SocketTransport { CanBatchReads = true };
 
     /// <summary>Follows <c>debug_mgr</c> and <c>debug_ms</c>; null when the loggers do not use them.</summary>
     public LogVerbosity? Verbosity { get; init; }

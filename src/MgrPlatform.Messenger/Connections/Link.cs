@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net.Sockets;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.AspNetCore.Connections;
@@ -160,6 +161,9 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
     /// <summary>There is something to send, and who waits for it waits for nothing else.</summary>
     public void Write() => _writer?.Write();
+
+    /// <summary>The reader of the link's socket. Null with another transport.</summary>
+    public SocketReader? SocketReader => transport.Transport.Input as SocketReader;
 
     /// <summary>This link takes the session of a connection over; the caller holds the connection's gate.</summary>
     public void Adopt(PeerConnection connection) => Owner = connection;

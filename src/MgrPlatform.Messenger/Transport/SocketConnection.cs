@@ -17,15 +17,18 @@ internal sealed class SocketConnection : ConnectionContext
 
     private readonly Socket _socket;
     private readonly NetworkStream _stream;
+    private readonly SocketPoller.Registration? _polling;
     private readonly CancellationTokenSource _closed = new();
 
-    public SocketConnection(Socket socket)
+    /// <param name="poller">Null lets the runtime wait for input.</param>
+    public SocketConnection(Socket socket, SocketPoller? poller = null)
     {
         _socket = socket;
         _stream = new NetworkStream(socket, ownsSocket: true);
-        Transport = new Ends(new SocketReader(socket), PipeWriter.Create(_stream, Writing));
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
+        _polling = poller?.Register(socket);
+        Transport = new Ends(new SocketReader(socket, _polling), PipeWriter.Create(_stream, Writing));
         ConnectionClosed = _closed.Token;
     }
 
@@ -41,7 +44,11 @@ internal sealed class SocketConnection : ConnectionContext
 
     public override IDuplexPipe Transport { get; set; }
 
-    public override void Abort(ConnectionAbortedException abortReason) => _socket.Dispose();
+    public override void Abort(ConnectionAbortedException abortReason)
+    {
+        _socket.Dispose();
+        _polling?.Wake(); // The kernel reports no event for a descriptor that was closed.
+    }
 
     public override async ValueTask DisposeAsync()
     {

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 namespace MgrPlatform.Messenger.Transport;
 
 /// <summary>A listening socket.</summary>
-internal sealed class SocketListener(Socket socket, Action<SocketListener> onUnbound) : IConnectionListener
+internal sealed class SocketListener(Socket socket, SocketPoller? poller, Action<SocketListener> onUnbound) : IConnectionListener
 {
     private volatile bool _isUnbound;
 
@@ -19,7 +19,7 @@ internal sealed class SocketListener(Socket socket, Action<SocketListener> onUnb
             {
                 var accepted = await socket.AcceptAsync(cancellationToken);
                 accepted.NoDelay = true;
-                return new SocketConnection(accepted);
+                return new SocketConnection(accepted, poller);
             }
             catch (SocketException error) when (error.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted)
             {

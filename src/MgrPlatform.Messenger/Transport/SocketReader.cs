@@ -9,12 +9,13 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Messenger.Transport;
 
 /// <summary>
-/// Reads a socket into one buffer, when it is asked to. The buffer is there only while it holds something, begins small and grows with
-/// what the peer sends at once: many slow connections cost little, and a fast one few system calls. One may read at a time; a pending read
-/// may be cancelled from any thread.
+/// Reads a socket into one buffer, on demand. The buffer exists only while it has content, starts small and grows with what the peer sends
+/// at once, so many slow connections need little memory and a fast one needs few system calls. Only one read may be pending, and any thread
+/// may cancel it.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "A source of cancellation without a timer has nothing to dispose of.")]
-internal sealed class SocketReader(Socket socket) : PipeReader
+/// <param name="polling">Null lets the runtime wait for input.</param>
+[SuppressMessage("Design", "CA1001", Justification = "A CancellationTokenSource without a timer has nothing to dispose of.")]
+internal sealed class SocketReader(Socket socket, SocketPoller.Registration? polling) : PipeReader
 {
     private const int FirstSize = 4 * 1024;
 
@@ -31,6 +32,10 @@ internal sealed class SocketReader(Socket socket) : PipeReader
     private bool _isExamined = true;
     private bool _isEnded;
     private bool _isCancelled;
+    private bool _wasFilled; // The last read filled the buffer, so more input is probably waiting.
+
+    /// <summary>Lets new input wait for the poller's next batch. It has no effect without a poller.</summary>
+    public bool IsBatched { get; set; }
 
     private ReadOnlySequence<byte> Unread => new(_buffer, _start, _end - _start);
 
@@ -51,10 +56,20 @@ internal sealed class SocketReader(Socket socket) : PipeReader
 
         try
         {
-            if (_start == _end)
+            var isEmpty = _start == _end;
+            if (isEmpty)
             {
                 Release();
-                await socket.ReceiveAsync(Memory<byte>.Empty, pending); // Until there is something, without a buffer for it.
+            }
+
+            if (polling is not null)
+            {
+                // The rest of a message or a backlog is read promptly, so batching delays input but does not limit its rate.
+                await polling.WaitAsync(IsBatched && isEmpty && !_wasFilled);
+            }
+            else if (isEmpty)
+            {
+                await socket.ReceiveAsync(Memory<byte>.Empty, pending); // Waits for input without holding a buffer.
             }
 
             var read = await socket.ReceiveAsync(Room(), pending);
@@ -62,7 +77,8 @@ internal sealed class SocketReader(Socket socket) : PipeReader
             _isEnded = read == 0;
             _isExamined = false;
             _peak = Math.Max(_peak, _end);
-            if (_end == _buffer.Length)
+            _wasFilled = _end == _buffer.Length;
+            if (_wasFilled)
             {
                 _size = Math.Min(_size * 4, MaxReadSize);
             }
@@ -115,12 +131,14 @@ internal sealed class SocketReader(Socket socket) : PipeReader
         }
 
         pending.Cancel();
+        polling?.Wake();
     }
 
     public override void Complete(Exception? exception = null)
     {
         _start = _end;
         Release();
+        polling?.Dispose();
     }
 
     /// <summary>Free space at the end of the buffer; what is unread moves to its front or to a larger one when there is little.</summary>

@@ -12,10 +12,14 @@ public sealed class SocketTransport : ITransport, IDisposable
 
     private readonly ConcurrentDictionary<SocketListener, bool> _listeners = [];
 
+    /// <summary>Whether <see cref="PeerConnection.ReadInBatches"/> has an effect on accepted connections.</summary>
+    public bool CanBatchReads { get; init; }
+
     /// <exception cref="AddressInUseException">Somebody listens there already.</exception>
     /// <exception cref="SocketException">The address is not local, or the port is not allowed.</exception>
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
+        var poller = CanBatchReads ? SocketPoller.Shared : null;
         var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
@@ -26,7 +30,7 @@ public sealed class SocketTransport : ITransport, IDisposable
 
             socket.Bind(endpoint);
             socket.Listen(Backlog);
-            var listener = new SocketListener(socket, unbound => _listeners.TryRemove(unbound, out _));
+            var listener = new SocketListener(socket, poller, unbound => _listeners.TryRemove(unbound, out _));
             _listeners[listener] = true;
             return ValueTask.FromResult<IConnectionListener>(listener);
         }

@@ -9,13 +9,15 @@ public sealed class ReceiveCostTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task Waiting_for_the_next_message_allocates_nothing()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Waiting_for_the_next_message_allocates_nothing(bool canBatchReads)
     {
 #if DEBUG
         Assert.SkipWhen(true, "a debug build allocates every async state machine");
 #endif
-        using var transport = new SocketTransport();
+        using var transport = new SocketTransport { CanBatchReads = canBatchReads };
         await using var listener = await transport.BindAsync(new IPEndPoint(IPAddress.Loopback, 0), Token);
         using var sender = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         await sender.ConnectAsync(listener.EndPoint, Token);
