@@ -8,7 +8,7 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>Finds out which OSDs can stop together. It examines only the PGs that depend on them.</summary>
 internal sealed class StopCheck(PgMapSnapshot map)
 {
-    // A degraded PG can depend on a complete copy on an OSD outside its acting set, which the map's index may lack.
+    // A degraded PG can depend on a complete copy on an OSD outside its acting set, which PgMapSnapshot.PgsOf does not return.
     private readonly ILookup<int, PgId> _strayCopies = StrayCopies(map).ToLookup(static copy => copy.Osd, static copy => copy.Pg);
 
     public OfflinePgs Report(HashSet<int> osds)

@@ -38,6 +38,18 @@ public sealed class PgList : IReadOnlyList<PgStat>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
+    /// <summary>The numbers of the PGs that have the OSD in their up or acting set.</summary>
+    internal List<int> OnOsd(int osd)
+    {
+        List<int> seeds = [];
+        for (var page = 0; page < _pages.Length; page++)
+        {
+            _pages[page].Summary.Osds.AddRows(osd, page * PgPage.Size, seeds);
+        }
+
+        return seeds;
+    }
+
     /// <summary>The numbers of the matching PGs. It reads only the pages whose summary may contain one.</summary>
     internal IEnumerable<int> Search(Func<PageSummary, bool> mayContain, Func<PgInfo, bool> isMatch)
     {

@@ -23,7 +23,7 @@ public sealed class PgMap
     private readonly PgTally _tally = new();
     private readonly StatDelta _delta;
     private readonly HashSet<int> _reported = [];
-    private readonly PgStatsBuffer _report;
+    private readonly PgReportReader _reader = new();
 
     private OsdTable<OsdStat> _osds = new();
     private bool _isCurrentFinal; // Nothing has arrived since the last step, and its rates were zero.
@@ -40,7 +40,6 @@ public sealed class PgMap
         _options = options;
         _started = started;
         _delta = new StatDelta(options.SmoothIntervals);
-        _report = new PgStatsBuffer(id => PoolWith(id)?.Info((int)id.Seed));
         Current = PgMapSnapshot.Empty;
     }
 
@@ -79,24 +78,30 @@ public sealed class PgMap
     /// <summary>Records the report of an OSD whose session identifies it as <paramref name="osd"/>.</summary>
     /// <param name="front">An encoded <see cref="MPGStats"/>.</param>
     /// <exception cref="Wire.Encoding.WireFormatException">The report is malformed. None of it was recorded.</exception>
-    public PgReportResult Ingest(int osd, ReadOnlySpan<byte> front, ushort version)
+    public PgReportResult Ingest(int osd, ReadOnlySpan<byte> front, ushort version) => Apply(osd, Decode(osd, front, version));
+
+    /// <summary>The first half of <see cref="Ingest"/>. Unlike the other members, it may be called from any thread at any time.</summary>
+    /// <inheritdoc cref="PgReportReader.Read"/>
+    internal PgStatsBuffer Decode(int osd, ReadOnlySpan<byte> front, ushort version) => _reader.Read(osd, front, version);
+
+    /// <summary>The second half of <see cref="Ingest"/>.</summary>
+    internal PgReportResult Apply(int osd, PgStatsBuffer report)
     {
-        _report.Read(front, version);
         if (_osdMap is not { } map || !map.IsUp(osd))
         {
             return PgReportResult.Refused;
         }
 
         _isCurrentFinal = false;
-        NoteOsd(osd, _report.OsdStat, map);
-        var taken = TakePgs(osd);
-        foreach (var (pool, statfs) in _report.Pools)
+        NoteOsd(osd, report.OsdStat, map);
+        var taken = TakePgs(osd, report);
+        foreach (var (pool, statfs) in report.Pools)
         {
             _pools.GetValueOrDefault(pool)?.SetStatfs(osd, statfs);
         }
 
         NoteReporter(osd, map);
-        return new PgReportResult(taken, _report.Pgs.Length - taken);
+        return new PgReportResult(taken, report.Pgs.Length - taken);
     }
 
     /// <summary>Lets later reports overwrite the storage of snapshots that have no reader. Without this call, all stay valid.</summary>
@@ -160,13 +165,18 @@ public sealed class PgMap
         _osds.Set(osd, stat);
     }
 
-    private int TakePgs(int osd)
+    private int TakePgs(int osd, PgStatsBuffer report)
     {
-        var taken = 0;
-        foreach (ref readonly var pg in _report.Pgs)
+        // An OSD's PGs are scattered over the pages. In this short loop the CPU overlaps their cache misses; in the next it cannot.
+        foreach (ref readonly var pg in report.Pgs)
         {
-            if (pg.Info.ActingPrimary == osd && PoolWith(pg.Id) is { } pool
-                && pool.SetUnlessOlder((int)pg.Id.Seed, pg.Info, pg.Counters))
+            PoolWith(pg.Id)?.Prefetch((int)pg.Id.Seed);
+        }
+
+        var taken = 0;
+        foreach (ref readonly var pg in report.Pgs)
+        {
+            if (pg.Primary == osd && PoolWith(pg.Id) is { } pool && pool.SetUnlessOlder((int)pg.Id.Seed, pg.Info, pg.Counters))
             {
                 taken++;
             }
@@ -201,6 +211,7 @@ public sealed class PgMap
             FollowPools(map);
             ApplyEarlier(map);
             FollowOsds(map);
+            _reader.ForgetDownOsds(map);
             if (mayHaveNewStalePgs)
             {
                 MarkStale(map, PgClock is null ? now : UTime.From(PgClock()));
@@ -373,7 +384,6 @@ public sealed class PgMap
         IsReady = IsReady,
         IsCollecting = isCollecting,
         ContentToken = contentToken,
-        Index = _tally.Index(),
         PgCount = _tally.Total,
         ActivePgCount = _tally.Active,
         UnknownPgCount = _tally.Unknown,

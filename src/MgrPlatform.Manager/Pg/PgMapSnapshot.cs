@@ -1,6 +1,6 @@
+using System.Buffers;
 using System.Collections.ObjectModel;
 using MgrPlatform.Manager.Pg.Accounting;
-using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -49,8 +49,6 @@ public sealed class PgMapSnapshot
 
     /// <summary>Consecutive snapshots share this token if no PG has changed, as in a cluster without I/O whose OSDs report.</summary>
     internal object PgToken { get; }
-
-    internal OsdPgIndex Index { private get; init; } = new();
 
     public UTime Stamp { get; init; }
 
@@ -108,7 +106,8 @@ public sealed class PgMapSnapshot
     public IEnumerable<KeyValuePair<PgId, PgInfo>> PgInfos => EachPg(static (pgs, seed) => pgs.Info(seed));
 
     /// <summary>The PGs that have the OSD in their up or acting set, sorted.</summary>
-    public IReadOnlyList<PgId> PgsOf(int osd) => Index.Find(this, osd);
+    public IEnumerable<PgId> PgsOf(int osd) =>
+        Pools.SelectMany(pool => pool.Pgs.OnOsd(osd).Select(seed => new PgId(pool.Id, (uint)seed)));
 
     public PoolSnapshot? PoolOf(long id)
     {
@@ -131,7 +130,21 @@ public sealed class PgMapSnapshot
     /// <summary>As <c>ceph pg getmap</c> hands it out.</summary>
     public PgMapImage ToImage() => ToImageWithoutPgs() with { Pgs = new OrderedDictionary<PgId, PgStat>(Pgs) };
 
-    internal PgMapImage ToImageWithoutPgs() => new()
+    /// <summary>Encodes <see cref="ToImage"/> without building it. <see cref="PgMapImage.SetLength"/> completes the output.</summary>
+    internal void EncodeImage(IBufferWriter<byte> output) => ToImageWithoutPgs().EncodeWith(WritePgs, PgCount, output);
+
+    private void WritePgs(PgMapImage.PgWriter write)
+    {
+        foreach (var pool in Pools)
+        {
+            for (var seed = 0; seed < pool.Pgs.Count; seed++)
+            {
+                write(new PgId(pool.Id, (uint)seed), pool.Pgs.Info(seed), pool.Pgs.Counters(seed));
+            }
+        }
+    }
+
+    private PgMapImage ToImageWithoutPgs() => new()
     {
         MapVersion = (ulong)Version,
         Osds = Osds,

@@ -18,10 +18,11 @@ internal sealed class PgCollector(PgMap map, PgDocumentSource documents)
     /// <returns>Whether this was the last report that the map needed to become ready.</returns>
     public bool Ingest(int osd, ReadOnlySpan<byte> front, ushort version)
     {
+        var report = map.Decode(osd, front, version); // Outside the lock, so that a large report delays no other.
         lock (_lock)
         {
             var wasReady = map.IsReady;
-            _hasNewReports |= !map.Ingest(osd, front, version).IsRefused;
+            _hasNewReports |= !map.Apply(osd, report).IsRefused;
             return map.IsReady && !wasReady;
         }
     }

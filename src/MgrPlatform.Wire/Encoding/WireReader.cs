@@ -199,6 +199,9 @@ public ref struct WireReader
     /// <summary>Returns to an earlier <see cref="Position"/> in the structure that is open.</summary>
     internal void Rewind(int position) => Position = position;
 
+    /// <summary>The bytes that were read or skipped since an earlier <see cref="Position"/>.</summary>
+    internal readonly ReadOnlySpan<byte> BytesSince(int position) => _bytes[position..Position];
+
     private StructScope Enter(byte version, int length)
     {
         if (++_depth > DepthLimit)

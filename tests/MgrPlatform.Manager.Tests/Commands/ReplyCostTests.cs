@@ -27,7 +27,7 @@ public sealed class ReplyCostTests
     [InlineData("""{"prefix":"pg dump"}""", 2)]
     [InlineData("""{"prefix":"pg dump","format":"json"}""", 1)]
     [InlineData("""{"prefix":"pg dump","dumpcontents":["pgs_brief"]}""", 0)]
-    [InlineData("""{"prefix":"pg getmap"}""", 1)]
+    [InlineData("""{"prefix":"pg getmap"}""", 0)]
     public void A_listing_of_all_PGs_is_allocated_once_and_can_be_sent_in_place(string command, int passes)
     {
         var unpacking = UnpackingCost();
@@ -53,6 +53,18 @@ public sealed class ReplyCostTests
 
         Assert.Equal(0, result.Code);
         Assert.InRange(Allocated(() => GeneratedCluster.Run(Map, command)), 0, result.Output.Length + (64 << 10));
+    }
+
+    [Fact]
+    public void The_first_search_for_an_OSDs_PGs_builds_no_index()
+    {
+        var map = GeneratedCluster.Of(PgCount, static seed => GeneratedCluster.On(seed < 16 ? 0 : 20, 21, 22));
+        Assert.Equal(16, Map.PgsOf(0).Count());
+
+        var before = Allocations.OfThisThread();
+        Assert.Equal(16, map.PgsOf(0).Count());
+
+        Assert.InRange(Allocations.OfThisThread() - before, 0, 2048);
     }
 
     [Fact]

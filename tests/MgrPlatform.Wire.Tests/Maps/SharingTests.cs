@@ -31,10 +31,12 @@ public sealed class SharingTests
     public void What_has_not_changed_is_in_memory_once()
     {
         var earlier = Again(Newest with { Up = [1, 2], Acting = [2, 1], Stats = ObjectStatSum.Of((ObjectStat.Objects, 3)) });
+        var cache = new PgInfoCache();
+        var first = Read(earlier, cache);
 
-        var now = ReadAfter(earlier with { ReportedSequence = 7 }, earlier);
+        var now = Read(earlier with { ReportedSequence = 7 }, cache);
 
-        Assert.Same(earlier.Info, now.Info);
+        Assert.Same(first.Info, now.Info);
         Assert.Equal(7UL, now.ReportedSequence);
     }
 
@@ -54,13 +56,16 @@ public sealed class SharingTests
 
     private static PgStat ReadAfter(PgStat now, PgStat earlier)
     {
-        var buffer = new PgStatsBuffer(_ => earlier.Info);
-        foreach (var stat in (PgStat[])[earlier, now])
-        {
-            var report = new MPGStats { PgStats = new Dictionary<PgId, PgStat> { [new PgId(1, 0)] = stat } };
-            buffer.Read(MessageCodec.EncodeFront(report), MPGStats.KindOf.Version);
-        }
+        var cache = new PgInfoCache();
+        Read(earlier, cache);
+        return Read(now, cache);
+    }
 
+    private static PgStat Read(PgStat stat, PgInfoCache cache)
+    {
+        var buffer = new PgStatsBuffer();
+        var report = new MPGStats { PgStats = new Dictionary<PgId, PgStat> { [new PgId(1, 0)] = stat } };
+        buffer.Read(MessageCodec.EncodeFront(report), MPGStats.KindOf.Version, cache);
         return new PgStat(buffer.Pgs[0].Info, buffer.Pgs[0].Counters);
     }
 

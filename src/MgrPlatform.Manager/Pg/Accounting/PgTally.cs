@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg.Accounting;
@@ -11,7 +10,6 @@ internal sealed class PgTally
     private readonly Dictionary<int, OsdPgCount> _byOsd = [];
     private readonly SortedDictionary<int, int> _blockedBy = [];
     private SortedList<int, OsdPgCount>? _byOsdSnapshot; // Null after a change.
-    private OsdPgIndex? _index; // Null after a PG has moved.
 
     public int Total { get; private set; }
 
@@ -23,8 +21,6 @@ internal sealed class PgTally
 
     /// <summary>Entries stay at zero, as in Ceph, until the OSD is gone from the map.</summary>
     public SortedList<int, OsdPgCount> ByOsd() => _byOsdSnapshot ??= new(_byOsd);
-
-    public OsdPgIndex Index() => _index ??= new();
 
     public SortedList<int, int> BlockedBy() => new(_blockedBy);
 
@@ -120,7 +116,6 @@ internal sealed class PgTally
     private void CountPlaces(PgInfo stat, int step)
     {
         _byOsdSnapshot = null;
-        _index = null;
         foreach (var osd in stat.BlockedBy)
         {
             var blocked = _blockedBy.GetValueOrDefault(osd) + step;

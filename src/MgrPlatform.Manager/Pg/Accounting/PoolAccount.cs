@@ -27,6 +27,9 @@ internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
 
     public PgInfo Info(int seed) => _pgs.Info(seed);
 
+    /// <inheritdoc cref="PageWriter.Prefetch"/>
+    public void Prefetch(int seed) => _pgs.Prefetch(seed);
+
     /// <summary>Notes the sums that the next delta is taken from.</summary>
     public void BeginStep()
     {

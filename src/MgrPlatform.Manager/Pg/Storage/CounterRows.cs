@@ -7,18 +7,48 @@ namespace MgrPlatform.Manager.Pg.Storage;
 /// <param name="Columns">A bit for each word that is stored.</param>
 internal readonly record struct CounterRows(ulong Columns, long[] Words)
 {
-    private int Width => BitOperations.PopCount(Columns);
+    private const ulong AllColumns = ulong.MaxValue >> (64 - PgCounters.WordCount);
 
-    /// <summary>The columns in which two rows differ.</summary>
-    public static ulong Differences(in PgCounters left, in PgCounters right)
+    private int Width { get; } = BitOperations.PopCount(Columns);
+
+    public Span<long> Row(int row) => Words.AsSpan(row * Width, Width);
+
+    /// <summary>The word in one column, which is zero if the column is not stored.</summary>
+    public long Word(int row, int column)
     {
-        var columns = 0UL;
-        for (var column = PgCounters.WordCount - 1; column >= 0; column--)
+        var bit = 1UL << column;
+        return (Columns & bit) == 0 ? 0 : Words[(row * Width) + BitOperations.PopCount(Columns & (bit - 1))];
+    }
+
+    /// <summary>The columns that are not stored, and that are not zero in <paramref name="counters"/>.</summary>
+    public ulong MissingColumns(in PgCounters counters)
+    {
+        var missing = 0UL;
+        for (var left = ~Columns & AllColumns; left != 0; left &= left - 1)
         {
-            columns = (columns << 1) | (left[column] == right[column] ? 0UL : 1UL);
+            var column = BitOperations.TrailingZeroCount(left);
+            if (counters[column] != 0)
+            {
+                missing |= 1UL << column;
+            }
         }
 
-        return columns;
+        return missing;
+    }
+
+    /// <summary>Compares only the stored columns.</summary>
+    public bool HasRow(int row, in PgCounters counters)
+    {
+        var at = row * Width;
+        for (var left = Columns; left != 0; left &= left - 1)
+        {
+            if (Words[at++] != counters[BitOperations.TrailingZeroCount(left)])
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     public void Read(int row, out PgCounters counters)
@@ -31,13 +61,16 @@ internal readonly record struct CounterRows(ulong Columns, long[] Words)
         }
     }
 
-    /// <summary>The columns that are not stored must be zero in <paramref name="counters"/>.</summary>
-    public void Write(int row, in PgCounters counters)
+    /// <summary>Replaces a row, and adds the change to <paramref name="sum"/>. No column may be missing.</summary>
+    public void Write(int row, in PgCounters counters, ref PgCounters sum)
     {
-        var at = row * Width;
-        for (var left = Columns; left != 0; left &= left - 1)
+        var left = Columns;
+        foreach (ref var word in Row(row))
         {
-            Words[at++] = counters[BitOperations.TrailingZeroCount(left)];
+            var column = BitOperations.TrailingZeroCount(left);
+            sum[column] = unchecked(sum[column] + counters[column] - word);
+            word = counters[column];
+            left &= left - 1;
         }
     }
 
@@ -45,10 +78,16 @@ internal readonly record struct CounterRows(ulong Columns, long[] Words)
     public CounterRows Reshape(ulong columns, int rows)
     {
         var reshaped = new CounterRows(columns, new long[rows * BitOperations.PopCount(columns)]);
-        for (var row = 0; row < rows && row * Width < Words.Length; row++)
+        var keptRows = Width == 0 ? 0 : Math.Min(rows, Words.Length / Width);
+        for (var left = Columns; left != 0; left &= left - 1)
         {
-            Read(row, out var counters);
-            reshaped.Write(row, counters);
+            var lowerColumns = (1UL << BitOperations.TrailingZeroCount(left)) - 1;
+            var from = BitOperations.PopCount(Columns & lowerColumns);
+            var to = BitOperations.PopCount(columns & lowerColumns);
+            for (var row = 0; row < keptRows; row++)
+            {
+                reshaped.Words[(row * reshaped.Width) + to] = Words[(row * Width) + from];
+            }
         }
 
         return reshaped;

@@ -4,12 +4,13 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Storage;
 
-/// <summary>The extremes of a page's PGs, so that health checks and the digest can skip the page. Immutable.</summary>
+/// <summary>The extremes and the OSDs of a page's PGs, so that health checks and searches can skip the page. Immutable.</summary>
 internal sealed class PageSummary
 {
     /// <param name="parts">At least one.</param>
     public PageSummary(PgInfo[] parts)
     {
+        Osds = new PageOsds(parts);
         AreAllActive = true;
         OldestScrub = parts[0].LastScrubStamp;
         OldestDeepScrub = parts[0].LastDeepScrubStamp;
@@ -23,6 +24,8 @@ internal sealed class PageSummary
             MaxSnapTrimQueue = Math.Max(MaxSnapTrimQueue, part.SnapTrimQueueLength);
         }
     }
+
+    public PageOsds Osds { get; }
 
     /// <summary>The state bits that any of the PGs has.</summary>
     public PgState States { get; }

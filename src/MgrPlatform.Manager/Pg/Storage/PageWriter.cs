@@ -19,6 +19,18 @@ internal sealed class PageWriter
 
     public void Read(int row, out PgCounters counters) => _counters.Read(row, out counters);
 
+    /// <summary>Loads a PG's storage into the CPU's cache. The reads are volatile so that the compiler keeps them.</summary>
+    public void Prefetch(int row)
+    {
+        const int WordsPerCacheLine = 8;
+        Volatile.Read(in _parts[row]);
+        var words = _counters.Row(row);
+        for (var at = 0; at < words.Length; at += WordsPerCacheLine)
+        {
+            Volatile.Read(in words[at]);
+        }
+    }
+
     public void SetInfo(int row, PgInfo part)
     {
         if (_parts == _published.Parts)
@@ -29,12 +41,26 @@ internal sealed class PageWriter
         _parts[row] = part;
     }
 
-    /// <param name="changed">The columns that differ from the stored row.</param>
-    public void SetCounters(int row, in PgCounters counters, ulong changed)
+    /// <summary>Whether the stored counters come from a later report than these.</summary>
+    public bool HasLaterReport(int row, in PgCounters counters)
     {
-        if ((changed & ~_counters.Columns) != 0)
+        var epoch = (uint)_counters.Word(row, PgCounters.ReportedEpochAt);
+        var sequence = (ulong)_counters.Word(row, PgCounters.ReportedSequenceAt);
+        return counters.ReportedEpoch == epoch ? counters.ReportedSequence < sequence : counters.ReportedEpoch < epoch;
+    }
+
+    /// <param name="sum">The change is added to it.</param>
+    /// <returns>Whether the row has changed.</returns>
+    public bool SetCounters(int row, in PgCounters counters, ref PgCounters sum)
+    {
+        var missing = _counters.MissingColumns(counters);
+        if (missing != 0)
         {
-            _counters = _counters.Reshape(_counters.Columns | changed, _parts.Length);
+            _counters = _counters.Reshape(_counters.Columns | missing, _parts.Length);
+        }
+        else if (_counters.HasRow(row, counters))
+        {
+            return false; // An OSD repeats the report of an idle PG.
         }
         else if (_counters.Words == _published.Counters.Words)
         {
@@ -44,7 +70,8 @@ internal sealed class PageWriter
             _counters = _counters with { Words = copy };
         }
 
-        _counters.Write(row, counters);
+        _counters.Write(row, counters, ref sum);
+        return true;
     }
 
     /// <summary>New rows get <paramref name="part"/> and counters of zero.</summary>

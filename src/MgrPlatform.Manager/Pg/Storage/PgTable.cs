@@ -1,4 +1,3 @@
-using System.Numerics;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg.Storage;
@@ -20,6 +19,9 @@ internal sealed class PgTable
 
     public void Read(int seed, out PgCounters counters) => _pages[seed / PgPage.Size].Read(seed % PgPage.Size, out counters);
 
+    /// <inheritdoc cref="PageWriter.Prefetch"/>
+    public void Prefetch(int seed) => _pages[seed / PgPage.Size].Prefetch(seed % PgPage.Size);
+
     public void SetInfo(int seed, PgInfo part)
     {
         _pages[seed / PgPage.Size].SetInfo(seed % PgPage.Size, part);
@@ -28,23 +30,22 @@ internal sealed class PgTable
 
     public void SetCounters(int seed, in PgCounters counters)
     {
-        Read(seed, out var stored);
-        Replace(seed, stored, counters);
+        if (_pages[seed / PgPage.Size].SetCounters(seed % PgPage.Size, counters, ref _sum))
+        {
+            _published = null;
+        }
     }
 
     /// <summary>Returns false, and changes nothing, if the stored counters come from a later report.</summary>
     public bool SetCountersUnlessOlder(int seed, in PgCounters counters)
     {
-        Read(seed, out var stored);
-        var isOlder = counters.ReportedEpoch == stored.ReportedEpoch
-            ? counters.ReportedSequence < stored.ReportedSequence
-            : counters.ReportedEpoch < stored.ReportedEpoch;
-        if (!isOlder)
+        if (_pages[seed / PgPage.Size].HasLaterReport(seed % PgPage.Size, counters))
         {
-            Replace(seed, stored, counters);
+            return false;
         }
 
-        return !isOlder;
+        SetCounters(seed, counters);
+        return true;
     }
 
     /// <summary>Removes PGs from the end, or appends copies of <paramref name="added"/>.</summary>
@@ -91,23 +92,5 @@ internal sealed class PgTable
         {
             page.Recycle(newestKept);
         }
-    }
-
-    private void Replace(int seed, in PgCounters stored, in PgCounters counters)
-    {
-        var changed = CounterRows.Differences(stored, counters);
-        if (changed == 0)
-        {
-            return; // An OSD repeats the report of an idle PG.
-        }
-
-        for (var left = changed; left != 0; left &= left - 1)
-        {
-            var column = BitOperations.TrailingZeroCount(left);
-            _sum[column] = unchecked(_sum[column] + counters[column] - stored[column]);
-        }
-
-        _pages[seed / PgPage.Size].SetCounters(seed % PgPage.Size, counters, changed);
-        _published = null;
     }
 }

@@ -135,17 +135,22 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
 
     public void Encode(WireWriter writer)
     {
-        var scope = writer.BeginStruct(Version, OldestReader);
         Span<long> values = stackalloc long[Count];
         values.Clear();
         AddTo(values);
+        Encode(writer, values);
+    }
+
+    private static void Encode(WireWriter writer, ReadOnlySpan<long> values)
+    {
+        var scope = writer.BeginStruct(Version, OldestReader);
         writer.WriteInt64s(values[..FirstNarrow]);
         for (var i = FirstNarrow; i <= LastNarrow; i++)
         {
             writer.WriteInt32((int)values[i]);
         }
 
-        writer.WriteInt64s(values[(LastNarrow + 1)..]);
+        writer.WriteInt64s(values[(LastNarrow + 1)..Count]);
         writer.EndStruct(scope);
     }
 
@@ -166,8 +171,16 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
 
     public void EncodeCollection(WireWriter writer)
     {
+        Span<long> values = stackalloc long[Count];
+        values.Clear();
+        AddTo(values);
+        EncodeCollection(writer, values);
+    }
+
+    internal static void EncodeCollection(WireWriter writer, ReadOnlySpan<long> values)
+    {
         var scope = writer.BeginStruct(CollectionVersion, CollectionVersion);
-        Encode(writer);
+        Encode(writer, values);
         writer.WriteUInt32(0);
         writer.EndStruct(scope);
     }

@@ -13,11 +13,15 @@ public struct PgCounters
     /// <summary>At most 64, so that one bit mask can select words.</summary>
     public const int WordCount = LastPeeredAt + 1;
 
+    /// <summary>The positions of the two words that order a PG's reports.</summary>
+    public const int ReportedSequenceAt = OndiskLogStartAt + 2;
+
+    /// <inheritdoc cref="ReportedSequenceAt"/>
+    public const int ReportedEpochAt = ReportedSequenceAt + 1;
+
     private const int VersionAt = ObjectStatSum.Count;
     private const int LogStartAt = VersionAt + 2;
     private const int OndiskLogStartAt = LogStartAt + 2;
-    private const int ReportedSequenceAt = OndiskLogStartAt + 2;
-    private const int ReportedEpochAt = ReportedSequenceAt + 1;
     private const int LogSizeAt = ReportedEpochAt + 1;
     private const int OndiskLogSizeAt = LogSizeAt + 1;
     private const int LogDupsSizeAt = OndiskLogSizeAt + 1;

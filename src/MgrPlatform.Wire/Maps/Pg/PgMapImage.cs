@@ -58,23 +58,26 @@ public sealed record PgMapImage : IWireType<PgMapImage>
         writer.EndStruct(scope);
     }
 
+    /// <summary>Appends one PG to what <see cref="EncodeWith"/> encodes.</summary>
+    public delegate void PgWriter(PgId id, PgInfo info, in PgCounters counters);
+
     /// <summary>
     /// Encodes the image with other PGs, one at a time, so that they are never all in memory. <see cref="SetLength"/> completes the output.
     /// </summary>
-    public void EncodeWith(IEnumerable<KeyValuePair<PgId, PgStat>> pgs, int count, IBufferWriter<byte> output)
+    /// <param name="writePgs">Must call its argument <paramref name="count"/> times.</param>
+    public void EncodeWith(Action<PgWriter> writePgs, int count, IBufferWriter<byte> output)
     {
         var writer = new WireWriter();
         writer.BeginStruct(Version, Version);
         writer.WriteUInt64(MapVersion);
         writer.WriteUInt32((uint)count);
-        foreach (var (id, stat) in pgs)
+        writePgs((id, info, in counters) =>
         {
             writer.Write(id);
-            writer.Write(stat);
+            PgStatEncoder.Write(writer, info, counters);
             output.Write(writer.Written);
             writer.Clear();
-        }
-
+        });
         EncodeAfterPgs(writer);
         output.Write(writer.Written);
     }

@@ -11,7 +11,6 @@ public sealed partial record PgStat : IWireType<PgStat>
     public const byte SnapTrimVersion = 28;
     public const byte ReefVersion = 29;
     public const byte TentacleVersion = 30;
-    private const byte OldestReader = 22;
 
     private readonly PgInfo _info = PgInfo.None;
 
@@ -188,10 +187,10 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public static PgStat Decode(ref WireReader reader)
     {
-        var info = new PgInfo();
         var counters = default(PgCounters);
-        PgStatDecoder.Read(ref reader, PgInfo.None, info, ref counters);
-        return new PgStat(info, counters);
+        var infoBytes = new WireWriter(capacity: PgStatDecoder.UsualInfoLength);
+        PgStatDecoder.ReadCounters(ref reader, ref counters, infoBytes);
+        return new PgStat(PgStatDecoder.ReadInfo(infoBytes.Written, PgInfo.None), counters);
     }
 
     /// <summary>Everything that is not in <see cref="Info"/>.</summary>
@@ -219,85 +218,5 @@ public sealed partial record PgStat : IWireType<PgStat>
         return counters;
     }
 
-    public void Encode(WireWriter writer)
-    {
-        var scope = writer.BeginStruct(StructVersion, OldestReader);
-        writer.Write(Version);
-        writer.WriteUInt64(ReportedSequence);
-        writer.WriteUInt32(ReportedEpoch);
-        writer.WriteUInt32((uint)State);
-        writer.Write(LogStart);
-        writer.Write(OndiskLogStart);
-        writer.WriteUInt32(Created);
-        writer.WriteUInt32(LastEpochClean);
-        writer.Write(Parent);
-        writer.WriteUInt32(ParentSplitBits);
-        writer.Write(LastScrub);
-        writer.Write(LastScrubStamp);
-        Stats.EncodeCollection(writer);
-        writer.WriteInt64(LogSize);
-        writer.WriteInt64(OndiskLogSize);
-        writer.WriteList(Up, Codecs.Int32);
-        writer.WriteList(Acting, Codecs.Int32);
-        writer.Write(LastFresh);
-        writer.Write(LastChange);
-        writer.Write(LastActive);
-        writer.Write(LastClean);
-        writer.Write(LastUnstale);
-        writer.WriteUInt32(MappingEpoch);
-        writer.Write(LastDeepScrub);
-        writer.Write(LastDeepScrubStamp);
-        writer.WriteBool(StatsInvalid);
-        writer.Write(LastCleanScrubStamp);
-        writer.Write(LastBecameActive);
-        writer.WriteBool(DirtyStatsInvalid);
-        writer.WriteInt32(UpPrimary);
-        writer.WriteInt32(ActingPrimary);
-        writer.WriteBool(OmapStatsInvalid);
-        writer.WriteBool(HitsetStatsInvalid);
-        writer.WriteList(BlockedBy, Codecs.Int32);
-        writer.Write(LastUndegraded);
-        writer.Write(LastFullsized);
-        writer.WriteBool(HitsetBytesStatsInvalid);
-        writer.Write(LastPeered);
-        writer.Write(LastBecamePeered);
-        writer.WriteBool(PinStatsInvalid);
-        writer.WriteUInt32(SnapTrimQueueLength);
-        EncodeTail(writer);
-        writer.EndStruct(scope);
-    }
-
-    private void EncodeTail(WireWriter writer)
-    {
-        writer.WriteUInt32((uint)((ulong)State >> 32));
-        writer.WriteList(PurgedSnaps);
-        writer.WriteBool(ManifestStatsInvalid);
-        writer.WriteList(AvailableNoMissing);
-        writer.WriteList(ObjectLocations);
-        if (StructVersion >= ScrubScheduleVersion)
-        {
-            writer.WriteInt32(LastScrubDuration);
-            writer.Write(Schedule);
-            writer.WriteInt64(ObjectsScrubbed);
-        }
-
-        if (StructVersion >= SnapTrimVersion)
-        {
-            writer.WriteDouble(ScrubDuration);
-            writer.WriteInt64(ObjectsTrimmed);
-            writer.WriteDouble(SnapTrimDuration);
-        }
-
-        if (StructVersion >= ReefVersion)
-        {
-            writer.WriteInt64(LogDupsSize);
-        }
-
-        if (StructVersion >= TentacleVersion)
-        {
-            writer.WriteUInt16(OsdToRespond);
-            writer.WriteByte(ReservationOrdinal);
-            writer.WriteByte(ReservationCount);
-        }
-    }
+    public void Encode(WireWriter writer) => PgStatEncoder.Write(writer, _info, ToCounters());
 }
