@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Benchmarks.Hosting;
+using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Benchmarks.Ceph;
@@ -18,16 +19,33 @@ internal sealed class CephManager : IAsyncDisposable
     /// <summary>Our manager.</summary>
     public const string Ours = "y";
 
-    private const string CephModules = "/usr/share/ceph/mgr";
+    // Ceph 20.2.4 has a command registry per module instead of the decorator that the benchmark's modules import.
+    private const string PackageFile = """
+        import mgr_module
+        if hasattr(mgr_module, 'CLICommandBase'):
+            registry = mgr_module.CLICommandBase.make_registry_subtype(__name__)
+            mgr_module.CLIReadCommand = registry.Read
+            from .module import Module
+            Module.CLICommand = registry
+        else:
+            from .module import Module
+
+        """;
+
     private static readonly string[] Needed = ["ceph", "ceph-mon", "ceph-mgr", "ceph-authtool", "monmaptool"];
     private static readonly string[] Modules = ["bench_py", "spin_py"];
 
+    private readonly CephInstallation _release;
     private readonly string _folder;
     private readonly List<Process> _daemons = [];
 
-    private CephManager(string folder) => _folder = folder;
+    private CephManager(CephInstallation release, string folder)
+    {
+        _release = release;
+        _folder = folder;
+    }
 
-    public static string ClientScript => Path.Combine(AppContext.BaseDirectory, "client.py");
+    private static string ClientScript => Path.Combine(AppContext.BaseDirectory, "client.py");
 
     public string Conf => Path.Combine(_folder, "ceph.conf");
 
@@ -39,9 +57,9 @@ internal sealed class CephManager : IAsyncDisposable
             return missing;
         }
 
-        if (!Directory.Exists(CephModules))
+        if (!Directory.Exists(ComparedCeph.ModuleDirectory))
         {
-            return $"{CephModules} is not there; install ceph-mgr-modules-core";
+            return $"{ComparedCeph.ModuleDirectory} is not there; install ceph-mgr-modules-core";
         }
 
         try
@@ -55,9 +73,9 @@ internal sealed class CephManager : IAsyncDisposable
         }
     }
 
-    public static async Task<CephManager> StartAsync()
+    public static async Task<CephManager> StartAsync(CephInstallation release)
     {
-        var manager = new CephManager(Directory.CreateTempSubdirectory("mgrp-ceph-").FullName);
+        var manager = new CephManager(release, Directory.CreateTempSubdirectory("mgrp-ceph-").FullName);
         try
         {
             await manager.BootAsync();
@@ -102,6 +120,10 @@ internal sealed class CephManager : IAsyncDisposable
         await UntilModulesReplyAsync();
     }
 
+    /// <summary>Runs <c>client.py</c> with the librados of the cluster's release.</summary>
+    public Task<string> RunClientAsync(params string[] arguments) =>
+        _release.RunAsync("/usr/bin/python3", [ClientScript, Conf, .. arguments]);
+
     public async ValueTask DisposeAsync()
     {
         foreach (var daemon in Enumerable.Reverse(_daemons))
@@ -138,12 +160,12 @@ internal sealed class CephManager : IAsyncDisposable
             mgr_module_path = {modules}
 
             """);
-        await Tool.RunAsync("ceph-authtool", ["--create-keyring", keyring, "--gen-key", "-n", "mon.", "--cap", "mon", "allow *"]);
+        await _release.RunAsync("ceph-authtool", ["--create-keyring", keyring, "--gen-key", "-n", "mon.", "--cap", "mon", "allow *"]);
         string[] all = ["--cap", "mon", "allow *", "--cap", "osd", "allow *", "--cap", "mds", "allow *", "--cap", "mgr", "allow *"];
-        await Tool.RunAsync("ceph-authtool", [keyring, "--gen-key", "-n", "client.admin", .. all]);
+        await _release.RunAsync("ceph-authtool", [keyring, "--gen-key", "-n", "client.admin", .. all]);
         var map = Path.Combine(_folder, "monmap");
-        await Tool.RunAsync("monmaptool", ["--create", "--fsid", fsid, "--addv", "a", address, map]);
-        await Tool.RunAsync("ceph-mon", ["-c", Conf, "--mkfs", "-i", "a", "--monmap", map, "--keyring", keyring]);
+        await _release.RunAsync("monmaptool", ["--create", "--fsid", fsid, "--addv", "a", address, map]);
+        await _release.RunAsync("ceph-mon", ["-c", Conf, "--mkfs", "-i", "a", "--monmap", map, "--keyring", keyring]);
         StartDaemon("ceph-mon", "-i", "a");
 
         StartDaemon("ceph-mgr", "-i", Theirs, "-k", await MakeKeyAsync(Theirs));
@@ -185,29 +207,30 @@ internal sealed class CephManager : IAsyncDisposable
     private Task UntilModulesReplyAsync() => Tool.UntilAsync(
         async () =>
         {
-            await Tool.RunAsync("/usr/bin/python3", [ClientScript, Conf, "0.01", "bench py", "spin py"]);
+            await RunClientAsync("0.01", "bench py", "spin py");
             return true;
         },
         "the modules answer");
 
     /// <summary>Ceph's own modules run too, as in every cluster. Ceph loads only packages, so the test modules become packages.</summary>
-    private static void InstallModules(string folder)
+    private void InstallModules(string folder)
     {
-        foreach (var entry in Directory.GetFileSystemEntries(CephModules))
+        foreach (var name in _release.ModuleFiles())
         {
-            File.CreateSymbolicLink(Path.Combine(folder, Path.GetFileName(entry)), entry);
+            File.CreateSymbolicLink(Path.Combine(folder, name), Path.Combine(ComparedCeph.ModuleDirectory, name));
         }
 
         foreach (var module in Modules)
         {
             var target = Directory.CreateDirectory(Path.Combine(folder, module)).FullName;
             File.Copy(Path.Combine(BenchModule.FolderOf(module), "module.py"), Path.Combine(target, "module.py"));
-            File.WriteAllText(Path.Combine(target, "__init__.py"), "from .module import Module\n");
+            File.WriteAllText(Path.Combine(target, "__init__.py"), PackageFile);
         }
     }
 
     private void StartDaemon(string program, params string[] arguments) =>
-        _daemons.Add(Tool.Start(new ProcessStartInfo(program, ["-c", Conf, "-f", .. arguments])));
+        _daemons.Add(Tool.Start(_release.Command(program, ["-c", Conf, "-f", .. arguments])));
 
-    private Task<string> CephAsync(params string[] words) => Tool.RunAsync("ceph", ["-c", Conf, "--connect-timeout", "30", .. words]);
+    private Task<string> CephAsync(params string[] words) =>
+        _release.RunAsync("ceph", ["-c", Conf, "--connect-timeout", "30", .. words]);
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Benchmarks.Measuring;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Benchmarks.Ceph;
 
@@ -23,10 +24,26 @@ internal sealed class ManagerRoundTrip : IBenchmark
             return;
         }
 
-        await using var ceph = await CephManager.StartAsync();
+        foreach (var release in ComparedCeph.All)
+        {
+            var name = $"{Name} {release.Version()}";
+            if (release.FindObstacle() is { } missing)
+            {
+                report.Skip(name, "python module, librados", missing);
+            }
+            else
+            {
+                await CompareAsync(release, name, report, pace);
+            }
+        }
+    }
+
+    private static async Task CompareAsync(CephInstallation release, string name, Report report, Pace pace)
+    {
+        await using var ceph = await CephManager.StartAsync(release);
         await ceph.StartOursAsync();
-        var theirs = new Side("ceph-mgr", ceph.Conf);
-        var ours = new Side("ours", ceph.Conf);
+        var theirs = new Side("ceph-mgr", ceph);
+        var ours = new Side("ours", ceph);
         for (var round = 0; round < pace.Rounds; round++)
         {
             await ceph.SwitchToAsync(CephManager.Theirs);
@@ -35,17 +52,17 @@ internal sealed class ManagerRoundTrip : IBenchmark
             await ours.MeasureAsync(pace);
         }
 
-        theirs.AddResults(report, Name, null);
-        ours.AddResults(report, Name, Disturbed);
+        theirs.AddResults(report, name, null);
+        ours.AddResults(report, name, Disturbed);
         report.AddFigure(
-            Name, "ours : ceph-mgr, quiet", ours.Quiet.P50 / theirs.Quiet.P50, "x", Slower,
+            name, "ours : ceph-mgr, quiet", ours.Quiet.P50 / theirs.Quiet.P50, "x", Slower,
             $"at p99 {ours.Quiet.P99 / theirs.Quiet.P99:0.00} x");
         report.AddFigure(
-            Name, "ours : ceph-mgr, neighbour computes", ours.Busy.P50 / theirs.Busy.P50, "x", null,
+            name, "ours : ceph-mgr, neighbour computes", ours.Busy.P50 / theirs.Busy.P50, "x", null,
             $"at p99 {ours.Busy.P99 / theirs.Busy.P99:0.00} x");
     }
 
-    private sealed class Side(string title, string conf)
+    private sealed class Side(string title, CephManager ceph)
     {
         private readonly Samples _shares = new();
 
@@ -75,7 +92,7 @@ internal sealed class ManagerRoundTrip : IBenchmark
         private async Task<Reply> RunAsync(TimeSpan duration, params string[] spin)
         {
             var seconds = duration.TotalSeconds.ToString(CultureInfo.InvariantCulture);
-            var text = await Tool.RunAsync("/usr/bin/python3", [CephManager.ClientScript, conf, seconds, "bench py", .. spin]);
+            var text = await ceph.RunClientAsync([seconds, "bench py", .. spin]);
             return JsonSerializer.Deserialize<Reply>(text, JsonSerializerOptions.Web)!;
         }
     }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Benchmarks.Quorum.Servers;
 
@@ -25,7 +26,7 @@ internal sealed class QuorumWrites : IBenchmark
     {
         MeasureDisk(report, pace);
         List<QuorumServers> all = [new OurServers()];
-        Add(report, all, CephServers.FindObstacle(), "ceph-mon", static () => new CephServers());
+        Add(report, all, CephServers.FindObstacle(), "ceph-mon", static () => new CephServers(ComparedCeph.Pacific));
         Add(report, all, EtcdServers.FindObstacle(), "etcd", static () => new EtcdServers());
         try
         {

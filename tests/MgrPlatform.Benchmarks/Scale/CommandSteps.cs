@@ -5,12 +5,12 @@ namespace MgrPlatform.Benchmarks.Scale;
 
 /// <summary>Measures the CPU time of every read command.</summary>
 /// <remarks>
-/// Each pass over the commands follows a new OSD map and new reports from all OSDs, so nothing that is cached for the previous state
-/// helps. The first call counts, unless it is too short to measure alone. No reports arrive during a pass.
+/// A pass over the commands follows a new OSD map and new reports from all OSDs, so nothing that is cached for the previous state helps.
+/// Each manager process gets one pass, so a first call is also the first since its start. No reports arrive during a pass.
 /// </remarks>
 internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, ManagerSteps reports, StepMeter meter)
 {
-    private const double ShortSeconds = 0.002;
+    private const double ShortSeconds = 0.02; // Longer commands are not repeated, to bound the benchmark's duration.
     private const double QuietSeconds = 0.001;
     private const int Batches = 3;
     private const int CallsPerBatch = 6;
@@ -23,18 +23,27 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
     // The client is connected to the leader. The other monitors would add only their background work.
     private readonly ProcessTree _monitor = new([cluster.Monitors.ProcessIds[cluster.Leader]]);
 
+    /// <summary>Adds a key and a file system, which some of the commands read.</summary>
+    public static async Task CreateSampleDataAsync(ScaleCluster cluster)
+    {
+        await cluster.MonitorAsync(new { prefix = "config-key set", key = "sample", val = "value" });
+        foreach (var pool in (string[])["metadata", "data"])
+        {
+            await cluster.MonitorAsync(new { prefix = "osd pool create", pool, pg_num = 256, pgp_num = 256, autoscale_mode = "off" });
+        }
+
+        await cluster.MonitorAsync(new { prefix = "fs new", fs_name = "files", metadata = "metadata", data = "data" });
+        await cluster.UntilMapAsync(static map => MonitorSteps.IsCreated(map, "metadata") && MonitorSteps.IsCreated(map, "data"));
+    }
+
     public async Task RunAsync(IReadOnlyList<ReadCommand> commands)
     {
-        await CreateSampleDataAsync();
-        for (var pass = 0; pass < StepMeter.Repeats; pass++)
+        await cluster.CommitEpochAsync();
+        await reports.RefreshAsync();
+        await StepMeter.SettleAsync(_monitor);
+        foreach (var command in commands.Where(command => !meter.HasFailed(command.Name)))
         {
-            await cluster.CommitEpochAsync();
-            await reports.RefreshAsync();
-            await StepMeter.SettleAsync(_monitor);
-            foreach (var command in commands.Where(command => !meter.HasFailed(command.Name)))
-            {
-                await meter.TryAsync(command.Name, () => MeasureAsync(command));
-            }
+            await meter.TryAsync(command.Name, () => MeasureAsync(command));
         }
     }
 
@@ -64,18 +73,6 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
         }
     }
 
-    private async Task CreateSampleDataAsync()
-    {
-        await cluster.MonitorAsync(new { prefix = "config-key set", key = "sample", val = "value" });
-        foreach (var pool in (string[])["metadata", "data"])
-        {
-            await cluster.MonitorAsync(new { prefix = "osd pool create", pool, pg_num = 256, pgp_num = 256, autoscale_mode = "off" });
-        }
-
-        await cluster.MonitorAsync(new { prefix = "fs new", fs_name = "files", metadata = "metadata", data = "data" });
-        await cluster.UntilMapAsync(static map => MonitorSteps.IsCreated(map, "metadata") && MonitorSteps.IsCreated(map, "data"));
-    }
-
     private async Task MeasureAsync(ReadCommand command)
     {
         Func<double> clock = command.Recipient switch
@@ -86,7 +83,7 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
         };
         var before = clock();
         var reply = await SendAsync(command);
-        if (cluster.IsCeph && UnknownCommandErrors.Any(error => reply.Status.Contains(error, StringComparison.Ordinal)))
+        if (cluster.Ceph is not null && UnknownCommandErrors.Any(error => reply.Status.Contains(error, StringComparison.Ordinal)))
         {
             meter.Add(new StepResult(command.Name) { IsUnsupported = true });
             return;

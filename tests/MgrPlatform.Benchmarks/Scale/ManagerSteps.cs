@@ -13,10 +13,8 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     public const string Idling = "10 s with idle sessions";
     private const int HandshakesAtOnce = 40;
     private const int ReservedFiles = 500;
-    private const int SlicesPerRound = 50;
-    private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan TickPeriod = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan SteadyTime = TimeSpan.FromSeconds(10); // A multiple of both periods.
+    public static readonly TimeSpan SteadyTime = TimeSpan.FromSeconds(10); // A multiple of both periods.
     private static readonly string[] OutOsds = ["100"];
 
     private OsdReports _reports = new(cluster.Map);
@@ -33,10 +31,17 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
 
     public Task ReportSteadilyAsync() => meter.MeasureAsync(Reporting, manager.Processes, ReportForSteadyTimeAsync, settles: false);
 
+    /// <summary>The first period is not measured, because the modules still work on the OSDs' first reports.</summary>
+    public async Task WarmUpAndReportAsync()
+    {
+        await ReportForSteadyTimeAsync();
+        await ReportSteadilyAsync();
+    }
+
     public async Task StayIdleAsync()
     {
-        await Task.Delay(ReportPeriod); // Modules still work on the last reports.
-        await StepMeter.RepeatAsync(() => meter.MeasureAsync(Idling, manager.Processes, () => Task.Delay(SteadyTime), settles: false));
+        await Task.Delay(OsdReports.Period); // Modules still work on the last reports.
+        await meter.MeasureAsync(Idling, manager.Processes, () => Task.Delay(SteadyTime), settles: false);
     }
 
     /// <summary>Reports all PGs of the current map, and waits until the manager has published them.</summary>
@@ -149,30 +154,14 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
 
     private async Task ReportForSteadyTimeAsync()
     {
-        for (var round = 0; round < SteadyTime / ReportPeriod; round++)
+        for (var round = 0; round < SteadyTime / OsdReports.Period; round++)
         {
             await ReportRoundAsync();
         }
     }
 
-    /// <summary>Real OSDs are not in step, so the reports are spread over the period.</summary>
-    private async Task ReportRoundAsync()
-    {
-        var counters = OsdReports.Counters(_threshold, _round);
-        using var timer = new PeriodicTimer(ReportPeriod / SlicesPerRound);
-        foreach (var slice in cluster.Osds.Chunk(cluster.Osds.Count / SlicesPerRound))
-        {
-            foreach (var osd in slice)
-            {
-                osd.SendToManager(counters with { DaemonName = $"{osd.Id}" });
-                osd.SendToManager(_reports.Statistics(osd.Id, _round));
-            }
-
-            await timer.WaitForNextTickAsync();
-        }
-
-        _round++;
-    }
+    private Task ReportRoundAsync() =>
+        _reports.SendRoundAsync(_threshold, _round++, (osd, message) => cluster.Osds[osd].SendToManager(message));
 
     private async Task MarkOutAndWaitAsync()
     {

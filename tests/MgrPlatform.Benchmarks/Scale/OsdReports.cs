@@ -1,6 +1,7 @@
 using MgrPlatform.DevCluster.Recording;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
@@ -10,11 +11,13 @@ namespace MgrPlatform.Benchmarks.Scale;
 /// <remarks>As in a busy cluster, PGs differ from each other, and their versions, sizes and I/O counts change in every report.</remarks>
 internal sealed class OsdReports
 {
+    public static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+
+    private const int SlicesPerRound = 50;
     private const int HeartbeatPeers = 10;
     private const long PgBytes = 4L << 30;
     private const long ObjectBytes = 4L << 20;
     private const ulong Capacity = 8UL << 40;
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
     private readonly OsdMap _map;
     private readonly ILookup<int, (PgId Id, PgStat Stat)> _byPrimary;
@@ -42,8 +45,26 @@ internal sealed class OsdReports
 
     public IReadOnlyList<(PgId Id, PgPlacement Placement)> Pgs { get; }
 
+    /// <summary>Sends each OSD's counters and PGs once. Real OSDs are not in step, so the reports are spread over the period.</summary>
+    /// <param name="threshold">The lowest priority of a counter that the manager wants.</param>
+    public async Task SendRoundAsync(uint threshold, int round, Action<int, Message> send)
+    {
+        var counters = Counters(threshold, round);
+        using var timer = new PeriodicTimer(Period / SlicesPerRound);
+        foreach (var slice in Enumerable.Range(0, _copies.Length).Chunk(_copies.Length / SlicesPerRound))
+        {
+            foreach (var osd in slice)
+            {
+                send(osd, counters with { DaemonName = $"{osd}" });
+                send(osd, Statistics(osd, round));
+            }
+
+            await timer.WaitForNextTickAsync();
+        }
+    }
+
     /// <summary>The first round declares the counters.</summary>
-    public static MMgrReport Counters(uint threshold, int round)
+    private static MMgrReport Counters(uint threshold, int round)
     {
         var counters = CounterRecording.Of("osd", "0")
             .Where(counter => counter.Type.Priority >= threshold)
@@ -55,7 +76,7 @@ internal sealed class OsdReports
         return new MMgrReport { Declared = round == 0 ? types : [], Packed = PerfCounterSession.Pack(types, [.. values]) };
     }
 
-    public MPGStats Statistics(int osd, int round)
+    private MPGStats Statistics(int osd, int round)
     {
         var pgs = new Dictionary<PgId, PgStat>();
         foreach (var (id, initial) in _byPrimary[osd])

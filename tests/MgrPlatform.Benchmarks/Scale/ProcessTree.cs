@@ -12,6 +12,9 @@ internal sealed class ProcessTree(IReadOnlyList<int> roots)
     private const string ResetPeak = "5";
     private static readonly TimeSpan DocumentPoll = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>The seconds of a clock of <c>clock_gettime</c>, or null if there is no such clock.</summary>
+    public static double? ReadClock(int clock) => GetTime(clock, out var time) == 0 ? time.Seconds + (time.Nanoseconds / 1e9) : null;
+
     /// <summary>Includes children that have exited.</summary>
     public double CpuSeconds() => Members().Sum(static process => (ReadCpuClock(process) ?? 0) + ExitedChildrenSeconds(process));
 
@@ -76,8 +79,7 @@ internal sealed class ProcessTree(IReadOnlyList<int> roots)
     private static extern int GetTime(int clock, out Timespec time);
 
     /// <summary>Seconds with nanosecond resolution, or null if the process has exited.</summary>
-    private static double? ReadCpuClock(int process) =>
-        GetCpuClock(process, out var clock) == 0 && GetTime(clock, out var time) == 0 ? time.Seconds + (time.Nanoseconds / 1e9) : null;
+    private static double? ReadCpuClock(int process) => GetCpuClock(process, out var clock) == 0 ? ReadClock(clock) : null;
 
     private static double ExitedChildrenSeconds(int process)
     {

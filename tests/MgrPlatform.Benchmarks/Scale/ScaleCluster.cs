@@ -9,6 +9,7 @@ using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -33,7 +34,10 @@ internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : 
 
     public ClusterSize Size => size;
 
-    public bool IsCeph => monitors is CephServers;
+    /// <summary>Null if the daemons are mgrp's.</summary>
+    public CephInstallation? Ceph => (monitors as CephServers)?.Release;
+
+    public string Product => Ceph is null ? "mgrp" : $"Ceph {Ceph.Version()}";
 
     public IReadOnlyList<SimulatedOsd> Osds { get; private set; } = [];
 

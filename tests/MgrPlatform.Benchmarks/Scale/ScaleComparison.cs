@@ -4,10 +4,11 @@ using MgrPlatform.Benchmarks.Quorum.Servers;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
-/// <summary>Runs the same steps on a large cluster of mgrp and then of Ceph, and reports the ratios of their CPU time.</summary>
+/// <summary>
+/// Runs the same steps on a large cluster of mgrp and of each Ceph release, and reports mgrp's CPU time relative to the faster release.
+/// </summary>
 internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleCluster, StepMeter, Task> steps) : IBenchmark
 {
-    private const double Parity = 1.2; // One run varies by about this much.
     private static readonly ClusterSize QuickSize = new(400, 8192);
 
     public static ScaleComparison OfMonitors { get; } = new("scale monitors", new ClusterSize(4000, 131072), RunMonitorStepsAsync);
@@ -54,26 +55,27 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
         }
 
         var chosen = ScaleSelection.Size ?? (pace.IsQuick ? QuickSize : size);
-        var mgrpRuns = ScaleSelection.Includes(ScaleProduct.Mgrp) ? await MeasureAsync(new OurServers(), chosen, steps) : [];
-        var cephRuns = ScaleSelection.Includes(ScaleProduct.Ceph) ? await MeasureAsync(new CephServers(), chosen, steps) : [];
-        var mgrp = StepResult.Medians(mgrpRuns);
-        var ceph = StepResult.Medians(cephRuns);
-        foreach (var step in mgrp.Concat(ceph).Select(static result => result.Name).Distinct())
+        var products = new Dictionary<string, List<StepResult>>();
+        if (ScaleSelection.Includes(ScaleProduct.Mgrp))
         {
-            ReportStep(report, step, mgrp.Find(result => result.Name == step), ceph.Find(result => result.Name == step));
+            var results = await MeasureAsync(new OurServers(), chosen, steps);
+            ReportStability(report, Name, results);
+            products[ScaleRatios.Mgrp] = StepResult.Medians(results);
         }
 
-        ReportStability(report, Name, mgrpRuns.Count > 0 ? mgrpRuns : cephRuns);
-    }
+        foreach (var release in ComparedCeph.All.Where(ScaleSelection.Includes))
+        {
+            if (release.FindObstacle() is { } missing)
+            {
+                report.Skip(Name, $"Ceph {release.Version()}", missing);
+                continue;
+            }
 
-    private static double GoalOf(StepResult step) => step.Name switch
-    {
-        ManagerSteps.Reporting => 0.25,
-        ManagerSteps.Idling or ManagerSteps.Connecting => 0.5,
-        ManagerSteps.Starting => 0.8,
-        _ when step.Name.Contains(ReadCommands.OkToStop, StringComparison.Ordinal) => 0.5,
-        _ => step.Runs > 1 ? 1 : Parity,
-    };
+            products[$"Ceph {release.Version()}"] = StepResult.Medians(await MeasureAsync(new CephServers(release), chosen, steps));
+        }
+
+        new ScaleRatios(report, Name, products).ReportAll();
+    }
 
     private static async Task RunMonitorStepsAsync(ScaleCluster cluster, StepMeter meter)
     {
@@ -87,75 +89,40 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
     {
         var monitors = new MonitorSteps(cluster, meter);
         await monitors.PrepareAsync();
-        await RunPartAsync(ScalePart.Maps, () => StepMeter.RepeatAsync(monitors.FetchFullMapsAsync));
-        await RunPartAsync(ScalePart.Restarts, () => StartAndKillManagersAsync(cluster, meter));
-        await using (var daemon = await ScaleManager.StartAsync(cluster))
+        await RunPartAsync(meter, ScalePart.Maps, () => StepMeter.RepeatAsync(monitors.FetchFullMapsAsync));
+        await RunPartAsync(meter, ScalePart.Commands, () => CommandSteps.CreateSampleDataAsync(cluster));
+        var managers = ScaleSelection.Includes(ScalePart.Restarts) ? StepMeter.Repeats : 1;
+        for (var run = 1; run <= managers; run++)
         {
-            var manager = new ManagerSteps(cluster, daemon, meter);
-            var commands = new CommandSteps(cluster, daemon, manager, meter);
-            await manager.StartAndConnectAsync();
-            await RunPartAsync(ScalePart.Reports, () => StepMeter.RepeatAsync(manager.ReportSteadilyAsync));
-            await RunPartAsync(ScalePart.Idle, manager.StayIdleAsync);
-            await RunPartAsync(ScalePart.Commands, () => commands.RunAsync(ReadCommands.List().FindAll(ScaleSelection.Includes)));
-            await RunPartAsync(ScalePart.Changes, manager.OptimizeAsync);
-            await RunPartAsync(ScalePart.Changes, manager.MarkOutAsync);
+            await RunOneManagerAsync(cluster, meter, isLast: run == managers);
+            await cluster.FailManagerAsync();
         }
 
-        await RunPartAsync(ScalePart.Changes, monitors.SetUpmapsAsync);
+        if (cluster.Ceph is null)
+        {
+            await RunPartAsync(meter, ScalePart.Limit, () => BareReceiver.MeasureAsync(cluster.Map, meter));
+        }
 
-        Task RunPartAsync(ScalePart part, Func<Task> run) =>
-            ScaleSelection.Includes(part) ? meter.TryAsync($"part {part}", run) : Task.CompletedTask;
+        await RunPartAsync(meter, ScalePart.Changes, monitors.SetUpmapsAsync);
     }
 
-    /// <summary>The manager that runs the other steps supplies the last sample.</summary>
-    private static async Task StartAndKillManagersAsync(ScaleCluster cluster, StepMeter meter)
+    /// <param name="isLast">Only the last manager runs the steps that change the cluster.</param>
+    private static async Task RunOneManagerAsync(ScaleCluster cluster, StepMeter meter, bool isLast)
     {
-        for (var run = 1; run < StepMeter.Repeats; run++)
+        await using var daemon = await ScaleManager.StartAsync(cluster);
+        var manager = new ManagerSteps(cluster, daemon, meter);
+        var commands = new CommandSteps(cluster, daemon, manager, meter);
+        await manager.StartAndConnectAsync();
+        await RunPartAsync(meter, ScalePart.Reports, manager.WarmUpAndReportAsync);
+        await RunPartAsync(meter, ScalePart.Idle, manager.StayIdleAsync);
+        await RunPartAsync(meter, ScalePart.Commands, () => commands.RunAsync(ReadCommands.List().FindAll(ScaleSelection.Includes)));
+        if (isLast)
         {
-            try
-            {
-                await using var daemon = await ScaleManager.StartAsync(cluster);
-                await new ManagerSteps(cluster, daemon, meter).StartAndConnectAsync();
-            }
-            finally
-            {
-                await cluster.FailManagerAsync();
-            }
+            await RunPartAsync(meter, ScalePart.Changes, manager.OptimizeAsync);
+            await RunPartAsync(meter, ScalePart.Changes, manager.MarkOutAsync);
         }
     }
 
-    private void ReportStep(Report report, string step, StepResult? mgrp, StepResult? ceph)
-    {
-        var note = $"mgrp: {mgrp?.ToString() ?? "not run"}; Ceph: {ceph?.ToString() ?? "not run"}";
-        if ((mgrp?.Error ?? ceph?.Error) is not null)
-        {
-            report.Fail(Name, step, note);
-        }
-        else if (mgrp is not null && ceph is { IsUnsupported: false })
-        {
-            ReportRatios(report, mgrp, ceph, note);
-        }
-        else if ((mgrp ?? ceph) is { IsUnsupported: false } alone)
-        {
-            var seconds = alone.RepeatedSeconds ?? alone.CpuSeconds;
-            report.Add(new Measurement(Name, step, alone.Runs, seconds * 1000, null, "CPU ms", null, note, null));
-        }
-    }
-
-    private void ReportRatios(Report report, StepResult mgrp, StepResult ceph, string note)
-    {
-        var runs = Math.Min(mgrp.Runs, ceph.Runs);
-
-        // A first call finds cold CPU caches, so it is never compared with a repeated one.
-        var ratio = (mgrp.RepeatedSeconds / ceph.RepeatedSeconds) ?? (mgrp.CpuSeconds / ceph.CpuSeconds);
-        report.Add(new Measurement(Name, mgrp.Name, runs, ratio, null, "x Ceph", GoalOf(mgrp), note, null));
-        if (mgrp.Name == ManagerSteps.Reporting)
-        {
-            report.AddFigure(Name, "memory with modules, during reports", mgrp.MemoryMib / ceph.MemoryMib, "x Ceph", goal: 0.5);
-        }
-        else if (mgrp.Name == MonitorSteps.Upmaps)
-        {
-            report.AddFigure(Name, "epochs for the upmaps", mgrp.Epochs, "", goal: ceph.Epochs);
-        }
-    }
+    private static Task RunPartAsync(StepMeter meter, ScalePart part, Func<Task> run) =>
+        ScaleSelection.Includes(part) ? meter.TryAsync($"part {part}", run) : Task.CompletedTask;
 }

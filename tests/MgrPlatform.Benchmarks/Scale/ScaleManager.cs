@@ -8,8 +8,6 @@ namespace MgrPlatform.Benchmarks.Scale;
 /// <summary>The manager of a simulated cluster: ceph-mgr or mgrp, in both cases with Ceph's own modules.</summary>
 internal sealed class ScaleManager : IAsyncDisposable
 {
-    public const string CephModules = "/usr/share/ceph/mgr";
-
     private readonly ScaleCluster _cluster;
     private readonly Process _process;
 
@@ -37,23 +35,27 @@ internal sealed class ScaleManager : IAsyncDisposable
         // These two would change the cluster at a different moment in each run.
         await cluster.SetOptionAsync("mgr", "mgr/balancer/active", "false");
         await cluster.SetOptionAsync("mgr", "mgr/devicehealth/enable_monitoring", "false");
+
+        // Ceph 20.2 needs this to create an event for an OSD that is marked out, which 16.2 always does.
+        await cluster.SetOptionAsync("mgr", "mgr/progress/allow_pg_recovery_event", "true");
         var metricsPort = FreePorts.OfKernel(1)[0];
         await cluster.SetOptionAsync("mgr", "mgr/prometheus/server_addr", "127.0.0.1");
         await cluster.SetOptionAsync("mgr", "mgr/prometheus/server_port", $"{metricsPort}");
-        foreach (var module in (string[])["iostat", "nfs", "restful"])
+
+        // Ceph 16.2 enables these by default. Ceph 20.2 has no restful module.
+        string[] defaults = ["iostat", "nfs", "restful"];
+        foreach (var module in defaults.Intersect((cluster.Ceph ?? ComparedCeph.Pacific).ModuleFiles()))
         {
             await cluster.MonitorAsync(new { prefix = "mgr module enable", module, force = "--force" });
         }
 
         var conf = cluster.Monitors.Conf;
-        var start = cluster.IsCeph
-            ? new ProcessStartInfo("ceph-mgr", [
-                "-f", "-i", "x", "-c", conf, "-k", keyring, "--mgr-data", data, "--public-addr", "127.0.0.1",
-            ])
+        var start = cluster.Ceph is { } ceph
+            ? ceph.Command("ceph-mgr", ["-f", "-i", "x", "-c", conf, "-k", keyring, "--mgr-data", data, "--public-addr", "127.0.0.1"])
             : new ProcessStartInfo(Tool.Mgrp, [
                 "mgr", "run", "--id", "x", "-c", conf, "-k", keyring, "--state", Path.Combine(data, "state"), "--address", "127.0.0.1",
                 "--plugin-path", Path.Combine(Path.GetDirectoryName(Tool.Mgrp)!, "plugins", "prometheus"), // Instead of Ceph's.
-                "--plugin-path", CephModules, "--python", "/usr/bin/python3", "--log-file", Path.Combine(data, "log"),
+                "--plugin-path", ComparedCeph.ModuleDirectory, "--python", "/usr/bin/python3", "--log-file", Path.Combine(data, "log"),
             ]);
         start.Environment["CEPH_ARGS"] = $"--admin-socket={data}/asok"; // The manager is killed, so it leaves its socket behind.
         start.RedirectStandardError = true;

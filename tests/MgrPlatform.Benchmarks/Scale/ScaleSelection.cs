@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
@@ -9,14 +10,18 @@ internal static class ScaleSelection
         The scale benchmarks read these environment variables:
 
           MGRP_SCALE           OSDS or OSDS,PGS; at least 200 OSDs
-          MGRP_SCALE_PRODUCT   mgrp or ceph, to run only one
-          MGRP_SCALE_PARTS     parts of 'scale manager': maps,restarts,reports,idle,commands,changes
+          MGRP_SCALE_PRODUCT   some of mgrp,ceph16,ceph20
+          MGRP_SCALE_PARTS     parts of 'scale manager': maps,restarts,reports,limit,idle,commands,changes;
+                               without restarts, one manager is measured instead of three
           MGRP_SCALE_COMMANDS  a regular expression for the names of command rows, such as '^mgr: pg ls'
         """;
 
     public static ClusterSize? Size => ClusterSize.Parse(Environment.GetEnvironmentVariable("MGRP_SCALE"));
 
     public static bool Includes(ScaleProduct product) => Includes("MGRP_SCALE_PRODUCT", product);
+
+    public static bool Includes(CephInstallation release) =>
+        Includes(release.Release == CephRelease.Pacific ? ScaleProduct.Ceph16 : ScaleProduct.Ceph20);
 
     public static bool Includes(ScalePart part) => Includes("MGRP_SCALE_PARTS", part);
 
@@ -38,7 +43,8 @@ internal static class ScaleSelection
 internal enum ScaleProduct
 {
     Mgrp,
-    Ceph,
+    Ceph16,
+    Ceph20,
 }
 
 internal enum ScalePart
@@ -46,6 +52,7 @@ internal enum ScalePart
     Maps,
     Restarts,
     Reports,
+    Limit,
     Idle,
     Commands,
     Changes,

@@ -23,7 +23,7 @@ internal sealed class SidecarLoad : IBenchmark
 
         var periods = pace.IsQuick ? 3 : 6;
         var results = await ScaleComparison.MeasureAsync(
-            new CephServers(), new ClusterSize(1000, 32768), (cluster, meter) => MeasureAsync(cluster, meter, periods));
+            new CephServers(ComparedCeph.Pacific), new ClusterSize(1000, 32768), (cluster, meter) => MeasureAsync(cluster, meter, periods));
         if (ScaleComparison.ReportFailures(report, Name, results))
         {
             return;

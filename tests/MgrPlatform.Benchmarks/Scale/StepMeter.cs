@@ -85,8 +85,8 @@ internal sealed class StepMeter(ScaleCluster cluster)
     public void Add(StepResult result)
     {
         _results.Add(result);
-        var product = cluster.IsCeph ? "Ceph" : "mgrp";
-        Console.Error.WriteLine($"[{_elapsed.Elapsed.TotalSeconds:0} s] {product}, {cluster.Size.Osds} OSDs, {result.Name}: {result}");
+        Console.Error.WriteLine(
+            $"[{_elapsed.Elapsed.TotalSeconds:0} s] {cluster.Product}, {cluster.Size.Osds} OSDs, {result.Name}: {result}");
     }
 
     private int CountDropped() => cluster.Osds.Count(static osd => osd.WasDropped);

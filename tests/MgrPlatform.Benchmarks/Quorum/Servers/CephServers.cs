@@ -1,13 +1,16 @@
 using System.Globalization;
 using MgrPlatform.Benchmarks.Ceph;
+using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Benchmarks.Quorum.Servers;
 
-/// <summary>Three of Ceph's monitors, as this machine has them, with their defaults.</summary>
-internal sealed class CephServers() : MonitorServers("ceph-mon")
+/// <summary>Three of Ceph's monitors with their default options.</summary>
+internal sealed class CephServers(CephInstallation release) : MonitorServers("ceph-mon")
 {
-    /// <summary>Why there can be none on this machine, or null.</summary>
+    public CephInstallation Release => release;
+
+    /// <summary>Why the host's release cannot run, or null.</summary>
     public static string? FindObstacle() => Tool.FindObstacle("ceph-mon", "ceph-authtool", "monmaptool");
 
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -32,23 +35,27 @@ internal sealed class CephServers() : MonitorServers("ceph-mon")
             mon_data_avail_crit = 0
 
             """, cancellationToken);
-        await Tool.RunAsync("ceph-authtool", ["--create-keyring", keyring, "--gen-key", "-n", "mon.", "--cap", "mon", "allow *"]);
-        await Tool.RunAsync("ceph-authtool", [
+        await release.RunAsync("ceph-authtool", ["--create-keyring", keyring, "--gen-key", "-n", "mon.", "--cap", "mon", "allow *"]);
+        await release.RunAsync("ceph-authtool", [
             keyring, "--gen-key", "-n", "client.admin", "--cap", "mon", "allow *", "--cap", "osd", "allow *", "--cap", "mds", "allow *",
             "--cap", "mgr", "allow *",
         ]);
         var map = Path.Combine(Folder, "monmap");
-        await Tool.RunAsync("monmaptool", [
+        await release.RunAsync("monmaptool", [
             "--create", "--fsid", fsid, .. addresses.SelectMany(static (address, i) => (string[])["--addv", Name(i), address]), map,
         ]);
         foreach (var i in Enumerable.Range(0, Count))
         {
-            await Tool.RunAsync("ceph-mon", ["-c", Conf, "--mkfs", "-i", Name(i), "--monmap", map, "--keyring", keyring]);
+            await release.RunAsync("ceph-mon", ["-c", Conf, "--mkfs", "-i", Name(i), "--monmap", map, "--keyring", keyring]);
             Start(i);
         }
 
         await UntilAllAsync(cancellationToken);
     }
 
-    public override void Start(int server) => Run(server, "ceph-mon", ["-c", Conf, "-f", "-i", Name(server)]);
+    public override void Start(int server)
+    {
+        var command = release.Command("ceph-mon", ["-c", Conf, "-f", "-i", Name(server)]);
+        Run(server, command.FileName, command.ArgumentList);
+    }
 }
