@@ -2,7 +2,7 @@ using System.Threading.Tasks.Sources;
 
 namespace MgrPlatform.Messenger.Connections;
 
-/// <summary>Wakes one loop. Set any number of times before it waits, it wakes once. Without allocation.</summary>
+/// <summary>Wakes one waiting loop, without allocating. Several calls of <see cref="Set"/> before a wait wake it only once.</summary>
 internal sealed class AsyncSignal : IValueTaskSource
 {
     private readonly Lock _gate = new();
@@ -10,7 +10,7 @@ internal sealed class AsyncSignal : IValueTaskSource
     private bool _isSet;
     private bool _isAwaited;
 
-    /// <param name="isInline">The loop goes on within this call, until it waits again.</param>
+    /// <param name="isInline">Runs the loop on the calling thread until it waits again.</param>
     public void Set(bool isInline = false)
     {
         lock (_gate)
@@ -28,7 +28,7 @@ internal sealed class AsyncSignal : IValueTaskSource
         _source.SetResult(true);
     }
 
-    /// <summary>Only one may wait at a time.</summary>
+    /// <summary>Only one wait may be pending at a time.</summary>
     public ValueTask WaitAsync()
     {
         lock (_gate)

@@ -7,14 +7,14 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MgrPlatform.Messenger.Connections;
 
-/// <summary>The loop that gets a connection to a peer: once for a lossy session, again and again for a lossless one.</summary>
+/// <summary>The loop that connects to a peer: once for a lossy session, and again after each failure for a lossless one.</summary>
 internal sealed partial class Connector(
     LinkContext context, ITransport transport, PeerConnection connection, ConnectOptions options, Func<LocalEntity> us)
 {
     private TimeSpan _delay = context.Options.ReconnectDelay;
     private TaskCompletionSource _hurry = new();
 
-    /// <summary>No pause after the attempt under way, or the end of the pause after it; may be called from any thread.</summary>
+    /// <summary>Skips or ends the back-off that follows the current attempt. Thread-safe.</summary>
     public void Hurry() => Volatile.Read(ref _hurry).TrySetResult();
 
     public async Task RunAsync()
@@ -23,7 +23,7 @@ internal sealed partial class Connector(
         {
             if (connection.Current is { } other)
             {
-                await other.Ended; // The peer has come to us.
+                await other.Ended; // The peer has connected to this endpoint, so no attempt is needed until that link ends.
                 _delay = other.WasReady ? context.Options.ReconnectDelay : _delay;
                 continue;
             }
@@ -57,7 +57,9 @@ internal sealed partial class Connector(
         await connection.NotifyClosedAsync();
     }
 
-    /// <summary>One attempt, and its connection to the end. What it returns the owner has not been told yet.</summary>
+    /// <summary>
+    /// Makes one attempt and runs the resulting link until it ends. Returns a failure only if the owner has not yet been notified of it.
+    /// </summary>
     private async Task<CloseReason?> TryAsync()
     {
         CloseReason? failure = null;
@@ -123,7 +125,8 @@ internal sealed partial class Connector(
         }
         catch (Exception error)
         {
-            // The owner's code: it must not end this loop, which owes the owner a last call.
+            // An exception from the owner's callback must not end this loop, which still has to notify the owner when the connection
+            // closes.
             Log.NoAuthenticator(context.Logger, target, error);
             failure = new CloseReason(CloseKind.HandlerFailed, $"cannot create credentials for {target}: {error.Message}");
             return null;
@@ -158,7 +161,7 @@ internal sealed partial class Connector(
         }
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
         {
-            // Time to try again, or closed meanwhile.
+            // The back-off has ended, or the connection was closed.
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class Guests(int limit)
 
     public int Count => _all.Count;
 
-    /// <summary>Whether there is no place for one more of this name.</summary>
+    /// <summary>Returns true if another session with this name would exceed a limit.</summary>
     public bool Refuse(EntityName? name, [NotNullWhen(true)] out string? reason)
     {
         reason = null;
@@ -38,7 +38,7 @@ internal sealed class Guests(int limit)
         _byName[key] = _byName.GetValueOrDefault(key) + 1;
     }
 
-    /// <summary>Does nothing when it is none of them.</summary>
+    /// <summary>Does nothing if the connection is not in the set.</summary>
     public void Remove(PeerConnection connection)
     {
         if (_all.Remove(connection, out var key) && --_byName[key] == 0)

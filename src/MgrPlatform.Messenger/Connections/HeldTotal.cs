@@ -1,14 +1,14 @@
 namespace MgrPlatform.Messenger.Connections;
 
 /// <summary>
-/// Keeps what all connections hold together within a limit. Each has its own, but thousands of peers that read nothing, or that begin large
-/// messages and never end them, would each be within it.
+/// Limits the total memory that connections buffer. The limit per connection is not enough, because thousands of peers that read nothing,
+/// or that never finish a large message, would each stay within it.
 /// </summary>
 internal static class HeldTotal
 {
     /// <summary>
-    /// Those to cut off: the lossy ones that hold the most, until the rest holds no more than half. Lossless peers are the cluster's own
-    /// daemons.
+    /// If the total exceeds the limit, returns the connections to close: the lossy ones with the largest buffers, until half of the limit
+    /// remains. Lossless peers are the cluster's own daemons and are never chosen.
     /// </summary>
     public static IReadOnlyList<T> Greedy<T>(IReadOnlyList<T> connections, Func<T, long> heldBy, Func<T, bool> isLossy, long limit)
     {
@@ -17,7 +17,8 @@ internal static class HeldTotal
             return [];
         }
 
-        // Connections let go while we count. Sum and choice are of one reading, or others would pay for what is held no longer.
+        // Buffers shrink concurrently. The total and the choice use one reading, so that no connection is closed for bytes that are already
+        // gone.
         var held = connections.Select(connection => (Connection: connection, Bytes: heldBy(connection))).ToArray();
         var total = held.Sum(static one => one.Bytes);
         if (total <= limit)

@@ -9,12 +9,12 @@ using Microsoft.AspNetCore.Connections;
 namespace MgrPlatform.Messenger.Connections;
 
 /// <summary>
-/// One connection of the transport and the machine that speaks on it, from the first byte to the last. Until the session is open one
-/// loop reads and writes; then there is one loop for each direction, and both take the peer's lock to use the machine.
+/// One transport connection and its protocol machine. Until the session is open, one loop reads and writes. Afterwards each direction has
+/// its own loop, and both hold the connection's lock while they use the machine.
 /// </summary>
 internal sealed partial class Link(LinkContext context, ConnectionContext transport, ILinkMachine machine, PeerConnection? owner)
 {
-    // The peer makes us answer (acknowledgements, keepalives); over this we read no more until it has taken the answers.
+    // The peer can trigger replies, such as acknowledgements. Reading pauses while more than this many bytes of them are unsent.
     private const int RepliesLimit = 64 * 1024;
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -31,10 +31,10 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     private bool _isHandling;
     private bool _isGraceful;
 
-    /// <summary>The connection that this link carries; null until an accepted one has a session.</summary>
+    /// <summary>The connection that this link belongs to. For an accepted link it is null until there is a session.</summary>
     public PeerConnection? Owner { get; private set; } = owner;
 
-    /// <summary>Accepted links: makes the connection that a new session belongs to.</summary>
+    /// <summary>For an accepted link, creates the connection of a new session.</summary>
     public Func<Session, EntityAddressVector, PeerConnection>? NewConnection { get; init; }
 
     /// <summary>Called once, when the session is open.</summary>
@@ -42,10 +42,10 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
     public string Remote => transport.RemoteEndPoint?.ToString() ?? "?";
 
-    /// <summary>For the log: with the name that the peer has proved.</summary>
+    /// <summary>The peer's address and, if it has authenticated, its name, for log lines.</summary>
     private string Who => Owner?.Peer?.Identity is { } identity ? $"{identity.Name} at {Remote}" : Remote;
 
-    /// <summary>What has arrived and makes no whole message yet, in bytes.</summary>
+    /// <summary>The number of received bytes that do not yet form a complete frame.</summary>
     public long Unread => Volatile.Read(ref _unreadBytes);
 
     /// <summary>Bytes that are framed and not yet accepted by the transport.</summary>
@@ -53,17 +53,18 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
     public bool WasReady => Volatile.Read(ref _writer) is not null;
 
-    /// <summary>Why it is over; null while it is not.</summary>
+    /// <summary>Why the link has stopped, or null while it runs.</summary>
     public CloseReason? Reason => Volatile.Read(ref _reason);
 
-    /// <summary>Done when its owner has been told of the end.</summary>
+    /// <summary>Completes when the owner has been notified that the link has ended.</summary>
     public Task Ended => _ended.Task;
 
     public long LastSeen => Volatile.Read(ref _lastSeen);
 
     private IBufferWriter<byte> Output => _writer?.Replies ?? (IBufferWriter<byte>)transport.Transport.Output;
 
-    /// <summary>Never throws. Afterwards there is a <see cref="Reason"/>; who called tells the owner, then calls <see cref="MarkEnded"/>.
+    /// <summary>
+    /// Never throws, and always sets <see cref="Reason"/>. The caller then notifies the owner and calls <see cref="MarkEnded"/>.
     /// </summary>
     public async Task RunAsync()
     {
@@ -83,7 +84,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
         catch (Exception error)
         {
-            // Anything else comes out of the owner's handler. One connection's owner must not cost the others.
+            // Any other exception comes from the owner's handler, and must affect only this connection.
             if (context.Failures.ShouldReport(out var count))
             {
                 Log.HandlerFailed(context.Logger, Who, count, error);
@@ -100,7 +101,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
     public void MarkEnded() => _ended.TrySetResult();
 
-    /// <summary>At once; the first reason counts. From any thread.</summary>
+    /// <summary>Stops the link immediately. Only the first reason is kept. Thread-safe.</summary>
     public void Stop(CloseReason reason)
     {
         if (Interlocked.CompareExchange(ref _reason, reason, null) is null)
@@ -125,7 +126,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
     }
 
-    /// <summary>The peer costs too much; the log says so.</summary>
+    /// <summary>Stops the link because the peer has exceeded a limit, and logs that.</summary>
     public void CutOff(CloseReason reason)
     {
         if (Reason is null && context.CutOffs.ShouldReport(out var count))
@@ -136,14 +137,14 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         Stop(reason);
     }
 
-    /// <summary>What is handed to the transport still goes out.</summary>
+    /// <summary>Stops the link, but lets the transport send the bytes that it already has.</summary>
     public void StopGracefully(CloseReason reason)
     {
         Volatile.Write(ref _isGraceful, true);
         Stop(reason);
     }
 
-    /// <summary>When what waits is sent, or after the limit. From any thread.</summary>
+    /// <summary>Stops the link after the queued messages are sent, or after the close timeout. Thread-safe.</summary>
     public void Finish(CloseReason reason)
     {
         if (_writer is { } writer)
@@ -156,19 +157,19 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
     }
 
-    /// <summary>There is something to send.</summary>
+    /// <summary>Wakes the write loop because messages are queued.</summary>
     public void Wake() => _writer?.Wake();
 
-    /// <summary>There is something to send, and who waits for it waits for nothing else.</summary>
+    /// <summary>Like <see cref="Wake"/>, but sends small messages on the calling thread, for lower latency.</summary>
     public void Write() => _writer?.Write();
 
     /// <summary>The reader of the link's socket. Null with another transport.</summary>
     public SocketReader? SocketReader => transport.Transport.Input as SocketReader;
 
-    /// <summary>This link takes the session of a connection over; the caller holds the connection's gate.</summary>
+    /// <summary>Attaches this link to a connection and its session. The caller must hold the connection's lock.</summary>
     public void Adopt(PeerConnection connection) => Owner = connection;
 
-    /// <summary>Looks at the limits.</summary>
+    /// <summary>Checks the timeouts, and sends a pending acknowledgement or a keepalive.</summary>
     public void Tick()
     {
         var options = context.Options;
@@ -206,7 +207,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
     internal static CloseReason BrokenBy(Exception error) => new(CloseKind.Reset, $"the connection failed: {error.Message}");
 
-    /// <summary>Nothing that we sent has carried it.</summary>
+    /// <summary>Sends an acknowledgement frame if no outgoing message has carried the acknowledgement.</summary>
     private void PayAcknowledgement(LinkWriter writer)
     {
         lock (_gate)
@@ -259,7 +260,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
     }
 
-    /// <summary>One pass over what has arrived; true when there is more to do with it.</summary>
+    /// <summary>Processes received bytes once. Returns true if it must be called again for the rest.</summary>
     private async ValueTask<bool> StepAsync()
     {
         var isMore = false;
@@ -268,7 +269,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         {
             if (Reason is not null)
             {
-                return false; // Another link may have the session by now.
+                return false; // The session may already belong to another link.
             }
 
             try
@@ -277,7 +278,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
             }
             catch (WireFormatException error)
             {
-                broken = error; // What came before it in the same bytes has been counted, and is delivered.
+                broken = error; // Earlier messages in the same bytes already count as received, so they are still delivered.
             }
         }
 
@@ -308,7 +309,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         Stop(new CloseReason(error.IsOversized ? CloseKind.Oversized : CloseKind.WireError, error.Message));
     }
 
-    /// <summary>What the machine has written goes out.</summary>
+    /// <summary>Sends the bytes that the machine has written.</summary>
     private async ValueTask PassOnAsync()
     {
         if (_writer is { } writer)
@@ -325,7 +326,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
     }
 
-    /// <summary>Does not throw: what was received together with the cause of these bytes must still be delivered.</summary>
+    /// <summary>Does not throw, because messages that were received in the same step must still be delivered.</summary>
     private async ValueTask FlushAsync()
     {
         try
@@ -341,7 +342,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
     }
 
-    /// <summary>True when the machine may go on with what it has left unread.</summary>
+    /// <summary>Performs the effects. Returns true if the machine can now continue with the unread bytes.</summary>
     private async ValueTask<bool> ActAsync()
     {
         var goOn = false;
@@ -392,7 +393,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 StopGracefully(new CloseReason(KindOf(refused.Kind), refused.Reason, refused.BadMethod));
                 return false;
             default:
-                return false; // An answered keepalive: that the peer was heard is all there is to it.
+                return false; // A keepalive acknowledgement only needs to update the time of the last input.
         }
     }
 
@@ -403,7 +404,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
             return;
         }
 
-        // What has been counted as received is delivered, even if the link is over: the peer does not send it again.
+        // A message that counts as received is delivered even if the link has stopped, because the peer will not resend it.
         Volatile.Write(ref _isHandling, true);
         try
         {
@@ -426,7 +427,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         var resolution = context.Registry.Decide(this, server, request);
         if (resolution.Before is { } before)
         {
-            await before; // One link at a time has the session, and one loop at a time calls the handler.
+            await before; // Only one link may own the session, and only one loop may call the handler.
         }
 
         if (resolution is { IsLost: true, Connection: { } loser })
@@ -482,7 +483,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
         catch (TimeoutException)
         {
-            // The peer does not take what we want to send it last.
+            // The peer is not reading the last bytes.
             transport.Abort(new ConnectionAbortedException(Reason!.Text));
             await closing;
         }

@@ -3,11 +3,11 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Messenger.Connections;
 
-/// <summary>What all links of an endpoint have in common.</summary>
+/// <summary>The settings and services that all links of an endpoint share.</summary>
 internal sealed record LinkContext(
     MessengerOptions Options, TimeProvider Time, ILogger Logger, GlobalSequence Sequence, SessionRegistry Registry, RunningTasks Tasks)
 {
-    /// <summary>For lines about clients that break the format before they have proved who they are.</summary>
+    /// <summary>Rate-limits log lines about protocol errors before authentication.</summary>
     public BurstLimit Strangers { get; } = new(Time);
 
     /// <summary>Rate-limits log lines about rejected clients.</summary>
@@ -16,12 +16,12 @@ internal sealed record LinkContext(
     /// <summary>Rate-limits log lines about authenticated clients that exceed the session limit.</summary>
     public BurstLimit Crowds { get; } = new(Time);
 
-    /// <summary>For lines about peers that break the format.</summary>
+    /// <summary>Rate-limits log lines about protocol errors of authenticated peers.</summary>
     public BurstLimit Breaches { get; } = new(Time);
 
-    /// <summary>For lines about peers that are cut off.</summary>
+    /// <summary>Rate-limits log lines about peers that are disconnected for exceeding a limit.</summary>
     public BurstLimit CutOffs { get; } = new(Time);
 
-    /// <summary>For lines about handlers that fail.</summary>
+    /// <summary>Rate-limits log lines about handlers that throw.</summary>
     public BurstLimit Failures { get; } = new(Time);
 }

@@ -6,8 +6,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Messenger.Connections;
 
 /// <summary>
-/// The loop that writes, once a session is open: what the machine answers, then what the session holds, as much as the transport takes.
-/// Frames are numbered and encrypted in the order in which the machine makes them; answers are therefore passed on before each batch.
+/// The write loop of an open session. It sends the protocol machine's replies and the session's queued messages. Frames are numbered and
+/// encrypted in the order in which the machine creates them, so pending replies are written before each batch of messages.
 /// </summary>
 internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWriter output, ILinkMachine machine, Lock gate)
 {
@@ -27,16 +27,14 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     private long _flushStarted;
     private long _flushing;
 
-    /// <summary>Used under the lock.</summary>
+    /// <summary>Frames that the machine has produced, such as acknowledgements. Writing to it requires the connection's lock.</summary>
     public WireWriter Replies { get; } = new(capacity: 64);
 
     public long Flushing => Volatile.Read(ref _flushing);
 
     public void Wake() => _work.Set();
 
-    /// <summary>
-    /// What waits is framed and handed to the transport within this call, if it is little and the loop is idle; otherwise the loop wakes.
-    /// </summary>
+    /// <summary>Sends the queued messages on the calling thread if they are small and the loop is idle. Otherwise wakes the loop.</summary>
     public void Write()
     {
         bool isLittle;
@@ -48,7 +46,9 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
         _work.Set(isLittle);
     }
 
-    /// <summary>The reader waits until the peer has taken most of the answers.</summary>
+    /// <summary>
+    /// Applies backpressure: the read loop waits here while more than <paramref name="limit"/> bytes of replies are unsent.
+    /// </summary>
     public async ValueTask WaitForRoomAsync(int limit)
     {
         while (link.Reason is null && Replies.Length > limit)
@@ -112,7 +112,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
         }
     }
 
-    /// <summary>One batch; false when there was nothing to write.</summary>
+    /// <summary>Writes one batch. Returns false if there was nothing to write.</summary>
     private async ValueTask<bool> WriteWaitingAsync()
     {
         bool isMore;
@@ -122,7 +122,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
         {
             if (link.Reason is not null)
             {
-                return false; // Another link may have the session by now.
+                return false; // The session may already belong to another link.
             }
 
             var session = machine.Session!;
@@ -131,7 +131,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
                 return false;
             }
 
-            // One piece of memory for all that goes out together, and so one call of the system.
+            // One buffer for the whole batch lets it go out in one system call.
             var batch = Math.Min(context.Options.WriteBatch, session.WaitingBytes + (FrameOverhead * session.Waiting));
             output.GetMemory((int)batch + Replies.Length);
             output.Write(Replies.Written);
@@ -184,7 +184,9 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
         }
     }
 
-    /// <summary>It may speak all the while: a peer that is heard and takes nothing would hold what is queued for it for ever.</summary>
+    /// <summary>
+    /// Disconnects a peer that does not read. The keepalive check misses a peer that still sends, and its queue would never drain.
+    /// </summary>
     private void StopStalled(TimeSpan time)
     {
         var options = context.Options;

@@ -5,8 +5,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Messenger.Connections;
 
 /// <summary>
-/// The lossless sessions of an endpoint and the connections that hold them. Its lock is taken before a connection's, never the other
-/// way round.
+/// The connections of an endpoint, and the lossless sessions that they hold. Lock order: this lock first, then a connection's.
 /// </summary>
 internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, FillRandom random)
 {
@@ -32,7 +31,7 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
         }
     }
 
-    /// <summary>The connection that holds the session with this peer; a new one if there was none.</summary>
+    /// <summary>Returns the connection that holds the lossless session with this peer, and creates it if necessary.</summary>
     public PeerConnection Connect(EntityAddressVector peer, EntityName? name, Func<Session, PeerConnection> create)
     {
         lock (_gate)
@@ -69,7 +68,7 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
         }
     }
 
-    /// <summary>Lossy ones too, until they are told of their end.</summary>
+    /// <summary>Adds a lossy connection. It stays registered until its handler is notified that it has closed.</summary>
     public void Register(PeerConnection connection)
     {
         lock (_gate)
@@ -97,7 +96,7 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
         }
     }
 
-    /// <summary>The connection is closed, or lossy after all.</summary>
+    /// <summary>Removes a connection's lossless session, because the connection has closed or the peer has made it lossy.</summary>
     public void Forget(PeerConnection connection)
     {
         lock (_gate)

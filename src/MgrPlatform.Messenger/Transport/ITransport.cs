@@ -2,5 +2,5 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MgrPlatform.Messenger.Transport;
 
-/// <summary>What carries the bytes: Kestrel's abstraction of connections, for both ends.</summary>
+/// <summary>Listens for and opens connections, using Kestrel's connection abstractions.</summary>
 public interface ITransport : IConnectionListenerFactory, IConnectionFactory;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace MgrPlatform.Messenger.Transport;
 
-/// <summary>One end of a connection in memory. What the peer does not read holds the writer back, as with a socket.</summary>
+/// <summary>One end of an in-memory connection. As with a socket, a writer waits while the peer does not read.</summary>
 internal sealed class MemoryConnection : ConnectionContext
 {
     private static readonly PipeOptions Flow =
@@ -39,7 +39,7 @@ internal sealed class MemoryConnection : ConnectionContext
 
     public override void Abort(ConnectionAbortedException abortReason)
     {
-        // Its loops wake and dispose of it, which the peer sees.
+        // This wakes the connection's loops. They dispose of it, and the peer then sees the end of its input.
         Transport.Input.CancelPendingRead();
         Transport.Output.CancelPendingFlush();
         _closed.Cancel();
@@ -62,8 +62,8 @@ internal sealed class MemoryConnection : ConnectionContext
     }
 
     /// <summary>
-    /// Until the peer has closed its side too, as a socket does. A peer whose write fails ends its link at once, and what it has not read
-    /// yet of our last words is lost.
+    /// Discards input until the peer closes its side, as <see cref="SocketConnection"/> does. Otherwise the peer's next write would fail,
+    /// and it would close its link before reading the last bytes from this side.
     /// </summary>
     private async Task DiscardAsync()
     {
@@ -80,7 +80,7 @@ internal sealed class MemoryConnection : ConnectionContext
         }
         catch (InvalidOperationException)
         {
-            // Its user has ended the reading, or left in the middle of a read.
+            // The connection's user has completed the reader, or left a read unfinished.
         }
 
         await input.CompleteAsync();

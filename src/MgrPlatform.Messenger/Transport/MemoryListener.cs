@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MgrPlatform.Messenger.Transport;
 
-/// <summary>Listens in a <see cref="MemoryTransport"/>; over its backlog it refuses.</summary>
+/// <summary>A listener of a <see cref="MemoryTransport"/>. It refuses connections while its backlog is full.</summary>
 internal sealed class MemoryListener(IPEndPoint address, Action unbind) : IConnectionListener
 {
     private const int Backlog = 1024;

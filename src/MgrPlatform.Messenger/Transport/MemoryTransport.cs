@@ -6,8 +6,7 @@ using Microsoft.AspNetCore.Connections;
 namespace MgrPlatform.Messenger.Transport;
 
 /// <summary>
-/// A network in memory: endpoints that share one reach each other at the addresses they bind to. For tests and whole clusters in one
-/// process.
+/// An in-memory network for tests and for clusters in one process. Endpoints that share an instance can connect to each other.
 /// </summary>
 public sealed class MemoryTransport : ITransport
 {
@@ -16,7 +15,7 @@ public sealed class MemoryTransport : ITransport
     private readonly ConcurrentDictionary<IPEndPoint, MemoryListener> _listeners = [];
     private int _lastPort = FirstFreePort;
 
-    /// <exception cref="AddressInUseException">Somebody listens there already.</exception>
+    /// <exception cref="AddressInUseException">The address is in use.</exception>
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         var wanted = (IPEndPoint)endpoint;
@@ -27,7 +26,7 @@ public sealed class MemoryTransport : ITransport
             : throw new AddressInUseException($"{address} is in use");
     }
 
-    /// <exception cref="SocketException">Nobody listens there.</exception>
+    /// <exception cref="SocketException">There is no listener at the address.</exception>
     public ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         var address = (IPEndPoint)endpoint;

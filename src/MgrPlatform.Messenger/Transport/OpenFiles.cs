@@ -5,10 +5,10 @@ namespace MgrPlatform.Messenger.Transport;
 /// <summary>How many descriptors this process may have. .NET raises the soft limit to the hard one when it starts.</summary>
 public static class OpenFiles
 {
-    // What Linux gives when nobody has said anything.
+    // The default soft limit on Linux.
     private const int Usual = 1024;
 
-    /// <summary>The limit in force; <see cref="int.MaxValue"/> when there is none.</summary>
+    /// <summary>The current limit, or <see cref="int.MaxValue"/> if there is none.</summary>
     public static int Limit
     {
         get
@@ -19,12 +19,12 @@ public static class OpenFiles
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                return Usual; // A kernel without /proc, or a jail: the careful guess.
+                return Usual; // Without access to /proc, assume the low default.
             }
         }
     }
 
-    /// <param name="limits">As <c>/proc/self/limits</c> has it.</param>
+    /// <param name="limits">The content of <c>/proc/self/limits</c>.</param>
     internal static int Parse(string limits)
     {
         const string Name = "Max open files";

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace MgrPlatform.Messenger.Transport;
 
-/// <summary>A connected socket, read and written by those who use it and by no loop of its own.</summary>
+/// <summary>A connected socket. It has no I/O loop of its own: its user's reads and writes go directly to the socket.</summary>
 internal sealed class SocketConnection : ConnectionContext
 {
     private const int WriteBuffer = 4 * 1024;
@@ -54,13 +54,13 @@ internal sealed class SocketConnection : ConnectionContext
     {
         try
         {
-            await Transport.Output.CompleteAsync(); // What was written and not flushed goes out.
+            await Transport.Output.CompleteAsync(); // Sends the bytes that were written but not flushed.
             _socket.Shutdown(SocketShutdown.Send);
             await DiscardAsync();
         }
         catch (Exception error) when (error is IOException or SocketException or ObjectDisposedException)
         {
-            // It is broken, or was aborted: there is nothing left to end.
+            // The connection has failed or was aborted, so it needs no orderly shutdown.
         }
 
         await Transport.Input.CompleteAsync();

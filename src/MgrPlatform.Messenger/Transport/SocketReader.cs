@@ -28,7 +28,7 @@ internal sealed class SocketReader(Socket socket, SocketPoller.Registration? pol
     private int _start;
     private int _end;
     private int _size = FirstSize;
-    private int _peak; // Of _end, since the buffer was last empty.
+    private int _peak; // The largest _end since the buffer was last empty.
     private bool _isExamined = true;
     private bool _isEnded;
     private bool _isCancelled;
@@ -141,7 +141,9 @@ internal sealed class SocketReader(Socket socket, SocketPoller.Registration? pol
         polling?.Dispose();
     }
 
-    /// <summary>Free space at the end of the buffer; what is unread moves to its front or to a larger one when there is little.</summary>
+    /// <summary>
+    /// Returns the free space at the end of the buffer. If there is little, the unread bytes first move to the front or to a larger buffer.
+    /// </summary>
     private Memory<byte> Room()
     {
         var unread = _end - _start;

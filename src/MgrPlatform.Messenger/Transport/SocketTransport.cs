@@ -5,17 +5,17 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MgrPlatform.Messenger.Transport;
 
-/// <summary>TCP. One for a process is enough, and several do no harm. Disposing closes what still listens, not what is connected.</summary>
+/// <summary>The TCP transport. Disposing of it closes its listeners, but not its connections.</summary>
 public sealed class SocketTransport : ITransport, IDisposable
 {
-    private const int Backlog = 4096; // All daemons of a cluster come at once; Linux takes no more by default.
+    private const int Backlog = 4096; // After a failover all daemons connect at once. This is Linux's default maximum.
 
     private readonly ConcurrentDictionary<SocketListener, bool> _listeners = [];
 
     /// <summary>Whether <see cref="PeerConnection.ReadInBatches"/> has an effect on accepted connections.</summary>
     public bool CanBatchReads { get; init; }
 
-    /// <exception cref="AddressInUseException">Somebody listens there already.</exception>
+    /// <exception cref="AddressInUseException">The address is in use.</exception>
     /// <exception cref="SocketException">The address is not local, or the port is not allowed.</exception>
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
@@ -25,7 +25,7 @@ public sealed class SocketTransport : ITransport, IDisposable
         {
             if (endpoint.AddressFamily == AddressFamily.InterNetworkV6)
             {
-                socket.DualMode = false; // The same port of the other version of IP is another address.
+                socket.DualMode = false; // Leaves the same IPv4 port free for a separate listener.
             }
 
             socket.Bind(endpoint);
@@ -43,7 +43,7 @@ public sealed class SocketTransport : ITransport, IDisposable
         }
     }
 
-    /// <exception cref="SocketException">Nobody listens there, or there is no way there.</exception>
+    /// <exception cref="SocketException">The connection was refused, or the address is unreachable.</exception>
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

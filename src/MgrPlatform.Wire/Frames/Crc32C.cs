@@ -8,8 +8,7 @@ using System.Runtime.Intrinsics.X86;
 namespace MgrPlatform.Wire.Frames;
 
 /// <summary>
-/// Castagnoli's checksum as Ceph uses it: the caller gives the seed, and nothing is inverted at the end.
-/// The processor computes it where it can.
+/// CRC-32C as Ceph uses it: the caller supplies the seed, and the result is not inverted. It uses the CPU's instruction if there is one.
 /// </summary>
 public static class Crc32C
 {
@@ -20,8 +19,8 @@ public static class Crc32C
 
     private const uint Polynomial = 0x82f63b78;
 
-    // The instruction's result comes three cycles after its start, but one can start in each: three lanes side by side are three times
-    // as fast as one. They are joined by a multiplication that moves a lane's checksum past the bytes of those behind it.
+    // The CRC instruction has a latency of three cycles, but one can start in every cycle, so three independent lanes are three times as
+    // fast as one. To combine them, a multiplication advances each lane's checksum over the bytes of the later lanes.
     private const int Lanes = 3;
 
     private static readonly Lane Long = new(2048);
@@ -49,7 +48,7 @@ public static class Crc32C
         return crc;
     }
 
-    // A few calls with many rounds each: waiting for the runtime to find out that it is hot costs more than it gains.
+    // This is called rarely but loops for long, so it skips tiered compilation.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static uint AppendLanes(uint crc, ref ReadOnlySpan<byte> bytes, Lane lane)
     {
@@ -76,7 +75,7 @@ public static class Crc32C
         return crc;
     }
 
-    /// <summary>The checksum as it would be after as many zero bytes as the factor stands for.</summary>
+    /// <summary>Advances a checksum over zero bytes. The factor for their number comes from <see cref="Factor"/>.</summary>
     private static uint Move(uint crc, uint factor) => BitOperations.Crc32C(
         0, Pclmulqdq.CarrylessMultiply(Vector128.CreateScalar((ulong)crc), Vector128.CreateScalar((ulong)factor), 0).ToScalar());
 
@@ -89,8 +88,8 @@ public static class Crc32C
         public uint PastTwo { get; } = Factor(2 * length);
 
         /// <summary>
-        /// x to the power of the bits to move past, modulo the polynomial; less 33, for so far the multiplication of reflected values and
-        /// the instruction that reduces the product move by themselves.
+        /// Computes x^(8 * bytes - 33) modulo the CRC polynomial. The other 33 bits come from the multiplication of bit-reflected values
+        /// and from the CRC instruction that reduces the product.
         /// </summary>
         private static uint Factor(int bytes)
         {

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Frames;
 
-/// <summary>One frame, checked and in plain text. All but messages have only a head.</summary>
+/// <summary>A verified and decrypted frame. Only message frames have segments after the head.</summary>
 /// <param name="Head">Segment 0: a control frame's payload, or a message's header.</param>
 /// <param name="Front">Segment 1: a message's encoded fields.</param>
 /// <param name="Middle">Segment 2, hardly used.</param>
@@ -14,7 +14,7 @@ public readonly record struct Frame(
 {
     public const int SegmentLimit = 4;
 
-    /// <summary>Segments in use: empty ones at the end are not sent, but the first always is.</summary>
+    /// <summary>The number of segments to send. Trailing empty segments are omitted, but the first is always sent.</summary>
     public int SegmentCount => Data.Length > 0 ? 4 : Middle.Length > 0 ? 3 : Front.Length > 0 ? 2 : 1;
 
     public ReadOnlyMemory<byte> Segment(int index) => index switch

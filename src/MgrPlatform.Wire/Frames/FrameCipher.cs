@@ -42,7 +42,7 @@ public sealed class FrameCipher : IDisposable
         Next();
     }
 
-    /// <summary>Decrypts in place all but the last 16 bytes, which hold the tag. False when the tag does not fit.</summary>
+    /// <summary>Decrypts in place all but the last 16 bytes, which hold the tag. Returns false if the tag does not match.</summary>
     public bool TryDecrypt(Span<byte> chunk)
     {
         Refuse(_used && Counter == _firstCounter);

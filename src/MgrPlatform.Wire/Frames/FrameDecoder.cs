@@ -26,14 +26,14 @@ public sealed class FrameDecoder(FrameLimits limits)
     /// <summary>From the next frame on.</summary>
     public void UseLimits(FrameLimits limits) => _limits = limits;
 
-    /// <summary>From the next frame on. The caller keeps the cipher and disposes it.</summary>
+    /// <summary>Applies from the next frame on. The caller still owns the cipher and must dispose of it.</summary>
     public void UseCipher(FrameCipher cipher) => _cipher = cipher;
 
     /// <summary>
-    /// Takes one frame off the front of <paramref name="input"/>. False means that more bytes are needed; what was
-    /// consumed meanwhile is cut off <paramref name="input"/> all the same.
+    /// Consumes one frame from <paramref name="input"/>. Returns false if more bytes are needed; even then it may have consumed a part of
+    /// the frame.
     /// </summary>
-    /// <exception cref="WireFormatException">The connection cannot go on.</exception>
+    /// <exception cref="WireFormatException">The frame is invalid, and the connection must be closed.</exception>
     public bool TryRead(ref ReadOnlySequence<byte> input, out Frame frame)
     {
         while (TryReadOne(ref input, out var read))
@@ -64,7 +64,7 @@ public sealed class FrameDecoder(FrameLimits limits)
             return false;
         }
 
-        // In secure mode, segment 0 comes in two chunks. Laid end to end here, it is one span.
+        // In secure mode, segment 0 arrives in two chunks. Leaving space for the first makes the segment contiguous.
         var start = _cipher is null ? 0 : FrameLayout.InlineHead;
         var length = start + _received + missing;
         var bytes = _frame ??= Allocate(length);
@@ -143,7 +143,7 @@ public sealed class FrameDecoder(FrameLimits limits)
         return new Frame(preamble.Tag, head, front, middle, data);
     }
 
-    /// <summary>False when the frame is to be ignored; its checksums need not be right then.</summary>
+    /// <summary>Returns false if the sender aborted the frame. Such a frame is ignored, and its checksums are not verified.</summary>
     private static bool ReadEpilogue(
         ref WireReader reader, in FramePreamble preamble, ReadOnlySpan<byte> front, ReadOnlySpan<byte> middle, ReadOnlySpan<byte> data)
     {

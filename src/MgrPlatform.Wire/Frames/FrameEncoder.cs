@@ -10,7 +10,7 @@ public sealed class FrameEncoder
 {
     private FrameCipher? _cipher;
 
-    /// <summary>From the next frame on. The caller keeps the cipher and disposes it.</summary>
+    /// <summary>Applies from the next frame on. The caller still owns the cipher and must dispose of it.</summary>
     public void UseCipher(FrameCipher cipher) => _cipher = cipher;
 
     /// <summary>The output may overlap the frame's data, if the data moves only toward the start of the memory.</summary>
@@ -56,7 +56,7 @@ public sealed class FrameEncoder
         output.Advance(length);
     }
 
-    /// <summary>Returns the checksum of what it has copied, while that is still at hand.</summary>
+    /// <summary>Copies a segment and returns its checksum, which is computed while the bytes are still in the CPU's cache.</summary>
     private static uint CopySegment(ReadOnlySpan<byte> segment, ref Span<byte> free)
     {
         var copy = free[..segment.Length];

@@ -1,12 +1,12 @@
 namespace MgrPlatform.Wire.Frames;
 
-/// <summary>The sizes that both directions of both modes agree on (msgr 2.1).</summary>
+/// <summary>The sizes of a frame's parts in msgr 2.1, in crc and secure mode.</summary>
 internal static class FrameLayout
 {
-    /// <summary>crc mode, after the segments: late status and the checksums of segments 1 to 3.</summary>
+    /// <summary>The epilogue in crc mode: the late status and the checksums of segments 1 to 3.</summary>
     public const int CrcEpilogue = 1 + (3 * sizeof(uint));
 
-    /// <summary>secure mode: so much of segment 0 travels with the preamble.</summary>
+    /// <summary>In secure mode, this many bytes of segment 0 are encrypted together with the preamble.</summary>
     public const int InlineHead = 48;
 
     public const int SecurePreamble = FramePreamble.Size + InlineHead + FrameCipher.TagSize;
@@ -16,7 +16,7 @@ internal static class FrameLayout
     private const byte StatusMask = 0x0f;
     private const byte Aborted = 0x01;
 
-    /// <summary>The sender meant all of the frame.</summary>
+    /// <summary>The late status of a frame that the sender did not abort.</summary>
     public const byte Complete = 0x0e;
 
     public static int Pad(int length) => (length + FrameCipher.BlockSize - 1) & ~(FrameCipher.BlockSize - 1);
@@ -36,7 +36,7 @@ internal static class FrameLayout
     public static int CrcRest(in FramePreamble preamble) =>
         preamble.TotalLength + (preamble[0] > 0 ? sizeof(uint) : 0) + (preamble.SegmentCount > 1 ? CrcEpilogue : 0);
 
-    /// <summary>False for a frame that its sender gave up halfway and that must be ignored.</summary>
+    /// <summary>Returns false if the sender aborted the frame, which must then be ignored, and null for an unknown status.</summary>
     public static bool? IsComplete(byte lateStatus) => (lateStatus & StatusMask) switch
     {
         Complete => true,

@@ -4,10 +4,12 @@ namespace MgrPlatform.Wire.Frames;
 /// <param name="Frame">Bytes in all segments together.</param>
 public sealed record FrameLimits(int Frame)
 {
-    /// <summary>Before a peer has proved who it is. The largest frame seen there is an AUTH_DONE of 1.6 KiB.</summary>
+    /// <summary>The limit before authentication. The largest handshake frame observed is an AUTH_DONE of 1.6 KiB.</summary>
     public static readonly FrameLimits Handshake = new(64 * 1024);
 
-    /// <summary>After that. Ceph's own limit for a message is 100 MiB of data, and an OSDMap of a large cluster is some MiB.</summary>
+    /// <summary>
+    /// The limit after authentication. Ceph limits a message's data to 100 MiB, and a large cluster's OSD map has a few MiB.
+    /// </summary>
     public static readonly FrameLimits Session = new(128 * 1024 * 1024);
 
     /// <summary>

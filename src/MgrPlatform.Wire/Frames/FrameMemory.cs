@@ -10,22 +10,22 @@ namespace MgrPlatform.Wire.Frames;
 /// </summary>
 public static class FrameMemory
 {
-    // Borrowed memory may be twice as large as what it holds: neither worth it for little, nor harmless for much.
+    // A pooled buffer can be twice the size of its content. Pooling gains nothing for small frames and wastes too much for large ones.
     private const int MinSize = 1024;
     private const int MaxSize = 256 * 1024;
 
-    /// <summary>Takes back the memory that a segment lies in. None of that frame's segments may be used afterwards.</summary>
+    /// <summary>Returns the buffer that contains a segment to the pool. No segment of that frame may be used afterwards.</summary>
     public static void Return(ReadOnlyMemory<byte> segment)
     {
         if (MemoryMarshal.TryGetArray(segment, out var part)
             && part.Array is { Length: >= MinSize and <= MaxSize } bytes
-            && BitOperations.IsPow2(bytes.Length)) // Only such are borrowed.
+            && BitOperations.IsPow2(bytes.Length)) // Pooled buffers have a power of two as their length.
         {
             ArrayPool<byte>.Shared.Return(bytes);
         }
     }
 
-    /// <summary>At least so many bytes, of any content.</summary>
+    /// <summary>Returns an uninitialized buffer of at least this length.</summary>
     internal static byte[] Take(int length) => length is >= MinSize and <= MaxSize
         ? ArrayPool<byte>.Shared.Rent(length)
         : GC.AllocateUninitializedArray<byte>(length);

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MgrPlatform.Wire.Frames;
 
-/// <summary>Writes fixed-width values into a span of known size, for the frame parts that are encrypted where they stand.</summary>
+/// <summary>Writes fixed-width values into a span of known size, for the parts of a frame that are encrypted in place.</summary>
 internal ref struct SpanWriter(Span<byte> destination)
 {
     private Span<byte> _rest = destination;

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>What is counted of the objects of a placement group, a pool or the cluster, in the order of the wire.</summary>
+/// <summary>The object counters of a PG, a pool or the cluster, in wire order.</summary>
 public enum ObjectStat
 {
     Bytes = 0,

@@ -4,23 +4,23 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>Counts of objects and of what was done to them (Ceph's <c>object_stat_sum_t</c>); they add up count by count.</summary>
+/// <summary>Counts of objects and of operations on them (Ceph's <c>object_stat_sum_t</c>).</summary>
 public sealed record ObjectStatSum : IWireType<ObjectStatSum>
 {
     private const byte Version = 20;
     private const byte OldestReader = 14;
     private const byte CollectionVersion = 2;
 
-    /// <summary>How many counts there are.</summary>
+    /// <summary>The number of counters.</summary>
     public const int Count = (int)ObjectStat.ObjectsRepaired + 1;
 
-    // Four modes travel in four bytes each, all else in eight.
+    // The four flush and evict modes are encoded in 4 bytes each, and all other counters in 8.
     private const int FirstNarrow = (int)ObjectStat.FlushModeHigh;
     private const int LastNarrow = (int)ObjectStat.EvictModeFull;
 
     public static readonly ObjectStatSum Zero = new();
 
-    // In the order of the dump, which is not the wire's.
+    // In the order of Ceph's JSON output, which differs from the wire order.
     private static readonly (string Name, ObjectStat Stat)[] Dumped =
     [
         ("num_bytes", ObjectStat.Bytes),
@@ -68,8 +68,8 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
     // Encoded once: a dump has them for every PG.
     private static readonly JsonEncodedText[] DumpedNames = Array.ConvertAll(Dumped, static pair => JsonEncodedText.Encode(pair.Name));
 
-    // Every placement group has one, every report ten, and most counts are zero for good: only the others are kept, in order.
-    private readonly ulong _kept; // By count a bit.
+    // There are many instances and most counters are always zero, so only the nonzero values are stored, in order.
+    private readonly ulong _kept; // One bit for each counter that is stored.
     private readonly long[] _values;
 
     private ObjectStatSum()
@@ -154,7 +154,7 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
         writer.EndStruct(scope);
     }
 
-    /// <summary>The same inside a collection, where once a map of further sums followed.</summary>
+    /// <summary>Decodes an <c>object_stat_collection_t</c>: the sum, followed by an obsolete map that is skipped.</summary>
     public static ObjectStatSum DecodeCollection(ref WireReader reader)
     {
         Span<long> values = stackalloc long[Count];
@@ -185,7 +185,7 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
         writer.EndStruct(scope);
     }
 
-    /// <summary>The sum with each stat set that <paramref name="stats"/> names.</summary>
+    /// <summary>Creates a sum with the given counters. All others are zero.</summary>
     public static ObjectStatSum Of(params ReadOnlySpan<(ObjectStat Stat, long Value)> stats)
     {
         Span<long> values = stackalloc long[Count];
@@ -198,7 +198,7 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
         return new ObjectStatSum(values);
     }
 
-    /// <summary>The sum whose counts these are, in the order of <see cref="ObjectStat"/>; they are copied.</summary>
+    /// <summary>Creates a sum from a copy of the counters, which are in the order of <see cref="ObjectStat"/>.</summary>
     public static ObjectStatSum From(ReadOnlySpan<long> counts) => new(counts[..Count]);
 
     /// <summary>Adds the counts to a sum that is kept elsewhere.</summary>

@@ -4,7 +4,9 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>How long a store takes to commit and to apply a write.</summary>
-/// <param name="StructVersion">1 carries milliseconds, which is what Pacific and later send to us; 2 carries nanoseconds.</param>
+/// <param name="StructVersion">
+/// Version 1 encodes milliseconds, and is what Pacific and later send to mgrp. Version 2 encodes nanoseconds.
+/// </param>
 public readonly record struct ObjectStorePerformance(byte StructVersion, ulong CommitNanoseconds, ulong ApplyNanoseconds)
     : IWireType<ObjectStorePerformance>
 {
@@ -48,7 +50,7 @@ public readonly record struct ObjectStorePerformance(byte StructVersion, ulong C
         }
     }
 
-    /// <summary>As an object of this name in Ceph's JSON.</summary>
+    /// <summary>Writes Ceph's JSON form as an object with the given name.</summary>
     public void Dump(Utf8JsonWriter json, string name)
     {
         json.WriteStartObject(name);

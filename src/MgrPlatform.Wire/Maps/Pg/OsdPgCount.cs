@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>How many placement groups an OSD serves, should serve but does not, and leads.</summary>
+/// <summary>The number of PGs that have an OSD in their acting set, only in their up set, and as their primary.</summary>
 public readonly record struct OsdPgCount(int Acting, int UpNotActing, int Primary) : IWireType<OsdPgCount>
 {
     public static int MinimumSize => 12;

@@ -4,11 +4,9 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>
-/// How long an OSD's heartbeats to another one take. Every report has one for each peer, so they lie in their list and are no objects.
-/// </summary>
+/// <summary>The heartbeat times from an OSD to one peer. It is a struct because every report has one for each peer.</summary>
 /// <param name="LastUpdate">Seconds since 1970.</param>
-/// <param name="Front">All zero when there is one network only.</param>
+/// <param name="Front">All zero if the cluster has only one network.</param>
 public readonly record struct OsdPing(int Osd, uint LastUpdate, PingTimes Back, PingTimes Front) : IWireType<OsdPing>
 {
     public static int MinimumSize => 8 + (2 * PingTimes.MinimumSize);

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>
-/// An OSD's heartbeats to its peers, in the order of its report. They come with every report and stay until the next one, from each of
-/// thousands of OSDs for dozens of peers, and resemble each other: so they are kept as differences, in a third of the bytes.
+/// An OSD's heartbeat times to its peers, in the order of its report. The manager keeps them for thousands of OSDs with dozens of peers
+/// each. The values are similar, so they are stored as differences, which needs a third of the memory.
 /// </summary>
 [CollectionBuilder(typeof(OsdPings), nameof(Of))]
 public sealed class OsdPings
@@ -21,7 +21,9 @@ public sealed class OsdPings
 
     public int Count { get; }
 
-    /// <summary>Of all peers, periods and networks, in microseconds: who looks for slow ones need not read those of every OSD.</summary>
+    /// <summary>
+    /// The largest average of all peers, periods and networks, in microseconds. It lets a search for slow pings skip the OSD.
+    /// </summary>
     public uint MaxAverage { get; }
 
     public static OsdPings Of(ReadOnlySpan<OsdPing> pings)
@@ -53,7 +55,7 @@ public sealed class OsdPings
         var packer = new Packer(count);
         for (var i = 0; i < count; i++)
         {
-            packer.Add(OsdPing.Decode(ref reader)); // Cannot fail: the bytes have been counted.
+            packer.Add(OsdPing.Decode(ref reader)); // Cannot throw, because ReadCount has checked the length.
         }
 
         return packer.Finish(count);
@@ -68,7 +70,7 @@ public sealed class OsdPings
         }
     }
 
-    /// <summary>Reads one ping after the other; not for several threads.</summary>
+    /// <summary>Decodes the pings in order. Not thread-safe.</summary>
     public struct Enumerator(OsdPings pings)
     {
         private readonly byte[] _packed = pings._packed;
@@ -100,7 +102,9 @@ public sealed class OsdPings
         private uint Next(uint before) => unchecked((uint)(before + ShortNumbers.FromZigzag(ShortNumbers.Read(_packed, ref _at))));
     }
 
-    /// <summary>Each number as its difference to the one before it or above it.</summary>
+    /// <summary>
+    /// Stores each time as its difference from the previous time, and each ID and stamp as that from the previous ping's.
+    /// </summary>
     private ref struct Packer(int count)
     {
         private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(count * MaxPingSize);

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>What an OSD tells of itself in every report: how full, how busy, whom it pings.</summary>
+/// <summary>The statistics that an OSD reports about itself: usage, load and heartbeat peers (Ceph's <c>osd_stat_t</c>).</summary>
 public sealed record OsdStat : IWireType<OsdStat>
 {
     private const byte Version = 14;
@@ -41,10 +41,10 @@ public sealed record OsdStat : IWireType<OsdStat>
 
     public IReadOnlyList<int> HeartbeatPeers { get => _heartbeatPeers; init => _heartbeatPeers = value; }
 
-    /// <summary>Dead; travels.</summary>
+    /// <summary>Unused by Ceph, but still part of the encoding.</summary>
     public IReadOnlyList<int> HeartbeatOut { get; init; } = [];
 
-    /// <summary>Counts by power of two of the age of what waits.</summary>
+    /// <summary>A histogram of the ages of queued operations, with buckets in powers of two.</summary>
     public IReadOnlyList<int> OpQueueAgeHistogram { get; init; } = [];
 
     public ObjectStorePerformance Performance { get; init; } = new(ObjectStorePerformance.MillisecondsVersion, 0, 0);
@@ -63,12 +63,12 @@ public sealed record OsdStat : IWireType<OsdStat>
 
     public StoreStatfs Statfs { get => _statfs; init => _statfs = value; }
 
-    /// <summary>By OSD the names and texts of its store's alerts.</summary>
+    /// <summary>The object store's alerts: for each OSD, the name and text of each alert.</summary>
     public IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> Alerts { get => _alerts; init => _alerts = value; }
 
     public long ShardsRepaired { get; init; }
 
-    /// <summary>In a sum how many OSDs it is of; in one OSD's report 1.</summary>
+    /// <summary>The number of OSDs that a sum covers. It is 1 in an OSD's report.</summary>
     public int OsdCount { get; init; }
 
     public int PerPoolOsdCount { get; init; }
@@ -109,7 +109,7 @@ public sealed record OsdStat : IWireType<OsdStat>
         return stat;
     }
 
-    /// <summary>Takes from an earlier report of the OSD what has not changed since, so that it is in memory once.</summary>
+    /// <summary>Reuses the unchanged objects of the OSD's earlier report, so that the new copies can be collected at once.</summary>
     public void Share(OsdStat earlier)
     {
         _heartbeatPeers = earlier._heartbeatPeers.SequenceEqual(_heartbeatPeers) ? earlier._heartbeatPeers : _heartbeatPeers;
@@ -146,8 +146,8 @@ public sealed record OsdStat : IWireType<OsdStat>
     }
 
     /// <summary>
-    /// As an element of <c>osd_stats</c> in <c>ceph pg dump</c>, or its <c>osd_stats_sum</c>,
-    /// without the object round it and the OSD's number.
+    /// Writes the members of an <c>osd_stats</c> element or of <c>osd_stats_sum</c> in <c>ceph pg dump</c>. The caller writes the enclosing
+    /// object and the OSD's ID.
     /// </summary>
     public void DumpMembers(Utf8JsonWriter json, Release release, bool withPings = true)
     {
@@ -180,7 +180,9 @@ public sealed record OsdStat : IWireType<OsdStat>
         }
     }
 
-    /// <summary>A healthy OSD sends one empty entry with its ID. Null for any other content.</summary>
+    /// <summary>
+    /// Returns the OSD's ID if the alerts are one empty entry, which is what a healthy OSD sends. Otherwise returns null.
+    /// </summary>
     private int? OsdWithoutAlerts() => _alerts.Count == 1 && _alerts.First() is (var osd, { Count: 0 }) ? osd : null;
 
     private static IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> ReadAlerts(ref WireReader reader)
@@ -218,7 +220,7 @@ public sealed record OsdStat : IWireType<OsdStat>
         json.WriteEndArray();
     }
 
-    /// <summary>The member <c>network_ping_times</c> alone.</summary>
+    /// <summary>Writes only the member <c>network_ping_times</c>.</summary>
     public void DumpPings(Utf8JsonWriter json)
     {
         json.WriteStartArray("network_ping_times");

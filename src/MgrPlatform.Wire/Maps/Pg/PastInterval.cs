@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>Epochs, both included, in which these OSDs served a group and may have taken writes.</summary>
+/// <summary>An inclusive range of epochs in which these OSDs were a PG's acting set and may have accepted writes.</summary>
 public sealed record PastInterval(uint First, uint Last, IReadOnlyList<PgShard> Acting) : IWireType<PastInterval>
 {
     private const byte Version = 1;

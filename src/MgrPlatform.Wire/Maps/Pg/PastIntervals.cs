@@ -4,11 +4,10 @@ using MgrPlatform.Wire.Maps.Crush;
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>
-/// Who served a placement group before the OSDs that do now, as far as it is needed to find every write that was acknowledged. An OSD
-/// aborts when this does not fit the group's <see cref="PgHistory"/>: it must reach to the epoch before
-/// <see cref="PgHistory.SameIntervalSince"/>.
+/// A PG's earlier acting sets, which peering needs to find every acknowledged write. They must extend to the epoch before
+/// <see cref="PgHistory.SameIntervalSince"/>; otherwise the OSD that receives them aborts.
 /// </summary>
-/// <param name="Participants">All OSDs that served it, with their shards, sorted.</param>
+/// <param name="Participants">All OSDs that were in one of the acting sets, with their shards, sorted.</param>
 /// <param name="Writeable">The intervals in which there may have been writes.</param>
 public sealed record PastIntervals(uint First, uint Last, IReadOnlyList<PgShard> Participants, IReadOnlyList<PastInterval> Writeable)
     : IWireType<PastIntervals>
@@ -23,9 +22,9 @@ public sealed record PastIntervals(uint First, uint Last, IReadOnlyList<PgShard>
 
     public bool IsEmpty => Last == 0;
 
-    /// <summary>With one more, which follows the last.</summary>
-    /// <param name="acting">By place; <see cref="CrushMapper.NoDevice"/> for a gap.</param>
-    /// <param name="isErasure">Whether a place is a shard.</param>
+    /// <summary>Returns a copy with another interval, which must follow the last one.</summary>
+    /// <param name="acting">The acting set. A position without an OSD is <see cref="CrushMapper.NoDevice"/>.</param>
+    /// <param name="isErasure">Whether the pool is erasure-coded, so that a position in the acting set is a shard ID.</param>
     public PastIntervals Add(uint first, uint last, IReadOnlyList<int> acting, bool isErasure, bool mayHaveWritten)
     {
         if (last <= Last || first > last)

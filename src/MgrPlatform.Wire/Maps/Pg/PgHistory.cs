@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>The epochs in which a placement group was made, moved, served and scrubbed (Ceph's <c>pg_history_t</c>).</summary>
+/// <summary>The epochs in which a PG was created, remapped, activated and scrubbed (Ceph's <c>pg_history_t</c>).</summary>
 public sealed record PgHistory : IWireType<PgHistory>
 {
     private const byte Version = 10;
@@ -19,7 +19,7 @@ public sealed record PgHistory : IWireType<PgHistory>
 
     public uint LastEpochSplit { get; init; }
 
-    /// <summary>Since then the same OSDs serve it, in the same order.</summary>
+    /// <summary>The first epoch of the current interval, in which the PG has had the same OSDs in the same order.</summary>
     public uint SameIntervalSince { get; init; }
 
     public uint SameUpSince { get; init; }
@@ -44,10 +44,12 @@ public sealed record PgHistory : IWireType<PgHistory>
 
     public uint PoolCreated { get; init; }
 
-    /// <summary>How long an earlier primary may still answer reads; a duration.</summary>
+    /// <summary>The duration for which an earlier primary may still serve reads.</summary>
     public UTime PriorReadableFor { get; init; }
 
-    /// <summary>Of a group that is ordered in an epoch. The time stands for scrubs that it had not yet.</summary>
+    /// <summary>
+    /// The history of a PG that is created in this epoch. Its scrub stamps are the time of creation, because it was never scrubbed.
+    /// </summary>
     public static PgHistory OfNew(uint epoch, UTime stamp) => new()
     {
         Created = epoch,

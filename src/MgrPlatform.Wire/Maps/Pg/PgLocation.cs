@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>How many objects of a degraded group are at just these OSDs.</summary>
+/// <summary>The number of a degraded PG's objects that are on exactly these shards.</summary>
 public sealed record PgLocation(IReadOnlyList<PgShard> Shards, int Objects) : IWireType<PgLocation>
 {
     public static int MinimumSize => 8;

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>
-/// What the active manager tells the monitors of all placement groups; <c>ceph -s</c> and <c>ceph df</c> show it.
-/// A monitor aborts on one that is malformed: decode your own before you send it.
+/// The summary of all PGs that the active manager sends to the monitors, for <c>ceph -s</c> and <c>ceph df</c>. A Ceph monitor aborts on a
+/// malformed digest, so the sender must validate the encoding first.
 /// </summary>
 public sealed record PgMapDigest : IWireType<PgMapDigest>
 {
@@ -29,7 +29,7 @@ public sealed record PgMapDigest : IWireType<PgMapDigest>
 
     public long OsdCount { get; init; }
 
-    /// <summary>In any order, as are all maps here that are keyed by a pool or a state: Ceph keeps them in hash tables.</summary>
+    /// <summary>Unordered, like all maps here that are keyed by pool or state, because Ceph keeps them in hash tables.</summary>
     public IReadOnlyDictionary<int, PoolStat> Pools { get; init; } = ReadOnlyDictionary<int, PoolStat>.Empty;
 
     public PoolStat PoolSum { get; init; } = PoolStat.Zero;
@@ -38,20 +38,20 @@ public sealed record PgMapDigest : IWireType<PgMapDigest>
 
     public IReadOnlyDictionary<ulong, int> PgsByState { get; init; } = ReadOnlyDictionary<ulong, int>.Empty;
 
-    /// <summary>Has an entry for 2147483647, the OSD that is missing.</summary>
+    /// <summary>The key 2147483647 counts the positions that have no OSD.</summary>
     public IReadOnlyDictionary<int, OsdPgCount> PgsByOsd { get; init; } = ReadOnlyDictionary<int, OsdPgCount>.Empty;
 
     public IReadOnlyDictionary<long, long> PgsByPool { get; init; } = ReadOnlyDictionary<long, long>.Empty;
 
-    /// <summary>By OSD the sequence of its last report that is counted in.</summary>
+    /// <summary>For each OSD, the sequence number of the last report that the digest includes.</summary>
     public IReadOnlyList<ulong> OsdLastSequence { get; init; } = [];
 
     public IReadOnlyDictionary<long, PoolStatDelta> PoolDeltas { get; init; } = ReadOnlyDictionary<long, PoolStatDelta>.Empty;
 
-    /// <summary>By pool the time that its delta covers, a duration.</summary>
+    /// <summary>For each pool, the duration that its delta covers.</summary>
     public IReadOnlyDictionary<long, UTime> PoolDeltaDurations { get; init; } = ReadOnlyDictionary<long, UTime>.Empty;
 
-    /// <summary>The change of <see cref="PoolSum"/>; a rate is this by <see cref="DeltaDuration"/>.</summary>
+    /// <summary>The change of <see cref="PoolSum"/>. Dividing it by <see cref="DeltaDuration"/> gives the rates.</summary>
     public PoolStat PoolSumDelta { get; init; } = PoolStat.Zero;
 
     public UTime DeltaDuration { get; init; }

@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>
-/// Walks the bytes of a digest field by field, as a monitor does, with a strictness of its own: every structure must end where its
-/// length says. It shares no code with the codecs, so that a mistake in them is found before a monitor finds it and aborts.
+/// Parses an encoded digest as a monitor does, and also requires each structure to end exactly at its declared length. It shares no code
+/// with the codecs, so that it finds a bug in them before the bug makes a monitor abort.
 /// </summary>
 public ref struct PgMapDigestProbe
 {
@@ -19,7 +19,7 @@ public ref struct PgMapDigestProbe
 
     private PgMapDigestProbe(ReadOnlySpan<byte> bytes) => _reader = new WireReader(bytes);
 
-    /// <summary>What is wrong with the bytes, in a sentence; empty when they are the digest <paramref name="expected"/>.</summary>
+    /// <summary>Returns an error message, or an empty string if the bytes encode <paramref name="expected"/>.</summary>
     public static string Check(ReadOnlySpan<byte> bytes, PgMapDigest expected)
     {
         try

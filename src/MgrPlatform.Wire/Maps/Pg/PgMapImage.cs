@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>All that the active manager was told of placement groups, as <c>ceph pg getmap</c> hands it out.</summary>
+/// <summary>All PG and OSD statistics of the active manager, as <c>ceph pg getmap</c> returns them.</summary>
 public sealed record PgMapImage : IWireType<PgMapImage>
 {
     private const byte Version = 8;
@@ -21,14 +21,14 @@ public sealed record PgMapImage : IWireType<PgMapImage>
 
     public IReadOnlyDictionary<int, OsdStat> Osds { get; init; } = ReadOnlyDictionary<int, OsdStat>.Empty;
 
-    /// <summary>Zero in managers since Luminous, as is the next.</summary>
+    /// <summary>This and <see cref="LastScan"/> are always zero since Luminous.</summary>
     public uint LastOsdMapEpoch { get; init; }
 
     public uint LastScan { get; init; }
 
     public UTime Stamp { get; init; }
 
-    /// <summary>What an OSD's store uses for a pool.</summary>
+    /// <summary>The space that each pool uses on each OSD.</summary>
     public IReadOnlyDictionary<(long Pool, int Osd), StoreStatfs> PoolStatfs { get; init; } =
         ReadOnlyDictionary<(long Pool, int Osd), StoreStatfs>.Empty;
 

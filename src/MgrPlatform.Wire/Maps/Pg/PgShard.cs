@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>An OSD, and which shard of an erasure-coded group it holds; -1 for a whole copy.</summary>
+/// <summary>An OSD and the shard of a PG that it holds. The shard is -1 in a replicated pool.</summary>
 public readonly record struct PgShard(int Osd, sbyte Shard) : IWireType<PgShard>
 {
     public const sbyte NoShard = -1;

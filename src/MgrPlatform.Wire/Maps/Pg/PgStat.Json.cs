@@ -5,7 +5,7 @@ namespace MgrPlatform.Wire.Maps.Pg;
 
 public sealed partial record PgStat
 {
-    /// <summary>As an element of <c>pg_stats</c> in <c>ceph pg dump</c>.</summary>
+    /// <summary>Writes an element of <c>pg_stats</c> in <c>ceph pg dump</c>.</summary>
     public void Dump(Utf8JsonWriter json, PgId id, Release release)
     {
         json.WriteStartObject();
@@ -28,7 +28,7 @@ public sealed partial record PgStat
         json.WriteEndObject();
     }
 
-    /// <summary>As an element of <c>pg_stats</c> in <c>ceph pg dump pgs_brief</c>.</summary>
+    /// <summary>Writes an element of <c>pg_stats</c> in <c>ceph pg dump pgs_brief</c>.</summary>
     public void DumpBrief(Utf8JsonWriter json, PgId id)
     {
         json.WriteStartObject();

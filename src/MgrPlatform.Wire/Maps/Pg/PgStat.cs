@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>What the primary OSD tells of a placement group.</summary>
+/// <summary>The statistics that a primary OSD reports for a PG (Ceph's <c>pg_stat_t</c>).</summary>
 public sealed partial record PgStat : IWireType<PgStat>
 {
     public const byte PacificVersion = 26;
@@ -75,10 +75,10 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public long OndiskLogSize { get; init; }
 
-    /// <summary>OSDs by CRUSH; 2147483647 stands for none.</summary>
+    /// <summary>The up set. A position without an OSD is 2147483647.</summary>
     public IReadOnlyList<int> Up { get => _info.Up; init => _info = _info with { Up = value }; }
 
-    /// <summary>OSDs that serve.</summary>
+    /// <summary>The acting set.</summary>
     public IReadOnlyList<int> Acting { get => _info.Acting; init => _info = _info with { Acting = value }; }
 
     public UTime LastFresh { get; init; }

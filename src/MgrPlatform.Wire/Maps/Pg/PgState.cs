@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>What a placement group is doing; most of these come in combination.</summary>
+/// <summary>The state flags of a PG.</summary>
 [Flags]
 public enum PgState : ulong
 {

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>Ceph's words for states of placement groups: <c>active+clean</c>.</summary>
+/// <summary>Converts between PG states and Ceph's names for them, such as <c>active+clean</c>.</summary>
 public static class PgStateNames
 {
     // In the order in which Ceph joins them.
@@ -46,11 +46,11 @@ public static class PgStateNames
     public static string ToName(this PgState state) => state switch
     {
         PgState.Unknown => "unknown",
-        PgState.Active | PgState.Clean => "active+clean", // Nearly always.
+        PgState.Active | PgState.Clean => "active+clean", // The common case needs no allocation.
         _ => Join(state),
     };
 
-    /// <summary>One word: <c>active</c>.</summary>
+    /// <summary>Parses the name of a single flag, such as <c>active</c>.</summary>
     public static bool TryParse(string word, out PgState state)
     {
         foreach (var (known, name) in Names)

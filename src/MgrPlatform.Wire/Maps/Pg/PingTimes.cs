@@ -5,10 +5,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>
-/// How long heartbeats over one network take, in microseconds. An OSD sends two of them for each of its peers with every report, so they
-/// lie within their owner and cost no object.
-/// </summary>
+/// <summary>The heartbeat times on one network, in microseconds. It is a struct because every report has two for each peer.</summary>
 public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
 {
     internal const int Count = Newest + 1;
@@ -21,7 +18,7 @@ public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
 
     private readonly Numbers _numbers;
 
-    /// <param name="average">Over 1, 5 and 15 minutes, as are the next two.</param>
+    /// <param name="average">The values for 1, 5 and 15 minutes. The minimum and maximum have the same form.</param>
     public PingTimes(ReadOnlySpan<uint> average, ReadOnlySpan<uint> min, ReadOnlySpan<uint> max, uint last)
     {
         average[..Periods].CopyTo(_numbers);
@@ -30,7 +27,7 @@ public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
         _numbers[Newest] = last;
     }
 
-    /// <param name="numbers">All of them, in the order of the wire.</param>
+    /// <param name="numbers">All values, in wire order.</param>
     internal PingTimes(ReadOnlySpan<uint> numbers) => numbers[..Count].CopyTo(_numbers);
 
     private PingTimes(Numbers numbers) => _numbers = numbers;
@@ -49,7 +46,7 @@ public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
     /// <summary>The largest of the averages.</summary>
     public uint MaxAverage => Math.Max(_numbers[0], Math.Max(_numbers[1], _numbers[2]));
 
-    /// <summary>Whether the newer averages are the smaller ones.</summary>
+    /// <summary>Whether the averages fall from the 15-minute value to the 1-minute value.</summary>
     public bool Improves => _numbers[0] < _numbers[1] && _numbers[1] < _numbers[2];
 
     public static PingTimes Decode(ref WireReader reader)

@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>What <c>ceph df</c> says of a pool, in bytes.</summary>
-/// <param name="PercentUsed">Of what the pool could use, from 0 to 1.</param>
+/// <summary>A pool's row in <c>ceph df</c>, in bytes.</summary>
+/// <param name="PercentUsed">The used share of the space that the pool could use, from 0 to 1.</param>
 /// <param name="MaxAvailable">What clients can store until the first OSD is full.</param>
-/// <param name="AvailableRaw">The same with all copies counted.</param>
+/// <param name="AvailableRaw">The available space in raw bytes, which includes all replicas or shards.</param>
 public sealed record PoolSpace(
     long StoredData,
     long StoredOmap,
@@ -29,7 +29,7 @@ public sealed record PoolSpace(
         var perPool = digest.OsdSum.OsdCount == digest.OsdSum.PerPoolOsdCount;
         var perPoolOmap = digest.OsdSum.OsdCount == digest.OsdSum.PerPoolOmapOsdCount;
 
-        // Stores that do not account by pool leave only what the objects say.
+        // If the stores do not report usage per pool, only the PGs' object sizes are known.
         var bytes = stat.Stats[ObjectStat.Bytes] + stat.Stats[ObjectStat.BytesHitSetArchive];
         var usedData = perPool ? stat.StoreStats.Allocated : bytes;
         var usedOmap = perPoolOmap ? stat.StoreStats.OmapAllocated : stat.Stats[ObjectStat.OmapBytes];
@@ -48,7 +48,7 @@ public sealed record PoolSpace(
             available);
     }
 
-    /// <summary>How many bytes on OSDs one stored byte takes. Ceph goes by k and m alone, which are both -1 for layered LRC.</summary>
+    /// <summary>The raw bytes per stored byte. For erasure coding Ceph uses only k and m, which are both -1 for layered LRC.</summary>
     public static float RawUsedRate(OsdMap map, PgPool pool)
     {
         if (pool.Type != PoolType.Erasure)
@@ -63,7 +63,7 @@ public sealed record PoolSpace(
                 : 0;
     }
 
-    // What is degraded takes no space yet: Ceph 16.2 divides by the copies that are there.
+    // The share of object copies that exist. Degraded copies use no space, and Ceph 16.2 corrects for that.
     private static float Present(ObjectStatSum sum)
     {
         var copies = sum[ObjectStat.ObjectCopies];

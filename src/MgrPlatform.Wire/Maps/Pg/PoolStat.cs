@@ -4,9 +4,9 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>The sums over the placement groups of a pool, or of all pools.</summary>
-/// <param name="Up">How many copies of groups are mapped to OSDs.</param>
-/// <param name="Acting">How many are served.</param>
-/// <param name="StoreCount">How many stores account for the pool by itself.</param>
+/// <param name="Up">The total size of the PGs' up sets.</param>
+/// <param name="Acting">The total size of their acting sets.</param>
+/// <param name="StoreCount">The number of object stores that report their usage for this pool.</param>
 public sealed record PoolStat(
     ObjectStatSum Stats, long LogSize, long OndiskLogSize, int Up, int Acting, StoreStatfs StoreStats, uint StoreCount)
     : IWireType<PoolStat>
@@ -45,7 +45,7 @@ public sealed record PoolStat(
         writer.EndStruct(scope);
     }
 
-    /// <summary>As an element of <c>pool_stats</c> in <c>ceph pg dump</c>, without the object round it and the pool's number.</summary>
+    /// <summary>Writes the members of a <c>pool_stats</c> element in <c>ceph pg dump</c>, except the pool's ID.</summary>
     public void DumpMembers(Utf8JsonWriter json)
     {
         Stats.Dump(json);

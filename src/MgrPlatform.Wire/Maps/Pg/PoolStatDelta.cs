@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>How a pool's sums changed, and up to when.</summary>
+/// <summary>The change of a pool's sums, and the end of the period that it covers.</summary>
 public sealed record PoolStatDelta(PoolStat Delta, UTime Stamp) : IWireType<PoolStatDelta>
 {
     public static int MinimumSize => PoolStat.MinimumSize + UTime.MinimumSize;

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>When a placement group will be scrubbed, or for how long it has been at it. Sent since Quincy.</summary>
+/// <summary>When a PG's next scrub is due, or how long the current one has been running. OSDs send it since Quincy.</summary>
 public readonly record struct ScrubSchedule(
     UTime ScheduledAt, int DurationSeconds, ScrubStatus Status, bool IsActive, bool IsDeep, bool IsPeriodic)
     : IWireType<ScrubSchedule>
@@ -34,7 +34,7 @@ public readonly record struct ScrubSchedule(
         writer.WriteBool(IsPeriodic);
     }
 
-    /// <summary>As Ceph's JSON says it.</summary>
+    /// <summary>The text of <c>scrub_schedule</c> in Ceph's JSON output.</summary>
     public override string ToString()
     {
         var deep = IsDeep ? "deep " : "";

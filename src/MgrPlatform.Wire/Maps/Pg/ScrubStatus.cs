@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>Where a placement group stands in its OSD's queue of scrubs.</summary>
+/// <summary>A PG's status in its OSD's scrub queue.</summary>
 public enum ScrubStatus : ushort
 {
     Unknown = 0,

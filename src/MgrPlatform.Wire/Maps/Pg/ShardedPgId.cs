@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>A placement group, and which shard of it; -1 for a replicated one (Ceph's <c>spg_t</c>).</summary>
+/// <summary>A PG and one of its shards (Ceph's <c>spg_t</c>). The shard is -1 in a replicated pool.</summary>
 public readonly record struct ShardedPgId(PgId Pg, sbyte Shard) : IWireType<ShardedPgId>
 {
     private const byte Version = 1;

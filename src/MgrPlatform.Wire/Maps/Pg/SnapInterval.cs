@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>A run of snapshot ids.</summary>
+/// <summary>A range of consecutive snapshot IDs.</summary>
 public readonly record struct SnapInterval(ulong Start, ulong Length) : IWireType<SnapInterval>
 {
     public static int MinimumSize => 16;
@@ -21,6 +21,6 @@ public readonly record struct SnapInterval(ulong Start, ulong Length) : IWireTyp
         writer.WriteUInt64(Length);
     }
 
-    /// <summary>As Ceph prints it inside a set: start, tilde, length, in hexadecimal.</summary>
+    /// <summary>Ceph's form, <c>start~length</c> in hexadecimal.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Start:x}~{Length:x}");
 }

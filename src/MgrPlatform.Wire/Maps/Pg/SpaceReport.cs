@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
-/// <summary>What <c>ceph df</c> prints as JSON; with its details, the document <c>df</c> of modules.</summary>
+/// <summary>Writes the JSON output of <c>ceph df</c>. The detailed form is also the modules' document <c>df</c>.</summary>
 public static class SpaceReport
 {
     private const int KiB = 1024;

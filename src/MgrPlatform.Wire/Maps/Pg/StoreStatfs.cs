@@ -22,7 +22,7 @@ public sealed record StoreStatfs(
 
     public static int MinimumSize => 6;
 
-    /// <summary>What is neither free nor kept for the store itself.</summary>
+    /// <summary>The space that is neither available nor reserved by the store.</summary>
     public ulong Used => unchecked(Total - Available - InternallyReserved);
 
     public ulong UsedRaw => unchecked(Total - Available);
@@ -76,7 +76,7 @@ public sealed record StoreStatfs(
         OmapAllocated + other.OmapAllocated,
         InternalMetadata + other.InternalMetadata));
 
-    /// <summary>As Ceph's JSON shows it, without the object round it.</summary>
+    /// <summary>Writes Ceph's JSON members. The caller writes the enclosing object.</summary>
     public void DumpMembers(Utf8JsonWriter json)
     {
         json.WriteNumber("total", Total);

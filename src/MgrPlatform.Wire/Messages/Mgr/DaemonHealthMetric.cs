@@ -2,8 +2,10 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>Something that a daemon counts because it is a bad sign.</summary>
-/// <param name="Value">One number, or two of four bytes each: of slow operations how many, and the age of the oldest in seconds.</param>
+/// <summary>A count of problems that a daemon reports, such as slow operations.</summary>
+/// <param name="Value">
+/// One 64-bit number or two 32-bit numbers. For slow operations, these are the count and the age of the oldest in seconds.
+/// </param>
 public readonly record struct DaemonHealthMetric(DaemonHealthMetricType Type, ulong Value) : IWireType<DaemonHealthMetric>
 {
     private const byte Version = 1;

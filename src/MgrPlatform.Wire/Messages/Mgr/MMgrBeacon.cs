@@ -5,7 +5,9 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>A manager tells the monitors that it lives, every two seconds; the answer is a new mgrmap, if anything changed.</summary>
+/// <summary>
+/// The heartbeat that a manager sends to the monitors every two seconds. They reply only with a new mgrmap, if it changes.
+/// </summary>
 public sealed record MMgrBeacon : Message, IMessage<MMgrBeacon>
 {
     private const ushort FeaturesVersion = 9;
@@ -19,10 +21,12 @@ public sealed record MMgrBeacon : Message, IMessage<MMgrBeacon>
 
     public ulong PaxosVersion { get; init; }
 
-    /// <summary>Where it listens; empty while it stands by. Take a new nonce at every start: old ones are blocklisted.</summary>
+    /// <summary>
+    /// The manager's addresses; empty for a standby. Each start needs a new nonce, because the monitors blocklist old addresses.
+    /// </summary>
     public EntityAddressVector ServerAddresses { get; init; } = EntityAddressVector.Empty;
 
-    /// <summary>Its own global id, from the login.</summary>
+    /// <summary>The global ID that the manager received when it authenticated.</summary>
     public ulong Gid { get; init; }
 
     public bool Available { get; init; }
@@ -45,7 +49,7 @@ public sealed record MMgrBeacon : Message, IMessage<MMgrBeacon>
 
     public Features Features { get; init; }
 
-    /// <summary>The addresses of its own clients; as long as <see cref="ClientNames"/>.</summary>
+    /// <summary>The addresses of the manager's RADOS clients, one for each of <see cref="ClientNames"/>.</summary>
     public IReadOnlyList<EntityAddressVector> ClientAddresses { get; init; } = [];
 
     public IReadOnlyList<string> ClientNames { get; init; } = [];

@@ -2,9 +2,11 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>How often a daemon shall report and what; the answer to <see cref="MMgrOpen"/>, and sent again on change.</summary>
+/// <summary>
+/// Sets a daemon's report interval and content. The manager sends it in reply to <see cref="MMgrOpen"/> and after each change.
+/// </summary>
 /// <param name="StatsThreshold">Only counters of this priority or a higher one are wanted.</param>
-/// <param name="OsdQueries">Queries for OSDs travel here, all others in <paramref name="MetricRequests"/>.</param>
+/// <param name="OsdQueries">The queries for OSDs. Those for other daemons are in <paramref name="MetricRequests"/>.</param>
 public sealed record MMgrConfigure(
     uint StatsPeriodSeconds, uint StatsThreshold, IReadOnlyList<PerfMetricRequest> OsdQueries, MetricRequests? MetricRequests)
     : Message, IMessage<MMgrConfigure>

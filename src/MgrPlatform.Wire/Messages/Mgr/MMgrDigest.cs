@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>What only the monitors know and the active manager needs, every five seconds: two JSON documents.</summary>
+/// <summary>The monitor status and the cluster's health as JSON. The monitors send it to the active manager every five seconds.</summary>
 public sealed record MMgrDigest(string MonStatus, string Health) : Message, IMessage<MMgrDigest>
 {
     public static MessageKind KindOf => new(MessageType.MgrDigest, 1);

@@ -3,9 +3,9 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>A daemon begins to report to the active manager.</summary>
-/// <param name="ServiceName">Empty for OSDs and metadata servers, then the kind is that of the connection's peer.</param>
-/// <param name="ServiceMetadata">Only of a daemon that registers as a service.</param>
-/// <param name="ServiceStatus">Likewise.</param>
+/// <param name="ServiceName">Empty for OSDs and metadata servers, whose type is taken from the connection.</param>
+/// <param name="ServiceMetadata">Present only if the daemon registers as a service.</param>
+/// <param name="ServiceStatus">Present only if the daemon registers as a service.</param>
 /// <param name="Config">The options that are not at their default; absent when unchanged.</param>
 /// <param name="ConfigDefaults">Every option's default, some 1800; absent when unchanged.</param>
 public sealed record MMgrOpen(

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>A daemon's counters and state. Counters are declared once in a session, then only their values travel.</summary>
+/// <summary>A daemon's counters and status. Each counter is declared once per session, and later reports contain only its value.</summary>
 public sealed record MMgrReport : Message, IMessage<MMgrReport>
 {
     private const ushort UndeclaredVersion = 2;
@@ -25,8 +25,8 @@ public sealed record MMgrReport : Message, IMessage<MMgrReport>
     public IReadOnlyList<PerfCounterType> Declared { get; init; } = [];
 
     /// <summary>
-    /// The values of all counters of the session; <see cref="PerfCounterSession"/> reads them. Of a message that was received they stand on
-    /// its front: every daemon sends kilobytes of them every few seconds.
+    /// The values of all the session's counters, which <see cref="PerfCounterSession"/> decodes. In a received message they refer to its
+    /// front instead of a copy, because every daemon sends kilobytes of them every few seconds.
     /// </summary>
     public ReadOnlyMemory<byte> Packed { get; init; }
 

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>A daemon's metadata changed. Known from sources only: no daemon that we watched has sent it.</summary>
+/// <summary>Reports changed metadata. The format follows Ceph's source code and was not confirmed with a captured message.</summary>
 public sealed record MMgrUpdate(
     string DaemonName,
     string ServiceName,

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Maps.Service;
 namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>
-/// What the active manager tells the monitors every two seconds: health, progress, services. The data segment holds a
-/// <see cref="PgMapDigest"/>; it is empty while the manager still waits for the OSDs' first reports.
+/// The report that the active manager sends to the monitors every two seconds, with health, progress and services. The data segment holds a
+/// <see cref="PgMapDigest"/>, or is empty while the manager waits for the OSDs' first reports.
 /// </summary>
 public sealed record MMonMgrReport : Message, IMessage<MMonMgrReport>
 {
@@ -30,7 +30,7 @@ public sealed record MMonMgrReport : Message, IMessage<MMonMgrReport>
 
     public ulong Gid { get; init; }
 
-    /// <summary>What to send in the data segment; of a message that came, read <see cref="DecodeDigest"/>.</summary>
+    /// <summary>The digest to send. For a received message, use <see cref="DecodeDigest"/>.</summary>
     public PgMapDigest? Digest { get; init; }
 
     public static MMonMgrReport Decode(ref WireReader front, ushort version) => new()

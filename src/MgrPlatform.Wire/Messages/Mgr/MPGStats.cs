@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>An OSD's own state, and of the placement groups that it leads those that have changed.</summary>
+/// <summary>An OSD's statistics and those of the PGs for which it is the primary.</summary>
 public sealed record MPGStats : Message, IMessage<MPGStats>
 {
     internal const ushort PoolsVersion = 2;
@@ -24,10 +24,10 @@ public sealed record MPGStats : Message, IMessage<MPGStats>
 
     public uint Epoch { get; init; }
 
-    /// <summary>Dead; zero.</summary>
+    /// <summary>Unused by Ceph, and always zero.</summary>
     public UTime HadMapFor { get; init; }
 
-    /// <summary>By pool what the OSD's store uses for it; empty when the store does not account by pool.</summary>
+    /// <summary>The space that each pool uses on this OSD. It is empty if the store does not track usage per pool.</summary>
     public IReadOnlyDictionary<long, StoreStatfs> Pools { get; init; } = ReadOnlyDictionary<long, StoreStatfs>.Empty;
 
     public static MPGStats Decode(ref WireReader front, ushort version) => new()

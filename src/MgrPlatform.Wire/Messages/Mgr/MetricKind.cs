@@ -1,6 +1,6 @@
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>Whose metrics are asked for or reported.</summary>
+/// <summary>The type of daemon that a metric query or report applies to.</summary>
 public enum MetricKind : uint
 {
     Osd = 0,

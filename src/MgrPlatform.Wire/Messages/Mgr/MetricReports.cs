@@ -2,8 +2,8 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>What the queries of <see cref="MetricRequests"/> found.</summary>
-/// <param name="DelayedRanks">Of metadata servers only.</param>
+/// <summary>The results of the queries in <see cref="MetricRequests"/>.</summary>
+/// <param name="DelayedRanks">Reported only by metadata servers.</param>
 public sealed record MetricReports(MetricKind MetricKind, IReadOnlyList<PerfMetricReport> Reports, IReadOnlyList<int> DelayedRanks)
     : IWireType<MetricReports>
 {

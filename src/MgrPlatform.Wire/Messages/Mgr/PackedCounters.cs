@@ -3,17 +3,17 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>
-/// The values of a report without an object for each: what <see cref="PerfCounterSession"/> reads, for those who have thousands of
-/// sessions.
+/// Decodes a report's counter values into plain numbers. Unlike <see cref="PerfCounterSession"/> it allocates nothing, which matters with
+/// thousands of sessions.
 /// </summary>
 public static class PackedCounters
 {
     private const byte Version = 1;
 
-    /// <summary>Reads one number for each counter, and for an average a second one: of how many the first is the sum.</summary>
-    /// <param name="kinds">Of the counters, in the order of their paths.</param>
-    /// <param name="values">Exactly as many as the kinds ask for.</param>
-    /// <exception cref="WireFormatException">The bytes are of fewer values, or of more: they belong to another declaration.</exception>
+    /// <summary>Reads one number for each counter. For an average it reads two: the sum and the number of samples.</summary>
+    /// <param name="kinds">The kinds of the counters, sorted by their paths.</param>
+    /// <param name="values">Must have exactly the length that the kinds require.</param>
+    /// <exception cref="WireFormatException">The number of values does not match the declared counters.</exception>
     public static void Unpack(ReadOnlySpan<byte> packed, ReadOnlySpan<PerfCounterKind> kinds, Span<ulong> values)
     {
         var reader = new WireReader(packed);

@@ -10,12 +10,12 @@ public enum PerfCounterKind : byte
     Time = 1,
     Number = 2,
 
-    /// <summary>A sum, and of how many.</summary>
+    /// <summary>A sum and its number of samples.</summary>
     Average = 4,
 
     /// <summary>It only grows; without this bit it is a gauge.</summary>
     Counter = 8,
 
-    /// <summary>To a manager it travels as one number, which is zero.</summary>
+    /// <summary>In a report to a manager, a histogram is a single zero.</summary>
     Histogram = 16,
 }

@@ -3,12 +3,12 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>
-/// The counters that a daemon has declared in a session, and so the key to its packed values.
-/// A session that is lost takes them with it: begin a new one.
+/// The counters that a daemon has declared in one session, which are needed to decode its packed values. Declarations do not outlive their
+/// session, so each session needs a new instance.
 /// </summary>
 public sealed class PerfCounterSession
 {
-    // A daemon with all labels of a large cluster has some thousands.
+    // Even with the labeled counters of a large cluster, a daemon has only a few thousand.
     private const int Limit = 100_000;
     private const byte Version = 1;
 
@@ -18,7 +18,7 @@ public sealed class PerfCounterSession
     /// <summary>All declared counters, in the order of their values.</summary>
     public IReadOnlyList<PerfCounterType> Types => _types;
 
-    /// <summary>Takes what a report declares and undeclares, and returns its values, one for each of <see cref="Types"/>.</summary>
+    /// <summary>Applies a report's declarations and removals, and returns one value for each of <see cref="Types"/>.</summary>
     public PerfCounterValue[] Apply(MMgrReport report)
     {
         if (report.Declared.Count > 0 || report.Undeclared.Count > 0)

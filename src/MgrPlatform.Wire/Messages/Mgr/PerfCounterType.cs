@@ -4,8 +4,8 @@ namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>A counter's declaration.</summary>
 /// <param name="Path">
-/// <c>osd.op_w</c>. Of a counter with labels (Tentacle) it holds NUL bytes: name, NUL, then per label its name, NUL, value, NUL; then
-/// <c>.counter</c>.
+/// For example <c>osd.op_w</c>. The path of a labeled counter (Tentacle) contains NUL bytes: the name and NUL, then the name, NUL, value
+/// and NUL of each label, and then <c>.counter</c>.
 /// </param>
 public sealed record PerfCounterType(
     string Path, string Description, string Nick, PerfCounterKind Kind, byte Priority, PerfCounterUnit Unit)

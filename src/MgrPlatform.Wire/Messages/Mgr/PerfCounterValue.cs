@@ -1,6 +1,8 @@
 namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>A counter's value at one moment.</summary>
-/// <param name="Count">Of an average: of how many <paramref name="Value"/> is the sum.</param>
-/// <param name="CountAgain">Differs from <paramref name="Count"/> when the daemon wrote while it was read.</param>
+/// <param name="Count">For an average, the number of samples in <paramref name="Value"/>.</param>
+/// <param name="CountAgain">
+/// Differs from <paramref name="Count"/> if the daemon updated the counter while reading it for the report.
+/// </param>
 public readonly record struct PerfCounterValue(ulong Value, ulong Count, ulong CountAgain);

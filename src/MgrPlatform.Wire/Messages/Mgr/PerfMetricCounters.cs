@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>Lists of counter numbers, each in a structure of its own, behind a count of variable length.</summary>
+/// <summary>Encodes a list of counter IDs: a variable-length count, and then each ID in its own versioned structure.</summary>
 internal static class PerfMetricCounters
 {
     private const byte Version = 1;

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>One part of a query's key, and the groups of it that count.</summary>
+/// <summary>One component of a query's key.</summary>
 /// <param name="Pattern">A regular expression; its groups become the row's key.</param>
 public sealed record PerfMetricKey(byte Type, string Pattern) : IWireType<PerfMetricKey>
 {

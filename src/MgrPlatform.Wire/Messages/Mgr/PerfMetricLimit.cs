@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>The rows with the highest values of a counter.</summary>
+/// <summary>Limits a query's result to the rows with the highest values of one counter.</summary>
 public sealed record PerfMetricLimit(byte OrderBy, ulong MaxCount) : IWireType<PerfMetricLimit>
 {
     private const byte Version = 1;

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>What to count, for each distinct key. The numbers mean one thing to OSDs and another to metadata servers.</summary>
+/// <summary>The counters to collect for each distinct key. OSDs and metadata servers use different IDs for keys and counters.</summary>
 /// <param name="Keys">
 /// For OSDs: 0 client id, 1 client address, 2 pool, 3 namespace, 4 OSD, 5 placement group, 6 object name, 7 snapshot.
 /// For metadata servers: 0 rank, 1 client id.

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>The rows that a query found.</summary>
-/// <param name="Counters">What each row's values are of.</param>
+/// <param name="Counters">The counter that each value in a row belongs to.</param>
 public sealed record PerfMetricReport(PerfMetricQuery Query, IReadOnlyList<byte> Counters, IReadOnlyList<PerfMetricRow> Rows)
     : IWireType<PerfMetricReport>
 {

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>A query, and how many of its rows are wanted, by which order.</summary>
+/// <summary>A query and the limits on its result rows.</summary>
 public sealed record PerfMetricRequest(PerfMetricQuery Query, IReadOnlyList<PerfMetricLimit> Limits) : IWireType<PerfMetricRequest>
 {
     public static int MinimumSize => PerfMetricQuery.MinimumSize + 4;

@@ -3,10 +3,9 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Messages.Mgr;
 
 /// <summary>One row of a query's result.</summary>
-/// <param name="Key">For each part of the query's key the groups that its pattern found.</param>
+/// <param name="Key">For each component of the query's key, the groups that its regular expression captured.</param>
 /// <param name="Values">
-/// Packed numbers of eight bytes, one a counter; two (nanoseconds and count) for an OSD's latencies and for every counter of a metadata
-/// server.
+/// Packed 64-bit numbers, one per counter. An OSD's latencies and all counters of a metadata server have two: nanoseconds and count.
 /// </param>
 public sealed record PerfMetricRow(IReadOnlyList<string[]> Key, byte[] Values) : IWireType<PerfMetricRow>
 {
