@@ -24,7 +24,8 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
     {
         if (ordered.Pgs.Count == 0)
         {
-            (_map, Pgs) = (map, NoPgs);
+            _map = map;
+            Pgs = NoPgs;
             return;
         }
 
@@ -44,7 +45,8 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
             from = Step(known, ordered, from, map, mapper);
         }
 
-        (_map, Pgs) = (map, known);
+        _map = map;
+        Pgs = known;
     }
 
     // Returns the map from which to replay after a start: that of the stored histories or, without any, that of the oldest order.

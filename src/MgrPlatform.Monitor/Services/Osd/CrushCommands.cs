@@ -26,9 +26,7 @@ internal sealed class CrushCommands(OsdMapService service)
             .Read("osd crush get-device-class", call => call.IsPlain ? words.NameClasses(call) : words.GetClasses(call))
             .Read("osd crush weight-set ls", words.ListWeightSets)
             .Write("osd crush create-or-move", words.CreateOrMove, call => OsdStartupCommands.CheckLocation(service.Map, call))
-            .Write("osd crush set", call => call.Input.IsEmpty || call.Arguments.Has("weight")
-                ? words.Set(call, "set")
-                : words.SetMap(call, call.Arguments.FindInteger(call.Arguments.Has("prior_version") ? "prior_version" : "id")))
+            .Write("osd crush set", words.SetItemOrMap)
             .Write("osd crush add", call => words.Set(call, "add"))
             .Write("osd crush set-device-class", words.SetClass, call => OsdStartupCommands.CheckClass(service.Map, call))
             .Write("osd crush rm-device-class", words.RemoveClass)
@@ -152,6 +150,18 @@ internal sealed class CrushCommands(OsdMapService service)
         }
 
         return Changed(editor, $"create-or-move updating {shown}");
+    }
+
+    // 'osd crush set' has two forms: it places one OSD, or it replaces the whole map with the command's input.
+    private CommandOutcome SetItemOrMap(CommandCall call)
+    {
+        if (call.Input.IsEmpty || call.Arguments.Has("weight"))
+        {
+            return Set(call, "set");
+        }
+
+        var versionArgument = call.Arguments.Has("prior_version") ? "prior_version" : "id";
+        return SetMap(call, call.Arguments.FindInteger(versionArgument));
     }
 
     private CommandOutcome Set(CommandCall call, string word)

@@ -67,16 +67,25 @@ internal static class CrushMapCheck
         foreach (var (id, pool) in next.Client.Pools)
         {
             var rule = pool.CrushRule < map.Rules.Count ? map.Rules[pool.CrushRule] : null;
-            var fault = rule is null ? $"pool {id} references crush_rule {pool.CrushRule} but it is not present"
-                : rule.Ruleset != pool.CrushRule ? $"rule {pool.CrushRule} has the ruleset {rule.Ruleset}; both must be the same"
-                : rule.Type != (byte)pool.Type ? $"pool {id} type does not match rule {pool.CrushRule}"
-                : pool.Size < rule.MinSize || pool.Size > rule.MaxSize
-                    ? $"pool {id} size {pool.Size} does not fall within rule {pool.CrushRule} min_size {rule.MinSize} and max_size "
-                        + $"{rule.MaxSize}"
-                : null;
-            if (fault is not null)
+            if (rule is null)
             {
-                return fault;
+                return $"pool {id} references crush_rule {pool.CrushRule} but it is not present";
+            }
+
+            if (rule.Ruleset != pool.CrushRule)
+            {
+                return $"rule {pool.CrushRule} has the ruleset {rule.Ruleset}; both must be the same";
+            }
+
+            if (rule.Type != (byte)pool.Type)
+            {
+                return $"pool {id} type does not match rule {pool.CrushRule}";
+            }
+
+            if (pool.Size < rule.MinSize || pool.Size > rule.MaxSize)
+            {
+                return $"pool {id} size {pool.Size} does not fall within rule {pool.CrushRule} "
+                    + $"min_size {rule.MinSize} and max_size {rule.MaxSize}";
             }
         }
 

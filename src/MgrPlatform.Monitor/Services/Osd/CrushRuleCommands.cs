@@ -104,9 +104,12 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 
     private CommandOutcome Retune(CrushMap map, string status)
     {
-        Pending.NewCrush = CrushMapCheck.FindNeeds(Pending.Preview(), map) is { } fault
-            ? throw new CommandException(Errno.Invalid, fault)
-            : map;
+        if (CrushMapCheck.FindNeeds(Pending.Preview(), map) is { } fault)
+        {
+            throw new CommandException(Errno.Invalid, fault);
+        }
+
+        Pending.NewCrush = map;
         return CommandOutcome.AfterCommit(status);
     }
 

@@ -70,7 +70,10 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
             _beacons.Clear();
         }
 
-        return MarkFailed() | MarkSilent(timeout) | MarkOutTheDown();
+        var changed = MarkFailed();
+        changed |= MarkSilent(timeout);
+        changed |= MarkOutTheDown();
+        return changed;
     }
 
     public void OnBoot(int osd, uint cleanThrough)

@@ -55,12 +55,13 @@ internal sealed class MapMaintenance(OsdMapService service)
             }
 
             var reached = PoolFullness.QuotaReached(pool, contents.Stats);
-            if (PoolFullness.IsFullByQuota(pool) == reached is not null)
+            var isReached = reached is not null;
+            if (PoolFullness.IsFullByQuota(pool) == isReached)
             {
                 continue;
             }
 
-            Pending.NewPools[id] = PoolFullness.WithQuotaReached(pool, reached is not null);
+            Pending.NewPools[id] = PoolFullness.WithQuotaReached(pool, isReached);
             any = true;
             if (reached is null)
             {

@@ -7,7 +7,9 @@ internal readonly record struct OsdCounts(int Existing, int Up, int In)
 {
     public static OsdCounts Of(OsdMap map)
     {
-        var (existing, up, inside) = (0, 0, 0);
+        var existing = 0;
+        var up = 0;
+        var inside = 0;
         for (var osd = 0; osd < map.Client.MaxOsd; osd++)
         {
             existing += map.Exists(osd) ? 1 : 0;

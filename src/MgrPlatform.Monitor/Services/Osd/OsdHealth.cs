@@ -76,24 +76,18 @@ internal static class OsdHealth
 
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckFull(OsdMap map)
     {
-        foreach (var (bit, code, words, severity) in ((OsdState, string, string, HealthSeverity)[])
+        foreach (var (bit, code, inSummary, inDetail, severity) in ((OsdState, string, string, string, HealthSeverity)[])
         [
-            (OsdState.Full, "OSD_FULL", "full", HealthSeverity.Error),
-            (OsdState.BackfillFull, "OSD_BACKFILLFULL", "backfillfull", HealthSeverity.Warning),
-            (OsdState.NearFull, "OSD_NEARFULL", "nearfull", HealthSeverity.Warning),
+            (OsdState.Full, "OSD_FULL", "full", "full", HealthSeverity.Error),
+            (OsdState.BackfillFull, "OSD_BACKFILLFULL", "backfillfull", "backfill full", HealthSeverity.Warning),
+            (OsdState.NearFull, "OSD_NEARFULL", "nearfull", "near full", HealthSeverity.Warning),
         ])
         {
             var osds = Enumerable.Range(0, map.Client.MaxOsd).Where(osd => map.StateOf(osd).HasFlag(bit) && map.IsIn(osd)).ToList();
             if (osds.Count > 0)
             {
-                var nearly = words == "full" ? words : bit == OsdState.BackfillFull ? "backfillfull" : "nearfull";
-                yield return new(code, new HealthCheck(
-                    severity, $"{osds.Count} {nearly} osd(s)", [.. osds.Select(osd => $"osd.{osd} is {words switch
-                    {
-                        "nearfull" => "near full",
-                        "backfillfull" => "backfill full",
-                        _ => "full",
-                    }}")], osds.Count));
+                string[] details = [.. osds.Select(osd => $"osd.{osd} is {inDetail}")];
+                yield return new(code, new HealthCheck(severity, $"{osds.Count} {inSummary} osd(s)", details, osds.Count));
             }
         }
     }
@@ -210,8 +204,15 @@ internal static class OsdHealth
         }
     }
 
-    private static string WhyFull(PoolFlags bit, PgPool pool) => bit != PoolFlags.Full ? ""
-        : (pool.Flags & PoolFlags.FullQuota) != 0 ? " (running out of quota)" : " (no space)";
+    private static string WhyFull(PoolFlags bit, PgPool pool)
+    {
+        if (bit != PoolFlags.Full)
+        {
+            return "";
+        }
+
+        return PoolFullness.IsFullByQuota(pool) ? " (running out of quota)" : " (no space)";
+    }
 
     private static string NameOf(OsdMap map, long pool) => map.Client.PoolNames.TryGetValue(pool, out var name) ? name : "";
 

@@ -21,16 +21,29 @@ internal static class PgRepairCommands
     private static CommandOutcome Repeer(PendingOsdMap map, PgId pg)
     {
         var place = new PgMapper(map.Preview()).Map(pg);
-        var primary = place.ActingPrimary;
-        Refuse.If(primary < 0, Errno.TryAgain, "pg currently has no primary");
+        Refuse.If(place.ActingPrimary < 0, Errno.TryAgain, "pg currently has no primary");
         var pool = map.FindPool(pg.Pool)!;
-        int[] other = pool.Type == PoolType.Erasure
-            ? [.. place.Acting.Select(osd => osd == primary ? osd : CrushMapper.NoDevice)] // Each shard must keep its position.
-            : place.Acting.Count > 1 ? [primary]
-            : [primary, .. Enumerable.Range(0, map.MaxOsd).Where(osd => osd != primary && map.IsUp(osd)).Take(1)];
+        var other = DifferentActingSet(map, pool, place);
         Refuse.If(other.SequenceEqual(place.Acting), Errno.TryAgain, "not enough up OSDs in the cluster to force repeer");
         map.NewPgTemp[pg] = pool.ToPgTemp(other);
         return CommandOutcome.AfterCommit("");
+    }
+
+    private static int[] DifferentActingSet(PendingOsdMap map, PgPool pool, PgPlacement place)
+    {
+        var primary = place.ActingPrimary;
+        if (pool.Type == PoolType.Erasure)
+        {
+            // Each shard must keep its position.
+            return [.. place.Acting.Select(osd => osd == primary ? osd : CrushMapper.NoDevice)];
+        }
+
+        if (place.Acting.Count > 1)
+        {
+            return [primary];
+        }
+
+        return [primary, .. Enumerable.Range(0, map.MaxOsd).Where(osd => osd != primary && map.IsUp(osd)).Take(1)];
     }
 
     private static CommandOutcome Create(OsdMapService service, CommandCall call)

@@ -46,20 +46,26 @@ internal static class PoolCreation
             var objects = arguments.FindInteger("expected_num_objects") ?? 0;
             if (!isErasure && profile is not null)
             {
-                objects = rule is null ? objects
-                    : long.TryParse(rule, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number
-                    : throw new CommandException(
+                if (rule is not null && !long.TryParse(rule, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out objects))
+                {
+                    throw new CommandException(
                         Errno.Invalid, $"'{rule}' must be the expected number of objects, after the rule '{profile}'");
-                (profile, rule) = (null, profile);
+                }
+
+                rule = profile;
+                profile = null;
             }
 
             return new CreateRequest(arguments.String("pool"))
             {
                 PgCount = Count("pg_num"),
                 PgpCount = Count("pgp_num"),
-                Size = Count("size") is { } size
-                    ? size <= byte.MaxValue ? (byte)size : throw new CommandException(Errno.Invalid, "pool size must be between 1 and 10")
-                    : null,
+                Size = Count("size") switch
+                {
+                    null => null,
+                    <= byte.MaxValue and var size => (byte)size,
+                    _ => throw new CommandException(Errno.Invalid, "pool size must be between 1 and 10"),
+                },
                 IsErasure = isErasure,
                 Profile = profile,
                 Rule = rule,
@@ -71,9 +77,12 @@ internal static class PoolCreation
 
             string? Word(string name) => arguments.Find(name) is { Length: > 0 } word ? word : null;
 
-            uint? Count(string name) => arguments.FindInteger(name) is not { } count ? null
-                : count is >= 0 and <= uint.MaxValue ? (uint)count
-                : throw new CommandException(Errno.OutOfRange, $"{name}={count} must be a number from 0 to {uint.MaxValue}");
+            uint? Count(string name) => arguments.FindInteger(name) switch
+            {
+                null => null,
+                >= 0 and <= uint.MaxValue and var count => (uint)count,
+                var count => throw new CommandException(Errno.OutOfRange, $"{name}={count} must be a number from 0 to {uint.MaxValue}"),
+            };
         }
     }
 
@@ -134,7 +143,6 @@ internal static class PoolCreation
             ErasureCodeProfile = profileName,
             ExpectedObjects = request.ExpectedObjects,
             CreateTime = now,
-            LastForceOpResend = request.IsErasure ? 0 : 0u,
             AutoscaleMode = request.AutoscaleMode
                 ?? (map.Flags.HasFlag(OsdMapFlags.NoAutoscale) ? PgAutoscaleMode.Off : options.PoolDefaultAutoscaleMode),
         };
@@ -217,12 +225,13 @@ internal static class PoolCreation
                     ?? throw new CommandException(Errno.NotFound, "no suitable CRUSH rule exists"));
         }
 
-        // An erasure-coded pool gets a rule with its own name, except that pools with the default profile share the rule
-        // "erasure-code".
-        var ruleName = request.Rule is { Length: > 0 } given && given != request.Name
-            ? throw new CommandException(Errno.NotFound, $"specified rule {given} doesn't exist")
-            : request.Rule is null && profileName == ErasureCodeProfile.Default ? "erasure-code"
-            : request.Name;
+        if (request.Rule is { Length: > 0 } given && given != request.Name)
+        {
+            throw new CommandException(Errno.NotFound, $"specified rule {given} doesn't exist");
+        }
+
+        // An erasure-coded pool gets a rule with its own name, but pools with the default profile share the rule "erasure-code".
+        var ruleName = request.Rule is null && profileName == ErasureCodeProfile.Default ? "erasure-code" : request.Name;
         return crush.FindRule(ruleName) is { } made ? (crush, made) : ErasureRule.Add(crush, ruleName, profile);
     }
 

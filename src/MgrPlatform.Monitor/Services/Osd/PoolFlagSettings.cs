@@ -86,10 +86,14 @@ internal static class PoolFlagSettings
             return "an erasure coded pool";
         }
 
-        var (code, profile, _) = ErasureCodeProfile.Read(stored);
-        return profile["plugin"] is not ("isa" or "jerasure") || profile["technique"] != "reed_sol_van"
-            ? "a profile with technique=reed_sol_van, of plugin=isa or jerasure"
-            : pool.StripeWidth / code.DataChunks % 4096 != 0 ? "a stripe_unit that is a multiple of 4096" : null;
+        var profile = ErasureCodeProfile.Read(stored);
+        if (profile.Parameters["plugin"] is not ("isa" or "jerasure") || profile.Parameters["technique"] != "reed_sol_van")
+        {
+            return "a profile with technique=reed_sol_van, of plugin=isa or jerasure";
+        }
+
+        var stripeUnit = pool.StripeWidth / profile.Code.DataChunks;
+        return stripeUnit % 4096 != 0 ? "a stripe_unit that is a multiple of 4096" : null;
     }
 
     /// <summary>

@@ -33,12 +33,7 @@ internal static class PoolFullness
                 byRule[pool.CrushRule] = state;
             }
 
-            var isFull = state.HasFlag(OsdState.Full) || (pool.Flags & PoolFlags.FullQuota) != 0;
-            var flag = isFull ? PoolFlags.Full
-                : state.HasFlag(OsdState.BackfillFull) ? PoolFlags.BackfillFull
-                : state.HasFlag(OsdState.NearFull) ? PoolFlags.NearFull
-                : PoolFlags.None;
-            var flags = (pool.Flags & ~(PoolFlags.Full | PoolFlags.NearFull | PoolFlags.BackfillFull)) | flag;
+            var flags = (pool.Flags & ~(PoolFlags.Full | PoolFlags.NearFull | PoolFlags.BackfillFull)) | FullnessFlag(pool, state);
             if (flags != pool.Flags)
             {
                 map.NewPools[id] = pool with { Flags = flags };
@@ -49,14 +44,34 @@ internal static class PoolFullness
     public static bool IsFullByQuota(PgPool pool) => (pool.Flags & PoolFlags.FullQuota) != 0;
 
     /// <summary>Describes the quota that the pool has reached, for the cluster log. Returns null if it has reached none.</summary>
-    public static string? QuotaReached(PgPool pool, ObjectStatSum contents) =>
-        IsReached(pool.QuotaMaxBytes, contents[ObjectStat.Bytes]) ? $"max_bytes: {Sizes.Bytes(pool.QuotaMaxBytes)}"
-        : IsReached(pool.QuotaMaxObjects, contents[ObjectStat.Objects]) ? $"max_objects: {pool.QuotaMaxObjects}"
-        : null;
+    public static string? QuotaReached(PgPool pool, ObjectStatSum contents)
+    {
+        if (IsReached(pool.QuotaMaxBytes, contents[ObjectStat.Bytes]))
+        {
+            return $"max_bytes: {Sizes.Bytes(pool.QuotaMaxBytes)}";
+        }
+
+        return IsReached(pool.QuotaMaxObjects, contents[ObjectStat.Objects]) ? $"max_objects: {pool.QuotaMaxObjects}" : null;
+    }
 
     /// <summary>Sets or clears <c>full_quota</c>. <see cref="Apply"/> then updates the <c>full</c> flag.</summary>
     public static PgPool WithQuotaReached(PgPool pool, bool isReached) =>
         pool with { Flags = isReached ? pool.Flags | PoolFlags.FullQuota : pool.Flags & ~PoolFlags.FullQuota };
+
+    private static PoolFlags FullnessFlag(PgPool pool, OsdState osdStates)
+    {
+        if (osdStates.HasFlag(OsdState.Full) || IsFullByQuota(pool))
+        {
+            return PoolFlags.Full;
+        }
+
+        if (osdStates.HasFlag(OsdState.BackfillFull))
+        {
+            return PoolFlags.BackfillFull;
+        }
+
+        return osdStates.HasFlag(OsdState.NearFull) ? PoolFlags.NearFull : PoolFlags.None;
+    }
 
     private static bool IsReached(ulong quota, long contents) => quota > 0 && contents >= 0 && (ulong)contents >= quota;
 

@@ -90,9 +90,9 @@ internal static class PoolSnapshots
     public static PgPool? Repair(PgPool pool, IReadOnlyList<SnapInterval> removed, bool isOfFilesystem)
     {
         var flags = pool.Flags;
-        var isEmpty = pool.Snaps.Count == 0;
-        if ((isEmpty && (flags & PoolFlags.PoolSnaps) != 0 && ((flags & PoolFlags.SelfManagedSnaps) != 0 || isOfFilesystem))
-            || (isEmpty && (flags & PoolFlags.SnapModes) == 0 && pool.SnapSequence > 0))
+        var hasBothModes = (flags & PoolFlags.PoolSnaps) != 0 && ((flags & PoolFlags.SelfManagedSnaps) != 0 || isOfFilesystem);
+        var hasNoMode = (flags & PoolFlags.SnapModes) == 0 && pool.SnapSequence > 0;
+        if (pool.Snaps.Count == 0 && (hasBothModes || hasNoMode))
         {
             flags = (flags & ~PoolFlags.PoolSnaps) | PoolFlags.SelfManagedSnaps;
         }

@@ -15,7 +15,9 @@ public static class ObjectHash
 
     private static uint Of(ReadOnlySpan<byte> text)
     {
-        var (a, b, c) = (Golden, Golden, 0u);
+        var a = Golden;
+        var b = Golden;
+        var c = 0u;
         var length = (uint)text.Length;
         while (text.Length >= Block)
         {

@@ -22,8 +22,15 @@ public sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? fr
     /// <summary>Whether to include the shadow trees of device classes.</summary>
     public bool HasShadows { get; init; }
 
-    public static string StatusOf(OsdMap map, int osd) =>
-        map.IsUp(osd) ? "up" : map.StateOf(osd).HasFlag(OsdState.Destroyed) ? "destroyed" : "down";
+    public static string StatusOf(OsdMap map, int osd)
+    {
+        if (map.IsUp(osd))
+        {
+            return "up";
+        }
+
+        return map.StateOf(osd).HasFlag(OsdState.Destroyed) ? "destroyed" : "down";
+    }
 
     /// <summary>
     /// Writes the leading JSON properties of a node, which <c>osd tree</c>, <c>osd crush tree</c> and <c>osd df</c> share.

@@ -133,8 +133,13 @@ public sealed partial record PgPool : IWireType<PgPool>
     /// <summary>A bit set of the shards that can never be the primary.</summary>
     public UInt128 NonPrimaryShards { get; init; }
 
-    private byte VersionFor(Features features) =>
-        StructVersion > StretchVersion && !features.HasFlag(Features.ServerTentacle)
-            ? PeeringCrush is null ? PacificVersion : StretchVersion
-            : StructVersion;
+    private byte VersionFor(Features features)
+    {
+        if (StructVersion <= StretchVersion || features.HasFlag(Features.ServerTentacle))
+        {
+            return StructVersion;
+        }
+
+        return PeeringCrush is null ? PacificVersion : StretchVersion;
+    }
 }

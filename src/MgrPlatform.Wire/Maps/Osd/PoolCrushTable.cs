@@ -13,7 +13,12 @@ internal sealed class PoolCrushTable
     private readonly int[] _devices;
     private readonly Row[] _rows;
 
-    private PoolCrushTable(PoolCrushInput input, int[] devices, Row[] rows) => (_input, _devices, _rows) = (input, devices, rows);
+    private PoolCrushTable(PoolCrushInput input, int[] devices, Row[] rows)
+    {
+        _input = input;
+        _devices = devices;
+        _rows = rows;
+    }
 
     /// <summary>The number of rows for which CRUSH had to run, as opposed to rows that were reused.</summary>
     public int ComputedRows { get; private set; }

@@ -36,12 +36,15 @@ internal sealed class CrushClassEditor(
     {
         if (ClassOf(device) is { } old)
         {
-            return old == className
-                ? false
-                : throw new CommandException(
-                    Errno.Busy,
-                    $"osd.{device} has already bound to class '{old}', can not reset class to '{className}'; "
-                    + "use 'ceph osd crush rm-device-class <id>' to remove old class first");
+            if (old == className)
+            {
+                return false;
+            }
+
+            throw new CommandException(
+                Errno.Busy,
+                $"osd.{device} has already bound to class '{old}', can not reset class to '{className}'; "
+                + "use 'ceph osd crush rm-device-class <id>' to remove old class first");
         }
 
         itemNames.TryAdd(device, name);

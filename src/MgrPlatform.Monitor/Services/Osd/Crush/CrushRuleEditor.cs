@@ -65,7 +65,7 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
         steps.Add(new CrushStep(CrushOperation.Emit, 0, 0));
         var rule = type == PoolType.Replicated
             ? new CrushRule((byte)id, (byte)type, MinPoolSize, MaxPoolSize, steps)
-            : new CrushRule((byte)id, (byte)type, MinErasureSize, (byte)Math.Max(size, size > 0 ? 0 : MaxErasureSize), steps);
+            : new CrushRule((byte)id, (byte)type, MinErasureSize, (byte)(size > 0 ? size : MaxErasureSize), steps);
         if (id == _rules.Count)
         {
             _rules.Add(rule);

@@ -24,9 +24,28 @@ internal static class WeightSets
     /// If true, reweighted and new devices get their tree weight in every set. If false, reweighted devices keep their weights in
     /// the sets, and new devices start at 0.
     /// </param>
-    public static CrushMap Follow(CrushMap before, CrushMap after, IReadOnlySet<int> weighed, bool followsTree) =>
-        before.ChooseArgs.Keys.Aggregate(after, (map, set) => With(map, set, Carry(before, after, set, (item, kept) =>
-            followsTree ? (weighed.Contains(item) ? null : kept) : kept ?? (before.ParentOf(item) is null ? [0] : null))));
+    public static CrushMap Follow(CrushMap before, CrushMap after, IReadOnlySet<int> weighed, bool followsTree)
+    {
+        var map = after;
+        foreach (var set in before.ChooseArgs.Keys)
+        {
+            map = With(map, set, Carry(before, after, set, ChooseWeights));
+        }
+
+        return map;
+
+        // Null selects the device's weight in the tree.
+        uint[]? ChooseWeights(int device, uint[]? kept)
+        {
+            if (followsTree)
+            {
+                return weighed.Contains(device) ? null : kept;
+            }
+
+            var isNew = kept is null && before.ParentOf(device) is null;
+            return isNew ? [0] : kept;
+        }
+    }
 
     private static CrushChooseArg[] Carry(CrushMap before, CrushMap after, long set, Func<int, uint[]?, uint[]?> choose)
     {
@@ -60,12 +79,27 @@ internal static class WeightSets
                select new CrushChooseArg((uint)(-1 - bucket.Id), [.. Enumerable.Range(0, positions).Select(at => Weights(bucket, at))], []),
         ];
 
-        uint[] Weights(CrushBucket bucket, int position) =>
-            known.GetValueOrDefault((bucket.Id, position)) ?? (known[(bucket.Id, position)] =
-        [
-            .. bucket.Items.Select((item, at) => map.BucketOf(item) is { } below ? EditedBucket.Total(Weights(below, position))
-                : ofDevice(bucket.Id, item) is { } own ? own[Math.Min(position, own.Length - 1)] : bucket.ItemWeight(at)),
-        ]);
+        uint[] Weights(CrushBucket bucket, int position)
+        {
+            if (!known.TryGetValue((bucket.Id, position), out var weights))
+            {
+                weights = [.. Enumerable.Range(0, bucket.Items.Count).Select(at => ItemWeight(bucket, at, position))];
+                known[(bucket.Id, position)] = weights;
+            }
+
+            return weights;
+        }
+
+        uint ItemWeight(CrushBucket bucket, int at, int position)
+        {
+            var item = bucket.Items[at];
+            if (map.BucketOf(item) is { } child)
+            {
+                return EditedBucket.Total(Weights(child, position));
+            }
+
+            return ofDevice(bucket.Id, item) is { } own ? own[Math.Min(position, own.Length - 1)] : bucket.ItemWeight(at);
+        }
     }
 
     private static CrushMap With(CrushMap map, long set, CrushChooseArg[]? args)

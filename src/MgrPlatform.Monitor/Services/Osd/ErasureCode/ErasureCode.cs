@@ -27,14 +27,22 @@ internal sealed record ErasureCode(int DataChunks, int CodingChunks, long Alignm
     public long ChunkSize(long stripeUnit) => (stripeUnit + Alignment - 1) / Alignment * Alignment;
 
     /// <summary>Creates a code. Throws EINVAL if it has more than <see cref="MaxChunks"/> chunks or an impossible alignment.</summary>
-    public static ErasureCode Of(int dataChunks, int codingChunks, long alignment) =>
-        dataChunks + codingChunks > MaxChunks
-            ? throw new CommandException(
-                Errno.Invalid, $"{dataChunks} data and {codingChunks} coding chunks: a PG can have at most {MaxChunks} shards")
-            : alignment is < 1 or > MaxStripeSize
-                ? throw new CommandException(
-                    Errno.Invalid, $"chunks would be multiples of {alignment} bytes; choose a smaller packetsize, w, k or m")
-                : new ErasureCode(dataChunks, codingChunks, alignment);
+    public static ErasureCode Of(int dataChunks, int codingChunks, long alignment)
+    {
+        if (dataChunks + codingChunks > MaxChunks)
+        {
+            throw new CommandException(
+                Errno.Invalid, $"{dataChunks} data and {codingChunks} coding chunks: a PG can have at most {MaxChunks} shards");
+        }
+
+        if (alignment is < 1 or > MaxStripeSize)
+        {
+            throw new CommandException(
+                Errno.Invalid, $"chunks would be multiples of {alignment} bytes; choose a smaller packetsize, w, k or m");
+        }
+
+        return new ErasureCode(dataChunks, codingChunks, alignment);
+    }
 }
 
 /// <summary>A <c>choose</c> or <c>chooseleaf</c> step in the CRUSH rule of an erasure-coded pool.</summary>

@@ -68,9 +68,16 @@ internal static class ErasureCodeHealth
         }
 
         var code = ErasureCodeProfile.Read(stored).Code;
-        return pool.Size != code.Chunks ? $"its size is {pool.Size}, but its profile has {code.Chunks} chunks"
-            : pool.StripeWidth == 0 || pool.StripeWidth % (code.DataChunks * code.Alignment) != 0
-                ? $"its stripe width of {pool.StripeWidth} bytes does not match its profile '{pool.ErasureCodeProfile}'"
-            : null;
+        if (pool.Size != code.Chunks)
+        {
+            return $"its size is {pool.Size}, but its profile has {code.Chunks} chunks";
+        }
+
+        if (pool.StripeWidth == 0 || pool.StripeWidth % (code.DataChunks * code.Alignment) != 0)
+        {
+            return $"its stripe width of {pool.StripeWidth} bytes does not match its profile '{pool.ErasureCodeProfile}'";
+        }
+
+        return null;
     }
 }

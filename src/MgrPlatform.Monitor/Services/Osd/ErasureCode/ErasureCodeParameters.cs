@@ -60,8 +60,19 @@ internal sealed class ErasureCodeParameters
     /// <summary>Returns k and m, the numbers of data and coding chunks. The arguments are the plugin's defaults.</summary>
     public (int Data, int Coding) Counts(int data, int coding)
     {
-        var (k, m) = (Number("k", data), Number("m", coding));
-        return k < 2 ? throw Refused($"k={k} must be >= 2") : m < 1 ? throw Refused($"m={m} must be at least 1") : (k, m);
+        var k = Number("k", data);
+        var m = Number("m", coding);
+        if (k < 2)
+        {
+            throw Refused($"k={k} must be >= 2");
+        }
+
+        if (m < 1)
+        {
+            throw Refused($"m={m} must be at least 1");
+        }
+
+        return (k, m);
     }
 
     /// <summary>

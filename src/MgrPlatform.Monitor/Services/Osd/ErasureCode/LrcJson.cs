@@ -26,12 +26,21 @@ internal static class LrcJson
             : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a string");
 
     /// <summary>Reads a count from a list. Returns 0 if the list is too short to have one.</summary>
-    public static int Count(IReadOnlyList<JsonElement> list, int place, string name) =>
-        place >= list.Count ? 0
-        : list[place].ValueKind == JsonValueKind.Number
-            && list[place].TryGetInt32(out var count) && count is >= 0 and <= ErasureCode.MaxChunks
-            ? count
-            : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a whole number; 0 means all chunks");
+    public static int Count(IReadOnlyList<JsonElement> list, int place, string name)
+    {
+        if (place >= list.Count)
+        {
+            return 0;
+        }
+
+        var element = list[place];
+        if (element.ValueKind == JsonValueKind.Number && element.TryGetInt32(out var count) && count is >= 0 and <= ErasureCode.MaxChunks)
+        {
+            return count;
+        }
+
+        throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a whole number; 0 means all chunks");
+    }
 
     /// <summary>Returns null if the text is not valid JSON.</summary>
     public static JsonElement? Parse(string text)

@@ -74,7 +74,13 @@ internal static class LrcLayers
 
         for (var place = 0; place < map.Length; place++)
         {
-            if (map[place] == Data ? !known[place] : map[place] == Coding ? known[place] : isFirst && known[place])
+            var isInvalid = map[place] switch
+            {
+                Data => !known[place],
+                Coding => known[place],
+                _ => isFirst && known[place],
+            };
+            if (isInvalid)
             {
                 throw ErasureCodeParameters.Refused(
                     $"layer {map} is invalid at position {place}: D must be data or computed by an earlier layer, "

@@ -11,7 +11,9 @@ internal sealed class LrcPlugin : ErasureCodePlugin
 
     public override ErasureCode Read(ErasureCodeParameters parameters)
     {
-        var (k, m, l) = (parameters.Number("k", NotGiven), parameters.Number("m", NotGiven), parameters.Number("l", NotGiven));
+        var k = parameters.Number("k", NotGiven);
+        var m = parameters.Number("m", NotGiven);
+        var l = parameters.Number("l", NotGiven);
         if (k == NotGiven && m == NotGiven && l == NotGiven)
         {
             return LrcLayers.Read(parameters) with { Placement = ReadSteps(parameters) };
@@ -32,7 +34,8 @@ internal sealed class LrcPlugin : ErasureCodePlugin
 
     private static ErasureCode ReadGroups(ErasureCodeParameters parameters, int k, int m, int l)
     {
-        var groups = l > 1 && k > 1 && m > 0 && k + (long)m <= ErasureCode.MaxChunks && (k + m) % l == 0 ? (k + m) / l : 0;
+        var isDivisible = l > 1 && k > 1 && m > 0 && k + (long)m <= ErasureCode.MaxChunks && (k + m) % l == 0;
+        var groups = isDivisible ? (k + m) / l : 0;
         if (groups == 0 || k % groups != 0 || m % groups != 0)
         {
             throw ErasureCodeParameters.Refused(

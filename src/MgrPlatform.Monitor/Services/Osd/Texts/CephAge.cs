@@ -5,17 +5,27 @@ namespace MgrPlatform.Monitor.Services.Osd.Texts;
 /// <summary>Formats a duration as Ceph's status output does, as a whole number of one unit.</summary>
 internal static class CephAge
 {
+    private const long Minute = 60;
+    private const long Hour = 60 * Minute;
+    private const long Day = 24 * Hour;
+    private const long Week = 7 * Day;
+    private const long Month = 30 * Day;
+    private const long Year = 365 * Day;
+
     /// <summary>Returns text such as <c>83s</c>, <c>5m</c>, <c>3h</c>, <c>2d</c> or <c>4w</c>.</summary>
     public static string Of(TimeSpan age)
     {
         var seconds = (long)Math.Max(0, age.TotalSeconds);
-        return seconds < 120 ? $"{seconds}s"
-            : seconds / 60 is < 120 and var minutes ? $"{minutes}m"
-            : seconds / 3600 is < 48 and var hours ? $"{hours}h"
-            : seconds / 86400 is < 14 and var days ? $"{days}d"
-            : seconds / 604800 is < 12 and var weeks ? $"{weeks}w"
-            : seconds / 2592000 is < 24 and var months ? $"{months}M"
-            : $"{seconds / 31536000}y";
+        return seconds switch
+        {
+            < 120 => $"{seconds}s",
+            < 120 * Minute => $"{seconds / Minute}m",
+            < 48 * Hour => $"{seconds / Hour}h",
+            < 14 * Day => $"{seconds / Day}d",
+            < 12 * Week => $"{seconds / Week}w",
+            < 24 * Month => $"{seconds / Month}M",
+            _ => $"{seconds / Year}y",
+        };
     }
 
     public static string Since(UTime time, UTime now) => Of(now.ToDateTimeOffset() - time.ToDateTimeOffset());

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
 
@@ -95,9 +96,14 @@ internal static class TierSettings
         ? (uint)count
         : throw new CommandException(Errno.Invalid, $"value out of range,valid range is 0 - {max}");
 
-    private static uint Share(string text) =>
-        !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var share)
-            ? throw new CommandException(Errno.Invalid, $"error parsing float '{text}'")
-            : share is >= 0 and <= 1 ? (uint)Math.Round(share * Micro)
-            : throw new CommandException(Errno.OutOfRange, "value must be in the range 0..1");
+    private static uint Share(string text)
+    {
+        if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var share))
+        {
+            throw new CommandException(Errno.Invalid, $"error parsing float '{text}'");
+        }
+
+        Refuse.If(share is not (>= 0 and <= 1), Errno.OutOfRange, "value must be in the range 0..1");
+        return (uint)Math.Round(share * Micro);
+    }
 }
