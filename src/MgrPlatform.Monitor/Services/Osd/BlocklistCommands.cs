@@ -20,12 +20,12 @@ internal sealed class BlocklistCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new BlocklistCommands(service);
+        var handlers = new BlocklistCommands(service);
         return new CommandHandlers()
-            .Write("osd blocklist", call => words.Change(call, "blocklistop"))
-            .Write("osd blacklist", call => words.Change(call, "blacklistop"))
-            .Write("osd blocklist clear", words.Clear)
-            .Write("osd blacklist clear", words.Clear)
+            .Write("osd blocklist", call => handlers.Change(call, "blocklistop"))
+            .Write("osd blacklist", call => handlers.Change(call, "blacklistop"))
+            .Write("osd blocklist clear", handlers.Clear)
+            .Write("osd blacklist clear", handlers.Clear)
             .Commands;
     }
 

@@ -24,9 +24,9 @@ internal sealed record CreatingPg(PgCreation Order, PgPlacement Placement, PgHis
 
     /// <summary>Returns the PG's state in <paramref name="next"/>, the map that follows <paramref name="last"/>.</summary>
     /// <param name="placement">The PG's mapping in <paramref name="next"/>.</param>
-    public CreatingPg Follow(PgId group, OsdMap last, OsdMap next, PgPlacement placement)
+    public CreatingPg Follow(PgId pg, OsdMap last, OsdMap next, PgPlacement placement)
     {
-        if (!last.Client.Pools.TryGetValue(group.Pool, out var before) || !next.Client.Pools.TryGetValue(group.Pool, out var after)
+        if (!last.Client.Pools.TryGetValue(pg.Pool, out var before) || !next.Client.Pools.TryGetValue(pg.Pool, out var after)
             || !IsNewInterval(before, after, last.Client.Flags ^ next.Client.Flags, placement))
         {
             return this;

@@ -31,11 +31,11 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
 
         var from = _map is not null && _map.Epoch <= map.Epoch ? _map : Begin(map, ordered);
         var known = new Dictionary<PgId, CreatingPg>(ordered.Pgs.Count);
-        foreach (var (group, order) in ordered.Pgs)
+        foreach (var (pg, order) in ordered.Pgs)
         {
-            if (Pgs.TryGetValue(group, out var former) && former.Order == order)
+            if (Pgs.TryGetValue(pg, out var former) && former.Order == order)
             {
-                known[group] = former;
+                known[pg] = former;
             }
         }
 
@@ -83,19 +83,19 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
 
     private static void Move(Dictionary<PgId, CreatingPg> known, OsdMap last, OsdMap next, PgMapper mapper)
     {
-        foreach (var (group, state) in known.ToList())
+        foreach (var (pg, state) in known.ToList())
         {
-            known[group] = state.Follow(group, last, next, mapper.Map(group));
+            known[pg] = state.Follow(pg, last, next, mapper.Map(pg));
         }
     }
 
     private static void Add(Dictionary<PgId, CreatingPg> known, PgCreations ordered, OsdMap map, PgMapper? mapper)
     {
-        foreach (var (group, order) in ordered.Pgs)
+        foreach (var (pg, order) in ordered.Pgs)
         {
-            if (order.Epoch <= map.Epoch && !known.ContainsKey(group))
+            if (order.Epoch <= map.Epoch && !known.ContainsKey(pg))
             {
-                known[group] = CreatingPg.Begin(order, (mapper ??= new PgMapper(map)).Map(group));
+                known[pg] = CreatingPg.Begin(order, (mapper ??= new PgMapper(map)).Map(pg));
             }
         }
     }

@@ -19,9 +19,9 @@ internal static class CrushClassCommands
     private static CommandOutcome Edit(PendingOsdMap map, CommandCall call, Func<PendingOsdMap, CrushEditor, CommandArguments, string> edit)
     {
         var editor = new CrushEditor(map.Crush);
-        var said = edit(map, editor, call.Arguments);
+        var status = edit(map, editor, call.Arguments);
         map.NewCrush = editor.Build();
-        return CommandOutcome.AfterCommit(said);
+        return CommandOutcome.AfterCommit(status);
     }
 
     private static string Create(PendingOsdMap map, CrushEditor editor, CommandArguments arguments)

@@ -16,32 +16,32 @@ internal sealed class CrushCommands(OsdMapService service)
 {
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new CrushCommands(service);
+        var handlers = new CrushCommands(service);
         return new CommandHandlers()
-            .Read("osd crush dump", call => call.Json(json => words.Map.Dump(json, service.Context.Release), prettyByDefault: true))
-            .Read("osd crush tree", words.Tree)
-            .Read("osd crush ls", words.List)
-            .Read("osd crush class ls", words.ListClasses)
-            .Read("osd crush class ls-osd", words.ListClassOsds)
-            .Read("osd crush get-device-class", call => call.IsPlain ? words.NameClasses(call) : words.GetClasses(call))
-            .Read("osd crush weight-set ls", words.ListWeightSets)
-            .Write("osd crush create-or-move", words.CreateOrMove, call => OsdStartupCommands.CheckLocation(service.Map, call))
-            .Write("osd crush set", words.SetItemOrMap)
-            .Write("osd crush add", call => words.Set(call, "add"))
-            .Write("osd crush set-device-class", words.SetClass, call => OsdStartupCommands.CheckClass(service.Map, call))
-            .Write("osd crush rm-device-class", words.RemoveClass)
-            .Write("osd crush add-bucket", words.AddBucket)
-            .Write("osd crush move", words.Move)
-            .Write("osd crush link", words.Link)
-            .Write("osd crush rename-bucket", words.RenameBucket)
-            .Write("osd crush rm", words.Remove)
-            .Write("osd crush remove", words.Remove)
-            .Write("osd crush unlink", words.Remove)
-            .Write("osd crush reweight", words.Reweight)
-            .Write("osd crush reweight-subtree", words.ReweightSubtree)
-            .Write("osd crush reweight-all", _ => words.ReweightAll())
-            .Write("osd crush swap-bucket", words.Swap)
-            .Write("osd setcrushmap", call => words.SetMap(call, call.Arguments.FindInteger("prior_version")))
+            .Read("osd crush dump", call => call.Json(json => handlers.Map.Dump(json, service.Context.Release), prettyByDefault: true))
+            .Read("osd crush tree", handlers.Tree)
+            .Read("osd crush ls", handlers.List)
+            .Read("osd crush class ls", handlers.ListClasses)
+            .Read("osd crush class ls-osd", handlers.ListClassOsds)
+            .Read("osd crush get-device-class", call => call.IsPlain ? handlers.NameClasses(call) : handlers.GetClasses(call))
+            .Read("osd crush weight-set ls", handlers.ListWeightSets)
+            .Write("osd crush create-or-move", handlers.CreateOrMove, call => OsdStartupCommands.CheckLocation(service.Map, call))
+            .Write("osd crush set", handlers.SetItemOrMap)
+            .Write("osd crush add", call => handlers.Set(call, "add"))
+            .Write("osd crush set-device-class", handlers.SetClass, call => OsdStartupCommands.CheckClass(service.Map, call))
+            .Write("osd crush rm-device-class", handlers.RemoveClass)
+            .Write("osd crush add-bucket", handlers.AddBucket)
+            .Write("osd crush move", handlers.Move)
+            .Write("osd crush link", handlers.Link)
+            .Write("osd crush rename-bucket", handlers.RenameBucket)
+            .Write("osd crush rm", handlers.Remove)
+            .Write("osd crush remove", handlers.Remove)
+            .Write("osd crush unlink", handlers.Remove)
+            .Write("osd crush reweight", handlers.Reweight)
+            .Write("osd crush reweight-subtree", handlers.ReweightSubtree)
+            .Write("osd crush reweight-all", _ => handlers.ReweightAll())
+            .Write("osd crush swap-bucket", handlers.Swap)
+            .Write("osd setcrushmap", call => handlers.SetMap(call, call.Arguments.FindInteger("prior_version")))
             .Commands;
     }
 
@@ -124,14 +124,14 @@ internal sealed class CrushCommands(OsdMapService service)
     private string PoolName(long id) =>
         service.Map.Client.PoolNames.TryGetValue(id, out var name) ? name : id.ToString(CultureInfo.InvariantCulture);
 
-    private static CommandResult Strings(CommandCall call, IReadOnlyList<string> words) => call.IsPlain
-        ? CommandResult.Success(string.Concat(words.Select(static word => word + "\n")))
+    private static CommandResult Strings(CommandCall call, IReadOnlyList<string> values) => call.IsPlain
+        ? CommandResult.Success(string.Concat(values.Select(static value => value + "\n")))
         : call.Json(json =>
         {
             json.WriteStartArray();
-            foreach (var word in words)
+            foreach (var value in values)
             {
-                json.WriteStringValue(word);
+                json.WriteStringValue(value);
             }
 
             json.WriteEndArray();
@@ -164,14 +164,14 @@ internal sealed class CrushCommands(OsdMapService service)
         return SetMap(call, call.Arguments.FindInteger(versionArgument));
     }
 
-    private CommandOutcome Set(CommandCall call, string word)
+    private CommandOutcome Set(CommandCall call, string subcommand)
     {
         var (osd, location) = (call.Arguments.Osd(), call.Arguments.Location());
         var weight = call.Arguments.Real("weight");
         RequireOsd(osd);
         var editor = new CrushEditor(Pending.Crush);
         var isKnown = editor.Exists($"osd.{osd}");
-        if (word == "set" && !isKnown)
+        if (subcommand == "set" && !isKnown)
         {
             throw new CommandException(Errno.NotFound, $"unable to set item id {osd} name 'osd.{osd}' weight {NumberFormat.Number(weight)} "
                 + $"at location {OsdArguments.Text(location)}: does not exist");
@@ -179,25 +179,25 @@ internal sealed class CrushCommands(OsdMapService service)
 
         var shown =
             $"item id {osd} name 'osd.{osd}' weight {NumberFormat.Number(weight)} at location {OsdArguments.Text(location)} to crush map";
-        if (word == "add" && !editor.IsAt(osd, location))
+        if (subcommand == "add" && !editor.IsAt(osd, location))
         {
             editor.Insert(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location); // Unlike 'set', 'add' keeps the existing links.
             return Changed(editor, $"add {shown}");
         }
 
         var changes = editor.Update(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location);
-        var said = $"set {shown}";
-        return changes ? Changed(editor, said) : Unchanged(said);
+        var reply = $"set {shown}";
+        return changes ? Changed(editor, reply) : Unchanged(reply);
     }
 
     private CommandOutcome SetClass(CommandCall call)
     {
         var className = call.Arguments.String("class");
-        var words = call.Arguments.Strings("ids");
+        var ids = call.Arguments.Strings("ids");
         var editor = new CrushEditor(Pending.Crush);
         var text = new StringBuilder();
         List<int> done = [];
-        foreach (var osd in Named(words))
+        foreach (var osd in Named(ids))
         {
             if (!Pending.Exists(osd))
             {
@@ -242,8 +242,8 @@ internal sealed class CrushCommands(OsdMapService service)
         return done.Count > 0 ? Changed(editor, text.ToString()) : Unchanged(text.ToString());
     }
 
-    private IReadOnlyList<int> Named(IReadOnlyList<string> words) =>
-        OsdArguments.IsAll(words) ? [.. Enumerable.Range(0, Pending.MaxOsd).Where(Pending.Exists)] : OsdArguments.Ids(words);
+    private IReadOnlyList<int> Named(IReadOnlyList<string> ids) =>
+        OsdArguments.IsAll(ids) ? [.. Enumerable.Range(0, Pending.MaxOsd).Where(Pending.Exists)] : OsdArguments.Ids(ids);
 
     private CommandOutcome AddBucket(CommandCall call)
     {
@@ -390,7 +390,7 @@ internal sealed class CrushCommands(OsdMapService service)
     private CommandOutcome ReweightAll()
     {
         var editor = new CrushEditor(Pending.Crush);
-        editor.SumAll();
+        editor.RecomputeWeights();
         return Changed(editor, "reweighted crush hierarchy");
     }
 
@@ -470,7 +470,7 @@ internal sealed class CrushCommands(OsdMapService service)
     // The command may be a no-op only because of a pending change. The reply must then wait until that change is committed.
     private CommandOutcome Unchanged(string status)
     {
-        var said = CommandResult.FromStatus(status);
-        return Pending.NewCrush is null ? CommandOutcome.Reply(said) : CommandOutcome.AfterCommit(said);
+        var reply = CommandResult.FromStatus(status);
+        return Pending.NewCrush is null ? CommandOutcome.Reply(reply) : CommandOutcome.AfterCommit(reply);
     }
 }

@@ -12,7 +12,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal static class CrushMapCheck
 {
     // The number of PGs per pool that the smoke test maps. A sample is enough, because a broken rule fails for all PGs.
-    private const uint Tried = 64;
+    private const uint SampledPgs = 64;
 
     /// <summary>Returns the error message, or null if the map is acceptable.</summary>
     public static string? FindFault(PendingOsdMap pending, CrushMap map)
@@ -32,10 +32,10 @@ internal static class CrushMapCheck
         }
 
         var next = pending.Preview();
-        return FindStranger(next, map) ?? FindRuleFault(next, map) ?? FindNeeds(next, map) ?? TryPools(next, map);
+        return FindUnknownDevice(next, map) ?? FindRuleFault(next, map) ?? FindClientFault(next, map) ?? SmokeTest(next, map);
     }
 
-    public static string? FindNeeds(OsdMap next, CrushMap map)
+    public static string? FindClientFault(OsdMap next, CrushMap map)
     {
         var allowed = next.Daemons.RequireMinCompatClient;
         var needed = (next with { Client = next.Client with { Crush = map } }).MinimumClient();
@@ -48,7 +48,7 @@ internal static class CrushMapCheck
 
     // Rejects devices that are not in the OSD map, except those that the current CRUSH map has too: their removal may be in
     // progress.
-    private static string? FindStranger(OsdMap next, CrushMap map)
+    private static string? FindUnknownDevice(OsdMap next, CrushMap map)
     {
         var known = Devices(next.Client.Crush ?? new CrushMap()).ToHashSet();
         foreach (var device in Devices(map).Where(device => !next.Exists(device) && !known.Contains(device)))
@@ -92,17 +92,17 @@ internal static class CrushMapCheck
         return null;
     }
 
-    private static string? TryPools(OsdMap next, CrushMap map)
+    private static string? SmokeTest(OsdMap next, CrushMap map)
     {
         var before = new PgMapper(next);
         var after = new PgMapper(next with { Client = next.Client with { Crush = map } });
-        var levelled = new PgMapper(next with { Client = next.Client with { Crush = WithEqualWeights(map) } });
+        var equalized = new PgMapper(next with { Client = next.Client with { Crush = WithEqualWeights(map) } });
         foreach (var (id, pool) in next.Client.Pools)
         {
-            for (var seed = 0u; seed < Math.Min(pool.PgCount, Tried); seed++)
+            for (var seed = 0u; seed < Math.Min(pool.PgCount, SampledPgs); seed++)
             {
                 var found = Count(after, id, seed);
-                if (found < pool.MinSize && Count(before, id, seed) >= pool.MinSize && Count(levelled, id, seed) < pool.MinSize)
+                if (found < pool.MinSize && Count(before, id, seed) >= pool.MinSize && Count(equalized, id, seed) < pool.MinSize)
                 {
                     return $"crush smoke test failed: rule {pool.CrushRule} finds {found} OSDs for PG {id}.{seed:x}, and pool "
                         + $"'{next.Client.PoolNames.GetValueOrDefault(id)}' needs {pool.MinSize} to serve its clients. "

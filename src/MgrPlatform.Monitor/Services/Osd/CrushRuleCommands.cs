@@ -13,28 +13,28 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 {
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new CrushRuleCommands(service);
+        var handlers = new CrushRuleCommands(service);
         return new CommandHandlers()
-            .Read("osd crush rule ls", call => words.List(call, static _ => true))
-            .Read("osd crush rule list", call => words.List(call, static _ => true))
-            .Read("osd crush rule ls-by-class", words.ListByClass)
-            .Read("osd crush rule dump", words.Dump)
+            .Read("osd crush rule ls", call => handlers.List(call, static _ => true))
+            .Read("osd crush rule list", call => handlers.List(call, static _ => true))
+            .Read("osd crush rule ls-by-class", handlers.ListByClass)
+            .Read("osd crush rule dump", handlers.Dump)
             .Read(
                 "osd crush show-tunables",
-                call => call.Json(json => words.Map.DumpTunablesAlone(json, service.Context.Release), prettyByDefault: true))
-            .Read("osd crush get-tunable", words.GetTunable)
-            .Read("osd erasure-code-profile ls", words.ListProfiles)
-            .Read("osd erasure-code-profile get", words.GetProfile)
-            .Write("osd crush tunables", words.SetTunables)
-            .Write("osd crush set-tunable", words.SetStrawVersion)
-            .Write("osd crush set-all-straw-buckets-to-straw2", _ => words.UseStraw2())
-            .Write("osd crush rule create-simple", call => words.Create(call, call.Arguments.Find("mode") == "indep"))
-            .Write("osd crush rule create-replicated", call => words.Create(call, false))
-            .Write("osd crush rule create-erasure", words.CreateErasure)
-            .Write("osd crush rule rm", words.Remove)
-            .Write("osd crush rule rename", words.Rename)
-            .Write("osd erasure-code-profile set", words.SetProfile)
-            .Write("osd erasure-code-profile rm", words.RemoveProfile)
+                call => call.Json(json => handlers.Map.DumpTunablesAlone(json, service.Context.Release), prettyByDefault: true))
+            .Read("osd crush get-tunable", handlers.GetTunable)
+            .Read("osd erasure-code-profile ls", handlers.ListProfiles)
+            .Read("osd erasure-code-profile get", handlers.GetProfile)
+            .Write("osd crush tunables", handlers.SetTunables)
+            .Write("osd crush set-tunable", handlers.SetStrawVersion)
+            .Write("osd crush set-all-straw-buckets-to-straw2", _ => handlers.UseStraw2())
+            .Write("osd crush rule create-simple", call => handlers.Create(call, call.Arguments.Find("mode") == "indep"))
+            .Write("osd crush rule create-replicated", call => handlers.Create(call, false))
+            .Write("osd crush rule create-erasure", handlers.CreateErasure)
+            .Write("osd crush rule rm", handlers.Remove)
+            .Write("osd crush rule rename", handlers.Rename)
+            .Write("osd erasure-code-profile set", handlers.SetProfile)
+            .Write("osd erasure-code-profile rm", handlers.RemoveProfile)
             .Commands;
     }
 
@@ -104,7 +104,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 
     private CommandOutcome Retune(CrushMap map, string status)
     {
-        if (CrushMapCheck.FindNeeds(Pending.Preview(), map) is { } fault)
+        if (CrushMapCheck.FindClientFault(Pending.Preview(), map) is { } fault)
         {
             throw new CommandException(Errno.Invalid, fault);
         }
@@ -158,8 +158,8 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 
     private CommandOutcome Exists(string name)
     {
-        var said = CommandResult.FromStatus($"rule {name} already exists");
-        return Pending.NewCrush is null ? CommandOutcome.Reply(said) : CommandOutcome.AfterCommit(said);
+        var status = CommandResult.FromStatus($"rule {name} already exists");
+        return Pending.NewCrush is null ? CommandOutcome.Reply(status) : CommandOutcome.AfterCommit(status);
     }
 
     private CommandOutcome Remove(CommandCall call)
@@ -319,12 +319,12 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         return CommandOutcome.AfterCommit("");
     }
 
-    private static CommandResult Strings(CommandCall call, IReadOnlyList<string> words) => call.Json(json =>
+    private static CommandResult Strings(CommandCall call, IReadOnlyList<string> values) => call.Json(json =>
     {
         json.WriteStartArray();
-        foreach (var word in words)
+        foreach (var value in values)
         {
-            json.WriteStringValue(word);
+            json.WriteStringValue(value);
         }
 
         json.WriteEndArray();

@@ -26,7 +26,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
 
     private OsdMapOptions Options => service.Options;
 
-    public void ForgetTheDead()
+    public void ForgetDownOsds()
     {
         foreach (var osd in _beacons.Keys.Where(osd => !Map.IsUp(osd)).ToList())
         {
@@ -72,7 +72,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
 
         var changed = MarkFailed();
         changed |= MarkSilent(timeout);
-        changed |= MarkOutTheDown();
+        changed |= MarkOutDownOsds();
         return changed;
     }
 
@@ -126,7 +126,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
     }
 
     // Records a beacon. Returns false if it also needs a map change, which PrepareBeacon then makes.
-    public bool TakeBeacon(MonitorOperation operation, MOSDBeacon beacon)
+    public bool RecordBeacon(MonitorOperation operation, MOSDBeacon beacon)
     {
         if (operation.Session.Osd is not { } osd || !Map.IsUp(osd))
         {
@@ -261,7 +261,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return any;
     }
 
-    private bool MarkOutTheDown()
+    private bool MarkOutDownOsds()
     {
         var any = false;
         OsdCounts? counts = null;

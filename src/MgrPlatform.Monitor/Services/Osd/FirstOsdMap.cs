@@ -32,7 +32,7 @@ internal static class FirstOsdMap
             CrushVersion = 1,
             ErasureCodeProfiles = new SortedDictionary<string, OrderedDictionary<string, string>>(StringComparer.Ordinal)
             {
-                ["default"] = new(ErasureCodeProfile.Usual(options)),
+                ["default"] = new(ErasureCodeProfile.DefaultParameters(options)),
             },
         },
         new OsdMapDaemonPart

@@ -77,9 +77,10 @@ internal sealed class MapMaintenance(OsdMapService service)
     }
 
     // Skips entries that the pending epoch renews, because a removal in the same epoch would override the renewal.
-    private List<EntityAddress> Expired(IReadOnlyDictionary<EntityAddress, UTime> locks, SortedDictionary<EntityAddress, UTime> renewed) =>
+    private List<EntityAddress> Expired(
+        IReadOnlyDictionary<EntityAddress, UTime> entries, SortedDictionary<EntityAddress, UTime> renewed) =>
     [
-        .. from entry in locks
+        .. from entry in entries
            where service.BlocklistExtensions.ExpiryOf(entry.Key, entry.Value) < Monitor.Now && !renewed.ContainsKey(entry.Key)
            select entry.Key,
     ];

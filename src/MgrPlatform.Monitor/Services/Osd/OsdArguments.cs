@@ -11,14 +11,14 @@ internal static class OsdArguments
     public static bool IsAll(IReadOnlyList<string> ids) => ids.Count > 0 && ids[0] is "all" or "any" or "*";
 
     /// <summary>Parses OSD IDs of the form <c>0</c> or <c>osd.0</c>.</summary>
-    public static IReadOnlyList<int> Ids(IReadOnlyList<string> words) => [.. words.Select(Id)];
+    public static IReadOnlyList<int> Ids(IReadOnlyList<string> texts) => [.. texts.Select(Id)];
 
-    public static int Id(string word) => TryId(word, out var id)
+    public static int Id(string text) => TryId(text, out var id)
         ? id
-        : throw new CommandException(Errno.Invalid, $"Expected option value to be integer, got '{Digits(word)}'invalid osd id-1");
+        : throw new CommandException(Errno.Invalid, $"Expected option value to be integer, got '{Digits(text)}'invalid osd id-1");
 
-    public static bool TryId(string word, out int id) =>
-        int.TryParse(Digits(word), NumberStyles.None, CultureInfo.InvariantCulture, out id);
+    public static bool TryId(string text, out int id) =>
+        int.TryParse(Digits(text), NumberStyles.None, CultureInfo.InvariantCulture, out id);
 
     /// <summary>Parses an argument that holds one OSD ID, as a number or as <c>osd.N</c>.</summary>
     public static int Osd(this CommandArguments arguments, string name = "id")
@@ -47,15 +47,15 @@ internal static class OsdArguments
     public static SortedDictionary<string, string> Location(this CommandArguments arguments)
     {
         var location = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var word in arguments.Strings("args").SelectMany(static words => words.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
+        foreach (var text in arguments.Strings("args").SelectMany(static texts => texts.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
         {
-            var equals = word.IndexOf('=', StringComparison.Ordinal);
-            if (equals <= 0 || equals == word.Length - 1)
+            var equals = text.IndexOf('=', StringComparison.Ordinal);
+            if (equals <= 0 || equals == text.Length - 1)
             {
-                throw new CommandException(Errno.Invalid, $"bad crush location '{word}'");
+                throw new CommandException(Errno.Invalid, $"bad crush location '{text}'");
             }
 
-            location[word[..equals]] = word[(equals + 1)..];
+            location[text[..equals]] = text[(equals + 1)..];
         }
 
         return location;
@@ -133,5 +133,5 @@ internal static class OsdArguments
         throw NoSuchPool(name);
     }
 
-    private static string Digits(string word) => word.StartsWith("osd.", StringComparison.Ordinal) ? word[4..] : word;
+    private static string Digits(string text) => text.StartsWith("osd.", StringComparison.Ordinal) ? text[4..] : text;
 }

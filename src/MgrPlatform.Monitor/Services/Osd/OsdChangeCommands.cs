@@ -16,25 +16,25 @@ internal sealed class OsdChangeCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new OsdChangeCommands(service);
+        var handlers = new OsdChangeCommands(service);
         var commands = new CommandHandlers()
-            .Write("osd set", call => words.SetFlag(call.Arguments.String("key"), true))
-            .Write("osd unset", call => words.SetFlag(call.Arguments.String("key"), false))
-            .Write("osd pause", _ => words.SetFlag("pause", true))
-            .Write("osd unpause", _ => words.SetFlag("pause", false))
-            .Write("osd set-full-ratio", call => words.SetRatio(call, "set-full-ratio", static (map, ratio) => map.NewFullRatio = ratio))
+            .Write("osd set", call => handlers.SetFlag(call.Arguments.String("key"), true))
+            .Write("osd unset", call => handlers.SetFlag(call.Arguments.String("key"), false))
+            .Write("osd pause", _ => handlers.SetFlag("pause", true))
+            .Write("osd unpause", _ => handlers.SetFlag("pause", false))
+            .Write("osd set-full-ratio", call => handlers.SetRatio(call, "set-full-ratio", static (map, ratio) => map.NewFullRatio = ratio))
             .Write(
                 "osd set-nearfull-ratio",
-                call => words.SetRatio(call, "set-nearfull-ratio", static (map, ratio) => map.NewNearFullRatio = ratio))
+                call => handlers.SetRatio(call, "set-nearfull-ratio", static (map, ratio) => map.NewNearFullRatio = ratio))
             .Write(
                 "osd set-backfillfull-ratio",
-                call => words.SetRatio(call, "set-backfillfull-ratio", static (map, ratio) => map.NewBackfillFullRatio = ratio))
-            .Write("osd setmaxosd", words.SetMaxOsd)
+                call => handlers.SetRatio(call, "set-backfillfull-ratio", static (map, ratio) => map.NewBackfillFullRatio = ratio))
+            .Write("osd setmaxosd", handlers.SetMaxOsd)
             .Write("osd require-osd-release", call => OsdReleases.Require(service, call))
-            .Write("osd set-require-min-compat-client", words.RequireMinCompatClient)
-            .Write("osd pg-temp", words.PgTemp)
-            .Write("osd primary-temp", call => words.PrimaryTemp(call, call.Arguments.Osd()))
-            .Write("osd rm-primary-temp", call => words.PrimaryTemp(call, -1))
+            .Write("osd set-require-min-compat-client", handlers.RequireMinCompatClient)
+            .Write("osd pg-temp", handlers.PgTemp)
+            .Write("osd primary-temp", call => handlers.PrimaryTemp(call, call.Arguments.Osd()))
+            .Write("osd rm-primary-temp", call => handlers.PrimaryTemp(call, -1))
             .Commands;
         return [.. commands, .. BlocklistCommands.Of(service), .. UpmapCommands.Of(service), .. PgRepairCommands.Of(service)];
     }
@@ -66,7 +66,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         return CommandOutcome.AfterCommit($"{names} is {(isSet ? "set" : Unset)}");
     }
 
-    private CommandOutcome SetRatio(CommandCall call, string words, Action<PendingOsdMap, float> set)
+    private CommandOutcome SetRatio(CommandCall call, string subcommand, Action<PendingOsdMap, float> set)
     {
         var ratio = call.Arguments.Real("ratio");
         if (ratio is < 0 or > 1)
@@ -76,7 +76,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         }
 
         set(Pending, (float)ratio);
-        return CommandOutcome.AfterCommit($"osd {words} {NumberFormat.Number(ratio)}");
+        return CommandOutcome.AfterCommit($"osd {subcommand} {NumberFormat.Number(ratio)}");
     }
 
     private CommandOutcome SetMaxOsd(CommandCall call)

@@ -20,24 +20,24 @@ internal sealed class OsdCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new OsdCommands(service);
+        var handlers = new OsdCommands(service);
         return new CommandHandlers()
-            .Read("osd stat", words.Stat)
-            .Read("osd dump", words.Dump)
-            .Read("osd info", words.Info)
-            .Read("osd tree", call => words.Tree(call, null))
-            .Read("osd tree-from", call => words.Tree(call, call.Arguments.String("bucket")))
-            .Read("osd ls", words.List)
-            .Read("osd ls-tree", words.ListTree)
-            .Read("osd getmap", words.GetMap)
-            .Read("osd getcrushmap", words.GetCrush)
-            .Read("osd getmaxosd", words.GetMaxOsd)
-            .Read("osd find", words.Find)
-            .Read("osd map", words.MapObject)
-            .Read("pg map", words.MapPg)
-            .Read("osd lspools", words.ListPools)
-            .Read("osd blocklist ls", words.Blocklist)
-            .Read("osd blacklist ls", words.Blocklist)
+            .Read("osd stat", handlers.Stat)
+            .Read("osd dump", handlers.Dump)
+            .Read("osd info", handlers.Info)
+            .Read("osd tree", call => handlers.Tree(call, null))
+            .Read("osd tree-from", call => handlers.Tree(call, call.Arguments.String("bucket")))
+            .Read("osd ls", handlers.List)
+            .Read("osd ls-tree", handlers.ListTree)
+            .Read("osd getmap", handlers.GetMap)
+            .Read("osd getcrushmap", handlers.GetCrush)
+            .Read("osd getmaxosd", handlers.GetMaxOsd)
+            .Read("osd find", handlers.Find)
+            .Read("osd map", handlers.MapObject)
+            .Read("pg map", handlers.MapPg)
+            .Read("osd lspools", handlers.ListPools)
+            .Read("osd blocklist ls", handlers.Blocklist)
+            .Read("osd blacklist ls", handlers.Blocklist)
             .Read("osd get-require-min-compat-client", call => call.IsPlain
                 ? CommandResult.Success(ReleaseNames.ToName(service.Map.Daemons.RequireMinCompatClient) + "\n")
                 : call.Json(json =>
@@ -234,13 +234,13 @@ internal sealed class OsdCommands(OsdMapService service)
         var (id, pool) = service.Map.Pool(poolName);
         var space = call.Arguments.String("nspace", "");
         var hash = ObjectHash.Of(space, name);
-        var group = PgMapper.PgOf(id, pool, hash);
-        var placement = service.Mapper.Map(group);
+        var pg = PgMapper.PgOf(id, pool, hash);
+        var placement = service.Mapper.Map(pg);
         if (call.IsPlain)
         {
             var shown = space.Length > 0 ? $"{space}/{name}" : name;
             return CommandResult.Success(
-                $"osdmap e{service.Map.Epoch} pool '{poolName}' ({id}) object '{shown}' -> pg {id}.{hash:x} ({group}) -> "
+                $"osdmap e{service.Map.Epoch} pool '{poolName}' ({id}) object '{shown}' -> pg {id}.{hash:x} ({pg}) -> "
                 + $"up ([{Join(placement.Up)}], p{placement.UpPrimary}) acting ([{Join(placement.Acting)}], p{placement.ActingPrimary})\n");
         }
 
@@ -252,7 +252,7 @@ internal sealed class OsdCommands(OsdMapService service)
             json.WriteNumber("pool_id", id);
             json.WriteString("objname", space.Length > 0 ? $"{space}/{name}" : name);
             json.WriteString("raw_pgid", $"{id}.{hash:x}");
-            json.WriteString("pgid", group.ToString());
+            json.WriteString("pgid", pg.ToString());
             WriteOsds(json, "up", placement.Up);
             json.WriteNumber("up_primary", placement.UpPrimary);
             WriteOsds(json, "acting", placement.Acting);

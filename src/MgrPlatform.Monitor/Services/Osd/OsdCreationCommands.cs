@@ -16,10 +16,10 @@ internal sealed class OsdCreationCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new OsdCreationCommands(service);
+        var handlers = new OsdCreationCommands(service);
         return new CommandHandlers()
-            .Write("osd new", call => words.New(call, OsdSecrets.Read(call.Input)))
-            .Write("osd create", call => words.New(call, OsdSecrets.Read(default)))
+            .Write("osd new", call => handlers.New(call, OsdSecrets.Read(call.Input)))
+            .Write("osd create", call => handlers.New(call, OsdSecrets.Read(default)))
             .Commands;
     }
 
@@ -47,13 +47,13 @@ internal sealed class OsdCreationCommands(OsdMapService service)
 
         if (uuid != Guid.Empty && FindOsd(uuid) is { } known)
         {
-            return Again(call, known, wanted, uuid, secrets);
+            return ReplyForExisting(call, known, wanted, uuid, secrets);
         }
 
         var id = wanted ?? FirstFree();
         if (wanted is not null && Pending.Exists(id) && !Pending.StateOf(id).HasFlag(OsdState.Destroyed))
         {
-            throw new CommandException(Taken(call), $"osd.{id} is already in use: destroy it first");
+            throw new CommandException(IdInUseErrno(call), $"osd.{id} is already in use: destroy it first");
         }
 
         _ = service.Keys?.Has(id, uuid, secrets);
@@ -88,11 +88,11 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         return CommandOutcome.AfterCommit(Id(call, id));
     }
 
-    private static int Taken(CommandCall call) => call.Arguments.Prefix == "osd create" ? Errno.Invalid : Errno.Exists;
+    private static int IdInUseErrno(CommandCall call) => call.Arguments.Prefix == "osd create" ? Errno.Invalid : Errno.Exists;
 
     // Handles a retry for an existing OSD, which never stores keys. The OSD's keys may have been removed on purpose, and only a
     // client with auth caps may give it new ones.
-    private CommandOutcome Again(CommandCall call, int osd, int? wanted, Guid uuid, OsdSecrets secrets)
+    private CommandOutcome ReplyForExisting(CommandCall call, int osd, int? wanted, Guid uuid, OsdSecrets secrets)
     {
         if (wanted is { } other && other != osd)
         {

@@ -10,7 +10,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>The health checks that the monitors derive from an OSD map, with Ceph's codes and messages. Pure.</summary>
 internal static class OsdHealth
 {
-    private const OsdMapFlags Warned =
+    private const OsdMapFlags WarnedFlags =
         OsdMapFlags.Full | OsdMapFlags.PauseReads | OsdMapFlags.PauseWrites | OsdMapFlags.PauseRecovery | OsdMapFlags.NoUp
         | OsdMapFlags.NoDown | OsdMapFlags.NoIn | OsdMapFlags.NoOut | OsdMapFlags.NoBackfill | OsdMapFlags.NoRecover | OsdMapFlags.NoScrub
         | OsdMapFlags.NoDeepScrub | OsdMapFlags.NoTierAgent | OsdMapFlags.NoRebalance | OsdMapFlags.NoSnapTrim;
@@ -26,7 +26,7 @@ internal static class OsdHealth
 
     /// <summary>The flags that <c>status</c> shows; null when none is set.</summary>
     public static string? ShownFlags(OsdMap map) =>
-        (map.Client.Flags & Warned) is var flags and not OsdMapFlags.None ? string.Join(',', flags.ToNames()) : null;
+        (map.Client.Flags & WarnedFlags) is var flags and not OsdMapFlags.None ? string.Join(',', flags.ToNames()) : null;
 
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckDown(OsdMap map)
     {
@@ -40,7 +40,7 @@ internal static class OsdHealth
         }
 
         yield return Warning(
-            "OSD_DOWN", $"{down.Count} osds down", [.. down.Select(osd => $"osd.{osd} ({Place(crush, osd)}) is down")], down.Count);
+            "OSD_DOWN", $"{down.Count} osds down", [.. down.Select(osd => $"osd.{osd} ({LocationText(crush, osd)}) is down")], down.Count);
 
         var buckets = down.SelectMany(crush.AncestorsOf).DistinctBy(static bucket => bucket.Id)
             .Where(bucket => crush.DevicesBelow(bucket.Id).All(osd => !map.IsUp(osd)))
@@ -54,7 +54,7 @@ internal static class OsdHealth
             yield return Warning(
                 $"OSD_{type.ToUpperInvariant()}_DOWN",
                 $"{count} {type}{(count > 1 ? "s" : "")} ({osds} osds) down",
-                [.. group.Select(bucket => $"{type} {crush.ItemNames.GetValueOrDefault(bucket.Id)} ({Place(crush, bucket.Id)}) "
+                [.. group.Select(bucket => $"{type} {crush.ItemNames.GetValueOrDefault(bucket.Id)} ({LocationText(crush, bucket.Id)}) "
                     + $"({crush.DevicesBelow(bucket.Id).Count} osds) is down")],
                 count);
         }
@@ -164,7 +164,7 @@ internal static class OsdHealth
 
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckPools(OsdMap map)
     {
-        foreach (var (bit, code, words) in ((PoolFlags, string, string)[])
+        foreach (var (bit, code, state) in ((PoolFlags, string, string)[])
         [
             (PoolFlags.Full, "POOL_FULL", "full"),
             (PoolFlags.BackfillFull, "POOL_BACKFILLFULL", "backfillfull"),
@@ -176,8 +176,8 @@ internal static class OsdHealth
             {
                 yield return Warning(
                     code,
-                    $"{pools.Count} pool(s) {words}",
-                    [.. pools.Select(pair => $"pool '{NameOf(map, pair.Key)}' is {words}{WhyFull(bit, pair.Value)}")],
+                    $"{pools.Count} pool(s) {state}",
+                    [.. pools.Select(pair => $"pool '{NameOf(map, pair.Key)}' is {state}{WhyFull(bit, pair.Value)}")],
                     pools.Count);
             }
         }
@@ -219,7 +219,7 @@ internal static class OsdHealth
     private static string Names(OsdState bits) => string.Join(',', OsdFlagNames.ToStateNames((uint)bits));
 
     // Formats an item's CRUSH location, starting at the root.
-    private static string Place(CrushMap crush, int item) => string.Join(',', crush.AncestorsOf(item).Reverse()
+    private static string LocationText(CrushMap crush, int item) => string.Join(',', crush.AncestorsOf(item).Reverse()
         .Select(bucket => $"{crush.TypeNames.GetValueOrDefault(bucket.Type)}={crush.ItemNames.GetValueOrDefault(bucket.Id)}"));
 
     public static KeyValuePair<string, HealthCheck> Warning(string code, string summary, IReadOnlyList<string> detail, long count) =>

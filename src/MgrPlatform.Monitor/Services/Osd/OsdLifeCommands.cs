@@ -20,26 +20,26 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new OsdLifeCommands(service);
+        var handlers = new OsdLifeCommands(service);
         var commands = new CommandHandlers()
-            .Write("osd out", words.Out)
-            .Write("osd in", words.In)
-            .Write("osd down", words.Down)
-            .Write("osd stop", words.Stop)
-            .Write("osd rm", words.Remove)
-            .Write("osd reweight", words.Reweight)
-            .Write("osd reweightn", words.ReweightMany)
-            .Write("osd primary-affinity", words.PrimaryAffinity)
-            .Write("osd lost", words.Lost)
-            .Write("osd destroy-actual", words.Destroy)
-            .Write("osd purge-actual", words.Purge)
-            .Write("osd purge-new", words.PurgeNew)
-            .Write("osd set-group", call => words.Group(call, true))
-            .Write("osd unset-group", call => words.Group(call, false));
+            .Write("osd out", handlers.Out)
+            .Write("osd in", handlers.In)
+            .Write("osd down", handlers.Down)
+            .Write("osd stop", handlers.Stop)
+            .Write("osd rm", handlers.Remove)
+            .Write("osd reweight", handlers.Reweight)
+            .Write("osd reweightn", handlers.ReweightMany)
+            .Write("osd primary-affinity", handlers.PrimaryAffinity)
+            .Write("osd lost", handlers.Lost)
+            .Write("osd destroy-actual", handlers.Destroy)
+            .Write("osd purge-actual", handlers.Purge)
+            .Write("osd purge-new", handlers.PurgeNew)
+            .Write("osd set-group", call => handlers.SetGroupFlags(call, true))
+            .Write("osd unset-group", call => handlers.SetGroupFlags(call, false));
         foreach (var (name, bit) in GroupFlags)
         {
-            commands.Write($"osd add-{name}", call => words.Mark(call.Arguments.Strings("ids"), bit, true))
-                .Write($"osd rm-{name}", call => words.Mark(call.Arguments.Strings("ids"), bit, false));
+            commands.Write($"osd add-{name}", call => handlers.Mark(call.Arguments.Strings("ids"), bit, true))
+                .Write($"osd rm-{name}", call => handlers.Mark(call.Arguments.Strings("ids"), bit, false));
         }
 
         return [.. OsdCreationCommands.Of(service), .. commands.Commands];
@@ -146,10 +146,10 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
     private IReadOnlyList<int> Named(CommandCall call, Func<int, bool> isMeantByAll)
     {
-        var words = call.Arguments.Strings("ids");
-        return OsdArguments.IsAll(words)
+        var ids = call.Arguments.Strings("ids");
+        return OsdArguments.IsAll(ids)
             ? [.. Enumerable.Range(0, Pending.MaxOsd).Where(osd => Pending.Exists(osd) && isMeantByAll(osd))]
-            : OsdArguments.Ids(words);
+            : OsdArguments.Ids(ids);
     }
 
     private CommandOutcome Reweight(CommandCall call)
@@ -318,7 +318,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         service.RemoveMetadata(osd);
     }
 
-    private CommandOutcome Group(CommandCall call, bool isSet)
+    private CommandOutcome SetGroupFlags(CommandCall call, bool isSet)
     {
         var bits = OsdState.None;
         foreach (var name in call.Arguments.String("flags").Split(',', StringSplitOptions.RemoveEmptyEntries))
@@ -332,14 +332,14 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         return Mark(call.Arguments.Strings("who"), bits, isSet);
     }
 
-    private CommandOutcome Mark(string[] words, OsdState bits, bool isSet)
+    private CommandOutcome Mark(string[] targets, OsdState bits, bool isSet)
     {
-        words = OsdArguments.IsAll(words)
+        targets = OsdArguments.IsAll(targets)
             ? [.. Enumerable.Range(0, Pending.MaxOsd).Where(Pending.Exists).Select(static osd => $"{osd}")]
-            : words;
+            : targets;
         var buckets = Pending.Crush.ItemNames.Where(static item => item.Key < 0)
             .DistinctBy(static item => item.Value).ToDictionary(static item => item.Value, static item => item.Key, StringComparer.Ordinal);
-        foreach (var osd in words.Where(who => !buckets.ContainsKey(who) && Pending.Crush.FindClass(who) is null))
+        foreach (var osd in targets.Where(who => !buckets.ContainsKey(who) && Pending.Crush.FindClass(who) is null))
         {
             Refuse.If(
                 !OsdArguments.TryId(osd, out var id) || !Pending.Exists(id),
@@ -347,15 +347,15 @@ internal sealed class OsdLifeCommands(OsdMapService service)
                 $"unable to parse osd id or crush node or device class: \"{osd}\". ");
         }
 
-        foreach (var who in words)
+        foreach (var who in targets)
         {
-            Group(who, buckets, bits, isSet);
+            SetFlagsOn(who, buckets, bits, isSet);
         }
 
         return CommandOutcome.AfterCommit("");
     }
 
-    private void Group(string who, Dictionary<string, int> buckets, OsdState bits, bool isSet)
+    private void SetFlagsOn(string who, Dictionary<string, int> buckets, OsdState bits, bool isSet)
     {
         var crush = Pending.Crush;
         if (buckets.TryGetValue(who, out var item))

@@ -162,8 +162,8 @@ public sealed class OsdMapService : PaxosService
         switch (operation.Message)
         {
             case MOSDBeacon beacon when Monitor.IsLeader:
-                return _liveness.TakeBeacon(operation, beacon);
-            case MOSDBoot boot when _requests.IsKnown(operation, boot):
+                return _liveness.RecordBeacon(operation, beacon);
+            case MOSDBoot boot when _requests.PreprocessBoot(operation, boot):
                 return true;
             case MOSDAlive alive when operation.Session.Osd is { } osd && Map.IsUp(osd)
                 && Map.Daemons.Infos[osd].UpThru >= alive.Want:
@@ -301,12 +301,12 @@ public sealed class OsdMapService : PaxosService
         Monitor.Release = (Release)Math.Max((int)Release.Pacific, (int)Map.Daemons.RequireOsdRelease);
         _pgs.Load();
         BlocklistExtensions.Load();
-        _liveness.ForgetTheDead();
+        _liveness.ForgetDownOsds();
     }
 
     protected override void PostRefresh()
     {
-        _pgs.RememberCreationTargets();
+        _pgs.UpdateCreationHistories();
         Monitor.UpdateSubscribers(this, what => what == MapSubscription || _pgs.IsCreating);
         _strays.NotifyDownOsds();
         _liveness.ReplyToReporters();

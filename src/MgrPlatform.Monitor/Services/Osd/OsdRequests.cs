@@ -24,7 +24,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
     private OsdMapOptions Options => service.Options;
 
     // Handles a boot message that needs no commit, because it is a duplicate or must be rejected. Returns false for any other.
-    public bool IsKnown(MonitorOperation operation, MOSDBoot boot)
+    public bool PreprocessBoot(MonitorOperation operation, MOSDBoot boot)
     {
         var osd = boot.Superblock.WhoAmI;
         if (operation.Session.Osd != osd || boot.Superblock.ClusterFsid != Monitor.Fsid)
@@ -188,23 +188,23 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             return maps.ReplyUnchanged(operation, temporary.Epoch); // The request predates the OSD's latest boot.
         }
 
-        foreach (var (group, osds) in temporary.Pgs)
+        foreach (var (pg, osds) in temporary.Pgs)
         {
-            if (Pending.FindPool(group.Pool) is not { } pool || group.Seed >= pool.PgCount)
+            if (Pending.FindPool(pg.Pool) is not { } pool || pg.Seed >= pool.PgCount)
             {
                 continue; // The pool was removed, or the PG was merged, after the request was sent.
             }
 
-            var current = Map.Client.PgTemp.TryGetValue(group, out var assigned) ? assigned : [];
+            var current = Map.Client.PgTemp.TryGetValue(pg, out var assigned) ? assigned : [];
             var wanted = pool.ToPgTemp(osds);
             if (temporary.Forced || !current.SequenceEqual(wanted))
             {
-                Pending.NewPgTemp[group] = wanted;
+                Pending.NewPgTemp[pg] = wanted;
             }
 
-            if (osds.Length == 0 && Map.Client.PrimaryTemp.ContainsKey(group))
+            if (osds.Length == 0 && Map.Client.PrimaryTemp.ContainsKey(pg))
             {
-                Pending.NewPrimaryTemp[group] = -1;
+                Pending.NewPrimaryTemp[pg] = -1;
             }
         }
 

@@ -26,7 +26,7 @@ internal static class OsdStartupCommands
     public static CommandResult? CheckClass(OsdMap map, CommandCall call)
     {
         var name = call.Arguments.String("class");
-        if (call.Arguments.Strings("ids") is not [var word] || !OsdArguments.TryId(word, out var osd) || !map.Exists(osd))
+        if (call.Arguments.Strings("ids") is not [var id] || !OsdArguments.TryId(id, out var osd) || !map.Exists(osd))
         {
             return null;
         }

@@ -49,8 +49,8 @@ internal sealed class PgCreations
     public bool HasAny(long pool) => HasOrders(pool) || _queues.ContainsKey(pool);
 
     /// <summary>Whether the PG is ordered or queued.</summary>
-    public bool Contains(PgId group) =>
-        _pgs.ContainsKey(group) || (_queues.TryGetValue(group.Pool, out var first) && group.Seed >= first);
+    public bool Contains(PgId pg) =>
+        _pgs.ContainsKey(pg) || (_queues.TryGetValue(pg.Pool, out var first) && pg.Seed >= first);
 
     /// <summary>Queues all PGs of a new pool.</summary>
     public void Enqueue(long pool) => _queues[pool] = 0;
@@ -87,14 +87,14 @@ internal sealed class PgCreations
     }
 
     /// <summary>Removes the order of a PG that an OSD has created. Returns false if the PG had no order.</summary>
-    public bool Created(PgId group)
+    public bool MarkCreated(PgId pg)
     {
-        if (!_pgs.Remove(group))
+        if (!_pgs.Remove(pg))
         {
             return false;
         }
 
-        _ordersByPool[group.Pool]--;
+        _ordersByPool[pg.Pool]--;
         return true;
     }
 
@@ -102,17 +102,17 @@ internal sealed class PgCreations
     {
         _queues.Remove(pool);
         _ordersByPool.Remove(pool);
-        foreach (var group in _pgs.Keys.Where(group => group.Pool == pool).ToList())
+        foreach (var pg in _pgs.Keys.Where(pg => pg.Pool == pool).ToList())
         {
-            _pgs.Remove(group);
+            _pgs.Remove(pg);
         }
     }
 
     /// <summary>Records the PGs' histories as of an epoch, so that the next <see cref="Encode"/> includes them.</summary>
-    public void Note(uint epoch, IReadOnlyDictionary<PgId, CreatingPg> groups)
+    public void SetHistories(uint epoch, IReadOnlyDictionary<PgId, CreatingPg> pgs)
     {
         HistoryEpoch = epoch;
-        Histories = groups.Where(static pair => !pair.Value.PastIntervals.IsEmpty).ToDictionary();
+        Histories = pgs.Where(static pair => !pair.Value.PastIntervals.IsEmpty).ToDictionary();
     }
 
     public PgCreations Copy() => new()
@@ -129,15 +129,15 @@ internal sealed class PgCreations
     {
         var creations = new PgCreations();
         var scope = reader.BeginStruct(HistoryVersion);
-        foreach (var (group, creation) in reader.ReadMap(Codecs.Of<PgId>(), Codecs.Of<PgCreation>()))
+        foreach (var (pg, creation) in reader.ReadMap(Codecs.Of<PgId>(), Codecs.Of<PgCreation>()))
         {
             if (creation.Epoch == QueuedEpoch)
             {
-                creations._queues[group.Pool] = group.Seed;
+                creations._queues[pg.Pool] = pg.Seed;
             }
             else
             {
-                creations.Order(group.Pool, group.Seed, group.Seed + 1, creation);
+                creations.Order(pg.Pool, pg.Seed, pg.Seed + 1, creation);
             }
         }
 
@@ -165,7 +165,7 @@ internal sealed class PgCreations
 
         // Without orders, write a constant epoch. The bytes then stay the same, and the key need not be rewritten in every epoch.
         writer.WriteUInt32(_pgs.Count > 0 ? HistoryEpoch : 0);
-        var histories = _pgs.Keys.Where(Histories.ContainsKey).ToDictionary(static group => group, group => Histories[group]);
+        var histories = _pgs.Keys.Where(Histories.ContainsKey).ToDictionary(static pg => pg, pg => Histories[pg]);
         writer.WriteMap(histories, Codecs.Of<PgId>(), Codecs.Of<CreatingPg>());
         writer.EndStruct(scope);
         return writer.ToArray();

@@ -50,7 +50,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
     // Brings the histories up to the committed map. A create message must describe its PGs as of exactly the epoch that it
     // carries.
-    public void RememberCreationTargets()
+    public void UpdateCreationHistories()
     {
         _histories ??= new CreationHistories(
             epoch => service.FindMap(epoch),
@@ -64,7 +64,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
         _histories.Follow(service.Mapper, Map, _creations);
         _byPrimary = null;
-        _creations.Note(Map.Epoch, _histories.Pgs);
+        _creations.SetHistories(Map.Epoch, _histories.Pgs);
         _creations.MaxPerOsd = () => Options.MaxPgPerOsd;
     }
 
@@ -75,7 +75,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             return;
         }
 
-        _byPrimary ??= _histories.Pgs.ToLookup(static group => group.Value.Placement.ActingPrimary);
+        _byPrimary ??= _histories.Pgs.ToLookup(static pair => pair.Value.Placement.ActingPrimary);
         if (!_byPrimary.Contains(osd))
         {
             return;
@@ -84,24 +84,24 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
         // An OSD asks only for what is newer than its last update. That update may have come from an older monitor that omitted what 18.2
         // OSDs need, so a new subscriber is sent all its PGs again. An OSD ignores those it has already created.
         var isNew = subscription.Sent is null;
-        var groups = new SortedDictionary<ShardedPgId, PgCreation>(ByPg);
+        var orders = new SortedDictionary<ShardedPgId, PgCreation>(ByPg);
         var histories = new SortedDictionary<ShardedPgId, (PgHistory History, PastIntervals PastIntervals)>(ByPg);
-        foreach (var (group, state) in _byPrimary[osd])
+        foreach (var (pg, state) in _byPrimary[osd])
         {
             // When a PG's primary changes, the new primary is asked to create it. Pools whose PGs would crash the OSD are
             // skipped; older releases allowed such pools.
-            if ((isNew || state.History.SamePrimarySince >= subscription.Next) && !ErasureCodeHealth.EndsOsds(Map, group.Pool))
+            if ((isNew || state.History.SamePrimarySince >= subscription.Next) && !ErasureCodeHealth.CrashesOsds(Map, pg.Pool))
             {
-                var shard = new ShardedPgId(group, ShardOf(group, state.Placement));
-                groups[shard] = state.Order;
+                var shard = new ShardedPgId(pg, ShardOf(pg, state.Placement));
+                orders[shard] = state.Order;
                 histories[shard] = (state.History, state.PastIntervals);
             }
         }
 
-        if (groups.Count > 0)
+        if (orders.Count > 0)
         {
             subscription.Sent = Map.Epoch;
-            Monitor.Deliver(session, subscription, new MOSDPGCreate2(Map.Epoch, groups, histories), service.LastCommitted);
+            Monitor.Deliver(session, subscription, new MOSDPGCreate2(Map.Epoch, orders, histories), service.LastCommitted);
         }
     }
 
@@ -141,7 +141,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
     public UpdateOutcome PrepareCreated(MonitorOperation operation, MOSDPGCreated created)
     {
-        if (operation.Session.Type != EntityType.Osd || !PendingCreations.Created(created.Pg))
+        if (operation.Session.Type != EntityType.Osd || !PendingCreations.MarkCreated(created.Pg))
         {
             return Monitor.Ignore(operation);
         }
@@ -152,9 +152,9 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
     // Completes or cancels a pending merge, depending on whether the primary reports both PGs as ready. The PGs accept no writes
     // while the merge is pending, so a merge that is not ready is cancelled instead of left waiting.
-    public UpdateOutcome PrepareReadyToMerge(MonitorOperation operation, MOSDPGReadyToMerge group)
+    public UpdateOutcome PrepareReadyToMerge(MonitorOperation operation, MOSDPGReadyToMerge merge)
     {
-        var (id, seed) = (group.Pg.Pool, group.Pg.Seed);
+        var (id, seed) = (merge.Pg.Pool, merge.Pg.Seed);
         if (operation.Session.Osd is not { } osd || !Map.IsUp(osd)
             || !Map.Client.Pools.TryGetValue(id, out var committed)
             || committed.PgCount != seed + 1
@@ -174,28 +174,28 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
         }
 
         // Both PGs must be on the same OSDs, so pgp_num must already be lower. One mgrp release let pg_num fall below pgp_num.
-        if (group.Ready && pool.PgpCount < pool.PgCount)
+        if (merge.Ready && pool.PgpCount < pool.PgCount)
         {
             Pending.NewPools[id] = pool with
             {
                 PgCount = seed,
                 LastPgMerge = new PgMergeMeta(
-                    group.Pg, Pending.Epoch, group.LastEpochStarted, group.LastEpochClean, group.SourceVersion, group.TargetVersion),
+                    merge.Pg, Pending.Epoch, merge.LastEpochStarted, merge.LastEpochClean, merge.SourceVersion, merge.TargetVersion),
                 LastForceOpResendPrenautilus = Pending.Epoch,
             };
-            Pending.ForgetExceptions(group.Pg);
+            Pending.ForgetExceptions(merge.Pg);
         }
         else
         {
-            Monitor.Log(LogLevel.Debug, $"PG {group.Pg} cannot be merged yet: pg_num stays at {pool.PgCount} for now");
+            Monitor.Log(LogLevel.Debug, $"PG {merge.Pg} cannot be merged yet: pg_num stays at {pool.PgCount} for now");
             Pending.NewPools[id] = pool with { PgCountPending = pool.PgCount, LastForceOpResendPrenautilus = Pending.Epoch };
         }
 
-        return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, group.PaxosVersion + 1));
+        return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, merge.PaxosVersion + 1));
     }
 
-    private sbyte ShardOf(PgId group, PgPlacement placement) =>
-        Map.Client.Pools.TryGetValue(group.Pool, out var pool) && pool.Type == PoolType.Erasure
+    private sbyte ShardOf(PgId pg, PgPlacement placement) =>
+        Map.Client.Pools.TryGetValue(pg.Pool, out var pool) && pool.Type == PoolType.Erasure
             ? (sbyte)placement.Acting.ToList().IndexOf(placement.ActingPrimary)
             : PgShard.NoShard;
 }

@@ -16,22 +16,22 @@ internal sealed class PoolCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new PoolCommands(service);
+        var handlers = new PoolCommands(service);
         return new CommandHandlers()
-            .Read("osd pool ls", words.List)
-            .Read("osd pool get-quota", words.GetQuota)
-            .Read("osd pool application get", words.GetApplication)
-            .Write("osd pool create", words.Create)
-            .Write("osd pool rm", words.Remove)
-            .Write("osd pool delete", words.Remove)
-            .Write("osd pool rename", words.Rename)
-            .Write("osd pool set-quota", words.SetQuota)
-            .Write("osd pool application enable", words.EnableApplication)
-            .Write("osd pool application disable", words.DisableApplication)
-            .Write("osd pool application set", words.SetApplication)
-            .Write("osd pool application rm", words.RemoveApplication)
-            .Write("osd pool mksnap", words.MakeSnap)
-            .Write("osd pool rmsnap", words.RemoveSnap)
+            .Read("osd pool ls", handlers.List)
+            .Read("osd pool get-quota", handlers.GetQuota)
+            .Read("osd pool application get", handlers.GetApplication)
+            .Write("osd pool create", handlers.Create)
+            .Write("osd pool rm", handlers.Remove)
+            .Write("osd pool delete", handlers.Remove)
+            .Write("osd pool rename", handlers.Rename)
+            .Write("osd pool set-quota", handlers.SetQuota)
+            .Write("osd pool application enable", handlers.EnableApplication)
+            .Write("osd pool application disable", handlers.DisableApplication)
+            .Write("osd pool application set", handlers.SetApplication)
+            .Write("osd pool application rm", handlers.RemoveApplication)
+            .Write("osd pool mksnap", handlers.MakeSnap)
+            .Write("osd pool rmsnap", handlers.RemoveSnap)
             .Write("osd pool force-remove-snap", call => service.Snapshots.ForceRemove(call.Arguments))
             .Commands;
     }
@@ -94,8 +94,8 @@ internal sealed class PoolCommands(OsdMapService service)
                 throw new CommandException(Errno.Invalid, $"pool '{name}' cannot change to type {type}; choose another name");
             }
 
-            var said = CommandResult.FromStatus($"pool '{name}' already exists");
-            return service.Map.Client.Pools.ContainsKey(existing) ? CommandOutcome.Reply(said) : CommandOutcome.AfterCommit(said);
+            var status = CommandResult.FromStatus($"pool '{name}' already exists");
+            return service.Map.Client.Pools.ContainsKey(existing) ? CommandOutcome.Reply(status) : CommandOutcome.AfterCommit(status);
         }
 
         var id = PoolCreation.Create(Pending, service.PendingCreations, request, service.Options, service.Context.Now);
@@ -384,7 +384,7 @@ internal sealed class PoolCommands(OsdMapService service)
     {
         var (poolName, snap) = (call.Arguments.String("pool"), call.Arguments.String("snap"));
         var (id, pool) = Pending.Pool(poolName);
-        service.Snapshots.CheckNotOfFilesystem(id);
+        service.Snapshots.CheckNotUsedByFilesystem(id);
         if (pool.Snaps.Values.Any(known => known.Name == snap))
         {
             return CommandOutcome.Reply(CommandResult.FromStatus($"pool {poolName} snap {snap} already exists"));

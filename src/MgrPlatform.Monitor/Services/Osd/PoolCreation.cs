@@ -41,8 +41,8 @@ internal static class PoolCreation
         public static CreateRequest Read(CommandArguments arguments, OsdMapOptions options)
         {
             Refuse.If(arguments.Flag("crimson"), Errno.NotSupported, "mgrp monitors do not support pools for Crimson OSDs");
-            var isErasure = Word("pool_type") is { } type ? type == "erasure" : options.Config.Get(MonitorKeys.PoolIsErasure);
-            var (profile, rule) = (Word("erasure_code_profile"), Word("rule"));
+            var isErasure = FindText("pool_type") is { } type ? type == "erasure" : options.Config.Get(MonitorKeys.PoolIsErasure);
+            var (profile, rule) = (FindText("erasure_code_profile"), FindText("rule"));
             var objects = arguments.FindInteger("expected_num_objects") ?? 0;
             if (!isErasure && profile is not null)
             {
@@ -75,7 +75,7 @@ internal static class PoolCreation
                 AutoscaleMode = PgAutoscaleModes.Find(arguments.Find("autoscale_mode")),
             };
 
-            string? Word(string name) => arguments.Find(name) is { Length: > 0 } word ? word : null;
+            string? FindText(string name) => arguments.Find(name) is { Length: > 0 } text ? text : null;
 
             uint? Count(string name) => arguments.FindInteger(name) switch
             {
@@ -96,10 +96,10 @@ internal static class PoolCreation
         var (size, minSize) = Sizes(request, profile, options);
         var pgCount = request.PgCount is > 0 and var wanted ? wanted : options.PoolDefaultPgCount;
         CheckPgCount("pg_num", pgCount, options.MaxPoolPgCount);
-        var usualPgpCount = request.PgCount is not > 0 && options.Config.Get(MonitorKeys.PoolPgpCount) is > 0 and var usual
-            ? usual
+        var defaultPgpCount = request.PgCount is not > 0 && options.Config.Get(MonitorKeys.PoolPgpCount) is > 0 and var configured
+            ? configured
             : pgCount;
-        var pgpCount = request.PgpCount is > 0 and var wantedPgp ? wantedPgp : usualPgpCount;
+        var pgpCount = request.PgpCount is > 0 and var wantedPgp ? wantedPgp : defaultPgpCount;
         if (pgpCount > pgCount)
         {
             throw new CommandException(
@@ -183,7 +183,7 @@ internal static class PoolCreation
 
         try
         {
-            return ErasureCodeProfile.Read(stored ?? new(ErasureCodeProfile.Usual(options)));
+            return ErasureCodeProfile.Read(stored ?? new(ErasureCodeProfile.DefaultParameters(options)));
         }
         catch (CommandException refused)
         {
@@ -232,7 +232,7 @@ internal static class PoolCreation
 
         // An erasure-coded pool gets a rule with its own name, but pools with the default profile share the rule "erasure-code".
         var ruleName = request.Rule is null && profileName == ErasureCodeProfile.Default ? "erasure-code" : request.Name;
-        return crush.FindRule(ruleName) is { } made ? (crush, made) : ErasureRule.Add(crush, ruleName, profile);
+        return crush.FindRule(ruleName) is { } existing ? (crush, existing) : ErasureRule.Add(crush, ruleName, profile);
     }
 
     private static void CheckRule(CrushRule rule, int id, PoolType type, int size)

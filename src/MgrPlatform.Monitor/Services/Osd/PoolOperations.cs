@@ -92,7 +92,7 @@ internal sealed class PoolOperations(OsdMapService service)
         if (Pending.FindPool(change.Pool) is not { } pool)
         {
             return change.Operation == DeletePool
-                ? PoolOpOutcome.AlreadySo(!Map.Client.Pools.ContainsKey(change.Pool))
+                ? PoolOpOutcome.NoChange(!Map.Client.Pools.ContainsKey(change.Pool))
                 : throw new CommandException(Errno.NotFound, "");
         }
 
@@ -111,7 +111,7 @@ internal sealed class PoolOperations(OsdMapService service)
     {
         if (Pending.FindPool(change.Name) is { } existing)
         {
-            return PoolOpOutcome.AlreadySo(Map.Client.PoolNames.GetValueOrDefault(existing) == change.Name);
+            return PoolOpOutcome.NoChange(Map.Client.PoolNames.GetValueOrDefault(existing) == change.Name);
         }
 
         var createRequest = new PoolCreation.CreateRequest(change.Name)

@@ -59,13 +59,13 @@ internal static class PoolOptionValues
         switch (option.Name)
         {
             case "compression_mode":
-                return Word(value, "compression mode", "none", "passive", "aggressive", "force");
+                return Choice(value, "compression mode", "none", "passive", "aggressive", "force");
             case "compression_algorithm":
-                return Word(value, option.Name, "none", "snappy", "zlib", "zstd", "lz4");
+                return Choice(value, option.Name, "none", "snappy", "zlib", "zstd", "lz4");
             case "fingerprint_algorithm":
-                return Word(value, option.Name, "sha1", "sha256", "sha512");
+                return Choice(value, option.Name, "sha1", "sha256", "sha512");
             case "dedup_chunk_algorithm":
-                return Word(value, option.Name, "fastcdc", "fixed");
+                return Choice(value, option.Name, "fastcdc", "fixed");
             case "csum_type":
                 return PoolOption.Of(ChecksumType(value));
             case "dedup_tier":
@@ -78,12 +78,12 @@ internal static class PoolOptionValues
     }
 
     /// <summary>Parses an integer with an optional sign.</summary>
-    public static long Whole(string value) =>
+    public static long ParseInteger(string value) =>
         long.TryParse(value, NumberStyles.AllowLeadingWhite | NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? number
             : throw Invalid($"error parsing integer value '{value}': Expected option value to be integer, got '{value}'");
 
-    private static PoolOption Word(string value, string what, params ReadOnlySpan<string> known) => known.Contains(value)
+    private static PoolOption Choice(string value, string what, params ReadOnlySpan<string> known) => known.Contains(value)
         ? PoolOption.Of(value)
         : throw Invalid($"unrecognized {what} '{value}'");
 
@@ -127,7 +127,7 @@ internal static class PoolOptionValues
         var number = name is "target_size_bytes" or "compression_max_blob_size" or "compression_min_blob_size" or "csum_max_block"
             or "csum_min_block"
             ? OsdArguments.Size(value, binary: true)
-            : Whole(value);
+            : ParseInteger(value);
         return name switch
         {
             "pg_num_min" when number > pool.PgCountTarget => throw Invalid($"specified pg_num_min {number} > pg_num {pool.PgCountTarget}"),

@@ -30,8 +30,8 @@ internal sealed class PoolSetCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new PoolSetCommands(service);
-        return new CommandHandlers().Read("osd pool get", words.Get).Write("osd pool set", words.Set).Commands;
+        var handlers = new PoolSetCommands(service);
+        return new CommandHandlers().Read("osd pool get", handlers.Get).Write("osd pool set", handlers.Set).Commands;
     }
 
     public static PgPool With(PgPool pool, int option, PoolOption? value)
@@ -91,10 +91,10 @@ internal sealed class PoolSetCommands(OsdMapService service)
         {
             "size" => SetSize(id, pool, value, isConfirmed),
             "min_size" => SetMinSize(pool, value),
-            "pg_num" => SetPgCount(id, pool, PoolOptionValues.Whole(value), isConfirmed),
-            "pg_num_actual" => SetPgCountNow(pool, PoolOptionValues.Whole(value)),
-            "pgp_num" => SetPgpCount(pool, PoolOptionValues.Whole(value)),
-            "pgp_num_actual" => SetPgpCountNow(pool, PoolOptionValues.Whole(value)),
+            "pg_num" => SetPgCount(id, pool, PoolOptionValues.ParseInteger(value), isConfirmed),
+            "pg_num_actual" => SetActualPgCount(pool, PoolOptionValues.ParseInteger(value)),
+            "pgp_num" => SetPgpCount(pool, PoolOptionValues.ParseInteger(value)),
+            "pgp_num_actual" => SetActualPgpCount(pool, PoolOptionValues.ParseInteger(value)),
             "crush_rule" => SetRule(pool, value),
             "pg_autoscale_mode" => pool with { AutoscaleMode = AutoscaleMode(value) },
             "fast_read" => SetFastRead(pool, value),
@@ -112,7 +112,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
             throw new CommandException(Errno.NotSupported, "can not change the size of an erasure-coded pool");
         }
 
-        var size = PoolOptionValues.Whole(value);
+        var size = PoolOptionValues.ParseInteger(value);
         if (size is < 1 or > 10)
         {
             throw new CommandException(Errno.Invalid, "pool size must be between 1 and 10");
@@ -153,7 +153,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     private PgPool SetMinSize(PgPool pool, string value)
     {
         CheckSizeChange(pool, "min size");
-        var size = PoolOptionValues.Whole(value);
+        var size = PoolOptionValues.ParseInteger(value);
         var minimum = pool.Type == PoolType.Erasure ? DataChunks(pool) : 1;
         return size >= minimum && size <= pool.Size
             ? pool with { MinSize = (byte)size }
@@ -219,7 +219,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         };
     }
 
-    private PgPool? SetPgCountNow(PgPool pool, long wanted)
+    private PgPool? SetActualPgCount(PgPool pool, long wanted)
     {
         if (wanted == pool.PgCount)
         {
@@ -277,7 +277,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         return pool with { PgpCountTarget = PgpCount(count, ("pg_num", pool.PgCountTarget)) };
     }
 
-    private static PgPool SetPgpCountNow(PgPool pool, long count)
+    private static PgPool SetActualPgpCount(PgPool pool, long count)
     {
         CheckPgChange(pool, "pgp_num");
         return pool with { PgpCount = PgpCount(count, ("pg_num", pool.PgCount), ("pg_num_pending", pool.PgCountPending)) };

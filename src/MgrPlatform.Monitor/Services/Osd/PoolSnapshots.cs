@@ -19,7 +19,7 @@ internal static class PoolSnapshots
     public const ulong LastId = ulong.MaxValue - 2;
 
     // No pool's snap_seq gets this high by counting, so Repair ignores removed IDs from here on.
-    private const ulong OutOfReach = 1ul << 62;
+    private const ulong ImplausibleId = 1ul << 62;
 
     public static PgPool Add(PgPool pool, string name, uint epoch, UTime now)
     {
@@ -53,23 +53,23 @@ internal static class PoolSnapshots
         return id;
     }
 
-    /// <param name="isOfFilesystem">
+    /// <param name="isUsedByFilesystem">
     /// Whether CephFS uses the pool. A removal advances <c>snap_seq</c>, and the skipped ID is normally recorded as spent. An MDS
     /// allocates its own IDs and may still use that one.
     /// </param>
-    public static void RemoveSelfManaged(PendingOsdMap map, long poolId, PgPool pool, ulong id, bool isOfFilesystem)
+    public static void RemoveSelfManaged(PendingOsdMap map, long poolId, PgPool pool, ulong id, bool isUsedByFilesystem)
     {
         RequireNoTier(pool);
         map.NewPools[poolId] = pool with { SnapSequence = pool.SnapSequence + 1, SnapEpoch = map.Epoch };
         Add(map.NewRemovedSnaps, poolId, id);
-        if (!isOfFilesystem)
+        if (!isUsedByFilesystem)
         {
             Add(map.SpentSnaps, poolId, pool.SnapSequence + 1);
         }
     }
 
     /// <summary>Queues the removal of a CephFS snapshot, whose ID an MDS has allocated.</summary>
-    public static void RemoveOfFilesystem(PendingOsdMap map, long poolId, PgPool pool, ulong id)
+    public static void RemoveFilesystemSnap(PendingOsdMap map, long poolId, PgPool pool, ulong id)
     {
         map.NewPools[poolId] = pool with
         {
@@ -87,17 +87,18 @@ internal static class PoolSnapshots
     /// </summary>
     /// <param name="removed">The pool's snapshots that are removed but not yet purged.</param>
     /// <returns>The repaired pool, or null if it needs no repair.</returns>
-    public static PgPool? Repair(PgPool pool, IReadOnlyList<SnapInterval> removed, bool isOfFilesystem)
+    public static PgPool? Repair(PgPool pool, IReadOnlyList<SnapInterval> removed, bool isUsedByFilesystem)
     {
         var flags = pool.Flags;
-        var hasBothModes = (flags & PoolFlags.PoolSnaps) != 0 && ((flags & PoolFlags.SelfManagedSnaps) != 0 || isOfFilesystem);
+        var hasBothModes = (flags & PoolFlags.PoolSnaps) != 0 && ((flags & PoolFlags.SelfManagedSnaps) != 0 || isUsedByFilesystem);
         var hasNoMode = (flags & PoolFlags.SnapModes) == 0 && pool.SnapSequence > 0;
         if (pool.Snaps.Count == 0 && (hasBothModes || hasNoMode))
         {
             flags = (flags & ~PoolFlags.PoolSnaps) | PoolFlags.SelfManagedSnaps;
         }
 
-        var last = removed.Select(static run => SnapIntervals.EndOf(run) - 1).Where(static id => id < OutOfReach).DefaultIfEmpty(0ul).Max();
+        var last = removed.Select(static run => SnapIntervals.EndOf(run) - 1).Where(static id => id < ImplausibleId)
+            .DefaultIfEmpty(0ul).Max();
         return flags == pool.Flags && last <= pool.SnapSequence
             ? null
             : pool with { Flags = flags, SnapSequence = Math.Max(pool.SnapSequence, last) };

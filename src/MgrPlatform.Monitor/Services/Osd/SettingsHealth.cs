@@ -31,7 +31,7 @@ internal static class SettingsHealth
         }
 
         var pools = map.Client.Pools.Select(pair => (Name: map.Client.PoolNames[pair.Key], Pool: pair.Value)).ToList();
-        string[] blind =
+        string[] withoutHitSet =
         [
             .. from named in pools
                let mode = (CacheMode)named.Pool.CacheMode
@@ -39,10 +39,10 @@ internal static class SettingsHealth
                let word = mode.ToString().ToLowerInvariant()
                select $"pool '{named.Name}' with cache_mode {word} needs hit_set_type to be set but it is not",
         ];
-        if (blind.Length > 0)
+        if (withoutHitSet.Length > 0)
         {
             yield return OsdHealth.Warning(
-                "CACHE_POOL_NO_HIT_SET", $"{blind.Length} cache pools are missing hit_sets", blind, blind.Length);
+                "CACHE_POOL_NO_HIT_SET", $"{withoutHitSet.Length} cache pools are missing hit_sets", withoutHitSet, withoutHitSet.Length);
         }
 
         var unscrubbed = (

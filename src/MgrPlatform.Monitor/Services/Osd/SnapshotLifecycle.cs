@@ -23,7 +23,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
     // Limits the intervals per epoch, because an OSD processes all of them for each of its PGs before it advances to the next
     // epoch.
-    private const int PurgedRunsAnEpoch = 100;
+    private const int MaxPurgedIntervalsPerEpoch = 100;
 
     private MonitorContext Monitor => service.Context;
 
@@ -40,10 +40,10 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
         if (pool.Snaps.Values.Any(snap => snap.Name == change.Name))
         {
-            return PoolOpOutcome.AlreadySo(HasSnapshot(change.Pool, change.Name));
+            return PoolOpOutcome.NoChange(HasSnapshot(change.Pool, change.Name));
         }
 
-        CheckNotOfFilesystem(change.Pool);
+        CheckNotUsedByFilesystem(change.Pool);
         Pending.NewPools[change.Pool] = PoolSnapshots.Add(pool, change.Name, Pending.Epoch, Monitor.Now);
         return PoolOpOutcome.Changed([]);
     }
@@ -58,7 +58,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
         return (pool.Flags & PoolFlags.SelfManagedSnaps) != 0
             ? throw new CommandException(Errno.Invalid, "")
-            : PoolOpOutcome.AlreadySo(!HasSnapshot(change.Pool, change.Name));
+            : PoolOpOutcome.NoChange(!HasSnapshot(change.Pool, change.Name));
     }
 
     public CommandOutcome AddSelfManagedSnapshot(long id, PgPool pool)
@@ -69,7 +69,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             throw new CommandException(Errno.Invalid, "");
         }
 
-        CheckNotOfFilesystem(id);
+        CheckNotUsedByFilesystem(id);
         var writer = new WireWriter(capacity: sizeof(ulong));
         writer.WriteUInt64(PoolSnapshots.AddSelfManaged(Pending, id, pool));
         return PoolOpOutcome.Changed(writer.ToArray());
@@ -85,12 +85,12 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
         if (IsRemoved(change.Pool, change.SnapId))
         {
-            return PoolOpOutcome.AlreadySo(isCommitted: true);
+            return PoolOpOutcome.NoChange(isCommitted: true);
         }
 
         if (IsBeingRemoved(change.Pool, change.SnapId))
         {
-            return PoolOpOutcome.AlreadySo(isCommitted: false);
+            return PoolOpOutcome.NoChange(isCommitted: false);
         }
 
         if ((pool.Flags & PoolFlags.SelfManagedSnaps) == 0)
@@ -137,7 +137,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
     // An MDS allocates the snapshot IDs of a CephFS pool, so other IDs would collide with them. With pool snapshots, OSDs would
     // also stop keeping clones for CephFS snapshots.
-    public void CheckNotOfFilesystem(long pool)
+    public void CheckNotUsedByFilesystem(long pool)
     {
         if (service.IsUsedByFilesystem(pool))
         {
@@ -178,7 +178,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             isPending = true;
             if (!IsBeingRemoved(pool, snap))
             {
-                PoolSnapshots.RemoveOfFilesystem(Pending, pool, known, snap);
+                PoolSnapshots.RemoveFilesystemSnap(Pending, pool, known, snap);
             }
         }
 
@@ -206,7 +206,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         }
 
         var reported = service.Digest()?.PurgedSnaps;
-        var left = PurgedRunsAnEpoch;
+        var left = MaxPurgedIntervalsPerEpoch;
         foreach (var (pool, queue) in Map.Daemons.RemovedSnapsQueue)
         {
             var purged = !Map.Client.Pools.ContainsKey(pool) ? queue // A deleted pool has no PGs that could report anything.

@@ -87,7 +87,7 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
         MOSDFailure failure => failure.Epoch,
         MOSDPGTemp temporary => temporary.Epoch,
         MOSDPGCreated created => created.PaxosVersion,
-        MOSDPGReadyToMerge group => group.PaxosVersion,
+        MOSDPGReadyToMerge merge => merge.PaxosVersion,
         _ => null,
     };
 

@@ -12,19 +12,19 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal sealed class UpmapCommands(OsdMapService service)
 {
-    private const string NothingLeft = "no valid upmap items(pairs) is specified";
+    private const string NoValidPairs = "no valid upmap items(pairs) is specified";
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new UpmapCommands(service);
+        var handlers = new UpmapCommands(service);
         return new CommandHandlers()
-            .Write("osd pg-upmap", words.Set)
-            .Write("osd rm-pg-upmap", words.Remove)
-            .Write("osd pg-upmap-items", words.SetItems)
-            .Write("osd rm-pg-upmap-items", words.RemoveItems)
-            .Write("osd pg-upmap-primary", words.SetPrimary)
-            .Write("osd rm-pg-upmap-primary", words.RemovePrimary)
-            .Write("osd rm-pg-upmap-primary-all", _ => words.RemovePrimaries())
+            .Write("osd pg-upmap", handlers.Set)
+            .Write("osd rm-pg-upmap", handlers.Remove)
+            .Write("osd pg-upmap-items", handlers.SetItems)
+            .Write("osd rm-pg-upmap-items", handlers.RemoveItems)
+            .Write("osd pg-upmap-primary", handlers.SetPrimary)
+            .Write("osd rm-pg-upmap-primary", handlers.RemovePrimary)
+            .Write("osd rm-pg-upmap-primary-all", _ => handlers.RemovePrimaries())
             .Commands;
     }
 
@@ -46,7 +46,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
         RequireOsds(named);
         var osds = named.Distinct().ToArray();
-        var twice = string.Concat(
+        var duplicates = string.Concat(
             named.Where((osd, i) => Array.IndexOf(named, osd) < i).Select(static osd => $"osd.{osd} already exists, "));
         if (Pending.NewPgUpmap.ContainsKey(pg) || Pending.OldPgUpmap.Contains(pg))
         {
@@ -57,10 +57,10 @@ internal sealed class UpmapCommands(OsdMapService service)
         if (FindFault(pg) is { } fault)
         {
             Pending.NewPgUpmap.Remove(pg);
-            throw Refused(pg, osds, twice, fault);
+            throw Refused(pg, osds, duplicates, fault);
         }
 
-        return CommandOutcome.AfterCommit($"{twice}set {pg} pg_upmap mapping to [{string.Join(',', osds)}]");
+        return CommandOutcome.AfterCommit($"{duplicates}set {pg} pg_upmap mapping to [{string.Join(',', osds)}]");
     }
 
     private CommandOutcome Remove(CommandCall call)
@@ -85,20 +85,20 @@ internal sealed class UpmapCommands(OsdMapService service)
             throw new CommandException(Errno.Invalid, $"num of osd pairs ({named.Length / 2}) > pool size ({pool.Size})");
         }
 
-        var said = "";
+        var warnings = "";
         List<(int From, int To)> pairs = [];
         foreach (var pair in named.Chunk(2).Select(static pair => (From: pair[0], To: pair[1])))
         {
             if (pair.From == pair.To)
             {
-                said += $"from osd.{pair.From} == to osd.{pair.To}, ";
+                warnings += $"from osd.{pair.From} == to osd.{pair.To}, ";
                 continue;
             }
 
             RequireOsds([pair.From, pair.To]);
             if (pairs.Contains(pair))
             {
-                said += $"osd.{pair.From} -> osd.{pair.To} already exists, ";
+                warnings += $"osd.{pair.From} -> osd.{pair.To} already exists, ";
                 continue;
             }
 
@@ -107,7 +107,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
         if (pairs.Count == 0)
         {
-            throw new CommandException(Errno.Invalid, said + NothingLeft);
+            throw new CommandException(Errno.Invalid, warnings + NoValidPairs);
         }
 
         if (Pending.NewPgUpmapItems.ContainsKey(pg) || Pending.OldPgUpmapItems.Contains(pg))
@@ -119,11 +119,11 @@ internal sealed class UpmapCommands(OsdMapService service)
         if (FindFault(pg) is { } fault)
         {
             Pending.NewPgUpmapItems.Remove(pg);
-            throw Refused(pg, pairs.Select(static pair => pair.To), said, fault);
+            throw Refused(pg, pairs.Select(static pair => pair.To), warnings, fault);
         }
 
         var shown = string.Join(',', pairs.Select(static pair => $"{pair.From}->{pair.To}"));
-        return CommandOutcome.AfterCommit($"{said}set {pg} pg_upmap_items mapping to [{shown}]");
+        return CommandOutcome.AfterCommit($"{warnings}set {pg} pg_upmap_items mapping to [{shown}]");
     }
 
     private CommandOutcome RemoveItems(CommandCall call)
@@ -164,9 +164,9 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private string? FindFault(PgId pg) => service.AcceptsInvalidUpmaps ? null : new UpmapCheck(Pending.Placement.View()).Judge(pg).Fault;
 
-    private static CommandException Refused(PgId pg, IEnumerable<int> osds, string said, string fault) => new(
+    private static CommandException Refused(PgId pg, IEnumerable<int> osds, string warnings, string fault) => new(
         Errno.Invalid,
-        $"{said}{pg} cannot be mapped to {string.Join(", ", osds.Select(static osd => $"osd.{osd}"))}: {fault}. "
+        $"{warnings}{pg} cannot be mapped to {string.Join(", ", osds.Select(static osd => $"osd.{osd}"))}: {fault}. "
         + $"'ceph pg map {pg}' shows its current mapping, and 'ceph osd crush rule dump' shows the pool's rule");
 
     private static int[] Osds(CommandCall call) => [.. call.Arguments.Strings("id").Select(OsdArguments.Id)];

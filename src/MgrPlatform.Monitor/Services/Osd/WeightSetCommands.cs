@@ -20,15 +20,15 @@ internal sealed class WeightSetCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new WeightSetCommands(service);
+        var handlers = new WeightSetCommands(service);
         return new CommandHandlers()
             .Read($"{CommandPrefix} dump", call => call.Json(service.Map.Client.Crush!.DumpChooseArgs, prettyByDefault: true))
-            .Write($"{CommandPrefix} create", words.CreateForPool)
-            .Write($"{CommandPrefix} create-compat", _ => words.Create(CrushMap.CompatChooseArgs, 1, "compat weight-set"))
-            .Write($"{CommandPrefix} rm", call => words.Remove(words.PoolOf(call).Id))
-            .Write($"{CommandPrefix} rm-compat", _ => words.Remove(CrushMap.CompatChooseArgs))
-            .Write($"{CommandPrefix} reweight", call => words.Reweight(call, words.PoolOf(call).Id))
-            .Write($"{CommandPrefix} reweight-compat", call => words.Reweight(call, CrushMap.CompatChooseArgs))
+            .Write($"{CommandPrefix} create", handlers.CreateForPool)
+            .Write($"{CommandPrefix} create-compat", _ => handlers.Create(CrushMap.CompatChooseArgs, 1, "compat weight-set"))
+            .Write($"{CommandPrefix} rm", call => handlers.Remove(handlers.PoolOf(call).Id))
+            .Write($"{CommandPrefix} rm-compat", _ => handlers.Remove(CrushMap.CompatChooseArgs))
+            .Write($"{CommandPrefix} reweight", call => handlers.Reweight(call, handlers.PoolOf(call).Id))
+            .Write($"{CommandPrefix} reweight-compat", call => handlers.Reweight(call, CrushMap.CompatChooseArgs))
             .Commands;
     }
 

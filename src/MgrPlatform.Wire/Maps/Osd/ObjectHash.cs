@@ -9,9 +9,9 @@ public static class ObjectHash
     private const int Block = 12;
     private const char Separator = '\u001f';
 
-    /// <param name="space">The object's namespace; empty for the default namespace.</param>
-    public static uint Of(string space, string name) =>
-        Of(System.Text.Encoding.UTF8.GetBytes(space.Length > 0 ? $"{space}{Separator}{name}" : name));
+    /// <param name="objectNamespace">The object's namespace; empty for the default namespace.</param>
+    public static uint Of(string objectNamespace, string name) =>
+        Of(System.Text.Encoding.UTF8.GetBytes(objectNamespace.Length > 0 ? $"{objectNamespace}{Separator}{name}" : name));
 
     private static uint Of(ReadOnlySpan<byte> text)
     {

@@ -5,7 +5,7 @@ namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>Ceph's <c>osd_xinfo_t</c>: an OSD's laggy history, features and other details that only daemons use.</summary>
 /// <param name="LaggyProbability">
-/// The probability in units of 2^-32. Ceph holds it in a float, so only 24 bits are significant; see <see cref="Keep"/>.
+/// The probability in units of 2^-32. Ceph holds it in a float, so only 24 bits are significant; see <see cref="RoundThroughFloat"/>.
 /// </param>
 /// <param name="OldWeight">The reweight that the OSD had before it was marked out. It is restored when the OSD is marked in.</param>
 public sealed record OsdExtraInfo(
@@ -37,7 +37,7 @@ public sealed record OsdExtraInfo(
     {
         var scope = reader.BeginStruct(NautilusVersion, Version);
         var downStamp = reader.Read<UTime>();
-        var laggyProbability = Keep(reader.ReadUInt32());
+        var laggyProbability = RoundThroughFloat(reader.ReadUInt32());
         var laggyInterval = reader.ReadUInt32();
         var features = (Features)reader.ReadUInt64();
         var oldWeight = reader.ReadUInt32();
@@ -71,5 +71,5 @@ public sealed record OsdExtraInfo(
     /// or the map's CRC does not match. Earlier monitors stored values that do not survive this round trip. A value that rounds
     /// up to 2^32 becomes 0.
     /// </summary>
-    private static uint Keep(uint fraction) => (float)fraction is var kept and < Whole ? (uint)kept : 0;
+    private static uint RoundThroughFloat(uint fraction) => (float)fraction is var kept and < Whole ? (uint)kept : 0;
 }

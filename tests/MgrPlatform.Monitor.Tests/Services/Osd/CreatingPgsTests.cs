@@ -57,7 +57,7 @@ public sealed class CreatingPgsTests
         var before = New();
         var stored = OrderedBy(epoch);
         before.Follow(new PgMapper(_maps[epoch]), _maps[epoch], stored);
-        stored.Note(epoch, before.Pgs);
+        stored.SetHistories(epoch, before.Pgs);
         var reader = new WireReader(stored.Encode());
         var read = PgCreations.Decode(ref reader);
         foreach (var (group, order) in _orders)

@@ -115,7 +115,7 @@ public sealed class ErasureCodeProfileTests
         Assert.Equal("2 pool(s) and 1 erasure code profile(s) cannot be used by OSDs", check.Summary);
         Assert.Contains("ceph osd pool rm stripes stripes --yes-i-really-really-mean-it", check.Detail[0], StringComparison.Ordinal);
         Assert.Contains("ceph osd erasure-code-profile rm typo", check.Detail[2], StringComparison.Ordinal);
-        Assert.Equal([2L, 3L], map.Client.Pools.Keys.Where(pool => ErasureCodeHealth.EndsOsds(map, pool)));
+        Assert.Equal([2L, 3L], map.Client.Pools.Keys.Where(pool => ErasureCodeHealth.CrashesOsds(map, pool)));
     }
 
     private static string Expected(string[] cells) =>

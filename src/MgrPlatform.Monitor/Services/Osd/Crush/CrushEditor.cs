@@ -12,12 +12,12 @@ internal sealed class CrushEditor
 {
     private const int FirstBuckets = 8;
     private const uint UnitWeight = 0x10000;
-    private const double HeaviestItem = 0x8000;
+    private const double WeightLimit = 0x8000;
 
     private readonly CrushMap _map;
     private readonly List<EditedBucket?> _buckets;
     private readonly SortedDictionary<int, string> _itemNames;
-    private readonly HashSet<int> _weighed = [];
+    private readonly HashSet<int> _reweighted = [];
 
     public CrushEditor(CrushMap map)
     {
@@ -42,7 +42,7 @@ internal sealed class CrushEditor
         }
 
         var tree = _map with { Buckets = [.. _buckets.Select(static bucket => bucket?.Build())], ItemNames = _itemNames };
-        return WeightSets.Follow(_map, Rules.Into(Classes.Into(tree)).CountDevices(), _weighed, updatesWeightSets);
+        return WeightSets.Follow(_map, Rules.Into(Classes.Into(tree)).CountDevices(), _reweighted, updatesWeightSets);
     }
 
     public bool Exists(string name) => FindItem(name) is not null;
@@ -78,7 +78,7 @@ internal sealed class CrushEditor
     public static uint ToWeight(double weight) => weight switch
     {
         < 0 => throw new CommandException(Errno.Invalid, "a weight cannot be negative"),
-        >= HeaviestItem => throw EditedBucket.TooHeavy(),
+        >= WeightLimit => throw EditedBucket.WeightOverflow(),
         _ => (uint)(int)((float)weight * UnitWeight),
     };
 
@@ -131,7 +131,7 @@ internal sealed class CrushEditor
                 return false;
             }
 
-            _weighed.Add(item);
+            _reweighted.Add(item);
             SetWeightAt(item, weight, location);
             _itemNames[item] = name;
             Classes.RebuildShadows();
@@ -181,7 +181,7 @@ internal sealed class CrushEditor
     /// <summary>Removes an item from all its parent buckets. The item stays in the map.</summary>
     public void Unlink(int item)
     {
-        foreach (var bucket in Holders(item).ToList())
+        foreach (var bucket in Parents(item).ToList())
         {
             Check(bucket);
             bucket.RemoveAt(bucket.Items.IndexOf(item));
@@ -193,8 +193,8 @@ internal sealed class CrushEditor
     /// <returns>False if the item had no such parent.</returns>
     public bool Detach(int item, int? ancestor)
     {
-        var holders = Holders(item).Where(bucket => ancestor is not { } above || IsBelow(bucket.Id, above)).ToList();
-        foreach (var bucket in holders)
+        var parents = Parents(item).Where(bucket => ancestor is not { } above || IsBelow(bucket.Id, above)).ToList();
+        foreach (var bucket in parents)
         {
             Check(bucket);
             bucket.RemoveAt(bucket.Items.IndexOf(item));
@@ -202,14 +202,14 @@ internal sealed class CrushEditor
         }
 
         Classes.RebuildShadows();
-        return holders.Count > 0;
+        return parents.Count > 0;
     }
 
     /// <summary>Sets an item's weight in all its parent buckets.</summary>
     public void Reweight(int item, uint weight)
     {
-        _weighed.Add(item);
-        foreach (var bucket in Holders(item).ToList())
+        _reweighted.Add(item);
+        foreach (var bucket in Parents(item).ToList())
         {
             SetWeight(bucket, item, weight);
         }
@@ -221,7 +221,7 @@ internal sealed class CrushEditor
     public void ReweightSubtree(int bucketId, uint weight)
     {
         var devices = DevicesBelow(bucketId).ToHashSet();
-        _weighed.UnionWith(devices);
+        _reweighted.UnionWith(devices);
         foreach (var bucket in _buckets.OfType<EditedBucket>().Where(bucket => !Classes.IsShadow(bucket.Id)))
         {
             if (!bucket.Items.Any(devices.Contains))
@@ -269,7 +269,7 @@ internal sealed class CrushEditor
     }
 
     /// <summary>Recomputes each bucket's weight from its items, which may be necessary after a map was edited by hand.</summary>
-    public void SumAll()
+    public void RecomputeWeights()
     {
         _buckets.OfType<EditedBucket>().ToList().ForEach(Propagate);
         Classes.RebuildShadows();
@@ -374,9 +374,9 @@ internal sealed class CrushEditor
     // A parent lists each child bucket with that bucket's total weight, so a change must be carried up to the roots.
     private void Propagate(EditedBucket bucket)
     {
-        foreach (var holder in Holders(bucket.Id).ToList())
+        foreach (var parent in Parents(bucket.Id).ToList())
         {
-            SetWeight(holder, bucket.Id, bucket.Weight);
+            SetWeight(parent, bucket.Id, bucket.Weight);
         }
     }
 
@@ -398,10 +398,10 @@ internal sealed class CrushEditor
         item == bucketId || (BucketOf(bucketId)?.Items.Any(below => IsBelow(item, below)) ?? false);
 
     public uint? WeightOf(int item) =>
-        Holders(item).Select(bucket => (uint?)bucket.Weights[bucket.Items.IndexOf(item)]).FirstOrDefault();
+        Parents(item).Select(bucket => (uint?)bucket.Weights[bucket.Items.IndexOf(item)]).FirstOrDefault();
 
     // Shadow buckets are rebuilt after every change and never edited directly.
-    private IEnumerable<EditedBucket> Holders(int item) =>
+    private IEnumerable<EditedBucket> Parents(int item) =>
         _buckets.OfType<EditedBucket>().Where(bucket => bucket.Items.Contains(item) && !Classes.IsShadow(bucket.Id));
 
     public EditedBucket? BucketOf(int id) => id < 0 && -1 - id < _buckets.Count ? _buckets[-1 - id] : null;

@@ -36,10 +36,10 @@ internal sealed class EditedBucket
     public uint Weight => Total(Weights);
 
     public static uint Total(IEnumerable<uint> weights) =>
-        weights.Sum(static weight => (long)weight) is var sum and <= uint.MaxValue ? (uint)sum : throw TooHeavy();
+        weights.Sum(static weight => (long)weight) is var sum and <= uint.MaxValue ? (uint)sum : throw WeightOverflow();
 
     /// <summary>The error for a weight that would overflow the 16.16 format, and so place data by a different weight.</summary>
-    public static CommandException TooHeavy() => new(
+    public static CommandException WeightOverflow() => new(
         75, "(75) Value too large for defined data type: a device's weight must be below 32768, and a bucket's below 65536. "
             + "The weight of a device is its size in TiB");
 

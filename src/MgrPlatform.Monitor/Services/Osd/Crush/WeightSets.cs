@@ -19,12 +19,12 @@ internal static class WeightSets
         With(map, set, Carry(map, map, set, (item, kept) => item == device ? weights : kept));
 
     /// <summary>Rebuilds the weight sets after the tree has changed. A device that has moved keeps its weights.</summary>
-    /// <param name="weighed">The devices whose weight in the tree was set by this change.</param>
+    /// <param name="reweighted">The devices whose weight in the tree was set by this change.</param>
     /// <param name="followsTree">
     /// If true, reweighted and new devices get their tree weight in every set. If false, reweighted devices keep their weights in
     /// the sets, and new devices start at 0.
     /// </param>
-    public static CrushMap Follow(CrushMap before, CrushMap after, IReadOnlySet<int> weighed, bool followsTree)
+    public static CrushMap Follow(CrushMap before, CrushMap after, IReadOnlySet<int> reweighted, bool followsTree)
     {
         var map = after;
         foreach (var set in before.ChooseArgs.Keys)
@@ -39,7 +39,7 @@ internal static class WeightSets
         {
             if (followsTree)
             {
-                return weighed.Contains(device) ? null : kept;
+                return reweighted.Contains(device) ? null : kept;
             }
 
             var isNew = kept is null && before.ParentOf(device) is null;

@@ -13,7 +13,7 @@ internal static class ErasureCodeHealth
     private const string Code = "ERASURE_CODE_UNUSABLE";
 
     /// <summary>Whether an OSD may abort if it is asked to create a PG of this pool.</summary>
-    public static bool EndsOsds(OsdMap map, long pool) =>
+    public static bool CrashesOsds(OsdMap map, long pool) =>
         map.Client.Pools.TryGetValue(pool, out var known) && Fault(map, known) is not null;
 
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map)

@@ -11,7 +11,7 @@ namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDictionary<string, string> Parameters, long Chunk)
 {
     public const string Default = "default";
-    private const int BestUnit = 4096;
+    private const int BlockSize = 4096;
 
     /// <summary>The number of data bytes in one stripe: k times the chunk size.</summary>
     public uint StripeWidth => (uint)(Chunk * Code.DataChunks);
@@ -26,43 +26,43 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
     /// Parses <c>key=value</c> arguments. Missing parameters come from the default profile, unless the arguments select another
     /// plugin.
     /// </summary>
-    public static SortedDictionary<string, string> Parse(IReadOnlyList<string> words, OsdMapOptions options)
+    public static SortedDictionary<string, string> Parse(IReadOnlyList<string> arguments, OsdMapOptions options)
     {
-        var (typed, usual) = (Pairs(words), Usual(options));
-        if (typed.Keys.FirstOrDefault(static name => name.StartsWith("ruleset-", StringComparison.Ordinal)) is { } gone)
+        var (given, defaults) = (Pairs(arguments), DefaultParameters(options));
+        if (given.Keys.FirstOrDefault(static name => name.StartsWith("ruleset-", StringComparison.Ordinal)) is { } obsolete)
         {
-            throw ErasureCodeParameters.Refused($"{gone} was removed in Ceph 12; use crush-{gone["ruleset-".Length..]}");
+            throw ErasureCodeParameters.Refused($"{obsolete} was removed in Ceph 12; use crush-{obsolete["ruleset-".Length..]}");
         }
 
-        if (typed.TryGetValue("plugin", out var plugin) && plugin != usual.GetValueOrDefault("plugin"))
+        if (given.TryGetValue("plugin", out var plugin) && plugin != defaults.GetValueOrDefault("plugin"))
         {
-            return typed;
+            return given;
         }
 
-        if (usual.Count == 0)
+        if (defaults.Count == 0)
         {
             throw ErasureCodeParameters.Refused(
                 $"osd_pool_default_erasure_code_profile '{options.DefaultErasureCodeProfile}' must be a JSON object or key=value pairs");
         }
 
-        foreach (var (name, value) in usual)
+        foreach (var (name, value) in defaults)
         {
-            typed.TryAdd(name, value);
+            given.TryAdd(name, value);
         }
 
-        return typed;
+        return given;
     }
 
     /// <summary>
     /// Parses <c>osd_pool_default_erasure_code_profile</c>, which holds <c>key=value</c> pairs or a flat JSON object. The
     /// parameters are validated only when the profile is used.
     /// </summary>
-    public static SortedDictionary<string, string> Usual(OsdMapOptions options) => Pairs(
+    public static SortedDictionary<string, string> DefaultParameters(OsdMapOptions options) => Pairs(
         Pair().Matches(options.DefaultErasureCodeProfile).Select(static pair => $"{pair.Groups[1]}={pair.Groups[2]}"));
 
-    /// <param name="usualUnit">The stripe unit if the profile has none. It is rounded up to the code's alignment.</param>
+    /// <param name="defaultUnit">The stripe unit if the profile has none. It is rounded up to the code's alignment.</param>
     /// <exception cref="CommandException">OSDs could not use the profile.</exception>
-    public static ErasureCodeProfile Read(IEnumerable<KeyValuePair<string, string>> given, long usualUnit = StripeUnit.Default)
+    public static ErasureCodeProfile Read(IEnumerable<KeyValuePair<string, string>> given, long defaultUnit = StripeUnit.Default)
     {
         var parameters = new ErasureCodeParameters(given);
         var code = ErasureCodePlugin.Find(parameters.Values.GetValueOrDefault("plugin", "")).Read(parameters);
@@ -70,14 +70,14 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         parameters.Text("crush-failure-domain", "host");
         parameters.Text("crush-device-class", "");
         var unit = StripeUnit.Read(parameters);
-        var chunk = code.ChunkSize(unit ?? usualUnit);
+        var chunk = code.ChunkSize(unit ?? defaultUnit);
         if (unit is not null && chunk != unit)
         {
             throw ErasureCodeParameters.Refused(
                 $"stripe_unit={unit} must be a multiple of {code.Alignment} with this profile, for example {chunk}");
         }
 
-        if ((unit ?? usualUnit) < code.MinChunkSize)
+        if ((unit ?? defaultUnit) < code.MinChunkSize)
         {
             throw ErasureCodeParameters.Refused(
                 $"chunks must have at least {code.MinChunkSize} bytes with this profile; add stripe_unit={code.MinChunkSize}, "
@@ -97,15 +97,15 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
     /// </summary>
     public void RequireWholeBlocks()
     {
-        if (Parameters.ContainsKey("stripe_unit") && Chunk % BestUnit != 0)
+        if (Parameters.ContainsKey("stripe_unit") && Chunk % BlockSize != 0)
         {
             throw ErasureCodeParameters.Refused(
-                $"stripe_unit={Chunk} should be a multiple of {BestUnit}; add --force to use it anyway");
+                $"stripe_unit={Chunk} should be a multiple of {BlockSize}; add --force to use it anyway");
         }
     }
 
     /// <summary>Whether objects that were written with one profile can be read with the other.</summary>
-    public bool IsSameCode(ErasureCodeProfile other) => Content(this).SequenceEqual(Content(other));
+    public bool IsSameCode(ErasureCodeProfile other) => CodeParameters(this).SequenceEqual(CodeParameters(other));
 
     /// <summary>Returns the reason why OSDs cannot use a stored profile, or null if they can.</summary>
     public static string? WhyUnusable(IReadOnlyDictionary<string, string> stored)
@@ -122,13 +122,13 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
     }
 
     // Leaves out stripe_unit and crush-*, because a pool keeps the stripe width and the CRUSH rule with which it was created.
-    private static IEnumerable<KeyValuePair<string, string>> Content(ErasureCodeProfile profile) =>
+    private static IEnumerable<KeyValuePair<string, string>> CodeParameters(ErasureCodeProfile profile) =>
         profile.Parameters.Where(static pair => pair.Key != "stripe_unit" && !pair.Key.StartsWith("crush-", StringComparison.Ordinal));
 
-    private static SortedDictionary<string, string> Pairs(IEnumerable<string> words)
+    private static SortedDictionary<string, string> Pairs(IEnumerable<string> arguments)
     {
         var pairs = new SortedDictionary<string, string>(Utf8Order.Instance);
-        foreach (var parts in words.Select(static word => word.Split('=', 2)))
+        foreach (var parts in arguments.Select(static argument => argument.Split('=', 2)))
         {
             pairs[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
         }

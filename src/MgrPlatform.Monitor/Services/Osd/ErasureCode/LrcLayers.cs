@@ -54,7 +54,7 @@ internal static class LrcLayers
     }
 
     /// <summary>Returns the default parameters of a layer.</summary>
-    public static Dictionary<string, string> Usual(int data, int coding) => new()
+    public static Dictionary<string, string> DefaultParameters(int data, int coding) => new()
     {
         ["k"] = data.ToString(CultureInfo.InvariantCulture),
         ["m"] = coding.ToString(CultureInfo.InvariantCulture),
@@ -97,7 +97,7 @@ internal static class LrcLayers
     private static ErasureCode Code(string map, JsonElement options)
     {
         var (data, coding) = (map.Count(static place => place == Data), map.Count(static place => place == Coding));
-        var given = Usual(data, coding);
+        var given = DefaultParameters(data, coding);
         foreach (var (name, value) in Options(options))
         {
             given[name] = value;

@@ -44,7 +44,7 @@ internal sealed class LrcPlugin : ErasureCodePlugin
         }
 
         // The global layer uses jerasure's default code, and each locality group adds one parity chunk.
-        var whole = Find("jerasure").Read(new ErasureCodeParameters(LrcLayers.Usual(k, m)));
+        var whole = Find("jerasure").Read(new ErasureCodeParameters(LrcLayers.DefaultParameters(k, m)));
         var domain = parameters.Find("crush-failure-domain") ?? DefaultDomain;
         return ErasureCode.Of(k, m + groups, whole.Alignment) with
         {

@@ -10,11 +10,11 @@ internal static class OsdUtilization
 {
     public static CommandResult Reply(CommandCall call, OsdMap map, PgMapper mapper)
     {
-        var figures = Of(map, mapper);
-        return call.IsPlain ? CommandResult.Success(figures?.ToText() ?? "") : call.Json(json =>
+        var statistics = Of(map, mapper);
+        return call.IsPlain ? CommandResult.Success(statistics?.ToText() ?? "") : call.Json(json =>
         {
             json.WriteStartObject();
-            figures?.Write(json);
+            statistics?.Write(json);
             json.WriteEndObject();
         });
     }

@@ -19,32 +19,32 @@ internal static class PoolLine
         text.Append(
             CultureInfo.InvariantCulture,
             $" crush_rule {pool.CrushRule} object_hash rjenkins pg_num {pool.PgCount} pgp_num {pool.PgpCount}");
-        If(text, pool.PgCountTarget != pool.PgCount, $" pg_num_target {pool.PgCountTarget}");
-        If(text, pool.PgpCountTarget != pool.PgpCount, $" pgp_num_target {pool.PgpCountTarget}");
-        If(text, pool.PgCountPending != pool.PgCount, $" pg_num_pending {pool.PgCountPending}");
+        AppendIf(text, pool.PgCountTarget != pool.PgCount, $" pg_num_target {pool.PgCountTarget}");
+        AppendIf(text, pool.PgpCountTarget != pool.PgpCount, $" pgp_num_target {pool.PgpCountTarget}");
+        AppendIf(text, pool.PgCountPending != pool.PgCount, $" pg_num_pending {pool.PgCountPending}");
         text.Append(CultureInfo.InvariantCulture, $" autoscale_mode {pool.AutoscaleMode.ToName()}");
         text.Append(CultureInfo.InvariantCulture, $" last_change {pool.LastChange}");
-        If(
+        AppendIf(
             text,
             pool.LastForceOpResend + pool.LastForceOpResendPrenautilus + pool.LastForceOpResendPreluminous > 0,
             $" lfor {pool.LastForceOpResend}/{pool.LastForceOpResendPrenautilus}/{pool.LastForceOpResendPreluminous}");
-        If(text, pool.Auid != 0, $" owner {pool.Auid}");
-        If(text, pool.Flags != 0, $" flags {string.Join(',', OsdFlagNames.ToPoolFlagNames(pool.Flags))}");
-        If(text, pool.QuotaMaxBytes > 0, $" max_bytes {pool.QuotaMaxBytes}");
-        If(text, pool.QuotaMaxObjects > 0, $" max_objects {pool.QuotaMaxObjects}");
-        If(text, pool.Tiers.Count > 0, $" tiers {string.Join(',', pool.Tiers)}");
-        If(text, pool.TierOf >= 0, $" tier_of {pool.TierOf}");
-        If(text, pool.ReadTier >= 0, $" read_tier {pool.ReadTier}");
-        If(text, pool.WriteTier >= 0, $" write_tier {pool.WriteTier}");
-        If(text, pool.CacheMode != 0, $" cache_mode {((CacheMode)pool.CacheMode).ToName()}");
-        If(text, pool.TargetMaxBytes > 0, $" target_bytes {pool.TargetMaxBytes}");
-        If(text, pool.TargetMaxObjects > 0, $" target_objects {pool.TargetMaxObjects}");
+        AppendIf(text, pool.Auid != 0, $" owner {pool.Auid}");
+        AppendIf(text, pool.Flags != 0, $" flags {string.Join(',', OsdFlagNames.ToPoolFlagNames(pool.Flags))}");
+        AppendIf(text, pool.QuotaMaxBytes > 0, $" max_bytes {pool.QuotaMaxBytes}");
+        AppendIf(text, pool.QuotaMaxObjects > 0, $" max_objects {pool.QuotaMaxObjects}");
+        AppendIf(text, pool.Tiers.Count > 0, $" tiers {string.Join(',', pool.Tiers)}");
+        AppendIf(text, pool.TierOf >= 0, $" tier_of {pool.TierOf}");
+        AppendIf(text, pool.ReadTier >= 0, $" read_tier {pool.ReadTier}");
+        AppendIf(text, pool.WriteTier >= 0, $" write_tier {pool.WriteTier}");
+        AppendIf(text, pool.CacheMode != 0, $" cache_mode {((CacheMode)pool.CacheMode).ToName()}");
+        AppendIf(text, pool.TargetMaxBytes > 0, $" target_bytes {pool.TargetMaxBytes}");
+        AppendIf(text, pool.TargetMaxObjects > 0, $" target_objects {pool.TargetMaxObjects}");
         text.Append(Tiers.TierSettings.Describe(pool));
         text.Append(CultureInfo.InvariantCulture, $" stripe_width {pool.StripeWidth}");
-        If(text, pool.ExpectedObjects > 0, $" expected_num_objects {pool.ExpectedObjects}");
-        If(text, pool.FastRead, $" fast_read 1");
+        AppendIf(text, pool.ExpectedObjects > 0, $" expected_num_objects {pool.ExpectedObjects}");
+        AppendIf(text, pool.FastRead, $" fast_read 1");
         AppendOptions(text, pool);
-        If(text, pool.Applications.Count > 0, $" application {string.Join(',', pool.Applications.Keys)}");
+        AppendIf(text, pool.Applications.Count > 0, $" application {string.Join(',', pool.Applications.Keys)}");
         return text.ToString();
     }
 
@@ -79,11 +79,11 @@ internal static class PoolLine
         }
     }
 
-    private static void If(StringBuilder text, bool condition, FormattableString words)
+    private static void AppendIf(StringBuilder text, bool condition, FormattableString field)
     {
         if (condition)
         {
-            text.Append(words.ToString(CultureInfo.InvariantCulture));
+            text.Append(field.ToString(CultureInfo.InvariantCulture));
         }
     }
 }

@@ -39,90 +39,93 @@ internal sealed class TierCommands(OsdMapService service)
 
     private CommandOutcome Add(CommandCall call)
     {
-        var (slow, fast) = (Find(call, "pool"), Find(call, "tierpool"));
-        if (fast.Pool.TierOf != slow.Id)
+        var (basePool, tier) = (Find(call, "pool"), Find(call, "tierpool"));
+        if (tier.Pool.TierOf != basePool.Id)
         {
-            CheckJoin(slow, fast, call.Arguments.Flag("force_nonempty"));
-            Join(slow, fast);
+            CheckJoin(basePool, tier, call.Arguments.Flag("force_nonempty"));
+            Join(basePool, tier);
         }
 
-        return CommandOutcome.AfterCommit($"pool {fast} {IsNow} a tier of {slow}");
+        return CommandOutcome.AfterCommit($"pool {tier} {IsNow} a tier of {basePool}");
     }
 
     private CommandOutcome AddCache(CommandCall call)
     {
-        var (slow, fast) = (Find(call, "pool"), Find(call, "tierpool"));
-        if (fast.Pool.TierOf == slow.Id)
+        var (basePool, tier) = (Find(call, "pool"), Find(call, "tierpool"));
+        if (tier.Pool.TierOf == basePool.Id)
         {
             return Add(call);
         }
 
-        CheckJoin(slow, fast, isForced: false);
-        CheckNoOtherOverlay(slow, fast);
+        CheckJoin(basePool, tier, isForced: false);
+        CheckNoOtherOverlay(basePool, tier);
         var config = service.Context.Config;
-        var cache = TierSettings.WithDefaults(fast.Pool, config) with
+        var cache = TierSettings.WithDefaults(tier.Pool, config) with
         {
             CacheMode = (byte)ModeOf(config.Get(MonitorKeys.CacheMode)),
             TargetMaxBytes = checked((ulong)call.Arguments.Integer("size")),
         };
-        Join(slow, fast with { Pool = cache });
-        Redirect(slow.Id, fast.Id, fast.Id);
-        return CommandOutcome.AfterCommit($"pool {fast} {IsNow} a cache tier of {slow}");
+        Join(basePool, tier with { Pool = cache });
+        Redirect(basePool.Id, tier.Id, tier.Id);
+        return CommandOutcome.AfterCommit($"pool {tier} {IsNow} a cache tier of {basePool}");
     }
 
-    private void CheckJoin(NamedPool slow, NamedPool fast, bool isForced)
+    private void CheckJoin(NamedPool basePool, NamedPool tier, bool isForced)
     {
         const string OneLevel = "multiple tiers are not yet supported.";
-        Refuse.If(slow.Id == fast.Id, Errno.Invalid, $"pool {fast} cannot be a tier of itself");
-        Refuse.If(service.IsUsedByFilesystem(fast.Id), Errno.Busy, $"pool {fast} is in use by CephFS");
-        Refuse.If(slow.Pool.TierOf >= 0, Errno.Invalid, $"pool {slow} is already a tier of {NameOf(slow.Pool.TierOf)}, {OneLevel}");
-        Refuse.If(fast.Pool.Tiers.Count > 0, Errno.Invalid, $"pool {fast} has tiers already; {OneLevel}");
-        Refuse.If(fast.Pool.TierOf >= 0, Errno.Invalid, $"tier pool {fast} is already a tier of {NameOf(fast.Pool.TierOf)}");
-        Refuse.If(Holds(fast, ObjectStat.Objects)
-            && !isForced, Errno.NotEmpty, $"tier pool {fast} is not empty; --force-nonempty to force");
-        Refuse.If(fast.Pool.Type == PoolType.Erasure, Errno.NotSupported, $"tier pool {fast} is an ec pool, which cannot be a tier");
+        Refuse.If(basePool.Id == tier.Id, Errno.Invalid, $"pool {tier} cannot be a tier of itself");
+        Refuse.If(service.IsUsedByFilesystem(tier.Id), Errno.Busy, $"pool {tier} is in use by CephFS");
+        Refuse.If(
+            basePool.Pool.TierOf >= 0, Errno.Invalid, $"pool {basePool} is already a tier of {NameOf(basePool.Pool.TierOf)}, {OneLevel}");
+        Refuse.If(tier.Pool.Tiers.Count > 0, Errno.Invalid, $"pool {tier} has tiers already; {OneLevel}");
+        Refuse.If(tier.Pool.TierOf >= 0, Errno.Invalid, $"tier pool {tier} is already a tier of {NameOf(tier.Pool.TierOf)}");
+        Refuse.If(HasAny(tier, ObjectStat.Objects)
+            && !isForced, Errno.NotEmpty, $"tier pool {tier} is not empty; --force-nonempty to force");
+        Refuse.If(tier.Pool.Type == PoolType.Erasure, Errno.NotSupported, $"tier pool {tier} is an ec pool, which cannot be a tier");
 
         // A tier shares the snapshot IDs of its base pool, and its own IDs would collide with them.
         Refuse.If(
-            fast.Pool.Snaps.Count > 0 || fast.Pool.SnapSequence > slow.Pool.SnapSequence,
+            tier.Pool.Snaps.Count > 0 || tier.Pool.SnapSequence > basePool.Pool.SnapSequence,
             Errno.NotEmpty,
-            $"tier pool {fast} has snapshot state; it cannot be added as a tier without breaking the pool");
+            $"tier pool {tier} has snapshot state; it cannot be added as a tier without breaking the pool");
     }
 
-    private void Join(NamedPool slow, NamedPool fast)
+    private void Join(NamedPool basePool, NamedPool tier)
     {
-        Pending.NewPools[slow.Id] =
-            slow.Pool with { Tiers = [.. slow.Pool.Tiers.Append((ulong)fast.Id).Order()], SnapEpoch = Pending.Epoch };
-        Pending.NewPools[fast.Id] = fast.Pool with { TierOf = slow.Id };
+        Pending.NewPools[basePool.Id] =
+            basePool.Pool with { Tiers = [.. basePool.Pool.Tiers.Append((ulong)tier.Id).Order()], SnapEpoch = Pending.Epoch };
+        Pending.NewPools[tier.Id] = tier.Pool with { TierOf = basePool.Id };
     }
 
     private CommandOutcome Remove(CommandCall call)
     {
-        var (slow, fast) = (Find(call, "pool"), Find(call, "tierpool"));
-        CheckFilesystemDoesWithout(slow);
-        if (fast.Pool.TierOf == slow.Id)
+        var (basePool, tier) = (Find(call, "pool"), Find(call, "tierpool"));
+        CheckFilesystemAllowsRemoval(basePool);
+        if (tier.Pool.TierOf == basePool.Id)
         {
             Refuse.If(
-                service.IsUsedByFilesystem(slow.Id) && fast.Mode == CacheMode.WriteBack,
+                service.IsUsedByFilesystem(basePool.Id) && tier.Mode == CacheMode.WriteBack,
                 Errno.Busy,
-                $"pool {slow} is in use by CephFS, and this tier is still in use as a writeback cache: change its mode, and flush it");
+                $"pool {basePool} is in use by CephFS, and this tier is still in use as a writeback cache: change its mode, and flush it");
             Refuse.If(
-                slow.Pool.ReadTier == fast.Id, Errno.Busy, $"tier pool {fast} is the overlay for {slow}; please remove-overlay first");
-            Pending.NewPools[slow.Id] = slow.Pool with { Tiers = [.. slow.Pool.Tiers.Except([(ulong)fast.Id])] };
-            Pending.NewPools[fast.Id] = TierSettings.Cleared(fast.Pool) with
+                basePool.Pool.ReadTier == tier.Id,
+                Errno.Busy,
+                $"tier pool {tier} is the overlay for {basePool}; please remove-overlay first");
+            Pending.NewPools[basePool.Id] = basePool.Pool with { Tiers = [.. basePool.Pool.Tiers.Except([(ulong)tier.Id])] };
+            Pending.NewPools[tier.Id] = TierSettings.Cleared(tier.Pool) with
             {
-                TierOf = -1, Flags = fast.Pool.Flags | (fast.Mode == CacheMode.None ? PoolFlags.None : PoolFlags.IncompleteClones),
+                TierOf = -1, Flags = tier.Pool.Flags | (tier.Mode == CacheMode.None ? PoolFlags.None : PoolFlags.IncompleteClones),
             };
         }
 
-        return CommandOutcome.AfterCommit($"pool {fast} {IsNow} not a tier of {slow}");
+        return CommandOutcome.AfterCommit($"pool {tier} {IsNow} not a tier of {basePool}");
     }
 
     private CommandOutcome SetMode(CommandCall call)
     {
-        var (fast, name) = (Find(call, "pool"), call.Arguments.String("mode"));
+        var (tier, name) = (Find(call, "pool"), call.Arguments.String("mode"));
         var mode = ModeOf(name);
-        Refuse.If(fast.Pool.TierOf < 0, Errno.Invalid, $"pool {fast} is not a tier");
+        Refuse.If(tier.Pool.TierOf < 0, Errno.Invalid, $"pool {tier} is not a tier");
         Refuse.If(
             mode is CacheMode.Forward or CacheMode.ReadForward, Errno.PermissionDenied, $"'{name}' is no longer a supported cache mode");
         Refuse.If(
@@ -131,63 +134,65 @@ internal sealed class TierCommands(OsdMapService service)
             $"'{name}' is not a well-supported cache mode and may corrupt your data.  pass --yes-i-really-mean-it to force.");
 
         // The modes none and readonly never flush, so dirty objects would not reach the base pool.
-        if (mode is CacheMode.None or CacheMode.ReadOnly && fast.Mode is not (CacheMode.None or CacheMode.ReadOnly))
+        if (mode is CacheMode.None or CacheMode.ReadOnly && tier.Mode is not (CacheMode.None or CacheMode.ReadOnly))
         {
             var unable = $"unable to set cache-mode '{name}' on";
-            Refuse.If(fast.Mode == CacheMode.WriteBack, Errno.Invalid, $"{unable} a 'writeback' pool; only 'proxy','readproxy' allowed.");
-            Refuse.If(Holds(fast, ObjectStat.ObjectsDirty), Errno.Busy, $"{unable} pool {fast}: dirty objects found");
+            Refuse.If(tier.Mode == CacheMode.WriteBack, Errno.Invalid, $"{unable} a 'writeback' pool; only 'proxy','readproxy' allowed.");
+            Refuse.If(HasAny(tier, ObjectStat.ObjectsDirty), Errno.Busy, $"{unable} pool {tier}: dirty objects found");
         }
 
-        Pending.NewPools[fast.Id] = fast.Pool with { CacheMode = (byte)mode, Flags = fast.Pool.Flags | PoolFlags.IncompleteClones };
-        var isInTheWay = mode == CacheMode.None && Pending.FindPool(fast.Pool.TierOf)!.ReadTier == fast.Id;
+        Pending.NewPools[tier.Id] = tier.Pool with { CacheMode = (byte)mode, Flags = tier.Pool.Flags | PoolFlags.IncompleteClones };
+        var isStillOverlay = mode == CacheMode.None && Pending.FindPool(tier.Pool.TierOf)!.ReadTier == tier.Id;
         return CommandOutcome.AfterCommit(
-            $"set cache-mode for pool {fast} to {name}{(isInTheWay ? " (WARNING: pool is still configured as read or write tier)" : "")}");
+            $"set cache-mode for pool {tier} to {name}"
+            + (isStillOverlay ? " (WARNING: pool is still configured as read or write tier)" : ""));
     }
 
     private CommandOutcome SetOverlay(CommandCall call)
     {
-        var (slow, fast) = (Find(call, "pool"), Find(call, "overlaypool"));
-        Refuse.If(fast.Pool.TierOf != slow.Id, Errno.Invalid, $"tier pool {fast} is not a tier of {slow}");
-        CheckNoOtherOverlay(slow, fast);
-        Redirect(slow.Id, fast.Id, fast.Id);
+        var (basePool, tier) = (Find(call, "pool"), Find(call, "overlaypool"));
+        Refuse.If(tier.Pool.TierOf != basePool.Id, Errno.Invalid, $"tier pool {tier} is not a tier of {basePool}");
+        CheckNoOtherOverlay(basePool, tier);
+        Redirect(basePool.Id, tier.Id, tier.Id);
         return CommandOutcome.AfterCommit(
-            $"overlay for {slow} {IsNow} {fast}{(fast.Mode == CacheMode.None ? " (WARNING: overlay pool cache_mode is still NONE)" : "")}");
+            $"overlay for {basePool} {IsNow} {tier}"
+            + (tier.Mode == CacheMode.None ? " (WARNING: overlay pool cache_mode is still NONE)" : ""));
     }
 
     private CommandOutcome RemoveOverlay(CommandCall call)
     {
-        var slow = Find(call, "pool");
-        if (slow.Pool.ReadTier >= 0)
+        var basePool = Find(call, "pool");
+        if (basePool.Pool.ReadTier >= 0)
         {
-            CheckFilesystemDoesWithout(slow);
-            Redirect(slow.Id, slow.Pool.ReadTier, -1);
+            CheckFilesystemAllowsRemoval(basePool);
+            Redirect(basePool.Id, basePool.Pool.ReadTier, -1);
         }
 
-        return CommandOutcome.AfterCommit($"there {IsNow} no overlay for {slow}");
+        return CommandOutcome.AfterCommit($"there {IsNow} no overlay for {basePool}");
     }
 
-    private void CheckNoOtherOverlay(NamedPool slow, NamedPool fast) => Refuse.If(
-        slow.Pool.ReadTier >= 0 && slow.Pool.ReadTier != fast.Id,
+    private void CheckNoOtherOverlay(NamedPool basePool, NamedPool tier) => Refuse.If(
+        basePool.Pool.ReadTier >= 0 && basePool.Pool.ReadTier != tier.Id,
         Errno.Invalid,
-        $"pool {slow} has overlay {NameOf(slow.Pool.ReadTier)}; please remove-overlay first");
+        $"pool {basePool} has overlay {NameOf(basePool.Pool.ReadTier)}; please remove-overlay first");
 
-    private void CheckFilesystemDoesWithout(NamedPool slow) => Refuse.If(
-        service.IsUsedByFilesystem(slow.Id) && !FsPools.CanOverwrite(slow.Pool),
+    private void CheckFilesystemAllowsRemoval(NamedPool basePool) => Refuse.If(
+        service.IsUsedByFilesystem(basePool.Id) && !FsPools.CanOverwrite(basePool.Pool),
         Errno.Busy,
-        $"pool {slow} does not allow EC overwrites and is in use by CephFS via its tier");
+        $"pool {basePool} does not allow EC overwrites and is in use by CephFS via its tier");
 
     /// <summary>Sets the base pool's overlay (-1 for none), and makes clients resend their in-flight requests to both pools.</summary>
-    private void Redirect(long slow, long fast, long overlay)
+    private void Redirect(long basePool, long tier, long overlay)
     {
-        PgPool Resent(long id) => Pending.FindPool(id)! with
+        PgPool WithForcedResend(long id) => Pending.FindPool(id)! with
         {
             LastForceOpResend = Pending.Epoch, LastForceOpResendPrenautilus = Pending.Epoch, LastForceOpResendPreluminous = Pending.Epoch,
         };
-        Pending.NewPools[slow] = Resent(slow) with { ReadTier = overlay, WriteTier = overlay };
-        Pending.NewPools[fast] = Resent(fast);
+        Pending.NewPools[basePool] = WithForcedResend(basePool) with { ReadTier = overlay, WriteTier = overlay };
+        Pending.NewPools[tier] = WithForcedResend(tier);
     }
 
-    private bool Holds(NamedPool pool, ObjectStat what) => service.Digest()?.Pools.GetValueOrDefault((int)pool.Id)?.Stats[what] > 0;
+    private bool HasAny(NamedPool pool, ObjectStat what) => service.Digest()?.Pools.GetValueOrDefault((int)pool.Id)?.Stats[what] > 0;
 
     private string NameOf(long id) => $"'{Pending.PoolNames().GetValueOrDefault(id)}'";
 

@@ -11,7 +11,7 @@ namespace MgrPlatform.Monitor.Services.Osd.Tiers;
 internal static class TierSettings
 {
     private const double Micro = 1_000_000;
-    private const uint UsualFalsePositives = 50_000;
+    private const uint DefaultFalsePositiveMicro = 50_000;
 
     // Every OSD allocates a table with hit_set_count entries when it decodes the map.
     private const uint MaxHitSets = 10_000;
@@ -31,13 +31,13 @@ internal static class TierSettings
             static (pool, text) => pool with { TargetMaxBytes = (ulong)OsdArguments.Size(text, binary: true) }),
         ["cache_target_dirty_ratio"] = (
             static pool => pool.CacheTargetDirtyRatioMicro / Micro,
-            static (pool, text) => pool with { CacheTargetDirtyRatioMicro = Share(text) }),
+            static (pool, text) => pool with { CacheTargetDirtyRatioMicro = ParseRatio(text) }),
         ["cache_target_dirty_high_ratio"] = (
             static pool => pool.CacheTargetDirtyHighRatioMicro / Micro,
-            static (pool, text) => pool with { CacheTargetDirtyHighRatioMicro = Share(text) }),
+            static (pool, text) => pool with { CacheTargetDirtyHighRatioMicro = ParseRatio(text) }),
         ["cache_target_full_ratio"] = (
             static pool => pool.CacheTargetFullRatioMicro / Micro,
-            static (pool, text) => pool with { CacheTargetFullRatioMicro = Share(text) }),
+            static (pool, text) => pool with { CacheTargetFullRatioMicro = ParseRatio(text) }),
         ["cache_min_flush_age"] =
             (static pool => (long)pool.CacheMinFlushAge, static (pool, text) => pool with { CacheMinFlushAge = Count(text) }),
         ["cache_min_evict_age"] =
@@ -73,8 +73,8 @@ internal static class TierSettings
     /// <summary>Returns the hit set and recency fields of a pool's line in <c>osd dump</c>.</summary>
     public static string Describe(PgPool pool)
     {
-        var bloom = Get(pool, "hit_set_fpp") is double share
-            ? $"false_positive_probability: {NumberFormat.Number(share)}, target_size: {pool.HitSet.TargetSize}, seed: {pool.HitSet.Seed}"
+        var bloom = Get(pool, "hit_set_fpp") is double ratio
+            ? $"false_positive_probability: {NumberFormat.Number(ratio)}, target_size: {pool.HitSet.TargetSize}, seed: {pool.HitSet.Seed}"
             : "";
         var hits = $" hit_set {pool.HitSet.Kind.ToName()}{{{bloom}}} {pool.HitSetPeriod}s x{pool.HitSetCount}"
             + $" decay_rate {pool.HitSetGradeDecayRate} search_last_n {pool.HitSetSearchLast}";
@@ -85,25 +85,26 @@ internal static class TierSettings
 
     private static HitSetParameters HitSet(string kind) =>
         Array.FindIndex(Enum.GetValues<HitSetKind>(), known => known.ToName() == kind) is >= 0 and var number
-        ? new HitSetParameters((HitSetKind)number, kind == "bloom" ? UsualFalsePositives : 0, 0, 0)
+        ? new HitSetParameters((HitSetKind)number, kind == "bloom" ? DefaultFalsePositiveMicro : 0, 0, 0)
         : throw new CommandException(Errno.Invalid, $"unrecognized hit_set type '{kind}'");
 
     private static PgPool SetBloom(PgPool pool, string text) => pool.HitSet.Kind == HitSetKind.Bloom
-        ? pool with { HitSet = pool.HitSet with { FalsePositiveMicro = Share(text) } }
+        ? pool with { HitSet = pool.HitSet with { FalsePositiveMicro = ParseRatio(text) } }
         : throw new CommandException(Errno.Invalid, "hit set is not of type Bloom; invalid to set a false positive rate!");
 
-    private static uint Count(string text, uint max = int.MaxValue) => PoolOptionValues.Whole(text) is >= 0 and var count && count <= max
-        ? (uint)count
-        : throw new CommandException(Errno.Invalid, $"value out of range,valid range is 0 - {max}");
+    private static uint Count(string text, uint max = int.MaxValue) =>
+        PoolOptionValues.ParseInteger(text) is >= 0 and var count && count <= max
+            ? (uint)count
+            : throw new CommandException(Errno.Invalid, $"value out of range,valid range is 0 - {max}");
 
-    private static uint Share(string text)
+    private static uint ParseRatio(string text)
     {
-        if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var share))
+        if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var ratio))
         {
             throw new CommandException(Errno.Invalid, $"error parsing float '{text}'");
         }
 
-        Refuse.If(share is not (>= 0 and <= 1), Errno.OutOfRange, "value must be in the range 0..1");
-        return (uint)Math.Round(share * Micro);
+        Refuse.If(ratio is not (>= 0 and <= 1), Errno.OutOfRange, "value must be in the range 0..1");
+        return (uint)Math.Round(ratio * Micro);
     }
 }
