@@ -34,17 +34,22 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
         return buffer.ToArray();
     }
 
+    /// <exception cref="CommandException">The length exceeds the limit.</exception>
+    public static void CheckLength(long length, int maxLength)
+    {
+        if (length > maxLength)
+        {
+            throw new CommandException(
+                Errno.TooLong, $"the output is larger than the limit of {maxLength >> 20} MiB; request less, or use a more compact format");
+        }
+    }
+
     public void Advance(int count) => _used += count;
 
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
         var wanted = Math.Max(sizeHint, 1);
-        if ((long)_spilled + _used + wanted > limit)
-        {
-            throw new CommandException(
-                Errno.TooLong, $"the output is larger than the limit of {limit >> 20} MiB; request less, or use a more compact format");
-        }
-
+        CheckLength((long)_spilled + _used + wanted, limit);
         if (_used + wanted > Math.Max(_bytes.Length, MaxPooledSize))
         {
             Spill();

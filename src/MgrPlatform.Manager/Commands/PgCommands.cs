@@ -34,8 +34,7 @@ internal static class PgCommands
     public static BuiltInReply GetMap(CommandCall call, BuiltInContext context)
     {
         var map = context.Map;
-        var encoded = ReplyOutput.Collect(map.EncodeImage);
-        PgMapImage.SetLength(encoded.Span);
+        var encoded = map.EncodeImage(ReplyOutput.Allocate);
         return BuiltInReply.Coded(0, encoded, $"{Warning(context)}got pgmap version {map.Version}");
     }
 

@@ -26,5 +26,19 @@ internal static class ReplyOutput
         return data.Memory;
     }
 
+    /// <summary>Memory for output whose length is known, which saves the copy in <see cref="Collect"/>. It may be uninitialized.</summary>
+    public static Memory<byte> Allocate(long length)
+    {
+        OutputBuffer.CheckLength(length, OutputBuffer.MaxOutputLength);
+        if (length < MinSingleUseLength)
+        {
+            return new byte[length];
+        }
+
+        var data = new SingleUseData((int)length, MemoryPages.Discard);
+        MemoryPages.Populate(data.GetSpan());
+        return data.Memory;
+    }
+
     public static void WriteText(this IBufferWriter<byte> output, string text) => Encoding.UTF8.GetBytes(text, output);
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Collections.ObjectModel;
 using MgrPlatform.Manager.Pg.Accounting;
 using MgrPlatform.Wire.Maps.Osd;
@@ -130,18 +129,12 @@ public sealed class PgMapSnapshot
     /// <summary>As <c>ceph pg getmap</c> hands it out.</summary>
     public PgMapImage ToImage() => ToImageWithoutPgs() with { Pgs = new OrderedDictionary<PgId, PgStat>(Pgs) };
 
-    /// <summary>Encodes <see cref="ToImage"/> without building it. <see cref="PgMapImage.SetLength"/> completes the output.</summary>
-    internal void EncodeImage(IBufferWriter<byte> output) => ToImageWithoutPgs().EncodeWith(WritePgs, PgCount, output);
-
-    private void WritePgs(PgMapImage.PgWriter write)
+    /// <summary>Encodes <see cref="ToImage"/> without building it.</summary>
+    /// <param name="allocate">Returns memory of exactly the given length.</param>
+    internal Memory<byte> EncodeImage(Func<long, Memory<byte>> allocate)
     {
-        foreach (var pool in Pools)
-        {
-            for (var seed = 0; seed < pool.Pgs.Count; seed++)
-            {
-                write(new PgId(pool.Id, (uint)seed), pool.Pgs.Info(seed), pool.Pgs.Counters(seed));
-            }
-        }
+        var pools = Pools.ToDictionary(static pool => pool.Id, static pool => pool.Pgs);
+        return ToImageWithoutPgs().EncodeWith(PgInfos, id => pools[id.Pool].Counters((int)id.Seed), allocate);
     }
 
     private PgMapImage ToImageWithoutPgs() => new()

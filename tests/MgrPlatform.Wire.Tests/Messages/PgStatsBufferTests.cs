@@ -66,6 +66,23 @@ public sealed class PgStatsBufferTests
         Assert.Equal(5, Read(pgs));
     }
 
+    [Theory]
+    [InlineData(PgStat.PacificVersion)]
+    [InlineData(PgStat.ScrubScheduleVersion)]
+    [InlineData(PgStat.SnapTrimVersion)]
+    [InlineData(PgStat.ReefVersion)]
+    [InlineData(PgStat.TentacleVersion)]
+    public void An_image_that_is_encoded_from_the_parts_of_its_PGs_has_the_same_bytes(byte version)
+    {
+        var pgs = Pgs([1, 2, 3], round: 1, version);
+        var image = new PgMapImage { MapVersion = 7, Pgs = pgs };
+        var infos = pgs.ToDictionary(static pg => pg.Key, static pg => pg.Value.Info);
+
+        var encoded = image.EncodeWith(infos, id => pgs[id].ToCounters(), static length => new byte[length]);
+
+        Assert.Equal(WireWriter.Encode(image), encoded.ToArray());
+    }
+
     private static Dictionary<PgId, PgStat> Pgs(IEnumerable<int> seeds, uint round, byte version = PgStat.TentacleVersion)
     {
         return seeds.ToDictionary(static seed => new PgId(1, (uint)seed), seed => new PgStat

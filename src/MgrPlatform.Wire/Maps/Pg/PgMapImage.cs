@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Buffers.Binary;
 using System.Collections.ObjectModel;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
@@ -58,33 +56,50 @@ public sealed record PgMapImage : IWireType<PgMapImage>
         writer.EndStruct(scope);
     }
 
-    /// <summary>Appends one PG to what <see cref="EncodeWith"/> encodes.</summary>
-    public delegate void PgWriter(PgId id, PgInfo info, in PgCounters counters);
-
-    /// <summary>
-    /// Encodes the image with other PGs, one at a time, so that they are never all in memory. <see cref="SetLength"/> completes the output.
-    /// </summary>
-    /// <param name="writePgs">Must call its argument <paramref name="count"/> times.</param>
-    public void EncodeWith(Action<PgWriter> writePgs, int count, IBufferWriter<byte> output)
+    /// <summary>Encodes the image with these PGs instead of <see cref="Pgs"/>, directly into memory of the final size.</summary>
+    /// <param name="pgs">It is enumerated twice.</param>
+    /// <param name="allocate">Returns memory of exactly the given length.</param>
+    public Memory<byte> EncodeWith(
+        IEnumerable<KeyValuePair<PgId, PgInfo>> pgs, Func<PgId, PgCounters> countersOf, Func<long, Memory<byte>> allocate)
     {
+        var tail = new WireWriter();
+        EncodeAfterPgs(tail);
+        var count = 0u;
+        long length = MinimumSize + sizeof(ulong) + sizeof(uint) + tail.Length;
+        foreach (var (_, info) in pgs)
+        {
+            count++;
+            length += PgId.MinimumSize + PgStatEncoder.LengthOf(info);
+        }
+
+        var encoded = allocate(length);
+        var free = encoded.Span;
         var writer = new WireWriter();
-        writer.BeginStruct(Version, Version);
+        writer.WriteByte(Version);
+        writer.WriteByte(Version);
+        writer.WriteUInt32((uint)(length - MinimumSize));
         writer.WriteUInt64(MapVersion);
-        writer.WriteUInt32((uint)count);
-        writePgs((id, info, in counters) =>
+        writer.WriteUInt32(count);
+        Move(writer, ref free);
+        foreach (var (id, info) in pgs)
         {
             writer.Write(id);
-            PgStatEncoder.Write(writer, info, counters);
-            output.Write(writer.Written);
-            writer.Clear();
-        });
-        EncodeAfterPgs(writer);
-        output.Write(writer.Written);
+            PgStatEncoder.Write(writer, info, countersOf(id));
+            Move(writer, ref free);
+        }
+
+        Move(tail, ref free);
+
+        // The memory may be uninitialized, so a part that was not written must never be sent.
+        return free.IsEmpty ? encoded : throw new InvalidOperationException($"the PG map is {free.Length} bytes shorter than computed");
     }
 
-    /// <summary>Fills in the length field of what <see cref="EncodeWith"/> wrote.</summary>
-    public static void SetLength(Span<byte> encoded) =>
-        BinaryPrimitives.WriteInt32LittleEndian(encoded[(MinimumSize - sizeof(int))..], encoded.Length - MinimumSize);
+    private static void Move(WireWriter from, ref Span<byte> to)
+    {
+        from.Written.CopyTo(to);
+        to = to[from.Length..];
+        from.Clear();
+    }
 
     private void EncodeAfterPgs(WireWriter writer)
     {

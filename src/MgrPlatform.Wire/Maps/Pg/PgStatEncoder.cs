@@ -7,6 +7,24 @@ internal static class PgStatEncoder
 {
     private const byte OldestReader = 22;
 
+    // For each struct version, the length of a PG whose lists are all empty.
+    private static readonly int[] FixedLengths = [.. Enumerable.Range(0, PgStat.TentacleVersion + 1).Select(MeasureFixedLength)];
+
+    /// <summary>The number of bytes that <see cref="Write"/> produces.</summary>
+    public static long LengthOf(PgInfo info)
+    {
+        long length = FixedLengths[Math.Min(info.StructVersion, PgStat.TentacleVersion)];
+        length += (long)(info.Up.Count + info.Acting.Count + info.BlockedBy.Count) * sizeof(int);
+        length += (long)info.PurgedSnaps.Count * SnapInterval.MinimumSize;
+        length += (long)info.AvailableNoMissing.Count * PgShard.MinimumSize;
+        for (var i = 0; i < info.ObjectLocations.Count; i++)
+        {
+            length += PgLocation.MinimumSize + ((long)info.ObjectLocations[i].Shards.Count * PgShard.MinimumSize);
+        }
+
+        return length;
+    }
+
     public static void Write(WireWriter writer, PgInfo info, in PgCounters counters)
     {
         var scope = writer.BeginStruct(info.StructVersion, OldestReader);
@@ -58,6 +76,13 @@ internal static class PgStatEncoder
         writer.WriteList(info.ObjectLocations);
         WriteNewerFields(writer, info, counters.LogDupsSize);
         writer.EndStruct(scope);
+    }
+
+    private static int MeasureFixedLength(int version)
+    {
+        var writer = new WireWriter();
+        Write(writer, new PgInfo { StructVersion = (byte)version }, default);
+        return writer.Length;
     }
 
     private static void WriteNewerFields(WireWriter writer, PgInfo info, long logDupsSize)
