@@ -5,8 +5,8 @@ using System.Text.Json;
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// The arguments of a command, as the client sent them in JSON. Clients send numbers as numbers or as text, and lists or single values:
-/// the getters take both, as Ceph's do, and throw <see cref="CommandException"/> (EINVAL) for what is neither.
+/// The JSON arguments of a command, as the client sent them. Like Ceph's, the getters accept a number as a number or a string,
+/// and a list as a list or a single value. They throw <see cref="CommandException"/> (EINVAL) for anything else.
 /// </summary>
 public sealed class CommandArguments
 {
@@ -22,17 +22,17 @@ public sealed class CommandArguments
         ToTexts();
     }
 
-    /// <summary>The command's words.</summary>
+    /// <summary>The command's prefix, such as <c>osd pool set</c>.</summary>
     public string Prefix => Find("prefix") ?? "";
 
     public IReadOnlyCollection<string> Names => _values.Keys;
 
-    /// <exception cref="CommandException">The text is no JSON object, or a string in it is no text: half a surrogate pair.</exception>
+    /// <exception cref="CommandException">The text is not a JSON object, or a string in it has an unpaired surrogate.</exception>
     public static CommandArguments Parse(string text)
     {
         try
         {
-            // What follows the object is passed over, as in Ceph.
+            // Text after the object is ignored, as in Ceph.
             var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text), new JsonReaderOptions { MaxDepth = 16 });
             using var document = JsonDocument.ParseValue(ref reader);
             return document.RootElement.ValueKind == JsonValueKind.Object
@@ -47,7 +47,7 @@ public sealed class CommandArguments
 
     public bool Has(string name) => _values.ContainsKey(name);
 
-    /// <summary>Null when it was not sent.</summary>
+    /// <summary>Returns an argument as text, or null if it was not sent.</summary>
     public string? Find(string name) => _values.TryGetValue(name, out var value) ? Text(value) : null;
 
     public string String(string name) => Find(name) ?? throw Missing(name);
@@ -90,13 +90,13 @@ public sealed class CommandArguments
 
     public double Real(string name) => FindReal(name) ?? throw Missing(name);
 
-    /// <summary>True for JSON's true, and for the words that old clients send for a flag: <c>--force</c>.</summary>
+    /// <summary>True for JSON's <c>true</c>, and for the string that old clients send for a flag, such as <c>--force</c>.</summary>
     public bool Flag(string name) =>
         _values.TryGetValue(name, out var value)
         && (value.ValueKind == JsonValueKind.True
             || (value.ValueKind == JsonValueKind.String && Text(value) is not ("false" or "no" or "0" or "")));
 
-    /// <summary>Empty when it was not sent.</summary>
+    /// <summary>Returns a list argument, which is empty if it was not sent.</summary>
     public string[] Strings(string name)
     {
         if (!_values.TryGetValue(name, out var value))
@@ -113,8 +113,8 @@ public sealed class CommandArguments
     }
 
     /// <summary>
-    /// As text, for capabilities that restrict arguments. The pairs of <c>caps</c> are arguments of their own: <c>caps_mon</c>, by which
-    /// bootstrap keys are kept from giving out more than they should.
+    /// Returns the arguments as text, for caps that constrain arguments. Each pair in <c>caps</c> becomes a separate argument
+    /// such as <c>caps_mon</c>. The bootstrap profiles constrain those, to limit the keys that they can create.
     /// </summary>
     public IReadOnlyDictionary<string, string> ToTexts()
     {

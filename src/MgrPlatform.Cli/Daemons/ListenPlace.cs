@@ -8,17 +8,18 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Cli.Daemons;
 
 /// <summary>
-/// Where a manager listens: at <c>--address</c>, else at <c>public_addr</c>, else at this machine's address in <c>public_network</c>, else
-/// at the one that faces the monitors; without a port at the first that is free from <c>ms_bind_port_min</c> to <c>ms_bind_port_max</c>.
+/// Chooses a manager's listen address. The order of precedence is <c>--address</c>, <c>public_addr</c>, this host's address in
+/// <c>public_network</c>, and the local address that routes to the monitors. Without an explicit port, the manager uses the first
+/// free one from <c>ms_bind_port_min</c> to <c>ms_bind_port_max</c>.
 /// </summary>
 internal static class ListenPlace
 {
-    private const int FirstPort = 6800; // Ceph's defaults, which firewalls are set to.
+    private const int FirstPort = 6800; // Ceph's default range, which firewalls are configured for.
     private const int LastPort = 7300;
 
-    /// <param name="given">On the command line.</param>
-    /// <param name="find">Finds an option that somebody has set.</param>
-    /// <exception cref="CommandLineException">There is no such place; the message says what to do.</exception>
+    /// <param name="given">The value of <c>--address</c>.</param>
+    /// <param name="find">Returns an option's value, or null if it is not set.</param>
+    /// <exception cref="CommandLineException">No address or port fits the options.</exception>
     public static ListenRange Choose(string? given, Func<string, string?> find, IPEndPoint monitor) =>
         Choose(given, find, monitor, () => OwnAddresses(find));
 
@@ -80,7 +81,7 @@ internal static class ListenPlace
             ? endPoint
             : throw new CommandLineException($"'{text}' is not a valid listen address; use IP or IP:PORT");
 
-    /// <summary>The address that faces the monitors if it is in one of the networks; else the first one that is.</summary>
+    /// <summary>Returns a local address in one of the networks, preferring the one that routes to the monitor.</summary>
     private static IPAddress In(string text, IPEndPoint monitor, IReadOnlyList<IPAddress> own)
     {
         var networks = Words(text).Select(word => Network(word, text)).ToArray();
@@ -97,7 +98,7 @@ internal static class ListenPlace
         return found.Contains(facing) ? facing : found[0];
     }
 
-    /// <summary>People write an address of the network, not only its first: 10.0.0.5/24.</summary>
+    /// <summary>Parses a network. Host bits are allowed and ignored, as in 10.0.0.5/24.</summary>
     private static IPNetwork Network(string word, string all)
     {
         var parts = word.Split('/');

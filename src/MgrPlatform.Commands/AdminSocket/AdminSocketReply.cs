@@ -5,13 +5,18 @@ using System.Text.Json.Serialization;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>Writes a result as Ceph's daemons do to an admin socket, which knows no code: a failure begins with <c>ERROR:</c>.</summary>
+/// <summary>
+/// Encodes and decodes admin socket replies. Ceph's protocol has no result code, so a failure's text begins with <c>ERROR:</c>.
+/// </summary>
 internal static partial class AdminSocketReply
 {
-    /// <summary>Length and text; when asked for, a second length and a JSON object with the result's parts.</summary>
+    /// <summary>
+    /// Encodes the length and the text. With <paramref name="withResult"/>, a second frame follows, which holds the code, the
+    /// status and the output's length as JSON.
+    /// </summary>
     internal static byte[] Encode(CommandResult result, bool withResult)
     {
-        // A success answers its output alone. Ceph loses the status then; where it is all there is, we send it.
+        // A successful reply contains only the output, and Ceph drops the status. mgrp sends the status if there is no output.
         byte[] before;
         if (result.Code < 0)
         {
@@ -43,8 +48,8 @@ internal static partial class AdminSocketReply
         return reply;
     }
 
-    /// <summary>Reads an answer and what followed it, if anything did.</summary>
-    /// <exception cref="FormatException">What followed is not what <see cref="Encode"/> writes.</exception>
+    /// <summary>Decodes a reply's text, and its result frame if there is one.</summary>
+    /// <exception cref="FormatException">The result frame is malformed.</exception>
     internal static CommandResult Decode(ReadOnlyMemory<byte> text, ReadOnlyMemory<byte>? parts)
     {
         if (parts is not { } json)
@@ -89,7 +94,7 @@ internal static partial class AdminSocketReply
         [property: JsonPropertyName("status")] string Status,
         [property: JsonPropertyName("output_bytes")] int OutputBytes);
 
-    /// <summary>Written by the compiler: this must also run where no code can be made at run time.</summary>
+    /// <summary>Source-generated, because NativeAOT cannot generate serializers at run time.</summary>
     [JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
     [JsonSerializable(typeof(Parts))]
     private sealed partial class Strict : JsonSerializerContext;

@@ -10,8 +10,8 @@ namespace MgrPlatform.Commands.Caps;
 /// args    = { arg ("=" v | "prefix" v | "regex" v) }
 /// rwx     = "*" | "all" | letters of "rwx"
 /// </code>
-/// After "service", "command", "module", "profile" and "fsname" a "=" may stand in place of the blank. Words may be quoted. Only managers
-/// know modules and arguments of profiles. Only monitors know a file system, after permissions for all services.
+/// A "=" may replace the space after "service", "command", "module", "profile" and "fsname". Values may be quoted. "module" and
+/// the arguments of a profile are valid only in manager caps. "fsname" is valid only in monitor caps, in a grant for all services.
 /// </summary>
 public ref struct CapParser
 {
@@ -26,7 +26,7 @@ public ref struct CapParser
         _isForManager = isForManager;
     }
 
-    /// <param name="rest">What follows the last grant that could be read.</param>
+    /// <param name="rest">On failure, the text after the last grant that could be parsed.</param>
     public static bool TryParse(string text, bool isForManager, out IReadOnlyList<CapGrant> grants, out string rest)
     {
         var parser = new CapParser(text, isForManager);
@@ -54,7 +54,7 @@ public ref struct CapParser
         return false;
     }
 
-    /// <summary>What the permission of a command's declaration asks for: <c>rw</c>.</summary>
+    /// <summary>Converts a command's declared permission, such as <c>rw</c>, to the permissions that a caller needs.</summary>
     public static CapPermissions Needs(string letters) => letters.Aggregate(CapPermissions.None, static (needed, letter) => letter switch
     {
         'r' => needed | CapPermissions.Read,
@@ -136,7 +136,7 @@ public ref struct CapParser
         return isNamed && (!TryWord("with") || TryConstraints(ref grant));
     }
 
-    /// <summary>As many as there are; false for none.</summary>
+    /// <summary>Parses all constraints that follow. Returns false if there is none.</summary>
     private bool TryConstraints(ref CapGrant grant)
     {
         var constraints = new SortedDictionary<string, ArgumentConstraint>(StringComparer.Ordinal);
@@ -189,7 +189,7 @@ public ref struct CapParser
         return true;
     }
 
-    // What cannot be read of these two is left where it is, and ends the text in the wrong place.
+    // This and TakeFilesystem leave an invalid clause unconsumed, so that TryParse fails on the leftover text.
     private void TakeNetwork(ref CapGrant grant)
     {
         var before = _at;
@@ -225,7 +225,7 @@ public ref struct CapParser
         _at = before;
     }
 
-    /// <summary>A word after another one, or after "=".</summary>
+    /// <summary>Parses a keyword's value, which may be preceded by "=".</summary>
     private bool TryValue(out string value)
     {
         SkipBlanks();
@@ -255,7 +255,7 @@ public ref struct CapParser
             return true;
         }
 
-        // In this order only, as Ceph reads them.
+        // As in Ceph, the letters must be in this order.
         foreach (var (letter, permission) in (ReadOnlySpan<(char, CapPermissions)>)
             [('r', CapPermissions.Read), ('w', CapPermissions.Write), ('x', CapPermissions.Execute)])
         {
