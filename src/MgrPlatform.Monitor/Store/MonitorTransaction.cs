@@ -8,8 +8,9 @@ namespace MgrPlatform.Monitor.Store;
 /// <summary>A list of store changes that are applied atomically and in order. Each Paxos value is one encoded transaction.</summary>
 public sealed class MonitorTransaction
 {
-    // An upper bound for the length and version fields that are encoded around one operation.
-    private const int FramingBytes = 32;
+    // The versions, lengths and counters of the encoding. They are exact, so that a value of megabytes is copied only once.
+    private const int TransactionFraming = 26;
+    private const int OperationFraming = 23;
 
     private readonly List<StoreOperation> _operations = [];
 
@@ -30,9 +31,10 @@ public sealed class MonitorTransaction
     {
         var bytes = _operations.Sum(static operation =>
             (long)Encoding.UTF8.GetByteCount(operation.Prefix) + Encoding.UTF8.GetByteCount(operation.Key) + operation.Value.Length);
-        var writer = new WireWriter(capacity: checked((int)bytes + (FramingBytes * (_operations.Count + 1))));
+        var framing = _operations.Sum(static operation => (long)OperationFraming + Encoding.UTF8.GetByteCount(operation.EndKey));
+        var writer = new WireWriter(capacity: checked((int)(TransactionFraming + framing + bytes)));
         writer.Write(new StoreTransaction(_operations, (ulong)bytes, (ulong)_operations.Count));
-        return writer.ToArray();
+        return writer.FinishAsArray();
     }
 
     public MonitorTransaction Put(string prefix, string key, byte[] value)

@@ -43,6 +43,9 @@ public sealed class WireWriter : IBufferWriter<byte>
     /// </summary>
     public ReadOnlyMemory<byte> Finish() => Length >= LargeBuffer && Length >= _buffer.Length / 4 * 3 ? WrittenMemory : ToArray();
 
+    /// <summary>Returns the written bytes, without a copy if they fill the buffer exactly. The writer must not be used again.</summary>
+    public byte[] FinishAsArray() => Length == _buffer.Length ? _buffer : ToArray();
+
     public void Clear() => Length = 0;
 
     public void WriteByte(byte value) => Reserve(1)[0] = value;

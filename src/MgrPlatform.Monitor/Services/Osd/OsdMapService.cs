@@ -36,6 +36,7 @@ public sealed class OsdMapService : PaxosService
     private readonly PurgedSnaps _purgedSnaps;
     private readonly OsdMetadataStore _metadata;
     private readonly EpochPace _pace = new();
+    private readonly OsdMapEncoder _encoder = new();
     private PendingOsdMap? _pending;
     private OsdMap? _proposed;
     private PgMapper? _mapper;
@@ -333,7 +334,7 @@ public sealed class OsdMapService : PaxosService
         PoolFullness.Apply(Pending);
         BlocklistExtensions.Encode(transaction, Pending);
         var features = OsdReleases.Encoding(Pending.OsdRelease);
-        (var incremental, _proposed, var full) = Pending.Build(Monitor.Now, features);
+        (var incremental, _proposed, var full) = Pending.Build(Monitor.Now, features, _encoder);
         PutVersion(transaction, WireWriter.Encode(incremental, features));
         PutFull(transaction, full);
         _purgedSnaps.Add(transaction, Pending);
@@ -374,7 +375,7 @@ public sealed class OsdMapService : PaxosService
         var next = OsdMapUpdate.Apply(Map, incremental);
 
         // A leader of another release may have applied it differently.
-        return _proposed?.Crc == incremental.FullCrc || OsdMapUpdate.Verify(next, incremental) ? next : null;
+        return _proposed?.Crc == incremental.FullCrc || _encoder.Verify(next, incremental) ? next : null;
     }
 
     private void EncodeFirst(MonitorTransaction transaction)

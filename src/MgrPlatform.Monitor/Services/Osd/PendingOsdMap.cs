@@ -237,12 +237,12 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     /// <summary>Builds the incremental, the map that results from applying it, and the encoding of that map.</summary>
     /// <param name="features">The features to encode for. The checksum depends on them.</param>
-    public (OsdMapIncremental Incremental, OsdMap Next, byte[] Encoded) Build(UTime now, Features features)
+    public (OsdMapIncremental Incremental, OsdMap Next, byte[] Encoded) Build(UTime now, Features features, OsdMapEncoder encoder)
     {
         KeepRules();
         var draft = new OsdMapIncremental(BuildClient(now), BuildDaemons(features), 0, 0);
         var next = OsdMapUpdate.Apply(Current, draft);
-        var encoded = next.EncodeSized(features).ToArray();
+        var encoded = encoder.Encode(next, features).ToArray();
         var crc = OsdMap.CrcOf(encoded);
         return (draft with { FullCrc = crc }, next with { Crc = crc }, encoded);
     }

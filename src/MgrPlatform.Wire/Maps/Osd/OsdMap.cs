@@ -39,15 +39,6 @@ public sealed partial record OsdMap(OsdMapClientPart Client, OsdMapDaemonPart Da
         writer.SetUInt32(crcAt, Crc32C.Append(Crc32C.SegmentSeed, writer.Written[start..crcAt]));
     }
 
-    /// <summary>Encodes into a buffer of about the right size. Growing one to megabytes costs more than the encoding itself.</summary>
-    public ReadOnlySpan<byte> EncodeSized(Features features)
-    {
-        const int bytesPerOsd = 320;
-        var writer = new WireWriter(features, 4096 + (Client.OsdStates.Count * bytesPerOsd));
-        Encode(writer);
-        return writer.Written;
-    }
-
     /// <summary>The checksum at the end of a map's bytes.</summary>
     public static uint CrcOf(ReadOnlySpan<byte> map) => new WireReader(map[^sizeof(uint)..]).ReadUInt32();
 

@@ -35,8 +35,7 @@ public static class OsdMapUpdate
     }
 
     /// <summary>Whether the result of <see cref="Apply"/> has the full map checksum that is in the incremental.</summary>
-    public static bool Verify(OsdMap map, OsdMapIncremental incremental) =>
-        OsdMap.CrcOf(map.EncodeSized(incremental.Daemons.EncodeFeatures)) == incremental.FullCrc;
+    public static bool Verify(OsdMap map, OsdMapIncremental incremental) => new OsdMapEncoder().Verify(map, incremental);
 
     private static OsdMapClientPart ApplyClient(OsdMapClientPart map, OsdMapIncremental incremental, OsdLists osds)
     {

@@ -108,7 +108,7 @@ public sealed class UpmapTests
         var pending = new PendingOsdMap(faulty);
         Assert.False(pending.DropWrongUpmaps());
         Assert.True(pending.DropWrongUpmaps(all: true));
-        Assert.Empty(pending.Build(UTime.Zero, Features.Default).Next.Client.PgUpmapItems);
+        Assert.Empty(pending.Build(UTime.Zero, Features.Default, new()).Next.Client.PgUpmapItems);
     }
 
     private static IEnumerable<PgId> All => Enumerable.Range(0, Pgs).Select(static seed => new PgId(1, (uint)seed));
