@@ -32,7 +32,7 @@ public sealed class ReferenceTests
             "Snapshots", "Wire",
         ],
         ["Cli.Native"] = ["CephTool"],
-        ["Host.Native"] = ["CephTool", "Cli"],
+        ["Host.Native"] = ["CephTool", "Cli", "Linux", "Wire"],
         ["Cli"] =
         [
             "CephTool", "Client", "Commands", "Configuration", "DevCluster", "DevHost", "Linux", "Logging", "Manager", "Messenger",

@@ -20,7 +20,7 @@ internal sealed class CompiledBucket
         // Choose args that were written for another number of items are ignored.
         var ids = choice?.Ids.Count == Items.Length ? AsArray(choice.Ids) : Items;
         var sets = choice is { WeightSets.Count: > 0 } ? choice.WeightSets : [Weights];
-        Straws = [.. sets.Select(set => new Straw2Bucket(Items, ids, set.Length == Items.Length ? set : Weights))];
+        Straws = [.. sets.Select(set => new Straw2Bucket(Items, ids, set.Length == Items.Length ? set : Weights, CrushHash.WideKernel))];
     }
 
     public int Id { get; }

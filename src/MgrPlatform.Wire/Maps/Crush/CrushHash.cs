@@ -6,9 +6,18 @@ namespace MgrPlatform.Wire.Maps.Crush;
 /// <summary>CRUSH's hash function rjenkins1, for up to four numbers.</summary>
 internal static class CrushHash
 {
+    /// <summary>The number of IDs that <see cref="WideKernel"/> hashes at once.</summary>
+    public const int WideLanes = 8;
+
     private const uint Seed = 1315423911;
     private const uint FirstFiller = 231232;
     private const uint SecondFiller = 1232;
+
+    /// <summary>
+    /// A faster hash for builds in which <see cref="Vector{T}"/> is narrower than the CPU's vectors, as with NativeAOT on x86-64.
+    /// The executable sets it once, when it starts.
+    /// </summary>
+    public static CrushHashKernel? WideKernel { get; set; }
 
     public static uint Of(uint a, uint b)
     {

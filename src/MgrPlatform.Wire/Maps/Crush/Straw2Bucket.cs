@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
@@ -34,17 +35,20 @@ internal sealed class Straw2Bucket
     private readonly float[] _reciprocals;
     private readonly int _firstItem;
     private readonly bool _isVectorized;
+    private readonly CrushHashKernel? _wideKernel;
 
     /// <param name="items">At least one.</param>
     /// <param name="ids">What is hashed for each item.</param>
-    public Straw2Bucket(ReadOnlySpan<int> items, ReadOnlySpan<int> ids, ReadOnlySpan<uint> weights)
+    /// <param name="wideKernel">See <see cref="CrushHash.WideKernel"/>.</param>
+    public Straw2Bucket(ReadOnlySpan<int> items, ReadOnlySpan<int> ids, ReadOnlySpan<uint> weights, CrushHashKernel? wideKernel = null)
     {
         var count = weights.Length - weights.Count(0u);
-        var padded = (count + Vector<uint>.Count - 1) / Vector<uint>.Count * Vector<uint>.Count;
+        var padded = RoundUp(count, Vector<uint>.Count);
+        _wideKernel = count > Vector<uint>.Count ? wideKernel : null;
         _firstItem = items[0];
         _items = new int[count];
         _weights = new int[count];
-        _ids = new uint[padded];
+        _ids = new uint[_wideKernel is null ? padded : RoundUp(padded, CrushHash.WideLanes)];
         _reciprocals = new float[padded];
         var next = 0;
         for (var i = 0; i < weights.Length; i++)
@@ -125,18 +129,24 @@ internal sealed class Straw2Bucket
         return whole - sum;
     }
 
+    private static int RoundUp(int count, int lanes) => (count + lanes - 1) / lanes * lanes;
+
     // Skips ReadyToRun and tier 0, so that the first call already uses the widest vectors of the CPU that it runs on.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int PickVector(uint input, int attempt, float[] lowerBounds)
     {
+        // The kernel writes its hashes to the scratch array, where the first loop replaces each with its lower bound.
+        _wideKernel?.Invoke(input, _ids, (uint)attempt, MemoryMarshal.Cast<float, uint>(lowerBounds.AsSpan()));
         var inputs = new Vector<uint>(input);
         var attempts = new Vector<uint>((uint)attempt);
         var tolerance = new Vector<float>(Tolerance);
         var upperBounds = new Vector<float>(float.MaxValue);
-        for (var at = 0; at < _ids.Length; at += Vector<uint>.Count)
+        for (var at = 0; at < _reciprocals.Length; at += Vector<uint>.Count)
         {
-            var hashes = CrushHash.Of(inputs, new Vector<uint>(_ids, at), attempts) & new Vector<uint>(ushort.MaxValue);
-            var logarithms = EstimateLogarithm(hashes);
+            var hashes = _wideKernel is null
+                ? CrushHash.Of(inputs, new Vector<uint>(_ids, at), attempts)
+                : Vector.AsVectorUInt32(new Vector<float>(lowerBounds, at));
+            var logarithms = EstimateLogarithm(hashes & new Vector<uint>(ushort.MaxValue));
             var reciprocals = new Vector<float>(_reciprocals, at);
             ((logarithms - tolerance) * reciprocals).CopyTo(lowerBounds, at);
             upperBounds = Vector.MinNative(upperBounds, (logarithms + tolerance) * reciprocals);
@@ -151,7 +161,7 @@ internal sealed class Straw2Bucket
         // Counting instead of branching: which item wins is random, so a branch would be mispredicted.
         var candidates = Vector<int>.Zero;
         var indexSum = Vector<int>.Zero;
-        for (var at = 0; at < _ids.Length; at += Vector<uint>.Count)
+        for (var at = 0; at < _reciprocals.Length; at += Vector<uint>.Count)
         {
             var indices = Vector<int>.Indices + new Vector<int>(at);
             var mayWin = Vector.LessThanOrEqual(new Vector<float>(lowerBounds, at), new Vector<float>(limit))
