@@ -78,7 +78,8 @@ tree() {
   net publish src/MgrPlatform.Cli "${own[@]}" -p:AppHostRelativeDotNet=runtime -p:MgrpNative=false -p:MgrpPackage=true -o "$2"
   mv "$2/mgrp" "$2/mgrp-host"
   rm "$2"/sdk/dotnet/*.Runner*
-  net publish plugin-sdk/dotnet/MgrPlatform.PluginSdk.Runner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/dotnet"
+  net publish plugin-sdk/dotnet/MgrPlatform.PluginSdk.Runner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/dotnet" \
+    -p:PublishReadyToRun=true -p:PublishReadyToRunCrossgen2ExtraArgs='--opt-cross-module:*'
   rm -r "$2"/sdk/{jint,shared}/*
   net publish src/MgrPlatform.SharedRunner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/shared"
   linker "$1" "$work/$tools-gcc"
