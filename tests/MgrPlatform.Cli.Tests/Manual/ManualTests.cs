@@ -18,6 +18,10 @@ public sealed class ManualTests
 
     [Fact]
     [Trait("matrix", "full")]
+    public Task The_command_behind_a_chart_prints_what_the_manual_shows() => FollowAsync("docs/module-authors/pages.md", isInstalled: true);
+
+    [Fact]
+    [Trait("matrix", "full")]
     public Task The_commands_of_the_overview_for_authors_print_what_it_shows() =>
         FollowAsync("docs/module-authors/README.md", isInstalled: true);
 
