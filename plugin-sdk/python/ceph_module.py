@@ -180,7 +180,7 @@ class BaseMgrModule(_Base):
 
     def _ceph_get_osdmap(self) -> Any:
         face = getattr(sys.modules.get("mgr_module"), "OSDMap", BasePyOSDMap)
-        return face(current().osd_map())
+        return face(current().get("osd_map"))
 
     def _ceph_erase(self, data_name: str) -> None:
         pass  # ceph-mgr drops a cached map here; ours is replaced when its version changes

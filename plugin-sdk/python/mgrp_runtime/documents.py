@@ -18,9 +18,6 @@ _KEPT = 64
 # Parsing this much takes about a second, and keeping a second copy would count against the module's memory limit.
 _HUGE = 32 * 1024 * 1024
 
-# The members of `osd_map` that have an entry for each OSD or PG.
-_LONG_LISTS = ("osds", "osd_xinfo", "pg_upmap", "pg_upmap_items", "pg_upmap_primaries", "pg_temp", "primary_temp")
-
 # The C parser holds the interpreter lock to the end, so the runner could not answer the host's pings. A hook lets other threads run.
 _decode_huge = json.JSONDecoder(object_hook=lambda members: members).decode
 
@@ -35,12 +32,6 @@ def _build(parse: "Callable[[Any], Any]", data: "str | bytes") -> "Any":
     finally:
         if pause:
             gc.enable()
-
-
-def copy_osd_map(document: "Dict[str, Any]") -> "Dict[str, Any]":
-    """A copy that shares only what is nested in the entries of the long lists, such as addresses. Those are most of its objects."""
-    return {name: list(map(dict, value)) if name in _LONG_LISTS else marshal.loads(marshal.dumps(value))
-            for name, value in document.items()}
 
 
 def read_json(path: str) -> "Any":

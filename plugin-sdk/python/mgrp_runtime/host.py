@@ -11,7 +11,7 @@ from . import scope, transfer
 from .batches import Batches, read_counter_table
 from .ceph_options import CephOptions
 from .databases import Databases
-from .documents import Documents, copy_osd_map, read_json
+from .documents import Documents, read_json
 from .errors import HostError
 from .librados import Librados
 from .metric_store import DEFAULT_SERIES, MetricStore
@@ -72,7 +72,6 @@ class Host:
         self.is_ceph_module: bool = init.get("documents") == "private"
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
         self._documents = Documents(channel.request, not self.is_ceph_module, scope.current().documents())
-        self._osd_maps = Documents(channel.request, shared=True)
         self._session = threading.local()
         self.batches = Batches(channel.request)
         self.queries = PerfQueries(channel.request)
@@ -87,12 +86,6 @@ class Host:
 
     def get(self, name: str, mutable: bool = False) -> "Any":
         return self._documents.get("get", {"name": name}, name, mutable)
-
-    def osd_map(self) -> "Any":
-        """The document behind an OSDMap object. Ceph's modules ask for one every few seconds, and mostly get the same epoch."""
-        if not self.is_ceph_module:
-            return self.get("osd_map")
-        return copy_osd_map(self._osd_maps.get("get", {"name": "osd_map"}, "osd_map", mutable=False) or {})
 
     def counters(self, prio_limit: int, services: "Sequence[str]", mutable: bool = False) -> "Dict[str, Any]":
         """Every daemon's counters by full daemon name, values and schema at once."""
