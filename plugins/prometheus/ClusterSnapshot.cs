@@ -3,9 +3,9 @@ using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Plugins.Prometheus;
 
-/// <summary>All that a scrape reads, fetched before its first byte is sent: until then it can still fail with a status.</summary>
-/// <param name="Major">Of Ceph's version: 16.</param>
-/// <param name="Services">By <c>osd.0</c>: its host, and what <c>list_servers</c> says of it.</param>
+/// <summary>The data for one scrape. It is fetched before the response starts, so that a failure can still set the HTTP status.</summary>
+/// <param name="Major">Ceph's major version, such as 16.</param>
+/// <param name="Services">Each daemon's host and its entry in <c>list_servers</c>, keyed by a name such as <c>osd.0</c>.</param>
 /// <param name="Mirrors">The metadata of each rbd-mirror, by its name.</param>
 internal sealed record ClusterSnapshot(
     int Major,
@@ -74,14 +74,14 @@ internal sealed record ClusterSnapshot(
         return new ClusterSnapshot(MajorOf(host.Identity), host.Identity.Release, documents, services, mirrors);
     }
 
-    /// <summary>A document, out of its envelope when it is the monitors' text.</summary>
+    /// <summary>Reads a document. If the monitors' JSON is wrapped in it as a string, returns that JSON.</summary>
     public static async Task<JsonElement> ReadAsync(ModuleHost host, string name, CancellationToken cancellationToken)
     {
         var root = (await host.GetAsync(name, cancellationToken))?.Root ?? default;
         return name is "health" or "mon_status" && root.Text("json") is { Length: > 0 } text ? JsonElement.Parse(text) : root;
     }
 
-    /// <summary>The labels that every daemon's metadata has, and more.</summary>
+    /// <summary>The labels that all daemon metadata metrics have, plus the given ones.</summary>
     public byte[] Describe(string daemon, params (string, string)[] more)
     {
         var (host, service) = Services.GetValueOrDefault(daemon);

@@ -12,7 +12,7 @@ using Microsoft.Net.Http.Headers;
 
 namespace MgrPlatform.Plugins.Prometheus;
 
-/// <summary>Answers <c>/metrics</c>, from the cluster's state of that moment.</summary>
+/// <summary>Serves <c>/metrics</c> from the current cluster state.</summary>
 internal sealed class Exporter(ModuleHost host, ImageStats images, ILogger log) : IDisposable
 {
     private const string OpenMetrics = "application/openmetrics-text";

@@ -4,7 +4,10 @@ using System.Text.Json;
 
 namespace MgrPlatform.Plugins.Prometheus;
 
-/// <summary>Every health check that was ever raised, stored as Ceph's module stores it: either goes on where the other stopped.</summary>
+/// <summary>
+/// Every health check that was ever raised. The stored format is that of Ceph's module, so either module can continue the other's
+/// history.
+/// </summary>
 internal sealed record HealthHistory(ImmutableSortedDictionary<string, HealthHistory.Check> Checks)
 {
     public const string Key = "health_history";
@@ -15,7 +18,7 @@ internal sealed record HealthHistory(ImmutableSortedDictionary<string, HealthHis
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>What cannot be read is an empty one.</summary>
+    /// <summary>Returns an empty history if the text cannot be parsed.</summary>
     public static HealthHistory Parse(string? stored)
     {
         try
@@ -29,7 +32,7 @@ internal sealed record HealthHistory(ImmutableSortedDictionary<string, HealthHis
         }
     }
 
-    /// <param name="max">Beyond so many, those that ended longest ago are forgotten.</param>
+    /// <param name="max">The maximum number of checks. Those that cleared longest ago are dropped first.</param>
     public HealthHistory With(JsonElement health, DateTimeOffset time, int max)
     {
         var now = time.ToUnixTimeMilliseconds() / 1000.0;

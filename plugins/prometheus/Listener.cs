@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Plugins.Prometheus;
 
-/// <summary>Keeps a server where the options want one, or knows why there is none.</summary>
+/// <summary>Runs a server on the configured address, or records why it cannot.</summary>
 /// <param name="tls">Null on a standby, which serves no metrics and, like Ceph's, only plain HTTP.</param>
 internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDelegate handler, ILogger log) : IAsyncDisposable
 {
@@ -19,7 +19,7 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
 
     public string? Problem { get; private set; }
 
-    /// <param name="taken">Where it must not listen.</param>
+    /// <param name="taken">An endpoint that is reserved for another server, or null.</param>
     /// <returns>Whether <see cref="Uri"/> or <see cref="Problem"/> has changed.</returns>
     public async Task<bool> FollowAsync(string address, int port, Uri? taken, CancellationToken cancellationToken)
     {

@@ -14,11 +14,11 @@ internal sealed partial class MetricWriter(PipeWriter output, bool isOpenMetrics
 
     private byte[] _name = [];
 
-    /// <summary>Ceph's spelling of a counter's path; what else a name cannot have becomes <c>_</c> too.</summary>
+    /// <summary>Converts a counter's path to a metric name as Ceph does. Any other invalid character also becomes <c>_</c>.</summary>
     public static string NameOf(string path) => "ceph_" + NotInName().Replace(
         (path.EndsWith('-') ? path[..^1] + "_minus" : path).Replace("+", "_plus", StringComparison.Ordinal), "_");
 
-    /// <summary>A sample's labels, made once for all its metrics.</summary>
+    /// <summary>Encodes a set of labels once, for reuse in several metrics.</summary>
     public static byte[] Labels(params IEnumerable<(string Name, string Value)> labels) =>
         Encoding.UTF8.GetBytes($"{{{string.Join(',', labels.Select(static label => $"{label.Name}=\"{Escape(label.Value, true)}\""))}}}");
 
@@ -28,7 +28,7 @@ internal sealed partial class MetricWriter(PipeWriter output, bool isOpenMetrics
         _name = Encoding.UTF8.GetBytes(name);
         if (isOpenMetrics && type is not ("gauge" or "histogram"))
         {
-            // There a counter's samples must end with _total. Ceph's do not, and dashboards know them by name.
+            // OpenMetrics requires counter samples to end with _total. Ceph's names do not, and dashboards depend on those names.
             (name, type) = type == "counter" && name.EndsWith("_total", StringComparison.Ordinal) ? (name[..^6], type) : (name, "unknown");
         }
 
@@ -45,7 +45,7 @@ internal sealed partial class MetricWriter(PipeWriter output, bool isOpenMetrics
         Sample([], value);
     }
 
-    /// <summary>A metric with a sample for each of some things.</summary>
+    /// <summary>Writes a metric with one sample per item.</summary>
     public void Family<T>(string name, string type, string help, IEnumerable<T> things, Func<T, (byte[] Labels, double Value)> sample)
     {
         Family(name, type, help);
@@ -68,7 +68,7 @@ internal sealed partial class MetricWriter(PipeWriter output, bool isOpenMetrics
         output.Advance(at + digits + 1);
     }
 
-    /// <summary>Sends what has gathered, and waits for a slow reader.</summary>
+    /// <summary>Sends the buffered output, and waits if the client reads slowly.</summary>
     public async ValueTask SendAsync(CancellationToken cancellationToken)
     {
         if (output.UnflushedBytes > FlushBytes)

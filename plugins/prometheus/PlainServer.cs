@@ -59,7 +59,9 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
 
     public Task ProcessRequestAsync(HttpContext context) => _connections.HandleAsync(context, _handler);
 
-    /// <summary>Kestrel has cut the answer off, so that nobody takes half of the metrics for all.</summary>
+    /// <summary>
+    /// After an exception, Kestrel has aborted the response, so a client cannot mistake partial metrics for complete ones.
+    /// </summary>
     public void DisposeContext(HttpContext context, Exception? exception)
     {
         if (exception is not (null or OperationCanceledException))

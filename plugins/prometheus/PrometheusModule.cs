@@ -99,7 +99,7 @@ public sealed class PrometheusModule : MgrModule
         await using var listener = new Listener(Host, tls: null, ReplyAsStandbyAsync, Log);
         await RepeatAsync(Beat, FollowAsync, cancellationToken);
 
-        // Two managers of one host may have one port, and then it is the active one's.
+        // Two managers on one host may be configured with the same port. The active manager then gets it.
         async Task FollowAsync()
         {
             if (await Host.GetActiveUriAsync(cancellationToken) is { } active)
@@ -124,7 +124,7 @@ public sealed class PrometheusModule : MgrModule
         return context.Response.WriteAsync("not found; the metrics are at /metrics\n", context.RequestAborted);
     }
 
-    /// <summary>Monitors that are away are no reason to stop exporting.</summary>
+    /// <summary>Repeats a step even after it fails, because a monitor outage must not stop the exporter.</summary>
     private async Task RepeatAsync(TimeSpan pause, Func<Task> step, CancellationToken cancellationToken)
     {
         while (true)

@@ -8,7 +8,7 @@ namespace MgrPlatform.Plugins.Rest;
 /// <summary>The cluster's documents, as the routes read them.</summary>
 internal sealed class ClusterView(ModuleHost host)
 {
-    /// <summary>A document's content; text inside a <c>{"json": "…"}</c> envelope is opened.</summary>
+    /// <summary>Returns a document's content. JSON text inside a <c>{"json": "…"}</c> envelope is parsed.</summary>
     /// <exception cref="ProblemException">503: the manager has not got it yet.</exception>
     public async Task<JsonElement> GetAsync(string name, CancellationToken cancellationToken) =>
         await FindAsync(name, cancellationToken) ?? throw new ProblemException(
@@ -30,7 +30,7 @@ internal sealed class ClusterView(ModuleHost host)
 
     public async Task<JsonElement> ServersAsync(CancellationToken cancellationToken) => await host.ListServersAsync(cancellationToken);
 
-    /// <summary>The machine of each daemon: <c>osd.0</c> → <c>node1</c>.</summary>
+    /// <summary>The host name of each daemon: <c>osd.0</c> → <c>node1</c>.</summary>
     public async Task<IReadOnlyDictionary<string, string>> HostnamesAsync(CancellationToken cancellationToken)
     {
         var hostnames = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -50,14 +50,14 @@ internal sealed class ClusterView(ModuleHost host)
     public async Task<JsonElement?> ConfigAsync(CancellationToken cancellationToken) =>
         (await host.GetAsync("config", cancellationToken))?.Root is { ValueKind: JsonValueKind.Object } config ? config : null;
 
-    /// <summary>The monitors' answer to a command without arguments.</summary>
+    /// <summary>Sends a command without arguments to the monitors and returns its JSON output.</summary>
     public Task<JsonElement> AskAsync(string prefix, CancellationToken cancellationToken) =>
         AskAsync(CephTarget.Mon, new JsonObject { ["prefix"] = prefix }, cancellationToken);
 
     public Task<JsonElement> ModulesAsync(CancellationToken cancellationToken) =>
         AskAsync(CephTarget.Mgr, new JsonObject { ["prefix"] = "module ls" }, cancellationToken);
 
-    /// <summary>The answer to a command, which must succeed with JSON.</summary>
+    /// <summary>Sends a command and returns its output. The command must succeed and print JSON.</summary>
     public async Task<JsonElement> AskAsync(CephTarget target, JsonObject command, CancellationToken cancellationToken)
     {
         command["format"] = "json";
@@ -67,6 +67,6 @@ internal sealed class ClusterView(ModuleHost host)
             : throw new ProblemException(Server.HttpStatus.OfErrno(reply.Code), reply.Status, reply.Code);
     }
 
-    /// <summary>A 200 with a document's member list, or one of its items.</summary>
+    /// <summary>Converts each item of a JSON array.</summary>
     public static JsonArray Select(JsonElement list, Func<JsonElement, JsonNode?> convert) => [.. list.EnumerateArray().Select(convert)];
 }

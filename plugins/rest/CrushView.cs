@@ -23,7 +23,7 @@ internal sealed class CrushView(JsonElement crush)
         return null;
     }
 
-    /// <summary>The OSDs below what the rule takes.</summary>
+    /// <summary>The OSDs below the buckets in the rule's <c>take</c> steps.</summary>
     public IReadOnlySet<int> OsdsOf(JsonElement rule)
     {
         var osds = new HashSet<int>();

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest;
 
-/// <summary>Ends a request with a status and a sentence; written as problem JSON (RFC 9457).</summary>
+/// <summary>Fails a request with a status and an error message, which are sent as problem JSON (RFC 9457).</summary>
 internal sealed class ProblemException(int status, string detail, int errno = 0) : Exception(detail)
 {
     public int Status { get; } = status;

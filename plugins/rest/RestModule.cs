@@ -19,7 +19,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Plugins.Rest;
 
-/// <summary>The cluster over HTTPS: Kraken's <c>/api/v2</c>, every module command, and a stream of what happens.</summary>
+/// <summary>Serves the cluster over HTTPS: Kraken's <c>/api/v2</c>, every module command, and an event stream.</summary>
 [NotifyTypes(
     NotifyType.MonMap, NotifyType.MonStatus, NotifyType.OsdMap, NotifyType.FsMap,
     NotifyType.ServiceMap, NotifyType.PgSummary, NotifyType.Health,
@@ -55,7 +55,7 @@ public sealed class RestModule : MgrModule
     [ModuleOption(Description = "Port to listen on", Localized = true, Min = 0, Max = 65535)]
     public int ServerPort { get; private set; } = 8002;
 
-    /// <summary>Whether another port will do when nobody has set one.</summary>
+    /// <summary>Whether another port may be used if no port is configured.</summary>
     [ModuleOption(
         Description = "If server_port is not set and 8002 is in use, use the next free port and remember it; set by 'mgrp dev'",
         SeeAlso = ["server_port"])]
@@ -113,7 +113,7 @@ public sealed class RestModule : MgrModule
         return CommandReply.Success("", existed ? $"deleted key '{keyName}'" : $"key '{keyName}' does not exist");
     }
 
-    /// <summary>Names of keys and since when they are there.</summary>
+    /// <summary>Lists the names and creation dates of the keys.</summary>
     [ModuleCommand("auth_key_list", Description = "List the names and creation dates of the API keys")]
     public JsonObject ListKeys() => new(Keys.List().Select(key => KeyValuePair.Create<string, JsonNode?>(
         key.Name,
@@ -272,8 +272,8 @@ public sealed class RestModule : MgrModule
     }
 
     /// <summary>
-    /// Listens; an address that is still in use (by the code that this replaces, say) is tried again for some seconds. Listening is what
-    /// takes a port: of two that look for one at the same moment each finds its own.
+    /// Starts the server. An address that is in use, for example by the previous run of this module, is retried for a few seconds. Ports
+    /// are probed by binding them, so two servers that search at the same time get different ports.
     /// </summary>
     private async Task<RestServer?> BindAsync(
         ServerSettings settings,

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.Plugins.Prometheus.Images;
 
-/// <summary>Lists RBD images through librados and librbd: OSDs count by an image's id, and people know its name. Its calls block.</summary>
+/// <summary>Lists RBD images through librados and librbd, to map the image IDs that OSDs report to names. Its calls block.</summary>
 internal sealed partial class ImageDirectory : IDisposable
 {
     private const string Rados = "librados.so.2";
@@ -13,7 +13,7 @@ internal sealed partial class ImageDirectory : IDisposable
 
     private nint _cluster;
 
-    /// <param name="login">The answer of <c>get_rados</c>.</param>
+    /// <param name="login">The result of <c>get_rados</c>.</param>
     /// <exception cref="IOException">The cluster cannot be reached.</exception>
     public void Connect(JsonElement login)
     {

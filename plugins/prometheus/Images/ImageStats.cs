@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Plugins.Prometheus.Images;
 
 /// <summary>
-/// The traffic of each RBD image in <c>rbd_stats_pools</c>. One loop keeps it, apart from scrapes: a pool that does not answer must not
-/// take away the metrics that tell of it.
+/// The I/O statistics of each RBD image in <c>rbd_stats_pools</c>. A background loop updates them, so that an unresponsive pool cannot
+/// block the scrapes that would reveal the problem.
 /// </summary>
 internal sealed class ImageStats(ModuleHost host, ILogger log)
 {
     private static readonly string[] Counters = ["write_ops", "read_ops", "write_bytes", "read_bytes", "write_latency", "read_latency"];
 
-    // Images in the trash have traffic too, and no listing will name them.
+    // Images in the trash also have I/O but never appear in a listing, so refreshes for unknown images are rate-limited.
     private static readonly TimeSpan MinRefreshInterval = TimeSpan.FromSeconds(30);
 
     private readonly bool _listsAll = ClusterSnapshot.MajorOf(host.Identity) >= 20;
@@ -25,7 +25,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
     private string _problem = "";
     private string _unknown = "";
 
-    /// <param name="wanted"><c>pool</c> or <c>pool/namespace</c>, with commas or blanks; <c>*</c> for any.</param>
+    /// <param name="wanted">Entries of <c>pool</c> or <c>pool/namespace</c>, separated by commas or spaces; <c>*</c> matches any.</param>
     public async Task UpdateAsync(string wanted, TimeSpan refresh, CancellationToken cancellationToken)
     {
         var age = host.Time.GetUtcNow() - _listedAt;
@@ -83,7 +83,9 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
         }
     }
 
-    /// <summary>The objects of an image with a pool for its data have the image's own pool in their name.</summary>
+    /// <summary>
+    /// If an image has a separate data pool, its object names contain the ID of the image's own pool, which is used instead.
+    /// </summary>
     private static (string, string, string) KeyOf(JsonElement row)
     {
         var key = row.At("key");
@@ -152,7 +154,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
         }
     }
 
-    /// <param name="Labels">Null when its traffic is not asked for.</param>
+    /// <param name="Labels">Null if the image is not selected for export.</param>
     private sealed record Image(string Name, byte[]? Labels, double[] Sums)
     {
         public void Add(IEnumerable<JsonElement> pairs)

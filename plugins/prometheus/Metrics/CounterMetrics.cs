@@ -6,8 +6,8 @@ using static MgrPlatform.Plugins.Prometheus.MetricWriter;
 namespace MgrPlatform.Plugins.Prometheus.Metrics;
 
 /// <summary>
-/// Daemons' performance counters, which are nearly all of a large cluster's lines. Names and labels are made once for each counter and
-/// each daemon; a line is two copies and a number.
+/// Daemons' performance counters, which are nearly all of a large cluster's output. Names and labels are encoded once per counter and per
+/// daemon, so writing a line only copies them and formats a number.
 /// </summary>
 internal sealed partial class CounterMetrics(ModuleCounterTable table)
 {
@@ -32,7 +32,7 @@ internal sealed partial class CounterMetrics(ModuleCounterTable table)
         }
     }
 
-    /// <summary>The manager's own, with the names that Prometheus' conventions ask for.</summary>
+    /// <summary>Adds the manager's own counters, with names that follow Prometheus' conventions.</summary>
     public void AddManager(string id)
     {
         foreach (var group in table.Groups.Items().Where(one => one.Text("type") == "mgr" && one.At("ids")[0].ValueEquals(id)))
@@ -129,10 +129,10 @@ internal sealed partial class CounterMetrics(ModuleCounterTable table)
     [GeneratedRegex(@"^data-sync-from-(.*)\.([^.]*)$")]
     private static partial Regex SyncedZone();
 
-    /// <summary>One number of each daemon of a group.</summary>
+    /// <summary>One counter's value for each daemon of a group.</summary>
     private sealed record Column(byte[][] Labels, int[] Starts, int Offset, bool IsTime)
     {
-        /// <summary>Of an average's sum: its count.</summary>
+        /// <summary>If this column is the sum of an average, the column with its count.</summary>
         public Column Count => this with { Offset = Offset + 1, IsTime = false };
 
         public void Write(MetricWriter writer, ReadOnlySpan<ulong> values)

@@ -3,7 +3,7 @@ using static MgrPlatform.Plugins.Prometheus.MetricWriter;
 
 namespace MgrPlatform.Plugins.Prometheus.Metrics;
 
-/// <summary>Health, and all daemons but OSDs and RGWs.</summary>
+/// <summary>Metrics for cluster health, and for all daemons except OSDs and RGWs.</summary>
 internal static class DaemonMetrics
 {
     public static void Write(MetricWriter writer, ClusterSnapshot cluster, HealthHistory history)

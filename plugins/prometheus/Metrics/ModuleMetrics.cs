@@ -3,7 +3,7 @@ using static MgrPlatform.Plugins.Prometheus.MetricWriter;
 
 namespace MgrPlatform.Plugins.Prometheus.Metrics;
 
-/// <summary>What each module of this manager costs and does, from <c>module ls</c>.</summary>
+/// <summary>The resource usage and activity of this manager's modules, from <c>module ls</c>.</summary>
 internal static class ModuleMetrics
 {
     private static readonly (string Name, string Field, double Factor, string Help)[] Figures =

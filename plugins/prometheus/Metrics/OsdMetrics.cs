@@ -15,7 +15,7 @@ internal static class OsdMetrics
         var classes = cluster["osd_map_crush"].Items("devices").ToDictionary(static osd => osd.Text("id"), static osd => osd.Text("class"));
         var metadata = cluster["osd_metadata"].Members().ToDictionary(static osd => osd.Name, static osd => osd.Value);
 
-        // As in Ceph, one that has never started is left out.
+        // As in Ceph, an OSD that has never started is left out.
         List<Osd> osds =
         [
             .. from info in cluster["osd_map"].Items("osds")

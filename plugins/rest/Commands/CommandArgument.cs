@@ -8,7 +8,7 @@ namespace MgrPlatform.Plugins.Rest.Commands;
 /// <summary>One argument of a command as Ceph describes it.</summary>
 internal sealed record CommandArgument(string Name, string Type, bool IsRequired, bool IsList, IReadOnlyList<string> Choices, string Range)
 {
-    /// <summary>The class of a regular expression; empty when any will do.</summary>
+    /// <summary>The allowed characters, as a regular expression's character class; empty if any are allowed.</summary>
     public string Letters { get; private init; } = "";
 
     /// <summary>The module has declared it secret.</summary>
@@ -29,7 +29,7 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
         };
     }
 
-    /// <summary>A value as its declared type. Ceph's monitors leave that, and its limits, to their clients.</summary>
+    /// <summary>Converts a value to its declared type. Ceph's monitors rely on clients for this conversion and for range checks.</summary>
     public JsonNode Convert(JsonNode given)
     {
         List<JsonNode> values = [.. (given as JsonArray ?? [given.DeepClone()]).Select(value => ConvertOne($"{value}"))];

@@ -37,7 +37,7 @@ internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
         return [.. _known.Values];
     }
 
-    /// <summary>As of the last listing.</summary>
+    /// <summary>Whether the command was in the most recently fetched listing.</summary>
     public bool Has(string prefix) => _known.ContainsKey(prefix);
 
     public async Task<CommandDescription> FindAsync(string prefix, CancellationToken cancellationToken)

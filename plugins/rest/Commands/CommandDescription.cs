@@ -13,11 +13,12 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
     /// <summary>Obsolete or hidden, by Ceph's flags.</summary>
     public bool IsRetired { get; private init; }
 
-    /// <summary>What capabilities are asked for: <c>osd</c>, <c>auth</c> …</summary>
+    /// <summary>The service whose caps the command requires, such as <c>osd</c> or <c>auth</c>.</summary>
     public string? Service { get; private init; }
 
     /// <summary>
-    /// With these a key of this module would get one of the cluster's, for ever. Two make keys without declaring it.
+    /// Whether the command could give an API key's holder a cephx key, which would outlive the API key. <c>osd new</c> and <c>fs
+    /// authorize</c> create keys although they belong to other services.
     /// </summary>
     public bool ReachesKeys => Service is "auth" or "config-key" || Prefix is "osd new" or "fs authorize";
 

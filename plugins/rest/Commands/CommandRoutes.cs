@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace MgrPlatform.Plugins.Rest.Commands;
 
-/// <summary>Every command of every module: its words are the path, its arguments the query or the body.</summary>
+/// <summary>Serves every module command. The command's prefix is the path, and its arguments are the query or the body.</summary>
 internal static class CommandRoutes
 {
     public const string Root = RouteScope.Root + "/command";
@@ -88,7 +88,7 @@ internal static class CommandRoutes
                 continue;
             }
 
-            // Not only what is declared as writing: some of Ceph's reading commands make changes.
+            // The declared permission is not enough to decide this, because some of Ceph's read commands make changes.
             if (!ReadOnlyAccess.Allows(command) && !isAudited)
             {
                 await new AuditLog(host).RecordAsync(context, prefix);

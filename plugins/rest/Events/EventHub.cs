@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Events;
 
-/// <summary>Hands every notification to all who listen. A listener that does not keep up loses the oldest, and is told how many.</summary>
+/// <summary>Delivers notifications to all listeners. A slow listener loses its oldest events and is notified of how many.</summary>
 internal sealed class EventHub
 {
     private const int MaxListeners = 64;
@@ -18,7 +18,7 @@ internal sealed class EventHub
     private readonly HashSet<EventListener> _listeners = [];
     private long _lastId;
 
-    /// <summary>A listener; dispose it when the client has left.</summary>
+    /// <summary>Adds a listener. Dispose it when the client disconnects.</summary>
     /// <param name="types">The types of events to send; empty for all.</param>
     public EventListener Listen(Caller caller, HashSet<string> types)
     {

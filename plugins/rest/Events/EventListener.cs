@@ -32,7 +32,7 @@ internal sealed class EventListener : IDisposable
         }
     }
 
-    /// <summary>Waits until there is something to send; false when the time is over first, or the listener is disposed.</summary>
+    /// <summary>Waits until there is an event to send. Returns false on timeout, or if the listener is disposed.</summary>
     public async Task<bool> WaitAsync(TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(limit, time);

@@ -58,13 +58,13 @@ internal static class EventRoutes
         }
         catch (OperationCanceledException) when (ending.IsCancellationRequested)
         {
-            // The client has left, or the module stops.
+            // The client has disconnected, or the module is stopping.
         }
     }
 
     /// <summary>
-    /// The module's stop does not cancel a write: Kestrel would reset the connection, and the client lose what it has not read yet. One
-    /// that reads nothing is cut off when the server's time to stop is over.
+    /// Stopping the module does not cancel a write, because Kestrel would reset the connection and the client would lose unread events. A
+    /// client that reads nothing is disconnected at the server's shutdown timeout.
     /// </summary>
     private static async Task WriteAsync(HttpContext context, string text)
     {

@@ -41,7 +41,7 @@ internal sealed class HistoryRecorder(ModuleHost host)
                 Pgs.Add(
                     now, [.. states.Select(static one => ($"{one.GetProperty("state_name")}", one.GetProperty("count").GetDouble()))]);
 
-                // Every five minutes, and so not while pools look empty after a failover.
+                // Runs only every five minutes, which also skips the time after a failover when pools look empty.
                 if (tick % (300 / Seconds) == 0)
                 {
                     await Pools.KeepAsync(_cluster, cancellationToken);

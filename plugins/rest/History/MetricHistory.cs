@@ -90,7 +90,7 @@ internal sealed class MetricHistory
         return described;
     }
 
-    /// <param name="Values">Of a histogram, the sums.</param>
+    /// <param name="Values">For a histogram, the sums of its observations.</param>
     private sealed record Recording(TimeSeries Values, TimeSeries Counts);
 
     private sealed record Series(string Name, double Value, double Count);

@@ -85,7 +85,7 @@ internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
 
     private static long Figure(JsonElement pool, string name) => pool.GetProperty("stats").GetProperty(name).GetInt64();
 
-    /// <summary>Of the least squares, in bytes a second; null when less than an hour is known.</summary>
+    /// <summary>The least-squares slope in bytes per second; null if the samples cover less than an hour.</summary>
     private static double? Slope(List<(long Time, long Bytes)> points)
     {
         var (time, bytes) = (points.Average(static point => (double)point.Time), points.Average(static point => (double)point.Bytes));
@@ -93,7 +93,7 @@ internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
             : points.Sum(point => (point.Time - time) * (point.Bytes - bytes)) / points.Sum(point => Math.Pow(point.Time - time, 2));
     }
 
-    /// <summary>Those that are kept and can be read, and this moment's.</summary>
+    /// <summary>The stored samples that can be parsed, plus the current usage.</summary>
     private List<(long Time, long Bytes)> PointsOf(JsonElement pool)
     {
         var now = time.GetUtcNow().ToUnixTimeSeconds();

@@ -45,7 +45,7 @@ internal sealed class TimeSeries
         }
     }
 
-    /// <summary>The samples of so many seconds up to the newest one, oldest first.</summary>
+    /// <summary>The samples in the given number of seconds before the newest one, oldest first.</summary>
     public List<Sample> Last(int seconds)
     {
         lock (_gate)

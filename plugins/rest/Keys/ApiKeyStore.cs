@@ -15,7 +15,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
 
     private const string Prefix = "keys/";
 
-    // Apart from the others: a version that knows no such keys must not take them for full ones.
+    // Read-only keys have their own prefix, so that an older version cannot mistake them for full keys.
     private const string ReadOnlyPrefix = "read-only-keys/";
     private const int MaxKeys = 1000;
     private const int MaxIterations = 1_000_000;
@@ -37,7 +37,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
 
     public bool IsReadOnly(string name) => store.Get(Prefix + name) is null;
 
-    /// <summary>Creates a key. This is the only time that anybody sees it.</summary>
+    /// <summary>Creates a key and returns it. Only its hash is stored, so it cannot be shown again.</summary>
     public async Task<string> CreateAsync(string name, bool isReadOnly, CancellationToken cancellationToken)
     {
         if (!IsName(name))
@@ -80,7 +80,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
             return false;
         }
 
-        // Both, or a hidden read-only key would become valid.
+        // Delete both kinds. Otherwise a read-only key that the full key was hiding would become valid.
         foreach (var place in ((string[])[ReadOnlyPrefix + name, Prefix + name]).Where(place => store.Get(place) is not null))
         {
             await store.RemoveAsync(place, cancellationToken);

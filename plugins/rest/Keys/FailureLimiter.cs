@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Plugins.Rest.Keys;
 
 /// <summary>
-/// Limits and logs failed authentications. All clients of a proxy share one address, so it counts by address and key name, and counts
-/// the same wrong key only once: a client that keeps sending a deleted key locks out nobody.
+/// Limits and logs failed authentications. All clients of a proxy share one address, so failures are counted by address and key name. The
+/// same wrong key counts only once, so a client that keeps sending a deleted key does not lock out others.
 /// </summary>
 internal sealed partial class FailureLimiter(TimeProvider time, ILogger log)
 {

@@ -39,7 +39,10 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         context.Features.Set(caller);
     }
 
-    /// <summary>Browsers say so. The first header holds behind a proxy too, and is not sent over plain HTTP.</summary>
+    /// <summary>
+    /// Detects a browser's cross-site request. <c>Sec-Fetch-Site</c> also works behind a proxy, but browsers do not send it over plain
+    /// HTTP, so <c>Origin</c> is the fallback.
+    /// </summary>
     private static bool IsFromAnotherSite(HttpRequest request) => request.Headers["Sec-Fetch-Site"] is [var site, ..]
         ? site is not ("same-origin" or "none")
         : request.Headers.Origin is [var origin, ..] && origin != $"{request.Scheme}://{request.Host}";

@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 
 namespace MgrPlatform.Plugins.Rest.Keys;
 
-/// <summary>What is stored of an API key: enough to recognise it, not enough to use it.</summary>
+/// <summary>The stored form of an API key. It can verify the key, but cannot be used in its place.</summary>
 internal sealed record KeyHash(byte[] Salt, byte[] Hash, int Iterations)
 {
-    // The keys are 256 random bits, which nobody guesses; the iterations are for a store that leaks and a key that was chosen badly.
+    // Keys are 256 random bits and cannot be guessed. The iterations only protect a weak key if the store leaks.
     private const int DefaultIterations = 20_000;
     private const int SaltLength = 16;
     private const int HashLength = 32;

@@ -88,7 +88,7 @@ internal static partial class RouteHeaders
         }
     }
 
-    /// <summary>Also an encoded one, and one that only a server which decodes slashes or accepts backslashes would see.</summary>
+    /// <summary>Also detects percent-encoded dot segments, and those next to an encoded slash or a backslash.</summary>
     public static bool HasDotSegment(string path) => Uri.UnescapeDataString(path).Split('/', '\\').Any(static part => part is "." or "..");
 
     private static bool IsCustom(string name) => name.StartsWith(CustomPrefix, StringComparison.Ordinal) && HeaderName().IsMatch(name);

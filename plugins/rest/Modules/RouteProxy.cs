@@ -101,7 +101,7 @@ internal sealed class RouteProxy(ModuleHost host)
             {
                 context.Response.ContentLength = length;
 
-                // In pieces, or the server would copy all of it into its own buffers.
+                // Write in chunks. Otherwise the server would copy the whole body into its own buffers.
                 for (var start = 0; start < length; start += SmallBody)
                 {
                     await context.Response.Body.WriteAsync(
@@ -147,7 +147,10 @@ internal sealed class RouteProxy(ModuleHost host)
         };
     }
 
-    /// <summary>Only the manager knows which route matches, so the first call may not write. A refusal reveals a change.</summary>
+    /// <summary>
+    /// Only the manager knows which route matches, so the first attempt has no write permission. If it is denied, the route makes
+    /// changes: the call then requires a full key, is audited, and is repeated with write permission.
+    /// </summary>
     private async Task<RouteCallResult> CallAsync(HttpContext context, RouteCall call)
     {
         try

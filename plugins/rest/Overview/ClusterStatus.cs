@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http;
 namespace MgrPlatform.Plugins.Rest.Overview;
 
 /// <summary>
-/// What <c>ceph -s</c> says. The manager's own copy of health is seconds old, so the monitors are asked; but only after a change, however
-/// many pages are open: each question is a line in their audit log.
+/// The status that <c>ceph -s</c> shows. The manager's copy of health is seconds old, so this queries the monitors. Each query adds a
+/// line to their audit log, so it is repeated only after a change, however many pages are open.
 /// </summary>
 internal sealed class ClusterStatus
 {

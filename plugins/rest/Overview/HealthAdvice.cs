@@ -7,7 +7,7 @@ internal static partial class HealthAdvice
 {
     private static readonly Dictionary<string, string[]> Rows = Read();
 
-    /// <param name="detail">The check's first line of detail, or else its summary, which names who is concerned.</param>
+    /// <param name="detail">The check's first detail line, or else its summary. The affected daemon, PG or pool is taken from it.</param>
     public static (string Explanation, string Command) For(string code, string detail) => Rows.TryGetValue(code, out var row)
         ? (row[1], Blank().Replace(row[2], blank => Subject().Matches(detail).Select(found => found.Groups[blank.Groups[1].Value])
             .FirstOrDefault(static subject => subject.Success)?.Value ?? blank.Groups[1].Value.ToUpperInvariant()))
@@ -23,7 +23,7 @@ internal static partial class HealthAdvice
     [GeneratedRegex(@"\{(\w+)\}")]
     private static partial Regex Blank();
 
-    /// <summary>Only what a shell takes as one plain word: the line is pasted into one.</summary>
+    /// <summary>Matches only names that need no shell quoting, because operators paste the command into a shell.</summary>
     [GeneratedRegex(
         @"osd\.(?<osd>\d+)|mon\.(?<mon>[\w.-]+)|pg (?<pg>\d+\.[0-9a-f]+)|'(?<name>[\w.][\w.-]*)'"
         + @"|^(?<flag>pause|[a-z][a-z_-]*)[a-z_,-]* flag\(s\) set")]

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Plugins.Rest.Requests;
 
-/// <summary>Wakes who waits for the cluster to change.</summary>
+/// <summary>Wakes the tasks that wait for a cluster change.</summary>
 internal sealed class MapWatch
 {
     private TaskCompletionSource _next = New();

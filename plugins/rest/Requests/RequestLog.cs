@@ -5,9 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Requests;
 
-/// <summary>
-/// The requests that clients have made, running and past; carries them out. Bounded: the oldest complete ones are forgotten.
-/// </summary>
+/// <summary>Runs clients' change requests and keeps a bounded history of them. The oldest completed requests are dropped first.</summary>
 internal sealed class RequestLog(ModuleHost host, MapWatch watch)
 {
     private const int MaxKept = 500;
@@ -57,7 +55,7 @@ internal sealed class RequestLog(ModuleHost host, MapWatch watch)
         return request;
     }
 
-    /// <summary>Waits for the requests that run; they were told to stop.</summary>
+    /// <summary>Waits for the running requests, which must already have been cancelled.</summary>
     public Task WhenIdleAsync()
     {
         lock (_gate)

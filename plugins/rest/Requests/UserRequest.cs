@@ -24,7 +24,7 @@ internal sealed class UserRequest(string headline, DateTimeOffset requestedAt)
         }
     }
 
-    /// <summary>Says what it is waiting for now.</summary>
+    /// <summary>Sets the status text, which describes what the request is waiting for.</summary>
     public void Report(string status)
     {
         lock (_gate)

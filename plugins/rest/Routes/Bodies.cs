@@ -34,7 +34,7 @@ internal static class Bodies
         _ => throw ProblemException.BadRequest($"{name} must be a string"),
     };
 
-    /// <summary>Refuses members that nothing would be done with.</summary>
+    /// <summary>Rejects unknown members, which would otherwise be silently ignored.</summary>
     public static void AllowOnly(this JsonObject body, params IReadOnlyCollection<string> names)
     {
         foreach (var (name, _) in body)

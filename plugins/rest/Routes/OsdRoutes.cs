@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Routes;
 
-/// <summary>OSDs: list, change, and the commands that one can be given.</summary>
+/// <summary>Routes that list OSDs, change them and send them commands.</summary>
 internal static class OsdRoutes
 {
     private static readonly IReadOnlyDictionary<string, string> Commands = new Dictionary<string, string>(StringComparer.Ordinal)

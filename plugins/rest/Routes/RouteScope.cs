@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace MgrPlatform.Plugins.Rest.Routes;
 
-/// <summary>What routes share: the cluster, and how a change is answered.</summary>
+/// <summary>The services that all routes share, and the common response to a change request.</summary>
 /// <param name="Cluster">The documents.</param>
 /// <param name="Requests">Carries changes out.</param>
 /// <param name="Stopping">Cancelled when the module stops.</param>
@@ -16,7 +16,7 @@ internal sealed record RouteScope(ClusterView Cluster, RequestLog Requests, Audi
 {
     public const string Root = "/api/v2";
 
-    /// <summary>Answers 202 with the request's id, or 304 when there is nothing to do.</summary>
+    /// <summary>Responds with 202 and the request's ID, or with 304 if there is nothing to do.</summary>
     public async Task ChangeAsync(HttpContext context, ChangePlan plan)
     {
         if (plan.Commands.Count == 0)

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Server;
 
-/// <summary>The HTTP status that says what an errno value says.</summary>
+/// <summary>Maps errno values to HTTP status codes.</summary>
 internal static class HttpStatus
 {
     public static int OfErrno(int errno) => Math.Abs(errno) switch

@@ -9,6 +9,6 @@ internal sealed class ModuleLogProvider(ILogger log) : ILoggerProvider
 
     public void Dispose()
     {
-        // The log is the module's.
+        // The module owns the logger, so there is nothing to dispose.
     }
 }

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace MgrPlatform.Plugins.Rest.Server;
 
 /// <summary>
-/// The ports to try, one after the other: the one that is set and no other; or, when none is set and any will do, the one of the last
-/// time, then the default and those above it.
+/// The sequence of ports to try. A configured port is the only choice. If none is configured and searching is allowed, the order is the
+/// last used port, the default port, and then the ports above it.
 /// </summary>
 internal sealed class PortChoice
 {
@@ -13,7 +13,7 @@ internal sealed class PortChoice
     private readonly ServerSettings _settings;
     private bool _isKept;
 
-    /// <param name="kept">The port of the last time, as it was stored.</param>
+    /// <param name="kept">The last used port, as stored.</param>
     public PortChoice(ServerSettings settings, string? kept)
     {
         _settings = settings;
@@ -24,7 +24,7 @@ internal sealed class PortChoice
 
     public int Current { get; private set; }
 
-    /// <summary>The present one is taken: goes to the next. False when it is to be tried again.</summary>
+    /// <summary>Moves on from a port that is in use. Returns false if the same port should be retried.</summary>
     /// <param name="hasTimedOut">The port's previous owner, such as the previous manager, has had time to release it.</param>
     public bool TryNext(bool hasTimedOut)
     {

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Plugins.Rest.Server;
 
-/// <summary>Kestrel with our limits, our routes and one way to fail. One instance listens once.</summary>
+/// <summary>Kestrel with this module's limits, routes and error handling. An instance can be started only once.</summary>
 internal sealed class RestServer : IAsyncDisposable
 {
     private const int MaxBodyBytes = 1024 * 1024;
@@ -28,7 +28,7 @@ internal sealed class RestServer : IAsyncDisposable
 
     private RestServer(WebApplication app) => _app = app;
 
-    /// <summary>The port that it listens on; another than asked for when that was 0.</summary>
+    /// <summary>The bound port, which the system chooses if port 0 was requested.</summary>
     public int Port => new Uri(_app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First()).Port;
 
     public static async Task<RestServer> StartAsync(

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace MgrPlatform.Plugins.Rest.Server;
 
 /// <summary>The settings whose change restarts the server.</summary>
-/// <param name="FindsPort">Another port will do when this one is taken.</param>
+/// <param name="FindsPort">Whether another port may be used if this one is in use.</param>
 internal sealed record ServerSettings(string Address, int Port, bool FindsPort, bool Ssl, string CertificateFile, string KeyFile)
 {
     /// <summary>The host name or address under which clients find the server.</summary>
@@ -40,6 +40,6 @@ internal sealed record ServerSettings(string Address, int Port, bool FindsPort, 
         }
     }
 
-    /// <summary>Where clients find it.</summary>
+    /// <summary>The URL that clients use.</summary>
     public Uri Uri(int boundPort) => new UriBuilder(Ssl ? "https" : "http", Host, boundPort).Uri;
 }
