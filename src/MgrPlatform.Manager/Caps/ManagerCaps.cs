@@ -4,9 +4,8 @@ using MgrPlatform.Commands.Caps;
 namespace MgrPlatform.Manager.Caps;
 
 /// <summary>
-/// A key's mgr caps: <c>allow *</c>, <c>allow rw</c>, <c>allow profile osd</c>, <c>allow module status r</c>,
-/// <c>allow command "fs status" with fs=cephfs network 10.0.0.0/8</c>, <c>profile rbd pool=images</c>, several parted by commas. What
-/// cannot be read grants nothing.
+/// A key's mgr caps, as comma-separated grants such as <c>allow *</c>, <c>allow rw</c>, <c>allow profile osd</c>, <c>allow module status
+/// r</c>, <c>profile rbd pool=images</c> or <c>allow command "fs status" with fs=cephfs network 10.0.0.0/8</c>.
 /// </summary>
 internal sealed class ManagerCaps
 {
@@ -22,7 +21,7 @@ internal sealed class ManagerCaps
 
     public static ManagerCaps Everything { get; } = new([CapGrant.ForService("", CapPermissions.Any)]);
 
-    /// <summary>Caps of which a part cannot be read grant nothing at all, as in Ceph.</summary>
+    /// <summary>As in Ceph, a syntax error in any grant makes the whole text grant nothing.</summary>
     public static ManagerCaps Parse(string text) =>
         CapParser.TryParse(text, isForManager: true, out var grants, out _) ? new([.. grants.SelectMany(Expand)]) : None;
 
@@ -46,7 +45,7 @@ internal sealed class ManagerCaps
         && (grant.Module.Length == 0 || grant.Module == claim.Module)
         && (grant.Command.Length == 0 || grant.Command == claim.Prefix)
 
-        // Only a module knows what its commands' arguments mean: it asks again, about them alone.
+        // Only a module knows what its commands' arguments mean, so it checks their constraints in a second claim without a prefix.
         && ((grant.Module.Length > 0 && claim.Prefix.Length > 0) || grant.ConstraintsHold(claim.Arguments));
 
     private static IEnumerable<CapGrant> Expand(CapGrant grant) => grant.Profile switch

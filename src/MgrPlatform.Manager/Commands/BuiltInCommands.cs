@@ -3,7 +3,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>The handlers of <see cref="CommandCatalog.Manager"/>, which answer with the texts of ceph-mgr 16.2.</summary>
+/// <summary>The handlers of <see cref="CommandCatalog.Manager"/>. Their output matches ceph-mgr 16.2.</summary>
 public static class BuiltInCommands
 {
     private static readonly Dictionary<string, Func<CommandCall, BuiltInContext, BuiltInReply>> Handlers = new(StringComparer.Ordinal)
@@ -63,7 +63,7 @@ public static class BuiltInCommands
 
     public static bool Has(string prefix) => Handlers.ContainsKey(prefix);
 
-    /// <summary>Answers a command; null when it is not the manager's own. Pure: what has to be done is in the answer.</summary>
+    /// <summary>Handles a command; null if it is not built in. It has no side effects: the reply lists the effects to carry out.</summary>
     public static BuiltInReply? Reply(JsonObject command, BuiltInContext context)
     {
         try

@@ -7,10 +7,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>What the manager's own commands are answered from. What takes work to collect is a function.</summary>
+/// <summary>The state that built-in commands read. Values that are expensive to collect are functions.</summary>
 public sealed record BuiltInContext(PgMapSnapshot Map, UTime Now)
 {
-    /// <summary>Whose shapes the JSON has.</summary>
+    /// <summary>The Ceph release whose JSON format is used.</summary>
     public Release Release { get; init; } = Release.Pacific;
 
     /// <summary>The manager's options; null for the defaults.</summary>
@@ -29,7 +29,7 @@ public sealed record BuiltInContext(PgMapSnapshot Map, UTime Now)
     /// <summary>The devices by ID, in order.</summary>
     internal Func<OrderedDictionary<string, DeviceUse>> Devices { get; init; } = static () => [];
 
-    /// <summary>What the monitors keep of devices, full keys.</summary>
+    /// <summary>The device records in the monitors' config-key store, by full key.</summary>
     public IReadOnlyDictionary<string, string> DeviceRecords { get; init; } = new SortedList<string, string>();
 
     /// <summary>Whether an OSD has a connection on which a message can be sent.</summary>

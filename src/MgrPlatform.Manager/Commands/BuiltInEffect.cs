@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Messages;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>What has to be done for a command besides answering it.</summary>
+/// <summary>An action that a command requires in addition to its reply.</summary>
 public abstract record BuiltInEffect
 {
     private BuiltInEffect()
@@ -15,7 +15,7 @@ public abstract record BuiltInEffect
     /// <summary>Fetch a monitor's options and run the command again with them. If that fails, the first result is used.</summary>
     public sealed record FetchMonitorOptions(string Monitor) : BuiltInEffect;
 
-    /// <summary>Ask the monitors; their code and both texts are the command's answer.</summary>
+    /// <summary>Send a command to the monitors, and reply with their return code, output and status text.</summary>
     /// <param name="Command">As JSON.</param>
     /// <param name="Output">The manager's own output, which goes before the monitors'.</param>
     public sealed record AskMonitors(string Command, ReadOnlyMemory<byte> Output = default) : BuiltInEffect;

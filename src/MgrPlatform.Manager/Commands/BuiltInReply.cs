@@ -4,8 +4,8 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>The answer to one of the manager's own commands.</summary>
-/// <param name="Result">What to reply; null when an effect brings the reply.</param>
+/// <summary>The reply to a built-in command, and the effects to carry out.</summary>
+/// <param name="Result">Null if an effect produces the result.</param>
 public sealed record BuiltInReply(CommandResult? Result, IReadOnlyList<BuiltInEffect> Effects)
 {
     public static BuiltInReply Of(CommandResult result) => new(result, []);

@@ -22,7 +22,7 @@ public sealed class CommandCall(JsonObject command)
     /// <summary>The JSON's bytes, in the layout that was asked for.</summary>
     public ReadOnlyMemory<byte> Json(Action<Utf8JsonWriter> write) => XmlReply.IfAsked(Arguments, Json(write, IsPretty));
 
-    /// <summary>An answer that is JSON even when none was asked for, then laid out for people.</summary>
+    /// <summary>JSON for commands that have no plain format. It is indented unless another format was requested.</summary>
     public ReadOnlyMemory<byte> JsonAnyway(Action<Utf8JsonWriter> write) =>
         XmlReply.IfAsked(Arguments, Json(write, IsPretty || !WantsJson));
 

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary><c>ceph config show</c>: what a daemon runs with, and where it comes from.</summary>
+/// <summary><c>ceph config show</c>: a daemon's running configuration and the source of each value.</summary>
 internal static class ConfigCommands
 {
     private static readonly string[] Levels = ["default", "mon", "file", "env", "cmdline", "override", "final"];

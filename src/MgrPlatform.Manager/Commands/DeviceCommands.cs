@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary><c>ceph device …</c>, but for the commands of the module <c>devicehealth</c>.</summary>
+/// <summary>The <c>ceph device …</c> commands, except those of the <c>devicehealth</c> module.</summary>
 internal static class DeviceCommands
 {
     public static BuiltInReply List(CommandCall call, BuiltInContext context)

@@ -57,7 +57,7 @@ internal sealed class MappingChange
 
     private float Average => _osds > 0 ? _total / (float)_osds : 0;
 
-    // What chance alone would do: a binomial's.
+    // The standard deviation that random placement would give (a binomial distribution).
     private double Expected => _osds > 0 ? Math.Sqrt(_total / (double)_osds * (1.0 - (1.0 / _osds))) : 0;
 
     public string Text()
@@ -87,7 +87,7 @@ internal sealed class MappingChange
         json.WriteEndObject();
     }
 
-    // A replica has not moved if it only changed its position. A shard has.
+    // A replica that only changes its position in the set has not moved, but an erasure-coded shard has.
     private static int CountMoved(PgPool pool, ReadOnlySpan<int> old, ReadOnlySpan<int> next)
     {
         var moved = 0;

@@ -84,7 +84,7 @@ internal sealed class OfflinePgs
             return;
         }
 
-        // Of a degraded PG only the OSDs that miss nothing count.
+        // For a degraded PG, only the OSDs that have no missing objects count.
         var isDegraded = (stat.State & PgState.Degraded) != 0;
         var holders = isDegraded ? stat.AvailableNoMissing.Select(static shard => shard.Osd) : stat.Acting;
         _left.Clear();

@@ -8,7 +8,7 @@ internal static class OsdIds
 {
     private const string Prefix = "osd.";
 
-    /// <summary>The OSD's number, or null with Ceph's complaint.</summary>
+    /// <summary>Returns the OSD's ID, or null and Ceph's error message.</summary>
     public static int? Parse(string text, out string complaint)
     {
         var digits = text.StartsWith(Prefix, StringComparison.Ordinal) ? text[Prefix.Length..] : text;
@@ -22,7 +22,7 @@ internal static class OsdIds
         return null;
     }
 
-    /// <summary>The OSDs of a list, sorted, or null with Ceph's complaint.</summary>
+    /// <summary>Returns the sorted OSD IDs, or null and Ceph's error message.</summary>
     public static SortedSet<int>? ParseList(IEnumerable<string> texts, OsdMap map, out string complaint)
     {
         var osds = new SortedSet<int>();

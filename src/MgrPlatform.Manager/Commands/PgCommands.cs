@@ -299,7 +299,7 @@ internal static class PgCommands
         }
     }
 
-    /// <summary>All of the map in a line.</summary>
+    /// <summary>A one-line summary of the PG map.</summary>
     internal static string BriefLine(PgMapSnapshot map)
     {
         var statfs = map.OsdSum.Statfs;

@@ -15,7 +15,7 @@ internal static class PgTables
 
     private const int NoOsd = int.MaxValue;
 
-    // Since Reef.
+    // These columns exist since Reef.
     private static readonly (string Heading, bool Right)[] ScrubColumns = [("LAST_SCRUB_DURATION", true), ("SCRUB_SCHEDULING", false)];
 
     private static readonly string[] SpaceHeadings = ["USED", "AVAIL", "USED_RAW", "TOTAL"];

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>Which PGs recover or backfill first.</summary>
+/// <summary>The commands that force PGs to recover or backfill first, or cancel that.</summary>
 internal static class RecoveryCommands
 {
     private const byte Recovery = 1;

@@ -67,7 +67,7 @@ internal static class ReweightCommands
         var report = Report(call, context, reweight, pools);
         if (changes.Count == 0 || call.Prefix.StartsWith("osd test-", StringComparison.Ordinal))
         {
-            // The code is the number of changes: a leftover in Ceph that its CLI never shows.
+            // Ceph returns the number of changes as the return code, although its CLI never shows it.
             return BuiltInReply.Coded(changes.Count, report, "no change");
         }
 

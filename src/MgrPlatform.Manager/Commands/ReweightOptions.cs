@@ -3,7 +3,7 @@ using MgrPlatform.Manager.Basics;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>The bounds of <c>reweight-by-…</c>; names in the comments and defaults are Ceph 16.2's options.</summary>
+/// <summary>The limits of <c>reweight-by-…</c>. Option names and defaults are those of Ceph 16.2.</summary>
 public sealed record ReweightOptions(ConfigSnapshot? Config = null)
 {
     /// <summary><c>mon_reweight_max_change</c>.</summary>

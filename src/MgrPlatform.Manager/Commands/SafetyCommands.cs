@@ -5,7 +5,7 @@ using MgrPlatform.Manager.Pg;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>Whether OSDs may stop or go for good; and their end, which the monitors carry out.</summary>
+/// <summary>Checks whether OSDs are safe to stop or destroy, and forwards their removal to the monitors.</summary>
 internal static class SafetyCommands
 {
     public static BuiltInReply OkToStop(CommandCall call, BuiltInContext context)
@@ -63,7 +63,9 @@ internal static class SafetyCommands
             : BuiltInReply.Refuse(-verdict.Code, verdict.Text);
     }
 
-    /// <summary><c>osd destroy</c> and <c>osd purge</c>: what is not safe is refused unless it is forced; the monitors do it.</summary>
+    /// <summary>
+    /// Forwards <c>osd destroy</c> or <c>osd purge</c> to the monitors. An unsafe removal is refused unless it is forced.
+    /// </summary>
     public static BuiltInReply Remove(CommandCall call, BuiltInContext context)
     {
         if (call.Arguments.Find("id") is not { } text)

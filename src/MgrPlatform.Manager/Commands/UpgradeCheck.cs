@@ -6,7 +6,10 @@ using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary><c>osd ok-to-upgrade</c>: which OSDs of a bucket lack a version, and may stop together with all data still at hand.</summary>
+/// <summary>
+/// <c>osd ok-to-upgrade</c>: finds the OSDs of a bucket that do not run a version yet and can stop together without making data
+/// unavailable.
+/// </summary>
 internal static partial class UpgradeCheck
 {
     public static BuiltInReply Reply(CommandCall call, BuiltInContext context)

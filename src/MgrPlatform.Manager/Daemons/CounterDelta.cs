@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// The difference between two readings in few bytes: most counters change little or not at all. A zero is followed by how many there are in
-/// a row; any other difference is zigzag (<see cref="ShortNumbers"/>).
+/// Encodes the difference between two readings compactly, because most counters change little or not at all. A zero is followed by the
+/// length of its run. Any other difference is zigzag-encoded (<see cref="ShortNumbers"/>).
 /// </summary>
 internal static class CounterDelta
 {
@@ -31,7 +31,7 @@ internal static class CounterDelta
         return buffer[..WriteZeros(buffer, used, ref zeros)];
     }
 
-    /// <summary>Turns the newer reading in <paramref name="values"/> into the older one. It may be only the reading's start.</summary>
+    /// <summary>Turns the newer reading in <paramref name="values"/> into the older one. The span may be a prefix of the reading.</summary>
     public static void StepBack(ReadOnlySpan<byte> delta, Span<ulong> values)
     {
         var (at, value) = (0, 0);

@@ -51,7 +51,9 @@ internal sealed class CounterDeltas(int capacity)
 
     private int LengthOf(int age) => _lengths[(_added - 1 - age) % capacity];
 
-    /// <summary>Moves all to the beginning, of another buffer where less than a fifth of this one or most of it would be free.</summary>
+    /// <summary>
+    /// Moves the deltas to the start of the buffer. It reallocates if less than a fifth, or more than three quarters, would be free.
+    /// </summary>
     private void MakeRoom(int length)
     {
         var kept = _bytes.AsSpan(_start.._end);

@@ -16,7 +16,7 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
     private readonly double[] _times = new double[capacity];
     private CounterDeltas _deltas = new(capacity); // How each reading differs from the one before it.
     private ulong[] _latest = [];
-    private long[]? _since; // By counter the first reading that has it; null: all readings have all.
+    private long[]? _since; // The first reading of each counter; null if every reading has every counter.
     private long _readings;
 
     public CounterLayout Layout { get; private set; } = CounterLayout.Empty;
@@ -44,7 +44,7 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
         _readings++;
     }
 
-    /// <summary>The newest reading of a counter, or null when it was declared after it.</summary>
+    /// <summary>The newest sample of a counter; null if the counter was declared after the last reading.</summary>
     public CounterSample? Latest(int counter) => SamplesOf(counter) == 0 ? null : Sample(counter, _readings - 1, _latest);
 
     /// <summary>Oldest first.</summary>
@@ -72,7 +72,7 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
             _times[reading % capacity], values[offset], Layout.Schemas[counter].IsAverage ? values[offset + 1] : 0);
     }
 
-    /// <summary>Another declaration: what both have keeps its readings. Rare, so it may cost.</summary>
+    /// <summary>Switches to a new layout. Counters in both layouts keep their readings. This is rare, so it need not be fast.</summary>
     private void Rearrange(CounterLayout layout)
     {
         if (_readings == 0)

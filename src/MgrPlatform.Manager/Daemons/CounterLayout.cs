@@ -36,7 +36,7 @@ internal sealed class CounterLayout
 
     public int OffsetOf(int counter) => _offsets[counter];
 
-    /// <summary>The place of a counter, or -1.</summary>
+    /// <summary>The index of a counter, or -1.</summary>
     public int IndexOf(string path)
     {
         var (low, high) = (0, Schemas.Length - 1);

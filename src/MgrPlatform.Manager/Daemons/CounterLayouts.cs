@@ -5,11 +5,12 @@ using MgrPlatform.Wire.Messages.Mgr;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// Keeps what daemons declare once: thousands of OSDs declare the same. What no daemon declares any more is forgotten. For any thread.
+/// Shares one layout among the daemons that declare the same counters, as thousands of OSDs do. A layout that no daemon uses is dropped.
+/// Thread-safe.
 /// </summary>
 internal sealed class CounterLayouts
 {
-    // A daemon with all labels of a large cluster has some thousands.
+    // Even with all the labeled counters of a large cluster, a daemon declares only a few thousand.
     private const int CounterLimit = 100_000;
     private const int FirstSweep = 4096;
 
@@ -20,7 +21,7 @@ internal sealed class CounterLayouts
     private volatile FirstDeclaration? _lastFirst;
 
     /// <summary>The layout after a report's declarations.</summary>
-    /// <exception cref="WireFormatException">It declares more than any daemon has.</exception>
+    /// <exception cref="WireFormatException">The report exceeds the limit on counters.</exception>
     public CounterLayout Change(CounterLayout layout, IReadOnlyList<PerfCounterType> declared, IReadOnlyList<string> undeclared)
     {
         if (layout.Schemas.Length > 0 || undeclared.Count > 0 || declared is not EncodedCounterTypes received)

@@ -5,7 +5,7 @@ using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>A daemon's counters as modules see them: made when they are read, and always as they are now.</summary>
+/// <summary>A live view of a daemon's counters for modules. Each counter object is created when it is read.</summary>
 internal sealed class CounterView(DaemonRecord record) : IReadOnlyDictionary<string, PerfCounter>, IPackedCounters
 {
     public int Count => record.Layout.Schemas.Length;

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// All that is known of one daemon, in few bytes: there may be thousands. For any thread; the lock is held for microseconds.
+/// The state of one daemon, stored compactly because there may be thousands. Thread-safe; the lock is held for microseconds.
 /// </summary>
 internal sealed class DaemonRecord
 {
@@ -26,7 +26,7 @@ internal sealed class DaemonRecord
 
     public DaemonKey Key { get; }
 
-    /// <summary>The connection that speaks for it; null when that is gone.</summary>
+    /// <summary>The session that reports for this daemon; null if it is disconnected.</summary>
     public DaemonSession? Owner { get; set; }
 
     /// <summary>The entity that registered it as a service; null when it is not a service.</summary>
@@ -59,7 +59,7 @@ internal sealed class DaemonRecord
         get;
         set
         {
-            // Keeping the equal old list lets the new one die young.
+            // Keep the old list if it is equal, so that the new one is collected in generation 0.
             if (!field.SequenceEqual(value))
             {
                 field = value;
@@ -77,7 +77,7 @@ internal sealed class DaemonRecord
 
     public IReadOnlyDictionary<string, string> Defaults { get; set; } = NoTexts;
 
-    /// <summary>False when it is what is known.</summary>
+    /// <summary>Returns false if the metadata is unchanged.</summary>
     public bool SetMetadata(IReadOnlyDictionary<string, string> metadata)
     {
         NeedsMetadata = false;

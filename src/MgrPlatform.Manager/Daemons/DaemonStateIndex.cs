@@ -11,8 +11,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// Every daemon that has reported, or that the monitors know: metadata, state, counters. Messages of one session come one after the other,
-/// those of different sessions from any thread. Times are seconds since 1970.
+/// The metadata, state and counters of every daemon that has reported or that the monitors know. Calls for one session must be
+/// sequential; calls for different sessions may be concurrent. Times are seconds since 1970.
 /// </summary>
 public sealed class DaemonStateIndex(ServiceRegistry services)
 {
@@ -66,14 +66,14 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <summary>The daemons on one host.</summary>
     public IEnumerable<DaemonState> OnHost(string hostname) => Daemons.Where(state => state.Hostname == hostname);
 
-    /// <summary>Daemons that have opened and of which the monitors have not been asked since.</summary>
+    /// <summary>The daemons whose metadata must be fetched from the monitors.</summary>
     public ImmutableArray<DaemonKey> WithoutMetadata =>
         [.. Records.Where(static record => record.NeedsMetadata).Select(static record => record.Key)];
 
-    /// <summary>Daemons whose connection is there.</summary>
+    /// <summary>The number of connected daemons.</summary>
     public int Connected => _records.Values.Count(static record => record.Owner is not null);
 
-    /// <summary>A daemon begins to report. A connection that spoke for it before does so no longer.</summary>
+    /// <summary>Opens a daemon's session, which replaces any earlier session of that daemon.</summary>
     public ReportOutcome Open(DaemonSession session, MMgrOpen open, double now)
     {
         if (!DaemonIdentity.TryResolve(session.Peer.Name, open.ServiceName, open.DaemonName, out var key, out var refusal))
@@ -174,7 +174,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         return default;
     }
 
-    /// <summary>A daemon ends: it is forgotten at once if it is a service, otherwise when the map no longer has it.</summary>
+    /// <summary>Handles a daemon's shutdown. A service is removed at once, and any other daemon when it leaves its map.</summary>
     public ReportOutcome Close(DaemonSession session, MMgrClose close)
     {
         if (Refuse(session, close.ServiceName, close.DaemonName) is { } refusal)
@@ -198,7 +198,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     public void Lost(DaemonSession session) =>
         Release(session, isForgotten: session.Peer.Name.Type == EntityType.Client && !session.IsService);
 
-    /// <summary>True when it spoke for its daemon to the last.</summary>
+    /// <summary>Detaches a session from its daemon. Returns true if it was still the daemon's current session.</summary>
     private bool Release(DaemonSession session, bool isForgotten)
     {
         lock (_ownership)
@@ -220,7 +220,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         }
     }
 
-    /// <summary>What the monitors know of a daemon, reporting or not.</summary>
+    /// <summary>Stores a daemon's metadata from the monitors, whether or not the daemon is connected.</summary>
     public void SetMetadata(DaemonKey key, IReadOnlyDictionary<string, string> metadata)
     {
         var isNew = !_records.ContainsKey(key);
@@ -252,7 +252,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         }
     }
 
-    /// <summary>Forgets the daemons of a kind that no map has any more, unless one still speaks for itself. Returns how many.</summary>
+    /// <summary>Removes the daemons of a type that are in no map and are not connected. Returns how many were removed.</summary>
     public int Cull(string type, IReadOnlySet<string> existing)
     {
         var culled = 0;

@@ -13,7 +13,7 @@ public sealed record LabelledPath(string Group, ImmutableArray<KeyValuePair<stri
 {
     private const char Separator = '\0';
 
-    /// <summary>Reads any path; what is not formed like one is a counter without a group.</summary>
+    /// <summary>Never fails: a malformed path becomes a counter without a group.</summary>
     public static LabelledPath Parse(string path)
     {
         var end = path.LastIndexOf("\0.", StringComparison.Ordinal);

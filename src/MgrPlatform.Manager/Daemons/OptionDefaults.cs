@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>Keeps one copy of the 1,800 option defaults that each daemon sends and most send alike. Safe from any thread.</summary>
+/// <summary>Keeps one copy of the 1,800 option defaults that each daemon sends, which are the same for most. Thread-safe.</summary>
 internal sealed class OptionDefaults
 {
     private const int Kept = 64; // A cluster has far fewer combinations of daemon type and release.

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// The modules' performance queries, and what daemons have reported to them. Equal queries are one to the daemons, and each has its own
-/// rows here. For any thread.
+/// The modules' performance queries and their results. Equal queries are sent to daemons as one, but each keeps its own rows.
+/// Thread-safe.
 /// </summary>
 public sealed class PerfQueryCollector : IPerfQueries
 {

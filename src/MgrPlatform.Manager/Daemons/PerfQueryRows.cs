@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>The rows of one query. OSDs report what has happened since their last report, metadata servers what is so now.</summary>
+/// <summary>The rows of one query. OSDs report increments since their last report, and MDSs report current values.</summary>
 internal sealed class PerfQueryRows(PerfQuery query)
 {
-    // As JSON they fit into one message to the module.
+    // This limit keeps the rows' JSON within one message to the module.
     private const int MaxBytes = 12 * 1024 * 1024;
     private const int BytesOfACounter = 44;
     private const int BytesOfARow = 64;

@@ -5,9 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>
-/// The service map as it will be next: what the monitors have, and what registered since. For any thread. Times are seconds since 1970.
-/// </summary>
+/// <summary>The pending service map: the monitors' map plus later registrations. Thread-safe. Times are seconds since 1970.</summary>
 public sealed class ServiceRegistry
 {
     private static readonly ImmutableSortedDictionary<string, string> NoTexts =
@@ -28,7 +26,7 @@ public sealed class ServiceRegistry
     private bool _isChanged;
     private UTime _modified;
 
-    /// <summary>As it was last sent, or with the changes that wait.</summary>
+    /// <summary>The map that was last sent, plus any pending changes.</summary>
     public ServiceMap Current
     {
         get
@@ -97,7 +95,7 @@ public sealed class ServiceRegistry
         }
     }
 
-    /// <summary>What a daemon is busy with; a metadata server becomes a service by it.</summary>
+    /// <summary>Records a daemon's task status. This is how an MDS enters the service map.</summary>
     public void SetTaskStatus(DaemonKey key, ulong gid, EntityAddress address, IReadOnlyDictionary<string, string> status, double now)
     {
         lock (_lock)

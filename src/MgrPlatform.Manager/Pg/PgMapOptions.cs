@@ -1,6 +1,6 @@
 namespace MgrPlatform.Manager.Pg;
 
-/// <summary>How the PG map averages. Names in the comments and defaults are Ceph 16.2's options.</summary>
+/// <summary>The averaging intervals and timeouts of the PG map. Option names and defaults are those of Ceph 16.2.</summary>
 public sealed record PgMapOptions
 {
     /// <summary><c>mon_stat_smooth_intervals</c>: over how many changes of the sums a rate is averaged.</summary>

@@ -37,7 +37,7 @@ public sealed class PgMapSnapshot
 
     public OsdMap OsdMap { get; }
 
-    /// <summary>One more with each step.</summary>
+    /// <summary>Incremented with each step.</summary>
     public long Version { get; init; }
 
     /// <summary>
@@ -78,7 +78,7 @@ public sealed class PgMapSnapshot
     /// <summary>PG counts by OSD. 2147483647 represents a missing OSD.</summary>
     public IReadOnlyDictionary<int, OsdPgCount> PgsByOsd { get; init; } = ReadOnlyDictionary<int, OsdPgCount>.Empty;
 
-    /// <summary>By OSD how many PGs wait for it to peer.</summary>
+    /// <summary>For each OSD, the number of PGs whose peering it blocks.</summary>
     public IReadOnlyDictionary<int, int> BlockedBy { get; init; } = ReadOnlyDictionary<int, int>.Empty;
 
     /// <summary>The sum over all pools. As in Ceph, it excludes the stores' usage.</summary>
@@ -95,7 +95,7 @@ public sealed class PgMapSnapshot
     /// <summary>For each CRUSH rule in use, the bytes that can be written until the first OSD is full, counting all replicas.</summary>
     public IReadOnlyDictionary<int, long> AvailableByRule => _availableByRule.Value;
 
-    /// <summary>By pool the snapshots that are purged from all of its PGs.</summary>
+    /// <summary>For each pool, the snapshots that are purged from all of its PGs.</summary>
     public IReadOnlyDictionary<long, SnapInterval[]> PurgedSnaps => _purgedSnaps.Value;
 
     /// <summary>All PGs, by pool and number. Each is allocated when it is read; <see cref="PgInfos"/> is cheaper.</summary>

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Manager.Pg;
 
-/// <summary>What became of an OSD's report.</summary>
+/// <summary>How many PGs of an OSD's report were accepted and rejected.</summary>
 /// <param name="Taken">PGs whose statistics are applied in the next step.</param>
 /// <param name="Dropped">Rejected PGs: in an unknown pool, beyond the pool's PG count, outdated, or with another primary.</param>
 public readonly record struct PgReportResult(int Taken, int Dropped)

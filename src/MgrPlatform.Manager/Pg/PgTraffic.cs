@@ -97,7 +97,7 @@ public sealed class PgTraffic(PoolStat delta, UTime duration)
         string.Join(
             ", ", Cache().Select(static part => $"{(part.InBytes ? Sizes.Bytes(part.Value) : Sizes.Count(part.Value))}{part.Unit}"));
 
-    /// <summary>What of a sum is degraded, misplaced, unfound, as JSON members.</summary>
+    /// <summary>Writes the degraded, misplaced and unfound counts and ratios as JSON members.</summary>
     public static void WriteShares(Utf8JsonWriter json, ObjectStatSum sum)
     {
         foreach (var (name, count, total) in Shares(sum))

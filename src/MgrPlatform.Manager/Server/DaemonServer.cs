@@ -89,8 +89,8 @@ public sealed partial class DaemonServer(
         var identity = peer.Identity ?? throw new InvalidOperationException("a peer that came to us has proved who it is");
         var address = peer.Addresses.Msgr2 ?? peer.Addresses.Legacy;
 
-        // Ceph's monitors hand on what their clients ask of the manager (`osd df` from librados' mon_command): they have looked at the
-        // client's capabilities, and their own ticket has none.
+        // Ceph's monitors forward their clients' manager commands, such as `osd df` from librados' mon_command. They have already checked
+        // the client's caps, and their own ticket has none.
         var caps = identity.AllowAll || identity.Name.Type == EntityType.Monitor
             ? ManagerCaps.Everything
             : ManagerCaps.Parse(identity.Caps);
@@ -252,7 +252,7 @@ public sealed partial class DaemonServer(
             daemon == EntityType.Mds ? new MetricRequests(MetricKind.Mds, daemons.Queries.RequestsFor("mds")) : null);
     }
 
-    /// <summary>False when the outcome is a refusal: then the connection is being closed.</summary>
+    /// <summary>Returns false, and closes the connection, if the report was rejected.</summary>
     private bool Accept(PeerConnection connection, ServerPeer peer, ReportOutcome outcome)
     {
         if (outcome.Refusal is { } refusal)
@@ -364,7 +364,7 @@ public sealed partial class DaemonServer(
         }
         catch (Exception) when (_stopping.IsCancellationRequested)
         {
-            // No answer: the client asks the manager that is active next.
+            // Send no reply. The client resends the command to the next active manager.
         }
 #pragma warning disable CA1031 // Whatever fails in here: the client gets an answer, and the manager lives.
         catch (Exception error)
@@ -386,7 +386,7 @@ public sealed partial class DaemonServer(
 
         try
         {
-            // What follows the object is passed over, as in Ceph: `rbd perf image` sends a stray quote there.
+            // As in Ceph, text after the JSON object is ignored, because `rbd perf image` sends a stray quote there.
             var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text));
             return JsonNode.Parse(ref reader) as JsonObject;
         }

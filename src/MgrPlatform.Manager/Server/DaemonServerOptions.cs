@@ -3,12 +3,12 @@ using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Manager.Server;
 
-/// <summary>What daemons are asked to report, and how much is taken on.</summary>
+/// <summary>What daemons are asked to report, and the server's limits.</summary>
 public sealed record DaemonServerOptions
 {
     public const string Section = "Manager:Server";
 
-    /// <summary>Between two reports of a daemon; Ceph's <c>mgr_stats_period</c>.</summary>
+    /// <summary>The interval between a daemon's reports; Ceph's <c>mgr_stats_period</c>.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan StatsPeriod { get; init; } = ManagerKeys.StatsPeriod.Default;
 

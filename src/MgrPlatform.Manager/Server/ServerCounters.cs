@@ -15,12 +15,12 @@ public sealed class ServerCounters
     /// <summary>Reports of OSDs on their placement groups.</summary>
     public long PgReports => Interlocked.Read(ref _pgReports);
 
-    /// <summary>Commands that were answered, failed ones included.</summary>
+    /// <summary>The number of completed commands, including failed ones.</summary>
     public long Commands => Interlocked.Read(ref _commands);
 
     public long FailedCommands => Interlocked.Read(ref _failedCommands);
 
-    /// <summary>All commands' together, from their arrival to their answer.</summary>
+    /// <summary>The total time of all commands, from arrival to reply.</summary>
     public TimeSpan CommandTime => TimeSpan.FromTicks(Interlocked.Read(ref _commandTicks));
 
     internal void CountReport() => Interlocked.Increment(ref _reports);

@@ -5,7 +5,7 @@ using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Server;
 
-/// <summary>What the server keeps with a connection.</summary>
+/// <summary>The server's state for one connection.</summary>
 internal sealed class ServerPeer(AuthenticatedPeer identity, DaemonPeer daemon, ManagerCaps caps)
 {
     public AuthenticatedPeer Identity { get; } = identity;

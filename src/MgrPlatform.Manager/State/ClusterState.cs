@@ -76,7 +76,7 @@ public sealed class ClusterState
 
     public ConfigSnapshot Config => _options.Current;
 
-    /// <summary>What the monitors keep of devices, full keys.</summary>
+    /// <summary>The device records in the monitors' config-key store, by full key.</summary>
     public ImmutableSortedDictionary<string, string> DeviceRecords { get; private set; } = NoTexts;
 
     /// <summary>The devices by ID, in order.</summary>
@@ -85,7 +85,7 @@ public sealed class ClusterState
     /// <summary>The local modules' release. An upgrade begins with the managers, so it may be newer than the monitors'.</summary>
     public Release InstalledRelease { get; init; }
 
-    /// <summary>Whose shapes documents have.</summary>
+    /// <summary>The Ceph release whose format the documents have.</summary>
     public Release Release => InstalledRelease > MonitorRelease ? InstalledRelease : MonitorRelease;
 
     public Release MonitorRelease => MonMap?.MinMonRelease is { } release and > Release.Unknown ? release : Release.Pacific;
@@ -118,7 +118,7 @@ public sealed class ClusterState
             }
         }
 
-        // Ceph's manager tests for the beginning of the name: another name that begins so is empty, not unknown.
+        // ceph-mgr matches only the prefix of the name, so any other name with this prefix gives an empty document, not an error.
         return DeviceList.IsOne(name)
             ? new Document(
                 name, Documents.Find("devices")!.Version, () => JsonBytes.Write(json => DeviceList.WriteOne(_devices.Value, name, json)))
@@ -320,7 +320,7 @@ public sealed class ClusterState
         }
     }
 
-    /// <summary>As in ceph-mgr the text stays text: a module parses it itself.</summary>
+    /// <summary>As in ceph-mgr, the JSON is published as a string, which the module parses.</summary>
     private void PublishText(string name, string text, string notify, ICollection<BackendEvent> events) => Publish(
         name,
         json =>

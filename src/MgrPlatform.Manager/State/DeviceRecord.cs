@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.State;
 
-/// <summary>What the monitors keep of a device, as ceph-mgr stores it: a JSON object of texts under <c>device/ID</c>.</summary>
+/// <summary>A device's record in the config-key store, in ceph-mgr's format: a JSON object of strings under <c>device/ID</c>.</summary>
 internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fields)
 {
     public const string KeyPrefix = "device/";
@@ -22,7 +22,7 @@ internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fi
     public float? Wear => float.TryParse(Fields.GetValueOrDefault("wear_level"), CultureInfo.InvariantCulture, out var wear)
         && wear >= 0 && float.IsFinite(wear) ? wear : null;
 
-    /// <summary>What cannot be read counts as none.</summary>
+    /// <summary>A record that cannot be parsed is treated as empty.</summary>
     public static DeviceRecord Of(string device, IReadOnlyDictionary<string, string> records)
     {
         try
@@ -51,7 +51,7 @@ internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fi
 
     public DeviceRecord WithoutExpectancy() => new(Fields.RemoveRange([Min, Max, Stamp]));
 
-    /// <summary>The command by which the monitors keep it.</summary>
+    /// <summary>The monitor command that stores this record, or removes it if it is empty.</summary>
     public string StoreCommand(string device) => Fields.IsEmpty
         ? new JsonObject { ["prefix"] = "config-key rm", ["key"] = KeyPrefix + device }.ToJsonString()
         : new JsonObject { ["prefix"] = "config-key set", ["key"] = KeyPrefix + device, ["val"] = Stored() }.ToJsonString();

@@ -5,8 +5,8 @@ namespace MgrPlatform.Manager.State;
 
 /// <summary>A device that daemons use, as their metadata names it.</summary>
 /// <param name="Id">Its model and serial number.</param>
-/// <param name="Locations">Where it is, sorted.</param>
-/// <param name="Daemons">Whose it is, sorted.</param>
+/// <param name="Locations">The host, device name and path of each attachment, sorted.</param>
+/// <param name="Daemons">The daemons that use it, sorted.</param>
 internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string Name, string Path)> Locations, IReadOnlyList<string> Daemons)
 {
     public required DeviceRecord Record { get; init; }

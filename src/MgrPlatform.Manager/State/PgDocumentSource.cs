@@ -10,8 +10,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.State;
 
 /// <summary>
-/// The documents of the PG map. A step of the map makes no new version by itself: a document is compared when a module asks for it after
-/// the step. Safe from any thread; a large document does not delay the readers of the others.
+/// The documents of the PG map. A step of the map does not create new versions: a document is compared with its previous content when a
+/// module next requests it. Thread-safe; a large document does not delay the readers of the others.
 /// </summary>
 internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
 {

@@ -2,7 +2,7 @@ using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Manager.State;
 
-/// <summary>The options that a manager runs with, which change while it does. For any thread.</summary>
+/// <summary>The manager's current options, which can change at run time. Thread-safe.</summary>
 public sealed class RunningOptions(ConfigSnapshot first)
 {
     private readonly Lock _lock = new();
@@ -16,7 +16,7 @@ public sealed class RunningOptions(ConfigSnapshot first)
 
     public ConfigSnapshot Current => Volatile.Read(ref _current);
 
-    /// <summary>They are others now. Called from any thread, and again for the newest when two changes meet.</summary>
+    /// <summary>Raised on any thread after each change. With concurrent changes, handlers may see the newest values twice.</summary>
     public event Action? Changed;
 
     /// <summary>Raised once for each setting that becomes invalid or ineffective. Called from any thread.</summary>

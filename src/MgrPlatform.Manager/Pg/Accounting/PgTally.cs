@@ -73,7 +73,7 @@ internal sealed class PgTally
         Count(_byState, state, step);
     }
 
-    /// <summary>Counts one more or one less; what is at zero is not kept.</summary>
+    /// <summary>Adjusts a state's count, and removes the entry when it reaches zero.</summary>
     public static void Count(Dictionary<PgState, int> counts, PgState state, int step)
     {
         ref var count = ref CollectionsMarshal.GetValueRefOrAddDefault(counts, state, out _);

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Accounting;
 
-/// <summary>A pool's placement groups and their sums, kept up with each change.</summary>
+/// <summary>A pool's PGs and their sums, which are updated with each change.</summary>
 internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
 {
     private readonly PgTable _pgs = new();
@@ -38,7 +38,9 @@ internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
     }
 
     /// <summary>Ends a step. A pool's first step has nothing to compare with, nor has a pool whose sums were all zero.</summary>
-    /// <param name="isWhole">Whether all OSDs had reported before it: what only becomes known was not written just now.</param>
+    /// <param name="isWhole">
+    /// Whether all OSDs had reported before this step. Otherwise first reports would be counted as new writes.
+    /// </param>
     public void EndStep(UTime now, bool isWhole)
     {
         if (!_hadBefore)

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg.Accounting;
 
-/// <summary>Adds up what stores use, without an object for each step.</summary>
+/// <summary>Sums store usage without allocating an object for each addition.</summary>
 internal struct StatfsTally
 {
     private ulong _total;

@@ -52,7 +52,7 @@ public static class DigestBuilder
         return sequences;
     }
 
-    /// <summary>By pool, also an empty one, the PGs that have been inactive or stale for too long, or miss objects.</summary>
+    /// <summary>The PGs that have been inactive or stale for too long, or have unfound objects. Every pool has an entry.</summary>
     private static SortedList<ulong, PgId[]> Unavailable(PgMapSnapshot map, CheckClock clock, TimeSpan stuckThreshold)
     {
         var unavailable = new SortedList<ulong, PgId[]>();

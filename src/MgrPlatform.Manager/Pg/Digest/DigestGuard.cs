@@ -4,9 +4,9 @@ using MgrPlatform.Wire.Maps.Pg;
 namespace MgrPlatform.Manager.Pg.Digest;
 
 /// <summary>
-/// Validates a digest before it is sent. A monitor aborts on a malformed one (it took a whole quorum down with it), so the bytes are read
-/// again by <see cref="PgMapDigestProbe"/>, which shares nothing with the encoder, and once more by the codec; a digest that does not
-/// round-trip is never sent.
+/// Validates a digest before it is sent, because a malformed one aborts every monitor of the quorum. The bytes are decoded by <see
+/// cref="PgMapDigestProbe"/>, which shares no code with the encoder, and again by the codec. A digest that does not round-trip is never
+/// sent.
 /// </summary>
 public static class DigestGuard
 {

@@ -34,7 +34,7 @@ public static class PgDocuments
     public static IEnumerable<string> Names => Writers.Keys;
 
     /// <summary>Writes the document of a name out of <see cref="Names"/>; false for any other.</summary>
-    /// <param name="release">Whose shapes to write.</param>
+    /// <param name="release">The Ceph release whose format is written.</param>
     public static bool TryWrite(string name, Utf8JsonWriter json, PgMapSnapshot map, Release release)
     {
         if (!Writers.TryGetValue(name, out var write))
@@ -58,7 +58,7 @@ public static class PgDocuments
         var byOsd = new Dictionary<int, Dictionary<PgState, int>>();
         foreach (var (_, stat) in map.PgInfos)
         {
-            // An OSD that is missing twice in an erasure-coded PG counts once more, as in Ceph.
+            // As in Ceph, each missing shard of an erasure-coded PG is counted separately under the OSD "none".
             for (var at = 0; at < stat.Acting.Count; at++)
             {
                 var osd = stat.Acting[at];
@@ -131,7 +131,7 @@ public static class PgDocuments
         {
             if (stat.State.Has(PgStateSet.ActiveClean))
             {
-                // The number in decimal, here alone: what reads this document counts on it.
+                // Only this document has the PG number in decimal instead of hexadecimal, and its readers depend on that.
                 json.WriteStartObject();
                 json.WriteString("pgid", $"{Text(id.Pool)}.{Text(id.Seed)}");
                 json.WriteString("state", stat.State.ToName());

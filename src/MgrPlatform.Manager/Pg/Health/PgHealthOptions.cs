@@ -5,12 +5,13 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg.Health;
 
 /// <summary>
-/// When the PG map complains. Names in the comments and defaults are Ceph 16.2's options; a ratio or limit of zero turns a check off.
+/// The thresholds of the PG health checks. Option names and defaults are those of Ceph 16.2. A ratio or limit of zero disables a check.
 /// </summary>
 public sealed record PgHealthOptions(ConfigSnapshot? Config = null)
 {
     /// <summary>
-    /// Whose habits: since Reef a pool needs an application even while it is empty, since Tentacle not in its first minutes.
+    /// The Ceph release whose behavior is followed. Since Reef, even an empty pool needs an application. Since Tentacle, a new pool has a
+    /// grace period.
     /// </summary>
     public Release Release { get; init; } = Release.Pacific;
 

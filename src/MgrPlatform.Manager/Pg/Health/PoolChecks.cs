@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Pg.Health;
 
-/// <summary>What pools hold, against what they are set to.</summary>
+/// <summary>Checks that compare a pool's contents with its settings.</summary>
 internal sealed class PoolChecks(PgMapSnapshot map, CheckClock clock, PgHealthOptions options)
 {
     private const double Million = 1_000_000;

@@ -18,7 +18,7 @@ internal sealed class StateChecks(PgMapSnapshot map, CheckClock clock, PgHealthO
         ["PG_RECOVERY_FULL"] = (HealthSeverity.Error, "Full OSDs blocking recovery: "),
     };
 
-    // In the order of their bits. With a time a state counts only when it has lasted; of Active the absence counts.
+    // Sorted by state bit. A state with a time stamp counts only once the PG is stuck in it. For Active, its absence is the problem.
     private static readonly (PgState State, string Code, StampOf? Since)[] Responses =
     [
         (PgState.Active, "PG_AVAILABILITY", static (in pg) => pg.LastActive),

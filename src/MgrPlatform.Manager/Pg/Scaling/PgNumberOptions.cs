@@ -3,7 +3,7 @@ using MgrPlatform.Manager.Basics;
 
 namespace MgrPlatform.Manager.Pg.Scaling;
 
-/// <summary>How fast pools grow and shrink. Names in the comments and defaults are Ceph 16.2's options.</summary>
+/// <summary>Limits how fast PG counts change. Option names and defaults are those of Ceph 16.2.</summary>
 public sealed record PgNumberOptions(ConfigSnapshot? Config = null)
 {
     /// <summary><c>mgr_max_pg_creating</c>: no more PGs are added while this many are still being created.</summary>
@@ -12,6 +12,6 @@ public sealed record PgNumberOptions(ConfigSnapshot? Config = null)
     /// <summary><c>mgr_max_pg_num_change</c>: how far <c>pg_num</c> may be ahead of <c>pgp_num</c>.</summary>
     public int MaxChange { get; init; } = Config.GetOrDefault(ManagerKeys.MaxPgCountChange);
 
-    /// <summary><c>target_max_misplaced_ratio</c>: how much may be on the move at once.</summary>
+    /// <summary><c>target_max_misplaced_ratio</c>: the share of objects that may be misplaced at once.</summary>
     public double MaxMisplacedRatio { get; init; } = Config.GetOrDefault(ManagerKeys.MaxMisplacedRatio);
 }
