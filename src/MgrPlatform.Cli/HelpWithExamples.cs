@@ -4,7 +4,7 @@ using System.CommandLine.Invocation;
 
 namespace MgrPlatform.Cli;
 
-/// <summary>Prints a verb's help, then what to type.</summary>
+/// <summary>Prints a subcommand's help, followed by examples.</summary>
 internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLineAction
 {
     private static readonly Dictionary<string, string[]> Examples = new()
@@ -49,7 +49,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ["completion"] = ["source <(mgrp completion bash)", "mgrp completion zsh > ~/.zfunc/_mgrp", "mgrp completion fish | source"],
     };
 
-    /// <summary>Who asks for help need not know yet what the verb cannot do without.</summary>
+    /// <summary>Help must work even if required arguments are missing.</summary>
     public override bool ClearsParseErrors => true;
 
     public static string[] ExamplesOf(Command command)

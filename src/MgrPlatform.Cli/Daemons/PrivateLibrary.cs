@@ -3,27 +3,27 @@ using System.Runtime.InteropServices;
 namespace MgrPlatform.Cli.Daemons;
 
 /// <summary>
-/// Loads SQLite from a copy that nobody else can write to. A library is mapped: when somebody copies a new version over the installed file
-/// (<c>cp</c> writes into it), every process that uses it would die in the middle of its work.
+/// Loads SQLite from a private copy. Libraries are memory-mapped, so overwriting the installed file in place, as <c>cp</c> does, would
+/// crash every process that uses it.
 /// </summary>
 internal static class PrivateLibrary
 {
     private const string Name = "e_sqlite3";
     private const string FileName = $"lib{Name}.so";
 
-    // One for the process: each of its functions is looked for by itself.
+    // Loaded once per process, because the import resolver is called for each function.
     private static readonly Lazy<IntPtr> Library = new(static () => Find() is { } installed ? Load(installed) : IntPtr.Zero);
 
     private static int _isArranged;
 
-    /// <summary>To be called before the library is used.</summary>
+    /// <summary>Must be called before SQLite is first used.</summary>
     public static void ArrangeForSqlite()
     {
         if (Interlocked.Exchange(ref _isArranged, 1) == 0)
         {
             NativeLibrary.SetDllImportResolver(
                 typeof(SQLitePCL.SQLite3Provider_e_sqlite3).Assembly,
-                static (name, _, _) => name == Name ? Library.Value : IntPtr.Zero); // Zero: as usual.
+                static (name, _, _) => name == Name ? Library.Value : IntPtr.Zero); // Zero selects the default lookup.
         }
     }
 
