@@ -15,7 +15,7 @@ public interface IRunner : IAsyncDisposable
     /// <summary><c>node</c>, <c>jint</c>, <c>python</c>, <c>python.net</c>, <c>dotnet</c>; empty for any other program.</summary>
     string Engine => "";
 
-    /// <summary>Its process is mgrp-shared, which has one limit of memory for all.</summary>
+    /// <summary>Whether it runs in mgrp-shared, where all modules share one memory limit.</summary>
     bool IsShared => false;
 
     /// <summary>Its memory and processes are limited, which they are only with <c>child</c> isolation.</summary>
@@ -24,7 +24,7 @@ public interface IRunner : IAsyncDisposable
     /// <summary>Its sandbox; null when it is unconfined.</summary>
     Confinement? Confinement => null;
 
-    /// <summary>It has ended for another module's fault.</summary>
+    /// <summary>Whether the run ended because of another module's fault.</summary>
     bool IsBlameless => false;
 
     /// <summary>Null when the usage cannot be measured.</summary>
@@ -33,8 +33,10 @@ public interface IRunner : IAsyncDisposable
     /// <summary>Completes with the reason when the run has ended, for any cause.</summary>
     Task<string> Ended { get; }
 
-    /// <summary>Sends a request of the protocol. The answer ends with a ModuleCallException when the module refused or failed,
-    /// with an <see cref="Rpc.RpcException"/> when the run ended first.</summary>
+    /// <summary>
+    /// Sends a request. The reply fails with a ModuleCallException if the module refused or failed, or with an <see
+    /// cref="Rpc.RpcException"/> if the run ended first.
+    /// </summary>
     RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters);
 
     /// <summary>Sends a notification of the protocol; never waits.</summary>

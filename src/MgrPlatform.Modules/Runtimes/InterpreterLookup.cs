@@ -5,7 +5,7 @@ using MgrPlatform.Modules.Runtimes.Python;
 
 namespace MgrPlatform.Modules.Runtimes;
 
-/// <summary>A version manager's script takes up to half a second to find the interpreter: it can do so while a cluster starts.</summary>
+/// <summary>Finds the interpreter while a cluster starts, because a version manager's shim takes up to half a second.</summary>
 public static class InterpreterLookup
 {
     /// <summary>Runs the plugin's interpreter lookup early. Hosts in this process reuse the result and report any error.</summary>

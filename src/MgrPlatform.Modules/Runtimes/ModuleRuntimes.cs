@@ -53,7 +53,7 @@ internal sealed class ModuleRuntimes(HostEnvironment env, string runDirectory, S
 
     private async Task<IRunProcess> PlaceAsync(RunLaunch launch, CancellationToken cancellationToken)
     {
-        // Code that is only looked at is not trusted yet.
+        // A run that only describes a module is not trusted.
         var manifest = launch.Start.Run == RunnerStart.DescribingRun ? null : launch.Start.Plugin.Manifest;
         var isForked = env.Options.ForksPython && launch.Start.Plugin is { Language: PluginLanguage.Python } plugin
             && plugin.Manifest?.Interpreter is null;

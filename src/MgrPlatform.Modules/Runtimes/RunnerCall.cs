@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace MgrPlatform.Modules.Runtimes;
 
-/// <summary>A request to a module, in progress or answered.</summary>
+/// <summary>A request to a module, in progress or completed.</summary>
 /// <param name="Reply">The result. It may still come after <paramref name="Cancel"/>: a module need not be able to stop.</param>
 /// <param name="Cancel">Notifies the module that the caller has stopped waiting.</param>
 public sealed record RunnerCall(Task<JsonElement> Reply, Action Cancel)
 {
-    /// <summary>Ends <see cref="Reply"/> with nothing, for a call that was cancelled and gets no answer any more.</summary>
+    /// <summary>Completes <see cref="Reply"/> without a result, for a cancelled call that will get no response.</summary>
     public Action Forget { get; init; } = static () => { };
 
     /// <summary>Waits for the response. If the token is cancelled first, notifies the module and throws.</summary>

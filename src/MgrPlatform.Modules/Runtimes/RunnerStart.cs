@@ -7,16 +7,16 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Runtimes;
 
 /// <summary>What it takes to start one run of a plugin.</summary>
-/// <param name="Plugin">Which, and with what limits.</param>
+/// <param name="Plugin">The plugin to run, with its limits.</param>
 /// <param name="Run">Counts the runs of this module; part of the names of its private files.</param>
-/// <param name="Calls">Answers the module's calls to the host.</param>
+/// <param name="Calls">Handles the module's calls to the host.</param>
 /// <param name="Log">Where its output goes.</param>
 /// <param name="Attach">When true, waits for the runner to be started manually instead of starting it.</param>
 /// <param name="ReportAttachLine">Receives the command that starts the runner manually.</param>
 public sealed record RunnerStart(
     Plugin Plugin, int Run, IRpcHandler Calls, ModuleLog Log, bool Attach = false, Action<string>? ReportAttachLine = null)
 {
-    /// <summary>Runs that are to stay count from 1.</summary>
+    /// <summary>The number of a run that only reads a module's declarations. Regular runs count from 1.</summary>
     public const int DescribingRun = 0;
 
     /// <summary>An automatic restart after a failure, which can reuse the previous run's build.</summary>
@@ -25,7 +25,7 @@ public sealed record RunnerStart(
     /// <summary>Null for an unconfined run.</summary>
     public Confinement? Confinement { get; init; }
 
-    /// <summary>The run is trusted like the manager's own code. That of a module that is not enabled never is.</summary>
+    /// <summary>Whether the run is trusted like the manager's own code. A module that is not enabled is never trusted.</summary>
     internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null;
 
     internal RpcLimits ConnectionLimits(ModuleHostOptions options) =>

@@ -13,14 +13,16 @@ using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
-/// <summary>A runner behind a socket. When the process or its connection ends, the run has ended, and nothing of it stays.</summary>
+/// <summary>
+/// A runner that is reached over a socket. The run ends when its process exits or its connection closes, and is then cleaned up.
+/// </summary>
 internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IRpcHandler
 {
     private const int Protocol = 1;
     private static readonly TimeSpan LeaveTime =
         TimeSpan.FromSeconds(1); // What the protocol grants a runner after the end of the connection.
 
-    /// <summary>For what the kernel already has, and only a busy manager or fork server has not read yet.</summary>
+    /// <summary>The time allowed to read what the kernel has already buffered, when the manager or the fork server is busy.</summary>
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(10);
 
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -188,7 +190,8 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         }
         catch (Exception error) when (error is RpcException or ModuleCallException)
         {
-            // The connection has ended, and every call with it; or a runner knows no ping, which is an answer too.
+            // Either the connection has closed, which fails every call, or the runner has rejected the ping, which also counts as a
+            // reply.
         }
 
         call.Forget();
@@ -216,7 +219,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         return static writer => writer.WriteNumber("protocol", Protocol);
     }
 
-    /// <summary>Sees the run's end: the connection first or the process first, and then sees to it that both are gone.</summary>
+    /// <summary>Waits until the connection closes or the process exits, and then ensures that both are gone.</summary>
     private async Task WatchAsync(Socket socket)
     {
         await Task.WhenAny(_connection!.Ended, _process?.Exited ?? _connection.Ended);
@@ -249,13 +252,13 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         }
         catch (SocketException)
         {
-            // It is not connected any more, which the reader sees too.
+            // The socket is already disconnected, which the reader also detects.
         }
 
         await Task.WhenAny(_connection.Ended, Task.Delay(CatchUpTimeout));
     }
 
-    /// <summary>A grandchild may keep the pipes open: the output is not worth waiting for long.</summary>
+    /// <summary>Waits only briefly for the remaining output, because a grandchild may keep the pipes open.</summary>
     private Task<Task> WaitForOutputAsync() => Task.WhenAny(_process?.Drained ?? Task.CompletedTask, Task.Delay(LeaveTime));
 
     private static string Suffix(string reason) => reason.Length == 0 ? "" : $": {reason}";

@@ -11,7 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Runtimes.Child;
 
 /// <summary>
-/// Starts a runner that connects: a private folder with a socket and a one-time token, and its hello within the start time-out.
+/// Starts a runner with a private directory, a socket and a one-time token. The runner must connect and send its hello within the start
+/// timeout.
 /// </summary>
 internal sealed class ChildRuntime(
     ILaunchPlanner planner, ModuleHostOptions options, string runDirectory, Func<RunLaunch, CancellationToken, Task<IRunProcess>> place)

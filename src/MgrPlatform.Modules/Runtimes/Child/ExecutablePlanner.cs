@@ -8,7 +8,8 @@ namespace MgrPlatform.Modules.Runtimes.Child;
 /// <summary>Starts the program that a manifest names as its <c>command</c>.</summary>
 internal sealed class ExecutablePlanner : ILaunchPlanner
 {
-    // A program of the machine that is missing is no fault of the plugin, as with an interpreter; one of its own folder is.
+    // A missing system program is an obstacle, like a missing interpreter. A program missing from the plugin's directory is the plugin's
+    // fault.
     public string? FindObstacle(RunnerStart start)
     {
         var program = start.Plugin.Manifest!.Command[0];

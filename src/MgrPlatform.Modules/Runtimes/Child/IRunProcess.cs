@@ -12,7 +12,7 @@ internal interface IRunProcess : IAsyncDisposable
     /// <summary>Completes with a description of the exit.</summary>
     Task<string> Exited { get; }
 
-    /// <summary>All that it has printed is in the log.</summary>
+    /// <summary>Completes when all of its output has been logged.</summary>
     Task Drained => Task.CompletedTask;
 
     ProcessUsage? Usage => null;

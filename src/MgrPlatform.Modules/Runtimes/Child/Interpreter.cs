@@ -37,7 +37,7 @@ internal sealed record Interpreter(string Path, Version Version)
         };
     }
 
-    /// <summary>A sandboxed module's own interpreter, which must not be asked anything: that would run it outside the sandbox.</summary>
+    /// <summary>A sandboxed module's own interpreter. It must not be probed, because that would run it outside the sandbox.</summary>
     public static string? Untrusted(RunnerStart start) => start.Confinement is null ? null : start.Plugin.Manifest?.Interpreter;
 
     /// <summary>The same as the other overload, but only checks that an untrusted interpreter exists.</summary>

@@ -4,8 +4,8 @@ using System.Threading.Channels;
 namespace MgrPlatform.Modules.Runtimes.Child;
 
 /// <summary>
-/// Kills the process groups of all modules when the manager dies without cleaning up, as after <c>kill -9</c>. A runner exits by itself
-/// then, but the programs that its module started do not. A shell, which runs while there are such groups, waits for its stdin to close.
+/// Kills the process groups of all modules when the manager dies without cleaning up, as after <c>kill -9</c>. Runners then exit, but the
+/// programs that their modules started do not. While such groups exist, a helper shell waits for its stdin to close and then kills them.
 /// </summary>
 internal static class OrphanReaper
 {

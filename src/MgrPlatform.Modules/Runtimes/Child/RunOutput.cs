@@ -5,7 +5,7 @@ using MgrPlatform.Modules.Logs;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
-/// <summary>A run's stdout or stderr, as lines. What is too long is cut; what is too much is dropped by the log.</summary>
+/// <summary>Splits a run's stdout or stderr into lines. Long lines are truncated, and the log drops excessive output.</summary>
 internal sealed class RunOutput(Action<string> write)
 {
     private const int MaxLineLength = ModuleLog.LineLength * 2;

@@ -11,7 +11,7 @@ namespace MgrPlatform.Modules.Runtimes.Confined;
 /// <summary>Checks a sandboxed module's calls to the manager for ways out of the sandbox, and its reports for denied operations.</summary>
 internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) : IRpcHandler
 {
-    /// <summary>A result that only names a file is shorter.</summary>
+    /// <summary>A result that only names a file is shorter than this.</summary>
     private const int MaxFileResultLength = 4096;
 
     public ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
@@ -81,7 +81,7 @@ internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) 
         return new RpcReply(writer => writer.WriteRawValue(json.Span, skipInputValidation: true), IsWhole: true);
     }
 
-    /// <summary>Never as a file or a difference, which all modules share.</summary>
+    /// <summary>Returns the filtered <c>config</c> inline, because document files and differences are shared by all modules.</summary>
     private async ValueTask<RpcReply> GetConfigAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var reply = await calls.CallAsync("get", parameters, cancellationToken);

@@ -11,8 +11,8 @@ using MgrPlatform.PluginSdk.Runner;
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>
-/// A module inside the host, in a collectible load context. Its unload is checked: a context that stays is reported by name.
-/// What it cannot contain (a stack overflow, exit, memory) is in docs/module-authors/runtimes.md.
+/// A module inside the host, in a collectible load context. A context that fails to unload is reported by name.
+/// docs/module-authors/runtimes.md lists the faults that it cannot isolate (stack overflow, exit, memory use).
 /// </summary>
 internal sealed class HostedRunner : IRunner, IHostChannel
 {
@@ -68,7 +68,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
             writer.WriteEndObject();
         });
         var cancel = new CancellationTokenSource(); // Not disposed: it has no timer, and may be cancelled after the answer.
-        // On the pool: a module that computes must not hold the caller's thread.
+        // Run on the thread pool, so that a CPU-bound module does not block the caller's thread.
         return new RunnerCall(Task.Run(() => HandleAsync(instance, method, parameters, cancel.Token)), cancel.Cancel);
     }
 
@@ -100,7 +100,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         await CheckUnloadedAsync(context);
     }
 
-    /// <summary>A method of its own: the locals of a caller that waits for the unload would hold what is to be unloaded.</summary>
+    /// <summary>This is a separate method, because local variables in the caller would keep the load context alive.</summary>
     private async Task EndInstanceAsync()
     {
         try

@@ -4,12 +4,12 @@ using MgrPlatform.Script;
 
 namespace MgrPlatform.Modules.Runtimes.JavaScript;
 
-/// <summary>What would go wrong with a JavaScript plugin on Jint, as far as its text and its first moments show.</summary>
+/// <summary>Predicts a JavaScript plugin's problems on Jint, from its source and from a short trial run.</summary>
 public static partial class JintAdvice
 {
     private const int MaxWarnings = 10;
 
-    /// <param name="computes">It was seen computing without being asked anything.</param>
+    /// <param name="computes">Whether the module used CPU while no call was in progress.</param>
     public static IEnumerable<string> For(Plugin plugin, bool computes)
     {
         if (plugin.Manifest is not { Language: PluginLanguage.JavaScript, Engine: not ScriptEngine.Node, Interpreter: null } manifest)

@@ -22,7 +22,7 @@ internal sealed class ScriptPlanner(ModuleHostOptions options) : ILaunchPlanner
             Entry = start.Plugin.Manifest?.Entry,
             Engine = "jint",
             Environment = TurnLimit(start)
-                .Add("DOTNET_GCgen0size", "100000") // 1 MiB. By itself it takes as much as the processor's cache.
+                .Add("DOTNET_GCgen0size", "100000") // 1 MiB. The default is the size of the CPU cache.
                 .Add("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1")
                 .Add("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1"),
         });

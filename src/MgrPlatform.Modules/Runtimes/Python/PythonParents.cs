@@ -20,7 +20,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
 
     private readonly Dictionary<Kind, (Launcher Launcher, DateTime Installed, TimeSpan Started)> _parents = [];
 
-    /// <returns>Null when there is no parent that does it.</returns>
+    /// <returns>Null if no parent process can fork the runner.</returns>
     public async Task<IRunProcess?> TryForkAsync(RunLaunch launch)
     {
         if (ParentOf(launch) is not { HasExited: false } parent)
@@ -80,7 +80,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
         await Task.WhenAny(told, parent.Ended);
         while (!told.IsCompleted && ChildFamily.IsInSession(id, id))
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(250)); // Nobody tells of an orphan.
+            await Task.Delay(TimeSpan.FromMilliseconds(250)); // Poll, because no parent reports an orphan's exit.
         }
 
         return told.IsCompleted ? IRunProcess.Describe(await told) : "it exited";
@@ -100,7 +100,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
         var plan = launch.Plan;
         var kind = new Kind(plan.Program, CephModulesOf(launch));
 
-        // An interpreter that was upgraded must not meet its new library.
+        // A parent that was started before an interpreter upgrade must not import the new standard library.
         var installed = (File.ResolveLinkTarget(plan.Program, returnFinalTarget: true) ?? new FileInfo(plan.Program)).LastWriteTimeUtc;
         lock (_parents)
         {

@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
-/// <summary>Answers what the other side of a connection asks: the module's services in the daemon, a script in tests.</summary>
+/// <summary>Handles the requests and notifications that arrive on a connection.</summary>
 public interface IRpcHandler
 {
-    /// <summary>Answers a request.</summary>
+    /// <summary>Handles a request.</summary>
     /// <exception cref="PluginSdk.ModuleCallException">The call is refused or failed; its errno and message form the response.</exception>
     ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken);
 

@@ -27,8 +27,8 @@ internal sealed class OutboxRoom(long limit)
     }
 
     /// <summary>
-    /// Calls <paramref name="enqueue"/> when the message leaves half of the limit to those that cannot wait. A runner that never reads
-    /// does not respond to pings either, so its end cancels the wait.
+    /// Calls <paramref name="enqueue"/> once the message fits in half of the limit. The other half is reserved for messages that cannot
+    /// wait. A runner that never reads also fails its pings and is killed, which cancels the wait.
     /// </summary>
     public async Task WhenFitsAsync(int length, Action enqueue, CancellationToken cancellationToken)
     {

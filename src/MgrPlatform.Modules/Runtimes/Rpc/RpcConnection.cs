@@ -66,8 +66,10 @@ public sealed class RpcConnection : IAsyncDisposable
         _loops = Task.WhenAll(Task.Run(ReadAllAsync), _writing);
     }
 
-    /// <summary>Sends a request. Its answer ends with <see cref="ModuleCallException"/> when the other side refused, or
-    /// <see cref="RpcException"/> when the connection ended first.</summary>
+    /// <summary>
+    /// Sends a request. Its reply fails with <see cref="ModuleCallException"/> if the other side refused, or with <see
+    /// cref="RpcException"/> if the connection closed first.
+    /// </summary>
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
     {
         var id = Interlocked.Increment(ref _nextId);
@@ -369,7 +371,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _ = ReplyAsync(request, method, parameters);
     }
 
-    /// <summary>Owned by the connection: it cannot fail, and ends with the token of the connection.</summary>
+    /// <summary>Handles one request. The task never fails, and is cancelled with the connection.</summary>
     private async Task ReplyAsync(long id, string method, JsonElement parameters)
     {
         var holdsSlot = true;
@@ -400,8 +402,8 @@ public sealed class RpcConnection : IAsyncDisposable
             // The parameters were not of the documented shape: JsonElement reports that with these exceptions.
             Fail(InvalidParams, $"bad params for {method}: {error.Message}", -22, null);
         }
-#pragma warning disable CA1031 // Whatever fails in the host (a full disk, a lost backend): the module gets an answer,
-        // and does not wait for ever.
+#pragma warning disable CA1031 // Any failure in the host (a full disk, a lost backend) must produce an error response,
+        // or the module would wait forever.
         catch (Exception error)
 #pragma warning restore CA1031
         {

@@ -2,10 +2,10 @@ using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
-/// <summary>The connection to a runner ended, or the runner broke the protocol; every call that was in progress ends with it.</summary>
+/// <summary>The connection to a runner closed, or the runner violated the protocol. Every call in progress fails with it.</summary>
 public sealed class RpcException(string reason) : Exception(reason)
 {
-    /// <summary>A refused or failed call, as the other side put it.</summary>
+    /// <summary>Converts the other side's error response to an exception.</summary>
     internal static ModuleCallException FromError(int code, string message, int? errno, string? traceback) =>
         new(errno is > int.MinValue ? errno.Value : code == RpcConnection.MethodNotFound ? -38 : -22, message, traceback);
 }

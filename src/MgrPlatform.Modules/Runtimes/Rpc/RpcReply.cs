@@ -7,7 +7,9 @@ namespace MgrPlatform.Modules.Runtimes.Rpc;
 /// </summary>
 public readonly record struct RpcReply(Action<Utf8JsonWriter>? Write, bool IsWhole = false)
 {
-    /// <summary>Another module has chosen its size, so it waits for room in the outbox and never overflows it.</summary>
+    /// <summary>
+    /// Set if another module controls the reply's size. The reply then waits for space in the outbox instead of overflowing it.
+    /// </summary>
     public bool WaitsForRoom { get; init; }
 
     public static implicit operator RpcReply(Action<Utf8JsonWriter>? write) => new(write);

@@ -22,7 +22,7 @@ internal sealed partial class SharedGroup(HostEnvironment env, string runDirecto
     private readonly ConcurrentDictionary<string, (int Count, TimeSpan At, string Text)> _breaks = new();
     private SharedProcess? _process;
 
-    /// <summary>For health.</summary>
+    /// <summary>The modules that are blamed for breaking the shared process, for the health check.</summary>
     public IEnumerable<string> Culprits =>
         _breaks.Where(known => env.Clock() - known.Value.At < Recent).Select(static known => known.Value.Text).Order();
 
@@ -78,7 +78,7 @@ internal sealed partial class SharedGroup(HostEnvironment env, string runDirecto
         var launcher = new Launcher(
             plan with
             {
-                // The C library would keep a heap for every few of hundreds of threads.
+                // By default, glibc would create many malloc arenas for the hundreds of threads.
                 Environment = plan.Environment.Add("MALLOC_ARENA_MAX", "2").Add("PYTHONDONTWRITEBYTECODE", "1"),
             },
             runDirectory,

@@ -26,13 +26,13 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
 
     public Task<string> Exited => _exited.Task;
 
-    /// <summary>It has ended with the process, for another module's fault.</summary>
+    /// <summary>Whether it ended with the process because of another module's fault.</summary>
     public bool IsBlameless { get; private set; }
 
-    /// <summary>The host has called it, and has had no answer.</summary>
+    /// <summary>Whether a call from the host has no response yet.</summary>
     public bool IsCalled => Volatile.Read(ref _calls).Exists(IsUnanswered);
 
-    /// <summary>When its serve was started; a timestamp.</summary>
+    /// <summary>The timestamp at which its serve was started.</summary>
     public long Served { get; private set; }
 
     public ProcessUsage? Usage => process.UsageOf(this);

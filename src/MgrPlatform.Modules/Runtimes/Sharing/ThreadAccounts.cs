@@ -68,7 +68,7 @@ internal sealed class ThreadAccounts(int processId)
     {
         public TimeSpan CpuTime { get; set; }
 
-        /// <summary>Pages that its threads were the first to touch, lately.</summary>
+        /// <summary>The recent page faults of its threads, as an estimate of newly allocated memory.</summary>
         public double NewPages { get; set; }
 
         /// <summary>The number of consecutive samples in which one of its threads was runnable.</summary>
