@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace MgrPlatform.Script;
 
-/// <summary>The jobs and timers of one engine. Any thread may post; those who do bound what they have waiting.</summary>
+/// <summary>The jobs and timers of one engine. Any thread may post a job, and each caller must bound its own queued jobs.</summary>
 internal sealed class EventLoop
 {
     private readonly long _started = Stopwatch.GetTimestamp();
@@ -24,7 +24,7 @@ internal sealed class EventLoop
         }
     }
 
-    /// <summary>This and all that follows: for the engine's thread.</summary>
+    /// <summary>Only the engine's thread may call this method and the ones below.</summary>
     public long Schedule(double milliseconds, Action job)
     {
         var timer = new Timer(++_lastId, Now + milliseconds, job);
@@ -40,7 +40,7 @@ internal sealed class EventLoop
         }
     }
 
-    /// <summary>Waits for the next. Jobs and timers take turns, so that neither starves the other.</summary>
+    /// <summary>Waits for the next job or timer. They alternate, so that neither starves the other.</summary>
     public Action Take()
     {
         lock (_jobs)

@@ -1,21 +1,21 @@
 namespace MgrPlatform.Script;
 
 /// <summary>
-/// Gives memory back when a runner has become quiet. .NET collects only while something is allocated, so a module that waits would keep
-/// the garbage of its start for ever.
+/// Returns memory to the system when a runner becomes idle. .NET collects only during allocation, so an idle module would never release
+/// the garbage from its start.
 /// </summary>
 public static class IdleCollector
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    /// <summary>For the life of the process.</summary>
+    /// <summary>Runs until the process exits.</summary>
     public static async Task RunAsync()
     {
         using var timer = new PeriodicTimer(Interval);
         long seen = 0, collected = 0;
         while (await timer.WaitForNextTickAsync())
         {
-            // Both by the size of the heap: the pause grows with it, and so does the number of modules that answer pings.
+            // The thresholds scale with the heap, because a larger heap means a longer pause and more modules that reply to pings.
             var (allocated, heap) = (GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false));
             if (allocated - seen < heap / 32 && allocated - collected > heap / 2)
             {

@@ -5,7 +5,7 @@ namespace MgrPlatform.Script;
 /// <summary>Finds the file that an import or a require names, by Node's rules.</summary>
 public static class ModuleResolver
 {
-    /// <summary>In front of a file of <c>node/</c>.</summary>
+    /// <summary>The prefix of the built-in modules, which are the files in <c>node/</c>.</summary>
     internal const string BuiltIn = "node:";
 
     private static readonly string[] Present =
@@ -81,7 +81,7 @@ public static class ModuleResolver
             : FindFile(folder + name[package.Length..]);
     }
 
-    /// <summary>Through <c>exports</c> or <c>imports</c> of a package.json.</summary>
+    /// <summary>Resolves a name through <c>exports</c> or <c>imports</c> of a package.json.</summary>
     private static string? Map(string folder, JsonNode? table, string name, string condition)
     {
         IEnumerable<KeyValuePair<string, JsonNode?>> rows =

@@ -57,7 +57,7 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
             return ModuleFactory.BuildSourceTextModule(engine, Parse(file, text => Engine.PrepareModule(WithoutTypes(text, file), file)));
         }
 
-        // CommonJS runs now, for only then are its names known.
+        // Run the CommonJS module now, because its export names are known only afterwards.
         var names = Require(file) is ObjectInstance exports ? exports.GetOwnPropertyKeys(Types.String) : [];
         engine.Global.FastSetProperty(
             Handover, new(new ClrFunction(engine, "require", (_, args) => Require(args[0].AsString())), true, false, true));
@@ -117,7 +117,7 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
         }
         catch (ScriptPreparationException error) when (error.InnerException is ParseErrorException wrong)
         {
-            // In Node's form, from which the SDK reads the place.
+            // Use Node's format for the error, because the SDK parses the location from it.
             var line = text.Split('\n').ElementAtOrDefault(wrong.LineNumber - 1);
             var stack = $"{file}:{wrong.LineNumber}\n{line}\n{new string(' ', wrong.Column)}^\n\nSyntaxError: {wrong.Description}";
             throw run.Error(wrong.Description, "stack", stack, isSyntax: true);

@@ -9,7 +9,7 @@ public sealed record ScriptOptions(string Sdk, IReadOnlyDictionary<string, strin
 {
     public const string TurnMibVariable = "MGRP_TURN_MIB";
 
-    /// <summary>What the engine may allocate before it next waits; null where a process has the limit.</summary>
+    /// <summary>The bytes that the engine may allocate before it next waits; null if the process has a memory limit instead.</summary>
     public long? TurnBytes =>
         long.TryParse(Environment.GetValueOrDefault(TurnMibVariable), CultureInfo.InvariantCulture, out var mib) ? mib << 20 : null;
 }

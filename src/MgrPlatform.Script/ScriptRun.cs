@@ -22,10 +22,12 @@ public sealed class ScriptRun
 
     private ScriptRun(ScriptOptions options) => Options = options;
 
-    /// <summary>Known as soon as it is to end.</summary>
+    /// <summary>Completes as soon as an exit is requested, possibly before the thread has stopped.</summary>
     public Task<int> ExitCode => _exitCode.Task;
 
-    /// <summary>Its thread is gone. That takes long only inside one built-in, such as a product of huge BigInts.</summary>
+    /// <summary>
+    /// Completes when its thread has exited. Only a long built-in operation, such as multiplying huge BigInts, delays that.
+    /// </summary>
     public Task Ended => _ended.Task;
 
     internal ScriptOptions Options { get; }
@@ -43,7 +45,7 @@ public sealed class ScriptRun
         return run;
     }
 
-    /// <summary>Ends it at its next statement, and closes its sockets. For any thread.</summary>
+    /// <summary>Stops the script at its next statement and closes its sockets. Thread-safe.</summary>
     public void Exit(int code = Killed)
     {
         _exitCode.TrySetResult(code);
@@ -82,7 +84,7 @@ public sealed class ScriptRun
         }
         catch (Exception error)
         {
-            // Whatever it is, it ends this module and not those who share the process.
+            // Any exception stops only this module, not the others in the process.
             if (!Stopping.IsCancellationRequested)
             {
                 Options.Print(2, error switch

@@ -22,7 +22,7 @@ internal static class HttpBinding
 
     private static string HostOf(Uri url) => url.HostNameType == UriHostNameType.IPv6 ? url.Host : url.IdnHost;
 
-    // To .NET a path alone is a URL.
+    // .NET would accept a bare path as a file URL.
     private static Uri? Parse(string text, JsValue against) => against.IsUndefined()
         ? (!text.StartsWith('/') && Uri.TryCreate(text, UriKind.Absolute, out var url) ? url : null)
         : (Uri.TryCreate(Parse(against.ToString(), JsValue.Undefined), text, out url) ? url : null);

@@ -55,10 +55,10 @@ internal sealed class NativeModule(ScriptRun run)
         return JsValue.Undefined;
     });
 
-    /// <summary>Hands a stream to the script, no faster than that takes it; then null, or the error.</summary>
+    /// <summary>Passes a stream's data to the script with backpressure. The last callback gets null, or the error.</summary>
     public async Task PumpAsync(Func<Task<Stream>> open, JsValue data, CancellationToken cancellationToken)
     {
-        // Room enough to see the end of a connection behind what a busy script has not read.
+        // Read far enough ahead to notice a closed connection while a busy script has unread data.
         var room = new SemaphoreSlim(256);
         var buffer = new byte[16 * 1024];
         try

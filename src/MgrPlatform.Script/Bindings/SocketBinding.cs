@@ -58,7 +58,7 @@ internal sealed class SocketBinding(ScriptRun run, Socket socket, Task connectin
         }
     }
 
-    /// <param name="bytes">Null: no more will follow.</param>
+    /// <param name="bytes">Null to close the sending side.</param>
     private void Send(byte[]? bytes, JsValue done)
     {
         if (Interlocked.Read(ref _waiting) > MaxWaiting)
@@ -87,7 +87,7 @@ internal sealed class SocketBinding(ScriptRun run, Socket socket, Task connectin
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            // The reading side tells of it.
+            // The read loop reports the error.
         }
 
         Interlocked.Add(ref _waiting, -(bytes?.Length ?? 0));
