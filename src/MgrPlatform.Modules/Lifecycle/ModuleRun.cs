@@ -289,6 +289,20 @@ internal sealed class ModuleRun
         long PeriodOf(long timestamp) => (long)(_time.GetElapsedTime(0, timestamp) / interval);
     }
 
+    /// <summary>The permit is released only when the module replies, however late that is.</summary>
+    private async Task<JsonElement> HoldPermitAsync(long id, Task<JsonElement> reply)
+    {
+        try
+        {
+            return await reply;
+        }
+        finally
+        {
+            _inFlight.TryRemove(id, out _);
+            _permits.Release();
+        }
+    }
+
     private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastCommand);
@@ -303,19 +317,9 @@ internal sealed class ModuleRun
                 Errno.TryAgain, $"module '{_plugin.Name}' has exited and is being restarted; try again in a moment");
         }
 
-        // The permit is released only when the module replies, however late that is.
-        _ = call.Reply.ContinueWith(
-            _ =>
-            {
-                _inFlight.TryRemove(id, out var _);
-                _permits.Release();
-            },
-            CancellationToken.None,
-            TaskContinuationOptions.ExecuteSynchronously,
-            TaskScheduler.Default);
         try
         {
-            var reply = await call.Reply.WaitAsync(remaining, _time, cancellationToken);
+            var reply = await HoldPermitAsync(id, call.Reply).WaitAsync(remaining, _time, cancellationToken);
             _account.CountCall(_time.GetElapsedTime(command.Started));
             return new CallOutcome(reply);
         }
