@@ -105,7 +105,7 @@ public sealed class ScriptRun
     private void Configure(Options options, ScriptModules modules)
     {
         options.EnableModules(modules).CancellationToken(Stopping).UseHostFactory(static _ => new ImportMeta());
-        options.AgentCanSuspend = false; // Nothing could end Atomics.wait.
+        options.AgentCanSuspend = false; // Atomics.wait could not be interrupted.
         options.Constraints.StackOverflowGuard = true;
         options.Constraints.RegexTimeout = TimeSpan.FromSeconds(2);
         if (Options.TurnBytes is { } bytes)

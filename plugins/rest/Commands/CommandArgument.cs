@@ -79,7 +79,7 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
             "CephInt" => long.TryParse(text, CultureInfo.InvariantCulture, out var whole) && Fits(whole) ? whole : null,
             "CephOsdName" => uint.TryParse(text.Replace("osd.", "", StringComparison.Ordinal), out var osd) ? osd : null,
             "CephFloat" => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && Fits(real)
-                ? JsonNode.Parse(real.ToString("0.0###############", CultureInfo.InvariantCulture)) // 1 is no real number to them.
+                ? JsonNode.Parse(real.ToString("0.0###############", CultureInfo.InvariantCulture)) // Monitors reject 1 as a float.
                 : null,
             "CephBool" => bool.TryParse(text, out var flag) ? flag : null,
             _ when Choices.Count > 0 => Choices.Contains(text) ? text : null,

@@ -37,7 +37,7 @@ internal static class CrushRoutes
             {
                 ["id"] = id,
                 ["name"] = rule.GetProperty("rule_name").GetString(),
-                ["ruleset"] = Number(rule, "ruleset", id), // Gone since 18.2: there each rule is a set of its own.
+                ["ruleset"] = Number(rule, "ruleset", id), // Ceph 18.2 has no rule sets, so the rule's ID is used.
                 ["type"] = Number(rule, "type", 1) == 1 ? "replicated" : "erasure",
                 ["min_size"] = Number(rule, "min_size", 1),
                 ["max_size"] = Number(rule, "max_size", 10),

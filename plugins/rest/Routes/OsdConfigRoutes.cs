@@ -41,7 +41,7 @@ internal static class OsdConfigRoutes
         var set = map.GetProperty("flags").GetString()!.Split(',').ToHashSet(StringComparer.Ordinal);
         if (set.Contains("pauserd") && set.Contains("pausewr"))
         {
-            set.Add("pause"); // One word sets both.
+            set.Add("pause"); // This flag sets both pauserd and pausewr.
         }
 
         return set;

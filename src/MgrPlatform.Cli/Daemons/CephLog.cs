@@ -18,7 +18,7 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
     private LogFile? _file;
     private Task _closing = Task.CompletedTask;
 
-    /// <summary>A record a line: text after a line end must not become a field.</summary>
+    /// <summary>Sends one journal record per line, so that text after a newline cannot become a journal field.</summary>
     public static bool TrySend(string socket, string fields, string text) =>
         text.Split('\n').All(part => Datagram.TrySend(socket, Encoding.UTF8.GetBytes($"{fields}\nMESSAGE={part}\n")));
 
@@ -90,7 +90,7 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
             }
             catch (IOException)
             {
-                // No daemon ends for its log.
+                // A logging failure must not stop the daemon.
             }
         }
     }

@@ -96,7 +96,7 @@ internal static class MgrCommand
                 : new Dictionary<string, string> { ["keyring"] = Absolute(keyring) },
         });
 
-    /// <summary>Modules are told it too, and have other working directories.</summary>
+    /// <summary>Makes the paths absolute, because modules also receive them and have other working directories.</summary>
     internal static string Absolute(string places) => string.Join(
         ',', places.Split(',').Select(static place => place.StartsWith('$') ? place : Path.GetFullPath(place)));
 }

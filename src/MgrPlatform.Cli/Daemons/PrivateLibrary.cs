@@ -41,7 +41,7 @@ internal static class PrivateLibrary
             folder = Directory.CreateTempSubdirectory("mgrp-lib-");
             var copy = Path.Combine(folder.FullName, FileName);
             File.Copy(installed, copy);
-            return NativeLibrary.TryLoad(copy, out var library) ? library : IntPtr.Zero; // Not where nothing in /tmp may be executed.
+            return NativeLibrary.TryLoad(copy, out var library) ? library : IntPtr.Zero; // Fails if /tmp is mounted noexec.
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

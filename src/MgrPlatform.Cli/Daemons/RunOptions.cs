@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
 
-/// <summary>The options that every verb has which runs modules.</summary>
+/// <summary>The options shared by all subcommands that run modules.</summary>
 internal sealed class RunOptions
 {
     private readonly Option<string> _python = new("--python")
@@ -34,7 +34,7 @@ internal sealed class RunOptions
         command.Options.Add(_logLevel);
     }
 
-    /// <summary>For verbs that have recorded daemons.</summary>
+    /// <summary>For subcommands whose cluster has recorded daemons.</summary>
     public void AddHold(Command command) => command.Options.Add(_hold);
 
     public void AddInterpreters(Command command)

@@ -20,7 +20,7 @@ internal static class CheckCommand
 {
     private const double MuchCpuPercent = 25;
 
-    /// <summary>A serve that fails mostly does so at once; on a busy machine that is as long as its start took.</summary>
+    /// <summary>A failing serve usually fails at once. On a busy machine, the module is observed for as long as it took to start.</summary>
     private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxObservationTime = TimeSpan.FromSeconds(5);
 
@@ -69,7 +69,7 @@ internal static class CheckCommand
         return problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;
     }
 
-    /// <summary>What can be seen without running it, every problem by itself.</summary>
+    /// <summary>The problems that can be found without running the module, one entry each.</summary>
     private static List<string> FindProblems(Plugin plugin, string summary)
     {
         var file = Path.Combine(plugin.Folder, PluginManifest.FileName);
@@ -83,7 +83,7 @@ internal static class CheckCommand
     }
 
     /// <summary>Runs it for a moment, and prints what it declares.</summary>
-    /// <returns>Why it does not run, or what the host remarked: commands refused, options that contradict themselves …</returns>
+    /// <returns>Why the module does not run, or the host's warnings, such as rejected commands and inconsistent options.</returns>
     private static async Task<List<string>> TryAsync(
         LocalCluster cluster, Plugin plugin, TextWriter output, CancellationToken cancellationToken)
     {
@@ -106,7 +106,7 @@ internal static class CheckCommand
             status = cluster.Managers.Modules.Single(module => module.Name == plugin.Name);
         }
 
-        // One that has failed may have been started again since.
+        // A module that failed may already have been restarted.
         if (status.State != ModuleState.Running || status.RestartReason.Length > 0)
         {
             return [status.Reason.Length > 0 ? status.Reason : status.RestartReason];

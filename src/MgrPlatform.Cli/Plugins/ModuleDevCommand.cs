@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.Plugins;
 
 /// <summary>
-/// <c>mgrp module dev</c>: one plugin on a cluster of its own, whether or not a dev cluster runs: what is tried here must not
-/// disturb that one. Its log, reloads and errors come to the terminal; a line that is typed is sent as a command.
+/// <c>mgrp module dev</c>: runs one plugin on a separate cluster, so that it cannot disturb a running dev cluster. The terminal shows its
+/// log, reloads and errors. Each line of input is sent as a command.
 /// </summary>
 internal static class ModuleDevCommand
 {

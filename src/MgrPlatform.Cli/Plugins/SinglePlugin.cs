@@ -11,7 +11,7 @@ namespace MgrPlatform.Cli.Plugins;
 /// <summary>One plugin alone on a cluster of its own.</summary>
 internal static class SinglePlugin
 {
-    /// <summary>Source may have to be built first, and packages to be fetched for that.</summary>
+    /// <summary>A source plugin may first have to download packages and be built.</summary>
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
     /// <exception cref="CommandLineException">The path is no folder.</exception>
@@ -47,8 +47,8 @@ internal static class SinglePlugin
         }
     }
 
-    /// <summary>Enables the plugin; returns what became of its start.</summary>
-    /// <exception cref="CommandLineException">Nothing became of it in time.</exception>
+    /// <summary>Enables the plugin and returns its status once it has started or failed.</summary>
+    /// <exception cref="CommandLineException">It neither started nor failed before the timeout.</exception>
     public static async Task<ModuleStatus> EnableAsync(LocalCluster cluster, Plugin plugin, CancellationToken cancellationToken)
     {
         var settled = new TaskCompletionSource<ModuleStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -69,7 +69,7 @@ internal static class SinglePlugin
             await cluster.Admin.AskAsync(enable.ToJsonString(), cancellationToken);
             foreach (var status in cluster.Managers.Modules)
             {
-                OnChanged("", status); // It may be always on, and have settled before we listened.
+                OnChanged("", status); // An always-on module may have settled before the handler was added.
             }
 
             return await settled.Task.WaitAsync(timeout, cancellationToken);

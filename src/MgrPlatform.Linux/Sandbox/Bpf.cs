@@ -56,7 +56,10 @@ public static class Bpf
         return [.. tests, .. then];
     }
 
-    /// <summary>A binary search, because the kernel runs a new filter once for every call number, and before Linux 5.11 always.</summary>
+    /// <summary>
+    /// Uses a binary search, because the kernel evaluates a new filter once for every call number. Before Linux 5.11, it evaluates the
+    /// filter on every call.
+    /// </summary>
     private static Instruction[] Search(KeyValuePair<SystemCall, Instruction[]>[] rules)
     {
         if (rules.Length <= MaxLinearSearchLength)

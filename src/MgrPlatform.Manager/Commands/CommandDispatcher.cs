@@ -53,7 +53,7 @@ internal sealed class CommandDispatcher(ModuleHost host, BuiltInCommandExecutor 
 
         await WaitAsync(
             limit => entry is null ? WhenKnownAsync(request.Prefix, limit) : host.WhenArrivedAsync(entry, limit), cancellationToken);
-        return await host.ExecuteAsync(request, cancellationToken); // The table may be another one by now.
+        return await host.ExecuteAsync(request, cancellationToken); // The command table may have changed meanwhile.
     }
 
     /// <summary>A command of a disabled module must fail as "not enabled", not as an unknown command.</summary>

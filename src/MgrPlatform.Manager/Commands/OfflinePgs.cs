@@ -16,7 +16,7 @@ internal sealed class OfflinePgs
     private readonly List<PgId> _becomeInactive = [];
     private readonly List<PgId> _becomeDegraded = [];
     private readonly List<PgId> _becomeMoreDegraded = [];
-    private readonly HashSet<int> _left = []; // Of the PG that is being examined.
+    private readonly HashSet<int> _left = []; // The remaining OSDs of the PG that is being examined.
 
     /// <param name="pgs">The PGs to examine, in the order of the report.</param>
     public OfflinePgs(PgMapSnapshot map, IReadOnlySet<int> osds, IEnumerable<PgId> pgs)

@@ -8,7 +8,7 @@ namespace MgrPlatform.Manager.Daemons;
 /// <param name="capacity">How many are kept.</param>
 internal sealed class CounterDeltas(int capacity)
 {
-    private readonly int[] _lengths = new int[capacity]; // By place: the number of an addition modulo the capacity.
+    private readonly int[] _lengths = new int[capacity]; // Indexed by a delta's sequence number modulo the capacity.
     private byte[] _bytes = [];
     private int _start;
     private int _end;

@@ -60,7 +60,7 @@ internal static class DaemonHealth
                 {
                     DaemonHealthMetricType.SlowOperations => "SLOW_OPS",
                     DaemonHealthMetricType.PendingCreatingPgs => "PENDING_CREATING_PGS",
-                    _ => "???", // As Ceph names what it does not know.
+                    _ => "???", // Ceph's name for an unknown value.
                 });
                 json.WriteEndObject();
             }

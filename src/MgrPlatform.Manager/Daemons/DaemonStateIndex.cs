@@ -275,7 +275,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
             services.Remove(key);
             if (_records.TryGetValue(key, out var record) && record.Registrant is null)
             {
-                record.TaskStatus = ImmutableSortedDictionary<string, string>.Empty; // A metadata server that was busy: it lives on.
+                record.TaskStatus = ImmutableSortedDictionary<string, string>.Empty; // An MDS stays known; only its task status expires.
             }
             else
             {

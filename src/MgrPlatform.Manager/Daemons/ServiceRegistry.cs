@@ -59,7 +59,7 @@ public sealed class ServiceRegistry
                 StringComparer.Ordinal);
             foreach (var key in Keys(_services))
             {
-                _lastSeen[key] = now; // It has the grace time from now on to report to us.
+                _lastSeen[key] = now; // Its grace period for reporting to this manager starts now.
             }
 
             foreach (var (key, daemon) in added

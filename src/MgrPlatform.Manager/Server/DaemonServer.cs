@@ -185,7 +185,7 @@ public sealed partial class DaemonServer(
                     Counters.CountReport();
                 }
 
-                incoming.Recycle(); // Not before: the report's values stand on it.
+                incoming.Recycle(); // Only now, because the report's values point into this buffer.
                 break;
             case MMgrOpen open:
                 Open(connection, peer, open);
@@ -197,7 +197,7 @@ public sealed partial class DaemonServer(
             case MMgrClose close:
                 if (Accept(connection, peer, daemons.Close(peer.Session, close)))
                 {
-                    connection.Send(close); // The daemon waits for it before it ends.
+                    connection.Send(close); // The daemon waits for this reply before it exits.
                 }
 
                 break;
@@ -208,7 +208,7 @@ public sealed partial class DaemonServer(
                 Begin(connection, peer, incoming.Header.TransactionId, command.Command, command.Data, isTell: true);
                 break;
             default:
-                break; // What others send a manager (maps, pings) it does not need.
+                break; // The manager does not need other messages, such as maps and pings.
         }
     }
 
@@ -230,7 +230,7 @@ public sealed partial class DaemonServer(
         _connections[peer.OpenedAs!.Value] = connection;
         if (_logThrottle.ShouldLog($"open {Name(peer)}"))
         {
-            Log.Opened(logger, Name(peer)); // One whose connection flaps says so once a while.
+            Log.Opened(logger, Name(peer)); // Throttled, because a connection may flap.
         }
 
         // Readers see an OSD's reports only after the next tick. Other daemons also send commands, which should not wait.
@@ -295,7 +295,7 @@ public sealed partial class DaemonServer(
     {
         if (_stopping.IsCancellationRequested)
         {
-            return; // The client asks the manager that is active next.
+            return; // The client resends the command to the next active manager.
         }
 
         var current = Volatile.Read(ref _options);

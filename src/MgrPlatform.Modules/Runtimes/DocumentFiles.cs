@@ -122,7 +122,7 @@ internal sealed class DocumentFiles(string folder, string diskFolder, TimeProvid
         }
         catch
         {
-            File.Delete(path); // A part of a document would fill the memory file system for good.
+            File.Delete(path); // Nothing else would remove the partial file from the memory file system.
             throw;
         }
     }

@@ -3,8 +3,8 @@ using MgrPlatform.Linux;
 namespace MgrPlatform.Monitor.Daemon;
 
 /// <summary>
-/// The system's time, whose timestamps go on while the machine sleeps: CLOCK_BOOTTIME, where .NET's own stand still. A member that wakes up
-/// must know that its lease is over before it answers anybody.
+/// A time provider whose timestamps use CLOCK_BOOTTIME, which, unlike .NET's clock, advances while the machine is suspended. A monitor
+/// that resumes must see that its lease has expired before it serves any request.
 /// </summary>
 public sealed class WakingTime : TimeProvider
 {

@@ -79,7 +79,7 @@ internal sealed class NativeModule(ScriptRun run)
         }
         catch (Exception error)
         {
-            run.Loop.Post(() => data.Call(Translate(error).Error)); // One that the script has closed itself pays no heed.
+            run.Loop.Post(() => data.Call(Translate(error).Error)); // Ignored if the script has closed the stream.
         }
     }
 

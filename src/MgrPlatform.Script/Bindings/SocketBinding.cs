@@ -46,7 +46,7 @@ internal sealed class SocketBinding(ScriptRun run, Socket socket, Task connectin
             if (host == run.Options.Environment.GetValueOrDefault("MGRP_SOCKET"))
             {
                 await Task.WhenAny(Task.Delay(LeaveTime, run.Stopping));
-                run.Exit(); // In an endless loop it would not notice that its manager has gone.
+                run.Exit(); // A script in an endless loop would not notice that its manager has gone.
             }
         }
 

@@ -72,7 +72,7 @@ internal sealed class ClusterSync(LocalCluster cluster, ScrubOrders scrubs)
 
     public async Task<PgMapSnapshot> WhenAsync(Func<PgMapSnapshot, bool> isReached, CancellationToken cancellationToken)
     {
-        // Each look costs a commit of the monitors, so a long wait looks less often.
+        // Each poll costs a monitor commit, so a long wait polls less often.
         for (var look = 1; ; look++)
         {
             if (await Manager.RefreshStatisticsAsync(cancellationToken) is var map && isReached(map))

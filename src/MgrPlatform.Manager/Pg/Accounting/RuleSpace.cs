@@ -61,7 +61,7 @@ internal static class RuleSpace
     private static float TakeBucket(CrushMap crush, int root, SortedDictionary<int, float> taken)
     {
         float sum = 0;
-        var seen = new HashSet<int>(); // A map from a peer may go round in circles.
+        var seen = new HashSet<int>(); // A received CRUSH map may contain a cycle.
         var queue = new Queue<int>([root]);
         while (queue.TryDequeue(out var id))
         {

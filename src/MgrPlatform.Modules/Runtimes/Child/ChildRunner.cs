@@ -101,7 +101,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         (_process as SharedTenant)?.NoteCall(method, call.Reply);
         return launch.Start.Plugin.Language switch
         {
-            PluginLanguage.DotNet => call, // Answers what was cancelled, too.
+            PluginLanguage.DotNet => call, // This runner also replies to cancelled calls.
             _ when method is "schedule" or "job" => call, // Every runner responds when the handler has ended; the next call waits.
             // A command in Python cannot be stopped. Only its reply, however late, shows that the module is free again.
             PluginLanguage.Python when method is "command" or "route" => call with { Cancel = static () => { } },

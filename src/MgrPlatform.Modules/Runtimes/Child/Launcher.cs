@@ -61,7 +61,7 @@ internal sealed class Launcher : IAsyncDisposable
         order["id"] = id;
         if (!_orders.Writer.TryWrite(order))
         {
-            Kill(); // It reads no more.
+            Kill(); // The launcher has stopped reading.
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed class Launcher : IAsyncDisposable
         }
         finally
         {
-            Kill(); // Also after nonsense, which a module can write there.
+            Kill(); // Also after invalid output, which a module can write to this pipe.
         }
     }
 }

@@ -81,7 +81,7 @@ internal sealed class OwnProcess : IRunProcess
         return Process.Start(info) ?? throw new IOException($"{program} was not started");
     }
 
-    /// <summary>Takes the process over; its streams stay their reader's.</summary>
+    /// <summary>Takes ownership of the process and waits for its exit. The caller still owns its streams.</summary>
     public static async Task<string> ExitOfAsync(Process process)
     {
         using (process)
@@ -101,7 +101,7 @@ internal sealed class OwnProcess : IRunProcess
 
     public void Kill()
     {
-        // After its end the number may be another process's.
+        // After the process has exited, its PID may have been reused.
         foreach (var member in Exited.IsCompleted ? [] : ChildFamily.Descendants(_id))
         {
             Posix.Signal(member, Posix.SignalKill);

@@ -85,7 +85,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         // .NET cannot show the stack of another thread from inside the process.
     }
 
-    public void Kill(string reason) => _ended.TrySetResult(reason); // Code cannot be ended by force; Dispose asks it, and watches.
+    public void Kill(string reason) => _ended.TrySetResult(reason); // In-process code cannot be killed; Dispose asks it to stop.
 
     public async ValueTask DisposeAsync()
     {
@@ -171,7 +171,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
 
     private async Task CheckUnloadedAsync(WeakReference context)
     {
-        await Task.Yield(); // Away from the frames that led here: the module's own may be among them.
+        await Task.Yield(); // Leave the current stack, which may contain the module's frames.
         for (var check = 0; check < UnloadChecks && context.IsAlive; check++)
         {
             GC.Collect();

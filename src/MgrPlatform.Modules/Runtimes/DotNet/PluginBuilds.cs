@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>
-/// Private copies of .NET plugins, one a run: a source plugin is built into one, a built plugin copied, so that overwriting files never
-/// changes code under a running module. One build at a time.
+/// Gives each run of a .NET plugin a private copy, so that overwriting files never changes a running module's code. A source plugin is
+/// built into the copy, and a built plugin is copied. Builds run one at a time.
 /// </summary>
 internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
 {

@@ -186,7 +186,7 @@ public sealed class RpcConnection : IAsyncDisposable
                     scanned = 0;
                 }
 
-                scanned = buffer.Length; // A long line comes in many pieces: each is looked at once.
+                scanned = buffer.Length; // A long line arrives in many pieces; scan each only once.
 
                 if (buffer.Length > _limits.MessageBytes)
                 {

@@ -76,7 +76,7 @@ internal sealed class SharedProcess
         }
     }
 
-    /// <summary>Waits until a tenant has ended and computes no more. If it does not, only the end of the process ends it.</summary>
+    /// <summary>Waits until a tenant has exited and uses no more CPU. If it does not, the whole process must be killed.</summary>
     public async Task ReleaseAsync(SharedTenant tenant)
     {
         var end = _env.Clock() + _env.Options.AbortTimeout;

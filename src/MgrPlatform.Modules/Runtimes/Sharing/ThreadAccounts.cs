@@ -6,7 +6,7 @@ namespace MgrPlatform.Modules.Runtimes.Sharing;
 internal sealed class ThreadAccounts(int processId)
 {
     private const string Prefix = "(mgrp_";
-    private const double Fading = 0.99; // A look: what was touched minutes ago is not what fills the memory now.
+    private const double Fading = 0.99; // The decay per sample, so that old page faults count less than recent ones.
 
     private Dictionary<string, (long Ticks, long Faults)> _threads = [];
 
