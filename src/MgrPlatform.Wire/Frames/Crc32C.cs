@@ -75,7 +75,7 @@ public static class Crc32C
         return crc;
     }
 
-    /// <summary>Advances a checksum over zero bytes. The factor for their number comes from <see cref="Factor"/>.</summary>
+    /// <summary>Advances a checksum over zero bytes. The factor for their number comes from <c>Factor</c>.</summary>
     private static uint Move(uint crc, uint factor) => BitOperations.Crc32C(
         0, Pclmulqdq.CarrylessMultiply(Vector128.CreateScalar((ulong)crc), Vector128.CreateScalar((ulong)factor), 0).ToScalar());
 
