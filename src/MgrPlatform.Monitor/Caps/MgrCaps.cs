@@ -26,7 +26,7 @@ internal static class MgrCaps
         Pair, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture);
 
     /// <summary>Returns the end of Ceph's error message for invalid caps, or null if they are valid.</summary>
-    public static string? Fault(string text)
+    public static string? FindError(string text)
     {
         if (!Grants.TryRead(text, out var grants, out var rest))
         {
@@ -36,13 +36,13 @@ internal static class MgrCaps
         foreach (var grant in grants.Where(static grant => grant.Groups["profile"].Success))
         {
             var profile = GrantReader.Unquoted(grant.Groups["profile"].Value);
-            var stranger = profile is "rbd" or "rbd-read-only"
+            var unknownKey = profile is "rbd" or "rbd-read-only"
                 ? Restriction.Matches(grant.Groups["with"].Value).Select(static pair => GrantReader.Unquoted(pair.Groups["key"].Value))
                     .FirstOrDefault(static key => key is not ("pool" or "namespace"))
                 : null;
-            if (stranger is not null)
+            if (unknownKey is not null)
             {
-                return $" during profile evaluation: profile '{profile}' does not recognize key '{stranger}'";
+                return $" during profile evaluation: profile '{profile}' does not recognize key '{unknownKey}'";
             }
 
             // The rgw profile was added in later releases. Like the osd and mds profiles, it grants nothing.

@@ -37,7 +37,7 @@ public static class MonitorAddresses
     }
 
     /// <summary>Whether both address vectors have the same v2 IP address and port.</summary>
-    internal static bool AreOfOnePort(string one, string other) => Port(one)?.Equals(Port(other)) == true;
+    internal static bool HaveSameEndpoint(string one, string other) => Port(one)?.Equals(Port(other)) == true;
 
     private static IPEndPoint? Port(string text) =>
         EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses) ? addresses.Msgr2?.EndPoint : null;

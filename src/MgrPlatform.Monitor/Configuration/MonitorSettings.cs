@@ -10,7 +10,7 @@ public static class MonitorSettings
     public static ConfigSnapshot Unset { get; } = new(MonitorKeys.All);
 
     /// <summary>Whether this is a quorum timing option. Those must be the same on all monitors, and cannot change at runtime.</summary>
-    internal static bool IsOfQuorum(string name) =>
+    internal static bool IsQuorumOption(string name) =>
         name == MonitorKeys.Lease.Name || name == MonitorKeys.ElectionTimeout.Name || name == MonitorKeys.ProbeTimeout.Name;
 
     internal static QuorumOptions Apply(QuorumOptions options, ConfigSnapshot config) => options with

@@ -14,8 +14,8 @@ namespace MgrPlatform.Monitor.Connections;
 internal sealed class ClientInbox(int messages, long bytes, int perClient, Action wake)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<ClientLane> _turns = [];
-    private readonly Queue<ClientLane> _line = [];
+    private readonly Queue<ClientLane> _roundRobin = [];
+    private readonly Queue<ClientLane> _blocked = [];
     private int _count;
     private long _bytes;
     private bool _isClosed;
@@ -56,10 +56,10 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
 
                 lane.Room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 room = lane.Room.Task;
-                if (!fits && !lane.IsInLine)
+                if (!fits && !lane.IsBlocked)
                 {
-                    lane.IsInLine = true;
-                    _line.Enqueue(lane);
+                    lane.IsBlocked = true;
+                    _blocked.Enqueue(lane);
                 }
             }
 
@@ -90,7 +90,7 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
     {
         lock (_gate)
         {
-            if (!_turns.TryDequeue(out var lane))
+            if (!_roundRobin.TryDequeue(out var lane))
             {
                 input = null;
                 return false;
@@ -101,15 +101,15 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
             _bytes -= size;
             if (lane.Waiting.Count > 0)
             {
-                _turns.Enqueue(lane);
+                _roundRobin.Enqueue(lane);
             }
 
-            if (!lane.IsInLine && lane.Waiting.Count <= perClient / 2)
+            if (!lane.IsBlocked && lane.Waiting.Count <= perClient / 2)
             {
                 Release(lane);
             }
 
-            ReleaseLine();
+            ReleaseBlocked();
             return true;
         }
     }
@@ -120,13 +120,13 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
         lock (_gate)
         {
             _isClosed = true;
-            foreach (var lane in _turns.Concat(_line))
+            foreach (var lane in _roundRobin.Concat(_blocked))
             {
                 Release(lane);
             }
 
-            _turns.Clear();
-            _line.Clear();
+            _roundRobin.Clear();
+            _blocked.Clear();
             _count = 0;
         }
     }
@@ -155,18 +155,18 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
         _bytes += size;
         if (lane.Waiting.Count == 1)
         {
-            _turns.Enqueue(lane);
+            _roundRobin.Enqueue(lane);
         }
 
         return _count == 1;
     }
 
     /// <summary>Wakes one waiting connection per free slot. A connection whose message still does not fit waits again.</summary>
-    private void ReleaseLine()
+    private void ReleaseBlocked()
     {
-        for (var places = messages - _count; places > 0 && _bytes <= bytes / 2 && _line.TryDequeue(out var lane); places--)
+        for (var slots = messages - _count; slots > 0 && _bytes <= bytes / 2 && _blocked.TryDequeue(out var lane); slots--)
         {
-            lane.IsInLine = false;
+            lane.IsBlocked = false;
             Release(lane);
         }
     }

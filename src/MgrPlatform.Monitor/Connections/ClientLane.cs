@@ -14,5 +14,5 @@ internal sealed class ClientLane(long id)
     public TaskCompletionSource? Room { get; set; }
 
     /// <summary>True while the client waits because the limit for all clients together is reached.</summary>
-    public bool IsInLine { get; set; }
+    public bool IsBlocked { get; set; }
 }

@@ -149,7 +149,7 @@ internal sealed class MonitorConnections(
         {
             var address = peer.Addresses.ToString();
             connection.Tag = address;
-            Keep(address, connection);
+            Register(address, connection);
             return ValueTask.CompletedTask;
         }
 
@@ -237,7 +237,7 @@ internal sealed class MonitorConnections(
                 Tag = address,
             });
         connection.Tag ??= address;
-        Keep(address, connection);
+        Register(address, connection);
         return connection;
     }
 
@@ -245,10 +245,10 @@ internal sealed class MonitorConnections(
     /// Registers the connection, and closes any other one to the same v2 port. Two sessions whose addresses differ only in the v1
     /// part would otherwise replace each other indefinitely.
     /// </summary>
-    private void Keep(string address, PeerConnection connection)
+    private void Register(string address, PeerConnection connection)
     {
         _monitors[address] = connection;
-        foreach (var other in _monitors.Where(other => other.Value != connection && MonitorAddresses.AreOfOnePort(other.Key, address)))
+        foreach (var other in _monitors.Where(other => other.Value != connection && MonitorAddresses.HaveSameEndpoint(other.Key, address)))
         {
             _monitors.TryRemove(other);
             other.Value.Abort("the peer monitor's addresses changed");

@@ -8,12 +8,12 @@ internal sealed class MachineLoad
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // Up to this many runnable threads per CPU, a thread that wakes up is still scheduled promptly.
-    private const double Harmless = 2;
+    private const double HarmlessThreadsPerCpu = 2;
     private const double MaxFactor = 15;
-    private const double Fading = 0.8;
+    private const double Decay = 0.8;
 
     // Counts the host's CPUs and not the container's, because /proc/loadavg counts the threads of the whole host.
-    private readonly int _processors = Math.Max(1, Read("/proc/stat").Count(static line => line is ['c', 'p', 'u', not ' ', ..]));
+    private readonly int _cpus = Math.Max(1, Read("/proc/stat").Count(static line => line is ['c', 'p', 'u', not ' ', ..]));
     private double _factor = 1;
 
     public double Measure()
@@ -21,7 +21,7 @@ internal sealed class MachineLoad
         var running = Read("/proc/loadavg").FirstOrDefault("").Split(' ', '/') is [_, _, _, var now, ..] && int.TryParse(now, out var count)
             ? count
             : 0;
-        return _factor = Math.Clamp(Math.Max(((double)running / _processors) - Harmless, _factor * Fading), 1, MaxFactor);
+        return _factor = Math.Clamp(Math.Max(((double)running / _cpus) - HarmlessThreadsPerCpu, _factor * Decay), 1, MaxFactor);
     }
 
     private static string[] Read(string file)

@@ -23,25 +23,25 @@ internal sealed class MgrpPeers
     // A peer with the monitors' key may connect from any address.
     private const int MaxAddresses = 1024;
 
-    private readonly Dictionary<string, bool> _isOurs = [];
+    private readonly Dictionary<string, bool> _isMgrp = [];
 
     /// <summary>Returns false for a message from a ceph-mon, which must not reach the quorum state machine.</summary>
     public bool Accepts(string address, Message message)
     {
-        var isKnown = _isOurs.TryGetValue(address, out var wasOurs);
-        var isOurs = message is MMonProbe probe ? Judge(probe) : isKnown ? null : Judge(message);
-        if (isOurs is { } judged && (isKnown || _isOurs.Count < MaxAddresses))
+        var isKnown = _isMgrp.TryGetValue(address, out var wasMgrp);
+        var isMgrp = message is MMonProbe probe ? Identify(probe) : isKnown ? null : Identify(message);
+        if (isMgrp is { } identified && (isKnown || _isMgrp.Count < MaxAddresses))
         {
-            _isOurs[address] = judged;
+            _isMgrp[address] = identified;
         }
 
-        return isOurs ?? (!isKnown || wasOurs);
+        return isMgrp ?? (!isKnown || wasMgrp);
     }
 
-    public bool IsMgrp(string address) => _isOurs.GetValueOrDefault(address);
+    public bool IsMgrp(string address) => _isMgrp.GetValueOrDefault(address);
 
     public bool MaySend(string address, QuorumMessage message) =>
-        _isOurs.TryGetValue(address, out var isOurs) ? isOurs : message is ProbeMessage or SyncMessage;
+        _isMgrp.TryGetValue(address, out var isMgrp) ? isMgrp : message is ProbeMessage or SyncMessage;
 
     /// <summary>Whether the message shows that its sender belongs to an existing cluster.</summary>
     public static bool HasCluster(Message message) =>
@@ -52,22 +52,22 @@ internal sealed class MgrpPeers
     /// Returns true for an mgrp monitor and false for a ceph-mon. Returns null for a request from a new monitor with an empty
     /// store, which could be either.
     /// </summary>
-    private static bool? Judge(MMonProbe probe) =>
+    private static bool? Identify(MMonProbe probe) =>
         probe.RequiredFeatures == Mark ? true
         // The remaining checks detect the first mgrp release. It always reports Pacific, sends a monmap in Tentacle's format, and
         // includes its Paxos versions even in a probe request.
         : probe.Release != Release.Pacific ? false
-        : probe.MonMap is { } map ? IsOurs(map)
+        : probe.MonMap is { } map ? HasMgrpFormat(map)
         : probe.PaxosLast > 0 ? true
         : probe.HasEverJoined ? false
         : null;
 
-    private static bool? Judge(Message message) => message switch
+    private static bool? Identify(Message message) => message switch
     {
-        MMonElection { MonMap: { } map } election => election.Release == Release.Pacific && IsOurs(map),
+        MMonElection { MonMap: { } map } election => election.Release == Release.Pacific && HasMgrpFormat(map),
         MMonPing ping => ping.Scores is null, // ceph-mon always sends connectivity scores.
         _ => null,
     };
 
-    private static bool IsOurs(MonMap map) => map.StructVersion >= MonMap.TentacleVersion;
+    private static bool HasMgrpFormat(MonMap map) => map.StructVersion >= MonMap.TentacleVersion;
 }

@@ -51,7 +51,7 @@ public sealed class MonitorCore
         _proposals = new Proposer(_monitor, _replies);
         _managers = new ManagerForwarder(_monitor);
         _requests = new RequestDispatcher(_monitor, forward, _managers, _proposals, _commands, _replies);
-        _monitor.TakeAgain = _requests.TakeLater;
+        _monitor.TakeAgain = _requests.RetryLater;
         _monitor.Defer = _requests.Defer;
         _monitor.HasBacklog = () => _requests.HasBacklog;
         _subscriptions = new SubscriptionDispatcher(_monitor);
@@ -80,10 +80,10 @@ public sealed class MonitorCore
         _monitor.Elapsed = elapsed;
         _monitor.Effects = effects;
         _monitor.Budget.BeginStep();
-        _quorum.Look();
+        _quorum.UpdateContext();
         Take(input);
         _quorum.Propose();
-        _managers.Look();
+        _managers.ConnectIfNeeded();
         AnnounceTick();
     }
 
@@ -327,7 +327,7 @@ public sealed class MonitorCore
     private void ServeBacklog()
     {
         _backlogSince = null;
-        _subscriptions.UpdateOwed();
+        _subscriptions.SendDeferred();
         _requests.ServeBacklog();
     }
 

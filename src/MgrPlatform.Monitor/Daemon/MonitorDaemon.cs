@@ -35,7 +35,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
     private static readonly TimeSpan SlowTurnLimit = TimeSpan.FromMilliseconds(100);
     // The loop may run this long on the thread that woke it, which saves two thread switches.
     private static readonly TimeSpan HoldLimit = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan FlushAgain = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan FlushRetryInterval = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan LazySync = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SpaceInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(2);
@@ -89,8 +89,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             options.QueueLength, options.ClientBytes, options.PerClient, () => _inputs.Writer.TryWrite(new MonitorInput.Tick()));
         _connections = new MonitorConnections(_inputs.Writer, _inbox, _peers, Now);
         _closed = new BurstLimit(time);
-        var us = new LocalEntity(EntityType.Monitor, identity.Addresses, Nonce: 0, Number: 0);
-        _endpoint = new MessengerEndpoint(us, options.Messenger, transport, time, loggers.CreateLogger<MessengerEndpoint>());
+        var self = new LocalEntity(EntityType.Monitor, identity.Addresses, Nonce: 0, Number: 0);
+        _endpoint = new MessengerEndpoint(self, options.Messenger, transport, time, loggers.CreateLogger<MessengerEndpoint>());
         _connections.Use(_endpoint);
         _manager = new ManagerConnection(
             _endpoint, _connections.PostAsync, () => _peers.ManagerAuthenticator(_core.Keys, Now(), RandomNumberGenerator.Fill));
@@ -130,7 +130,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             }
 
             var map = StoredMonMap.Read(store);
-            var addresses = map.Monitors.TryGetValue(options.Name, out var us) ? us.Addresses : options.FindJoiningAddresses();
+            var addresses = map.Monitors.TryGetValue(options.Name, out var self) ? self.Addresses : options.FindJoiningAddresses();
             if (addresses.Msgr2?.EndPoint is null)
             {
                 throw new MonitorStoreException(
@@ -282,7 +282,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             next = sync;
         }
 
-        if (_connections.HasUnsent && Elapsed() + FlushAgain is var flush && (next is null || flush < next))
+        if (_connections.HasUnsent && Elapsed() + FlushRetryInterval is var flush && (next is null || flush < next))
         {
             next = flush;
         }

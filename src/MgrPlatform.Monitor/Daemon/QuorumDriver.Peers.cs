@@ -12,15 +12,15 @@ namespace MgrPlatform.Monitor.Daemon;
 /// <summary>Receives messages from other monitors, filters out foreign senders, and logs missing peers.</summary>
 internal sealed partial class QuorumDriver
 {
-    private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
     // Longer than an election or a monitor's startup takes.
     private static readonly TimeSpan MissingPeerWarningDelay = TimeSpan.FromSeconds(30);
 
     private readonly MgrpPeers _mgrpPeers = new();
-    private long _strange;
-    private TimeSpan _nextStranger;
-    private TimeSpan _nextMissing;
+    private long _foreignMessages;
+    private TimeSpan _nextWarningAt;
+    private TimeSpan _nextMissingPeersWarningAt;
 
     public IReadOnlyList<string> ListPingTargets() =>
         _monitor.IsWithdrawn ? [] : [.. _machine.Map.Members.Select(static member => member.Address).Where(_mgrpPeers.IsMgrp)];
@@ -30,13 +30,13 @@ internal sealed partial class QuorumDriver
         // A probe from another cluster goes to the state machine even if it is from a ceph-mon. The machine drops and counts it.
         if (!_mgrpPeers.Accepts(address, message) && (message is not MMonProbe other || other.Fsid == _monitor.Fsid))
         {
-            OnCephsOwn(address, message);
+            OnCephMonMessage(address, message);
             return;
         }
 
-        if (IsOfAnotherOrigin(message))
+        if (IsFromSeparateHistory(message))
         {
-            Remind(
+            WarnRateLimited(
                 $"{address} has this cluster's fsid but formed a separate cluster: its store was created with a monmap that does not "
                 + "list this monitor. Its messages are ignored. Stop it, delete its store, and run 'mgrp mon mkfs' with one --mon "
                 + "for each monitor");
@@ -48,7 +48,7 @@ internal sealed partial class QuorumDriver
             if (WireMapping.FromWire(message) is { } known)
             {
                 Step(new QuorumInput.Received(address, known));
-                NoteStranger(address);
+                WarnIfForeign(address);
             }
         }
         catch (WireFormatException error)
@@ -63,13 +63,13 @@ internal sealed partial class QuorumDriver
     /// </summary>
     public void LogMissingPeers(TimeSpan outside)
     {
-        if (outside < MissingPeerWarningDelay || _monitor.Elapsed < _nextMissing || _machine.Rank < 0
+        if (outside < MissingPeerWarningDelay || _monitor.Elapsed < _nextMissingPeersWarningAt || _machine.Rank < 0
             || _machine.Role == QuorumRole.Synchronizing)
         {
             return;
         }
 
-        _nextMissing = _monitor.Elapsed + ReminderInterval;
+        _nextMissingPeersWarningAt = _monitor.Elapsed + WarningInterval;
         var silent = string.Join(", ", _machine.Silent.Select(static member => $"mon.{member.Name} ({member.Address})"));
         _monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, string.Create(
             CultureInfo.InvariantCulture,
@@ -86,7 +86,7 @@ internal sealed partial class QuorumDriver
     /// empty, it was pointed at the wrong cluster and exits before it can do harm. Otherwise it only logs a warning, because an
     /// incoming connection must not be able to stop a working monitor.
     /// </summary>
-    private void OnCephsOwn(string address, Message message)
+    private void OnCephMonMessage(string address, Message message)
     {
         var who = message is MMonProbe probe ? $"mon.{probe.Name} at {address}" : address;
         if (_machine.LastCommitted == 0 && !_machine.HasJoined)
@@ -102,7 +102,7 @@ internal sealed partial class QuorumDriver
         }
         else
         {
-            Remind($"{who} is one of Ceph's own monitors (ceph-mon) and is ignored: it cannot join mgrp monitors. Stop it");
+            WarnRateLimited($"{who} is one of Ceph's own monitors (ceph-mon) and is ignored: it cannot join mgrp monitors. Stop it");
         }
     }
 
@@ -110,7 +110,7 @@ internal sealed partial class QuorumDriver
     /// Detects a separate cluster with the same fsid, whose history a store sync would mix with this one's. Monitors that share a
     /// history have the same creation time in their monmaps.
     /// </summary>
-    private bool IsOfAnotherOrigin(Message message)
+    private bool IsFromSeparateHistory(Message message)
     {
         var map = message switch
         {
@@ -122,11 +122,11 @@ internal sealed partial class QuorumDriver
             && map.Created != _monitor.MonMap.Created;
     }
 
-    private void Remind(string text)
+    private void WarnRateLimited(string text)
     {
-        if (_monitor.Elapsed >= _nextStranger)
+        if (_monitor.Elapsed >= _nextWarningAt)
         {
-            _nextStranger = _monitor.Elapsed + ReminderInterval;
+            _nextWarningAt = _monitor.Elapsed + WarningInterval;
             _monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, text));
         }
     }
@@ -135,22 +135,22 @@ internal sealed partial class QuorumDriver
     /// Returns the address as the monmap writes it. A configured hint may name a monitor by only one of its two addresses.
     /// </summary>
     private string AsInMap(string address) => _machine.Map.RankOf(address) >= 0 ? address : _machine.Map.Members
-        .FirstOrDefault(member => member.Name != _monitor.Name && MonitorAddresses.AreOfOnePort(member.Address, address))
+        .FirstOrDefault(member => member.Name != _monitor.Name && MonitorAddresses.HaveSameEndpoint(member.Address, address))
         ?.Address ?? address;
 
     /// <summary>
     /// Logs a rate-limited warning if the last message was dropped as foreign. A monitor of another cluster that has the same mon.
     /// key keeps probing indefinitely.
     /// </summary>
-    private void NoteStranger(string address)
+    private void WarnIfForeign(string address)
     {
-        var strange = _machine.Dropped(DropReason.WrongCluster);
-        if (strange == _strange)
+        var dropped = _machine.Dropped(DropReason.WrongCluster);
+        if (dropped == _foreignMessages)
         {
             return;
         }
 
-        _strange = strange;
-        Remind($"{address} is a monitor of another cluster; {strange} messages from other clusters were dropped");
+        _foreignMessages = dropped;
+        WarnRateLimited($"{address} is a monitor of another cluster; {dropped} messages from other clusters were dropped");
     }
 }

@@ -49,7 +49,7 @@ internal sealed partial class QuorumDriver
     public int RankOf(string address) => _machine.Map.RankOf(address);
 
     /// <summary>Copies the state machine's current readability, rank and role into the monitor's context.</summary>
-    public void Look()
+    public void UpdateContext()
     {
         _monitor.IsReadable = _machine.IsReadable(_machine.LastCommitted, _monitor.Elapsed);
         _monitor.Rank = _machine.Rank;
@@ -85,7 +85,7 @@ internal sealed partial class QuorumDriver
                 {
                     _effects.Clear();
                     _machine.Step(next, _monitor.Elapsed, _effects);
-                    Carry();
+                    ExecuteEffects();
                 }
 
                 if (_proposals.Take() is { } proposed)
@@ -121,7 +121,7 @@ internal sealed partial class QuorumDriver
         }
     }
 
-    private void Carry()
+    private void ExecuteEffects()
     {
         var isReady = false;
         HashSet<string>? prefixes = null;
@@ -155,7 +155,7 @@ internal sealed partial class QuorumDriver
                     Refresh(null);
                     break;
                 case QuorumEffect.ProposalFinished finished:
-                    Look();
+                    UpdateContext();
                     _proposals.Finish(finished.Ticket, finished.Outcome);
                     isReady = true;
                     break;
@@ -176,7 +176,7 @@ internal sealed partial class QuorumDriver
         }
 
         FollowMap();
-        Look();
+        UpdateContext();
         if (isReady)
         {
             OnReadiness();
@@ -210,7 +210,7 @@ internal sealed partial class QuorumDriver
         _members = changed.Metadata;
         _isActive = false;
         _wasReadable = false;
-        Look();
+        UpdateContext();
         _monitor.Effects.Add(new MonitorEffect.Report(
             LogLevel.Information,
             $"{_monitor.State}, epoch {changed.Epoch}"
@@ -230,8 +230,8 @@ internal sealed partial class QuorumDriver
             _monitor.QuorumSince = _monitor.Elapsed;
             _monitor.Activity.Counters["num_elections"]++;
             _monitor.Activity.Counters[_monitor.IsLeader ? "election_win" : "election_lose"]++;
-            _nextMissing = TimeSpan.Zero; // The next loss of quorum is a new incident, so do not rate-limit its first warning.
-            _requests.TakeForwardedAgain();
+            _nextMissingPeersWarningAt = TimeSpan.Zero; // Do not rate-limit the first warning of the next outage.
+            _requests.RedispatchForwarded();
         }
     }
 
@@ -258,7 +258,7 @@ internal sealed partial class QuorumDriver
 
         if (_monitor.IsReadable)
         {
-            _subscriptions.UpdateOwed();
+            _subscriptions.SendDeferred();
         }
 
         if (_monitor.IsReadable || _monitor.IsWriteable)
@@ -301,7 +301,7 @@ internal sealed partial class QuorumDriver
             service.OnActive();
         }
 
-        _subscriptions.OweAll();
+        _subscriptions.DeferAll();
     }
 
     /// <summary>
@@ -317,12 +317,12 @@ internal sealed partial class QuorumDriver
         }
         else if (prefixes.Contains(ReplyCache.Prefix))
         {
-            _replies.Follow();
+            _replies.LoadNewRows();
         }
 
         Func<string, IEnumerable<string>>? keys = prefixes is null ? null : ChangedKeys;
         var changed = _monitor.PaxosServices.Where(service => prefixes?.Contains(service.Name) != false && service.Refresh(keys)).ToList();
-        Look();
+        UpdateContext();
         var monmap = _monitor.Service<MonmapService>();
         if (monmap.LastCommitted > 0 && monmap.Map.Epoch > _machine.Map.Epoch)
         {

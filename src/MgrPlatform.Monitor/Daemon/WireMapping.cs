@@ -71,8 +71,8 @@ internal static class WireMapping
         _ => null,
     };
 
-    /// <param name="us">This monitor's addresses, which a join request carries.</param>
-    public static Message ToWire(QuorumMessage message, EntityAddressVector us) => message switch
+    /// <param name="ownAddresses">This monitor's addresses, which a join request carries.</param>
+    public static Message ToWire(QuorumMessage message, EntityAddressVector ownAddresses) => message switch
     {
         ProbeMessage probe => new MMonProbe
         {
@@ -121,7 +121,8 @@ internal static class WireMapping
             (MonSyncOperation)sync.Operation, sync.Cookie, sync.LastCommitted, sync.LastPrefix, sync.LastKey, sync.Chunk,
             new EntityInstance(EntityType.Monitor, -1), EntityAddress.None),
         PingMessage ping => new MMonPing((MonPingOperation)ping.Kind, UTime.From(ping.Stamp), null, 0),
-        JoinMessage join => new MMonJoin(0, join.Fsid, join.Name, us, new SortedDictionary<string, string>(), ForceLocation: false),
+        JoinMessage join => new MMonJoin(
+            0, join.Fsid, join.Name, ownAddresses, new SortedDictionary<string, string>(), ForceLocation: false),
         _ => throw new InvalidOperationException($"{message.GetType().Name} has no message of Ceph's"),
     };
 

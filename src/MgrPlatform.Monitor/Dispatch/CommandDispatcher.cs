@@ -46,13 +46,13 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
             _tell.Add(command.Prefix, command);
         }
 
-        if (CommandCatalog.Monitor.Declarations.FirstOrDefault(row => !_table.ContainsKey(row.Prefix)) is { } idle)
+        if (CommandCatalog.Monitor.Declarations.FirstOrDefault(row => !_table.ContainsKey(row.Prefix)) is { } unhandled)
         {
-            throw new InvalidOperationException($"the command '{idle.Prefix}' has a row and no handler");
+            throw new InvalidOperationException($"the command '{unhandled.Prefix}' has a row and no handler");
         }
     }
 
-    public CommandVerdict Judge(MonitorOperation operation, MMonCommand message)
+    public CommandVerdict Classify(MonitorOperation operation, MMonCommand message)
     {
         try
         {
@@ -132,7 +132,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         Audit(operation, write.Command.Declaration, $"cmd='{Text(message)}': finished");
 
     /// <summary>Audits a command that is forwarded to the manager. Only this monitor knows the original caller.</summary>
-    public void AuditHandedOn(MonitorOperation operation, MMonCommand message, CommandVerdict.HandOn verdict)
+    public void AuditForwardedToManager(MonitorOperation operation, MMonCommand message, CommandVerdict.ForwardToManager verdict)
     {
         if (verdict.Command.Permission.AsSpan().ContainsAny('w', 'x'))
         {
@@ -215,10 +215,10 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
 
         if (!_table.TryGetValue(prefix, out var found))
         {
-            var managers = FindManagers(prefix) ?? throw new CommandException(Errno.Invalid, "command not known");
-            Authorize(operation.Session, managers, call);
+            var managerCommand = FindManagerCommand(prefix) ?? throw new CommandException(Errno.Invalid, "command not known");
+            Authorize(operation.Session, managerCommand, call);
             monitor.Activity.Begin(operation, prefix, monitor.Now);
-            return new CommandVerdict.HandOn(managers);
+            return new CommandVerdict.ForwardToManager(managerCommand);
         }
 
         var (command, service) = found;
@@ -254,7 +254,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         }
     }
 
-    private CommandDeclaration? FindManagers(string prefix) => monitor.Service<MgrService>().ManagerCommands
+    private CommandDeclaration? FindManagerCommand(string prefix) => monitor.Service<MgrService>().ManagerCommands
         .Where(command => command.Signature.StartsWith(prefix, StringComparison.Ordinal))
         .Select(CommandDeclaration.From)
         .FirstOrDefault(command => command.Prefix == prefix);
@@ -273,10 +273,10 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         return CommandCatalog.Monitor.Declarations.Select(command => LaterPoolSettings.Offer(command, required));
     }
 
-    private static CommandCall Call(MonitorSession session, IReadOnlyList<string> words, ReadOnlyMemory<byte> input)
+    private static CommandCall Call(MonitorSession session, IReadOnlyList<string> parts, ReadOnlyMemory<byte> input)
     {
-        Refuse.If(words.Count == 0, Errno.Invalid, "no command supplied");
-        var text = string.Concat(words);
+        Refuse.If(parts.Count == 0, Errno.Invalid, "no command supplied");
+        var text = string.Concat(parts);
         try
         {
             return new CommandCall(session, CommandArguments.Parse(text), input);

@@ -26,5 +26,5 @@ internal abstract record CommandVerdict
     }
 
     /// <summary>Forward the command to the active manager, which relies on this monitor's check of the client's caps.</summary>
-    public sealed record HandOn(CommandDeclaration Command) : CommandVerdict;
+    public sealed record ForwardToManager(CommandDeclaration Command) : CommandVerdict;
 }

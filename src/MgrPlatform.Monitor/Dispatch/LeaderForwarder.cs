@@ -17,8 +17,8 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
     public const int MaxInFlight = 8192;
     private const long MaxBytesInFlight = 32 * 1024 * 1024;
 
-    private readonly SortedDictionary<ulong, Kept> _inFlight = [];
-    private readonly Queue<Kept> _line = [];
+    private readonly SortedDictionary<ulong, PendingRequest> _inFlight = [];
+    private readonly Queue<PendingRequest> _queued = [];
     private int _countInFlight;
     private long _bytesInFlight;
     private ulong _lastId;
@@ -33,10 +33,10 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         var session = operation.Session;
         var source = new EntityInstance(session.Type, (long)session.GlobalId);
         var request = EnclosedMessage.Of(operation.Message, operation.TransactionId, source, Features.Default);
-        var kept = new Kept(operation, request);
-        if (!kept.Counts)
+        var pending = new PendingRequest(operation, request);
+        if (!pending.CountsTowardLimits)
         {
-            Send(kept);
+            Send(pending);
             return;
         }
 
@@ -47,45 +47,45 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         }
 
         session.Forwarded++;
-        _line.Enqueue(kept);
+        _queued.Enqueue(pending);
         SendNext();
     }
 
     /// <returns>The operation if this monitor must still send OSD maps to its client; otherwise null.</returns>
     public MonitorOperation? OnRoute(MRoute route)
     {
-        if (!_inFlight.Remove(route.ForwardId, out var kept))
+        if (!_inFlight.Remove(route.ForwardId, out var pending))
         {
             return null; // The request already has its reply, or an election took it back to be sent again.
         }
 
-        if (kept.Counts)
+        if (pending.CountsTowardLimits)
         {
             _countInFlight--;
-            _bytesInFlight -= kept.Request.Size;
-            kept.Operation.Session.Forwarded--;
+            _bytesInFlight -= pending.Request.Size;
+            pending.Operation.Session.Forwarded--;
             SendNext();
         }
 
         if (route.SendOsdMapFrom > 0)
         {
-            kept.Operation.MapsOwedFrom = route.SendOsdMapFrom;
-            return kept.Operation;
+            pending.Operation.MapsOwedFrom = route.SendOsdMapFrom;
+            return pending.Operation;
         }
 
         if (route.Reply is null)
         {
-            kept.Operation.HasReply = true;
+            pending.Operation.HasReply = true;
             return null;
         }
 
         try
         {
-            monitor.Reply(kept.Operation, route.Reply.Open());
+            monitor.Reply(pending.Operation, route.Reply.Open());
         }
         catch (WireFormatException error)
         {
-            monitor.Close(kept.Operation.Session, $"cannot decode the leader's reply: {error.Message}");
+            monitor.Close(pending.Operation.Session, $"cannot decode the leader's reply: {error.Message}");
         }
 
         return null;
@@ -96,19 +96,19 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
     /// </summary>
     public IReadOnlyList<MonitorOperation> TakeAll()
     {
-        var all = _inFlight.Values.Concat(_line).Select(static kept => kept.Operation).ToList();
+        var all = _inFlight.Values.Concat(_queued).Select(static pending => pending.Operation).ToList();
         _inFlight.Clear();
-        _line.Clear();
+        _queued.Clear();
         (_countInFlight, _bytesInFlight) = (0, 0);
         foreach (var operation in all)
         {
             operation.Session.Forwarded = 0;
         }
 
-        return [.. all.Where(IsWanted)];
+        return [.. all.Where(IsClientConnected)];
     }
 
-    private bool IsWanted(MonitorOperation operation) =>
+    private bool IsClientConnected(MonitorOperation operation) =>
         operation.Session.Connection == 0 || monitor.Find(operation.Session.Connection) is not null;
 
     private void SendNext()
@@ -116,9 +116,9 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         while (monitor.LeaderName is not null
             && _countInFlight < MaxInFlight
             && (_countInFlight == 0 || _bytesInFlight < MaxBytesInFlight)
-            && _line.TryDequeue(out var next))
+            && _queued.TryDequeue(out var next))
         {
-            if (IsWanted(next.Operation))
+            if (IsClientConnected(next.Operation))
             {
                 _countInFlight++;
                 _bytesInFlight += next.Request.Size;
@@ -127,21 +127,21 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         }
     }
 
-    private void Send(Kept kept)
+    private void Send(PendingRequest pending)
     {
         var id = ++_lastId | ForwardRoute.SendsOwnMapsBit;
-        var session = kept.Operation.Session;
-        _inFlight[id] = kept;
+        var session = pending.Operation.Session;
+        _inFlight[id] = pending;
         monitor.SendToMonitor(monitor.LeaderName!, new MForward(
-            id, session.Type, session.Addresses, session.Socket, session.Caps.Text, kept.Request, session.Features, session.Name));
+            id, session.Type, session.Addresses, session.Socket, session.Caps.Text, pending.Request, session.Features, session.Name));
     }
 
-    private sealed record Kept(MonitorOperation Operation, EnclosedMessage Request)
+    private sealed record PendingRequest(MonitorOperation Operation, EnclosedMessage Request)
     {
         /// <summary>
         /// Whether the request counts against the limits. An OSD failure report does not, because the leader may reply to it much
         /// later or never.
         /// </summary>
-        public bool Counts => Operation.Message is not MOSDFailure;
+        public bool CountsTowardLimits => Operation.Message is not MOSDFailure;
     }
 }

@@ -27,17 +27,17 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SortedDictionary<ulong, Kept> _inFlight = [];
+    private readonly SortedDictionary<ulong, PendingCommand> _inFlight = [];
     private long _bytesInFlight;
     private ulong _lastId;
     private long _connection;
     private bool _isConnected;
     private EntityAddressVector _target = EntityAddressVector.Empty;
     private TimeSpan _retryAt;
-    private bool _isMissed;
+    private bool _isOutageLogged;
 
     /// <summary>
-    /// The time of the next connection attempt, when <see cref="Look"/> must run even without an input; null if none is needed.
+    /// The time of the next connection attempt, when <see cref="ConnectIfNeeded"/> must run even without an input; null if none is needed.
     /// </summary>
     public TimeSpan? WakeAt => _inFlight.Count > 0 && !IsConnected && Manager.Msgr2 is not null ? _retryAt : null;
 
@@ -49,27 +49,27 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
     public void Take(MonitorOperation operation, MMonCommand command)
     {
         var session = operation.Session;
-        var size = command.Command.Sum(static word => (long)word.Length) + command.Data.Length;
-        if (_inFlight.Count >= MaxInFlight || _bytesInFlight + size > MaxBytesInFlight || session.HandedOn >= SessionLimit)
+        var size = command.Command.Sum(static part => (long)part.Length) + command.Data.Length;
+        if (_inFlight.Count >= MaxInFlight || _bytesInFlight + size > MaxBytesInFlight || session.ForwardedToManager >= SessionLimit)
         {
             Reply(operation, command, -Errno.TryAgain, "hit limit on proxied mgr commands", default);
             return;
         }
 
-        var kept = new Kept(operation, command, size);
-        _inFlight.Add(++_lastId, kept);
+        var pending = new PendingCommand(operation, command, size);
+        _inFlight.Add(++_lastId, pending);
         _bytesInFlight += size;
-        session.HandedOn++;
+        session.ForwardedToManager++;
         if (IsConnected)
         {
-            Send(_lastId, kept);
+            Send(_lastId, pending);
         }
     }
 
     /// <summary>
     /// Runs after every input. If commands are pending and the active manager is not connected, connects and resends them.
     /// </summary>
-    public void Look()
+    public void ConnectIfNeeded()
     {
         if (_inFlight.Count == 0 || IsConnected || Manager is not { Msgr2: not null } manager)
         {
@@ -83,18 +83,18 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
 
         (_target, _isConnected, _retryAt) = (manager, true, monitor.Elapsed + RetryInterval);
         monitor.Effects.Add(new MonitorEffect.ConnectToManager(++_connection, manager));
-        foreach (var (id, kept) in _inFlight.ToList())
+        foreach (var (id, pending) in _inFlight.ToList())
         {
-            Send(id, kept);
+            Send(id, pending);
         }
     }
 
     public void OnMessage(long connection, Message message, ulong transactionId)
     {
-        if (connection == _connection && message is MMgrCommandReply reply && Remove(transactionId) is { } kept)
+        if (connection == _connection && message is MMgrCommandReply reply && Remove(transactionId) is { } pending)
         {
-            _isMissed = false;
-            Reply(kept.Operation, kept.Command, reply.Result, reply.Status, reply.Data);
+            _isOutageLogged = false;
+            Reply(pending.Operation, pending.Command, reply.Result, reply.Status, reply.Data);
         }
     }
 
@@ -106,9 +106,9 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         }
 
         _isConnected = false;
-        if (_inFlight.Count > 0 && !_isMissed)
+        if (_inFlight.Count > 0 && !_isOutageLogged)
         {
-            _isMissed = true; // Log once per outage, not at every retry.
+            _isOutageLogged = true; // Log once per outage, not at every retry.
             monitor.Effects.Add(new MonitorEffect.Report(
                 LogLevel.Warning, $"commands are queued because the active manager is unreachable at {_target}: {reason}"));
         }
@@ -117,7 +117,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
     /// <summary>Discards the pending commands of a session that has closed.</summary>
     public void Drop(MonitorSession session)
     {
-        if (session.HandedOn == 0)
+        if (session.ForwardedToManager == 0)
         {
             return;
         }
@@ -128,34 +128,34 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         }
     }
 
-    private Kept? Remove(ulong id)
+    private PendingCommand? Remove(ulong id)
     {
-        if (_inFlight.Remove(id, out var kept))
+        if (_inFlight.Remove(id, out var pending))
         {
-            _bytesInFlight -= kept.Size;
-            kept.Operation.Session.HandedOn--;
+            _bytesInFlight -= pending.Size;
+            pending.Operation.Session.ForwardedToManager--;
         }
 
-        return kept;
+        return pending;
     }
 
-    private void Send(ulong id, Kept kept)
+    private void Send(ulong id, PendingCommand pending)
     {
-        var (text, term) = ManagerTerm.Split(string.Concat(kept.Command.Command));
+        var (text, term) = ManagerTerm.Split(string.Concat(pending.Command.Command));
         if (term is not null && term != ManagerTerm.Of(monitor.Service<MgrService>().Map))
         {
             Remove(id); // A replaced manager must not make a change through its successor.
-            Reply(kept.Operation, kept.Command, ManagerTerm.Ended.Code, ManagerTerm.Ended.Status, default);
+            Reply(pending.Operation, pending.Command, ManagerTerm.Ended.Code, ManagerTerm.Ended.Status, default);
             return;
         }
 
         // An empty fsid makes ceph-mgr treat this as a cluster command, and not as a 'tell' to that manager.
-        var command = new MMgrCommand(Guid.Empty, term is null ? kept.Command.Command : [text]) { Data = kept.Command.Data };
+        var command = new MMgrCommand(Guid.Empty, term is null ? pending.Command.Command : [text]) { Data = pending.Command.Data };
         monitor.Effects.Add(new MonitorEffect.SendToManager(command, id));
     }
 
     private void Reply(MonitorOperation operation, MMonCommand command, int code, string status, ReadOnlyMemory<byte> output) =>
         monitor.Reply(operation, new MMonCommandAck(0, code, status, command.Command) { Data = output });
 
-    private sealed record Kept(MonitorOperation Operation, MMonCommand Command, long Size);
+    private sealed record PendingCommand(MonitorOperation Operation, MMonCommand Command, long Size);
 }

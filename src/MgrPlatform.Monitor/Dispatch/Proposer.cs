@@ -14,25 +14,25 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
     // A much larger proposal would delay heartbeats enough to cause an election, and would be just as large when it is retried.
     private const long MaxValueSize = 1024 * 1024;
 
-    private readonly SortedDictionary<long, Flight> _flights = [];
-    private readonly Dictionary<PaxosService, List<Waiter>> _gathering = [];
+    private readonly SortedDictionary<long, Proposal> _inFlight = [];
+    private readonly Dictionary<PaxosService, List<Waiter>> _pendingWaiters = [];
     private readonly List<Waiter> _withoutChange = [];
     private readonly HashSet<RequestIdentity> _awaited = [];
     private long _lastTicket;
-    private long _gathered;
-    private long _gatheredPaced;
+    private long _pendingBytes;
+    private long _pendingPacedBytes;
 
     /// <summary>
     /// When the next proposal is due; null if none is. Replies that have no state change are due at once if no proposal is in
     /// flight, and are batched otherwise.
     /// </summary>
-    public TimeSpan? Due => _withoutChange.Count > 0 && _flights.Count == 0 ? TimeSpan.Zero
+    public TimeSpan? Due => _withoutChange.Count > 0 && _inFlight.Count == 0 ? TimeSpan.Zero
         : monitor.PaxosServices.Select(static service => service.ProposeAt).Min() is not { } due ? null
         : HasRoom ? due
         : TimeSpan.Zero;
 
     /// <summary>False once the pending changes fill a proposal. Further requests must wait for the next one.</summary>
-    public bool HasRoom => _gathered < MaxValueSize;
+    public bool HasRoom => _pendingBytes < MaxValueSize;
 
     /// <summary>
     /// Calls <paramref name="finished"/> exactly once: with true when the service's pending changes are committed, or with false if
@@ -42,13 +42,13 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
     /// <param name="reply">The reply to commit together with the changes; null for a request that is safe to run twice.</param>
     public void WaitFor(PaxosService service, int size, RecordedReply? reply, Action<bool> finished)
     {
-        if (!_gathering.TryGetValue(service, out var waiters))
+        if (!_pendingWaiters.TryGetValue(service, out var waiters))
         {
-            _gathering[service] = waiters = [];
+            _pendingWaiters[service] = waiters = [];
         }
 
-        _gathered += size;
-        _gatheredPaced += service.IsPaced ? size : 0;
+        _pendingBytes += size;
+        _pendingPacedBytes += service.IsPaced ? size : 0;
         waiters.Add(new Waiter(reply, finished));
         if (reply is not null)
         {
@@ -59,7 +59,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
     /// <summary>Like <see cref="WaitFor"/>, for a request that changed nothing: only its reply is committed.</summary>
     public void Record(RecordedReply reply, Action<bool> finished)
     {
-        _gathered += reply.Size;
+        _pendingBytes += reply.Size;
         _withoutChange.Add(new Waiter(reply, finished));
         _awaited.Add(reply.Request);
     }
@@ -80,41 +80,41 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
 
         var services = monitor.PaxosServices.Where(JoinsNextProposal).ToList();
         var transaction = new MonitorTransaction();
-        var flight = new Flight(services, [.. _withoutChange]);
+        var proposal = new Proposal(services, [.. _withoutChange]);
         _withoutChange.Clear();
-        _gatheredPaced = services.Any(static service => service.IsPaced) ? 0 : _gatheredPaced;
-        _gathered = _gatheredPaced;
+        _pendingPacedBytes = services.Any(static service => service.IsPaced) ? 0 : _pendingPacedBytes;
+        _pendingBytes = _pendingPacedBytes;
         foreach (var service in services)
         {
             service.Encode(transaction);
-            if (_gathering.Remove(service, out var waiters))
+            if (_pendingWaiters.Remove(service, out var waiters))
             {
-                flight.Waiters.AddRange(waiters);
+                proposal.Waiters.AddRange(waiters);
             }
         }
 
-        replies.Encode(transaction, [.. flight.Waiters.Select(static waiter => waiter.Reply).OfType<RecordedReply>()]);
+        replies.Encode(transaction, [.. proposal.Waiters.Select(static waiter => waiter.Reply).OfType<RecordedReply>()]);
         var ticket = ++_lastTicket;
-        _flights[ticket] = flight;
+        _inFlight[ticket] = proposal;
         return (ticket, transaction);
     }
 
     public void Finish(long ticket, ProposalOutcome outcome)
     {
-        if (!_flights.Remove(ticket, out var flight))
+        if (!_inFlight.Remove(ticket, out var proposal))
         {
             return;
         }
 
         if (monitor.IsWriteable)
         {
-            foreach (var service in flight.Services)
+            foreach (var service in proposal.Services)
             {
                 service.BeginLeading();
             }
         }
 
-        Finish(flight.Waiters, outcome == ProposalOutcome.Committed);
+        Finish(proposal.Waiters, outcome == ProposalOutcome.Committed);
     }
 
     /// <summary>
@@ -128,18 +128,18 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
             service.EndLeading();
         }
 
-        var waiters = monitor.PaxosServices.Where(_gathering.ContainsKey).SelectMany(service => _gathering[service])
+        var waiters = monitor.PaxosServices.Where(_pendingWaiters.ContainsKey).SelectMany(service => _pendingWaiters[service])
             .Concat(_withoutChange).ToList();
-        _gathering.Clear();
+        _pendingWaiters.Clear();
         _withoutChange.Clear();
-        (_gathered, _gatheredPaced) = (0, 0);
+        (_pendingBytes, _pendingPacedBytes) = (0, 0);
         Finish(waiters, isCommitted: false);
     }
 
     // A service with pending changes joins the proposal even if it is not due yet. A paced service joins early only if the proposal
     // is full and paced requests account for at least half of the size limit.
     private bool JoinsNextProposal(PaxosService service) => service.ProposeAt is { } due
-        && (!service.IsPaced || due <= monitor.Elapsed || (!HasRoom && _gatheredPaced >= MaxValueSize / 2));
+        && (!service.IsPaced || due <= monitor.Elapsed || (!HasRoom && _pendingPacedBytes >= MaxValueSize / 2));
 
     private void Finish(List<Waiter> waiters, bool isCommitted)
     {
@@ -156,5 +156,5 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
 
     private readonly record struct Waiter(RecordedReply? Reply, Action<bool> Finished);
 
-    private sealed record Flight(IReadOnlyList<PaxosService> Services, List<Waiter> Waiters);
+    private sealed record Proposal(IReadOnlyList<PaxosService> Services, List<Waiter> Waiters);
 }

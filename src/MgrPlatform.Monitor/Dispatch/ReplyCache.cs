@@ -30,7 +30,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
     private const int MaxTrimCount = 1000;
 
     private readonly Dictionary<RequestIdentity, CommandResult> _replies = [];
-    private readonly Queue<Kept> _rows = [];
+    private readonly Queue<CachedRow> _rows = [];
     private ulong _first;
     private ulong _last;
     private ulong _lastProposed;
@@ -46,16 +46,16 @@ internal sealed class ReplyCache(MonitorContext monitor)
         _rows.Clear();
         _size = 0;
         _first = _last = 0;
-        Follow();
+        LoadNewRows();
     }
 
     /// <summary>Reads the rows that were committed since the last call, and forgets those that were trimmed.</summary>
-    public void Follow()
+    public void LoadNewRows()
     {
         var before = _last;
         while (monitor.Store.Get(Prefix, Key(_last + 1)) is { } next)
         {
-            Take(Key(_last + 1), next);
+            LoadRow(Key(_last + 1), next);
         }
 
         if (_last == before)
@@ -63,7 +63,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
             // The next row is missing: this is the first load, or this monitor fell so far behind that the row was trimmed.
             foreach (var (key, value) in monitor.Store.Read(Prefix, Key(_last + 1)))
             {
-                Take(key, value);
+                LoadRow(key, value);
             }
         }
 
@@ -104,7 +104,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
         transaction.Put(Prefix, Key(_lastProposed), WireWriter.Encode(new ReplyRow(first, replies)));
     }
 
-    private void Take(string key, byte[] value)
+    private void LoadRow(string key, byte[] value)
     {
         var row = StoreReading.Decode(Prefix, key, value, static (ref reader) => reader.Read<ReplyRow>());
         _last = ulong.Parse(key, CultureInfo.InvariantCulture);
@@ -121,7 +121,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
             size += reply.Size;
         }
 
-        _rows.Enqueue(new Kept(number, monitor.Elapsed, [.. replies.Select(static reply => reply.Request)], size));
+        _rows.Enqueue(new CachedRow(number, monitor.Elapsed, [.. replies.Select(static reply => reply.Request)], size));
         _size += size;
     }
 
@@ -133,7 +133,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
             if (dropped == MaxTrimCount
                 || (count <= monitor.Options.RepliesKept
                     && size <= monitor.Options.ReplyBytesKept
-                    && monitor.Elapsed - row.Since <= monitor.Options.ReplyLifetime))
+                    && monitor.Elapsed - row.LoadedAt <= monitor.Options.ReplyLifetime))
             {
                 break;
             }
@@ -146,8 +146,8 @@ internal sealed class ReplyCache(MonitorContext monitor)
 
     private static string Key(ulong number) => number.ToString("D20", CultureInfo.InvariantCulture);
 
-    /// <param name="Since">
+    /// <param name="LoadedAt">
     /// When this monitor read the row. It uses the monotonic clock, so setting the system time cannot expire a row.
     /// </param>
-    private sealed record Kept(ulong Number, TimeSpan Since, RequestIdentity[] Requests, int Size);
+    private sealed record CachedRow(ulong Number, TimeSpan LoadedAt, RequestIdentity[] Requests, int Size);
 }

@@ -15,7 +15,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// after every state change.
 /// </summary>
 internal sealed class RequestDispatcher(
-    MonitorContext monitor, LeaderForwarder forward, ManagerForwarder managers, Proposer proposals, CommandDispatcher commands,
+    MonitorContext monitor, LeaderForwarder forwarder, ManagerForwarder managers, Proposer proposals, CommandDispatcher commands,
     ReplyCache replies)
 {
     private readonly SortedDictionary<MessageType, MonitorService> _byType = [];
@@ -66,16 +66,16 @@ internal sealed class RequestDispatcher(
     }
 
     /// <summary>Queues the request until the next state change, such as a commit or an election.</summary>
-    public void TakeLater(MonitorOperation operation) => Wait(operation);
+    public void RetryLater(MonitorOperation operation) => Wait(operation);
 
     /// <summary>Adds the request to the backlog, which a later step serves without waiting for a state change.</summary>
     public void Defer(MonitorOperation operation) => _waiting.Defer(operation);
 
     public void OnRoute(Wire.Messages.Quorum.MRoute route)
     {
-        if (forward.OnRoute(route) is { } owedMaps)
+        if (forwarder.OnRoute(route) is { } needsMaps)
         {
-            Dispatch(owedMaps);
+            Dispatch(needsMaps);
         }
     }
 
@@ -87,9 +87,9 @@ internal sealed class RequestDispatcher(
     }
 
     /// <summary>Dispatches again, after an election, the requests that were forwarded to the previous leader and have no reply.</summary>
-    public void TakeForwardedAgain()
+    public void RedispatchForwarded()
     {
-        foreach (var operation in forward.TakeAll())
+        foreach (var operation in forwarder.TakeAll())
         {
             Dispatch(operation);
         }
@@ -116,8 +116,8 @@ internal sealed class RequestDispatcher(
             case MCommand command:
                 monitor.Reply(operation, commands.Tell(operation.Session, command));
                 break;
-            case MMonGetVersion question:
-                ServeVersion(operation, question);
+            case MMonGetVersion request:
+                ServeVersion(operation, request);
                 break;
             case MPing:
                 monitor.Reply(operation, new MPing(MonitorStatus.PingJson(monitor)));
@@ -130,7 +130,7 @@ internal sealed class RequestDispatcher(
 
     private void Serve(MonitorOperation operation, MMonCommand message)
     {
-        switch (commands.Judge(operation, message))
+        switch (commands.Classify(operation, message))
         {
             case CommandVerdict.Reply reply:
                 Reply(operation, message, reply.Result);
@@ -148,7 +148,7 @@ internal sealed class RequestDispatcher(
                 Reply(operation, message, result);
                 break;
             case CommandVerdict.Write write when monitor.IsInQuorum && !monitor.IsLeader:
-                forward.Forward(operation);
+                forwarder.Forward(operation);
                 break;
             case CommandVerdict.Write write when monitor.IsLeader && write.Service.IsWriteable && proposals.HasRoom:
                 Serve(operation, message, write);
@@ -156,8 +156,8 @@ internal sealed class RequestDispatcher(
             case CommandVerdict.Write write:
                 _waiting.Block(operation, write.Service);
                 break;
-            case CommandVerdict.HandOn handOn when monitor.IsInQuorum:
-                commands.AuditHandedOn(operation, message, handOn);
+            case CommandVerdict.ForwardToManager forwarded when monitor.IsInQuorum:
+                commands.AuditForwardedToManager(operation, message, forwarded);
                 managers.Take(operation, message);
                 break;
             default:
@@ -181,7 +181,7 @@ internal sealed class RequestDispatcher(
     private void Serve(MonitorOperation operation, MMonCommand message, CommandVerdict.Write write)
     {
         var identity = RequestIdentity.Of(operation);
-        if (IsDone(identity, again => Reply(operation, message, again)))
+        if (TryReplyFromCache(identity, recorded => Reply(operation, message, recorded)))
         {
             return;
         }
@@ -230,28 +230,28 @@ internal sealed class RequestDispatcher(
         {
             return;
         }
-        else if (service is not PaxosService stored)
+        else if (service is not PaxosService paxosService)
         {
             monitor.NoReply(operation); // This service stores nothing, so forwarding to the leader would not help.
         }
         else if (!monitor.IsLeader)
         {
-            forward.Forward(operation);
+            forwarder.Forward(operation);
         }
-        else if (!stored.IsWriteable || !proposals.HasRoom)
+        else if (!paxosService.IsWriteable || !proposals.HasRoom)
         {
-            _waiting.Block(operation, stored);
+            _waiting.Block(operation, paxosService);
         }
         else
         {
-            Prepare(operation, stored);
+            Prepare(operation, paxosService);
         }
     }
 
     private void Prepare(MonitorOperation operation, PaxosService service)
     {
         var identity = RequestIdentity.Of(operation);
-        if (IsDone(identity, again => service.ReplyAgain(operation, again)))
+        if (TryReplyFromCache(identity, recorded => service.ReplyAgain(operation, recorded)))
         {
             return;
         }
@@ -289,7 +289,7 @@ internal sealed class RequestDispatcher(
     }
 
     /// <summary>If this or an earlier leader has already committed the request, resends the recorded reply and returns true.</summary>
-    private bool IsDone(RequestIdentity? request, Action<CommandResult> replyAgain)
+    private bool TryReplyFromCache(RequestIdentity? request, Action<CommandResult> replyAgain)
     {
         if (request is not { } known || replies.Find(known) is not { } reply)
         {
@@ -308,7 +308,7 @@ internal sealed class RequestDispatcher(
     private static RecordedReply? Recorded(RequestIdentity? request, CommandResult? reply) =>
         request is { } known && reply is not null ? new RecordedReply(known, reply) : null;
 
-    private void ServeVersion(MonitorOperation operation, MMonGetVersion question)
+    private void ServeVersion(MonitorOperation operation, MMonGetVersion request)
     {
         if (!monitor.IsReadable)
         {
@@ -316,7 +316,7 @@ internal sealed class RequestDispatcher(
             return;
         }
 
-        var name = question.What switch
+        var name = request.What switch
         {
             "fsmap" => "mdsmap",
             "mgrmap" => "mgr",
@@ -328,7 +328,7 @@ internal sealed class RequestDispatcher(
             return;
         }
 
-        monitor.Reply(operation, new MMonGetVersionReply(question.Handle, service.LastCommitted, service.FirstCommitted));
+        monitor.Reply(operation, new MMonGetVersionReply(request.Handle, service.LastCommitted, service.FirstCommitted));
     }
 
     private void WaitForCommit(MonitorOperation operation, PaxosService service, RecordedReply? reply, Action finish) =>

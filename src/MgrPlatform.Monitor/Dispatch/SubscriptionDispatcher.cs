@@ -13,14 +13,14 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
     private const int SubscriptionLimit = 256;
 
     /// <summary>True if deferred updates can be sent now.</summary>
-    public bool HasBacklog => monitor.IsReadable && !monitor.Owed.IsEmpty;
+    public bool HasBacklog => monitor.IsReadable && !monitor.DeferredUpdates.IsEmpty;
 
     public void Take(MonitorSession session, MMonSubscribe message)
     {
         session.HostName = message.HostName;
         foreach (var (what, wanted) in message.Wanted)
         {
-            if (!MayHave(session, what) || session.Subscriptions.Count >= SubscriptionLimit)
+            if (!MaySubscribe(session, what) || session.Subscriptions.Count >= SubscriptionLimit)
             {
                 continue;
             }
@@ -43,19 +43,19 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
             }
             else
             {
-                monitor.Owed.Add(session, subscription);
+                monitor.DeferredUpdates.Add(session, subscription);
             }
         }
     }
 
     /// <summary>Queues an update for every subscription, so that subscribers that missed one get it once the state is readable.</summary>
-    public void OweAll()
+    public void DeferAll()
     {
         foreach (var session in monitor.Sessions)
         {
             foreach (var subscription in session.Subscriptions.Values)
             {
-                monitor.Owed.Add(session, subscription);
+                monitor.DeferredUpdates.Add(session, subscription);
             }
         }
     }
@@ -65,13 +65,13 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
     /// that subscribed at that moment would wait for the next change, which may never come. Serves at least one session, and more
     /// as long as the step's budget lasts.
     /// </summary>
-    public void UpdateOwed()
+    public void SendDeferred()
     {
-        while (monitor.IsReadable && monitor.Owed.Take() is { } session)
+        while (monitor.IsReadable && monitor.DeferredUpdates.Take() is { } session)
         {
-            foreach (var subscription in session.Subscriptions.Values.Where(static subscription => subscription.IsOwed).ToList())
+            foreach (var subscription in session.Subscriptions.Values.Where(static subscription => subscription.IsDeferred).ToList())
             {
-                subscription.IsOwed = false;
+                subscription.IsDeferred = false;
                 Update(session, subscription);
             }
 
@@ -85,7 +85,7 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
     private void Update(MonitorSession session, SessionSubscription subscription) =>
         monitor.Services.FirstOrDefault(service => service.Offers(subscription.What))?.Update(session, subscription);
 
-    private static bool MayHave(MonitorSession session, string what)
+    private static bool MaySubscribe(MonitorSession session, string what)
     {
         if (what is "monmap" or "config")
         {

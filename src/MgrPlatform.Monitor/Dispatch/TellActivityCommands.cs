@@ -50,12 +50,12 @@ internal static class TellActivityCommands
         Counters(monitor, call, (name, _) => Schema(name, monitor.Activity.Counters.ContainsKey(name)));
 
     // 'ceph daemonperf' shows the counters of priority 8 and above, with their nicks as column headers.
-    private static JsonObject Schema(string name, bool grows)
+    private static JsonObject Schema(string name, bool isCounter)
     {
         var (description, nick) = Describe(name);
         return new JsonObject
         {
-            ["type"] = grows ? 10 : 2, ["metric_type"] = grows ? "counter" : "gauge", ["value_type"] = "integer",
+            ["type"] = isCounter ? 10 : 2, ["metric_type"] = isCounter ? "counter" : "gauge", ["value_type"] = "integer",
             ["description"] = description, ["nick"] = nick, ["priority"] = nick.Length > 0 ? 8 : 5, ["units"] = "none",
         };
     }

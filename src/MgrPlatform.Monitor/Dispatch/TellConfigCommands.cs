@@ -25,16 +25,16 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
 
     public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor)
     {
-        var words = new TellConfigCommands(monitor);
+        var commands = new TellConfigCommands(monitor);
         return new CommandHandlers(CommandCatalog.MonitorTell)
-            .Read("config get", call => words.Values(call, [Named(call)], withName: false))
-            .Read("config show", call => words.Values(call, words.Chosen(call), withName: true))
-            .Read("config diff", words.Diff)
-            .Read("config diff get", words.Diff)
-            .Read("config help", call => call.Json(json => words.WriteHelp(json, call), prettyByDefault: true))
-            .Read("config set", words.Set)
-            .Read("config unset", words.Unset)
-            .Read("injectargs", words.Inject)
+            .Read("config get", call => commands.Values(call, [Named(call)], withName: false))
+            .Read("config show", call => commands.Values(call, commands.Chosen(call), withName: true))
+            .Read("config diff", commands.Diff)
+            .Read("config diff get", commands.Diff)
+            .Read("config help", call => call.Json(json => commands.WriteHelp(json, call), prettyByDefault: true))
+            .Read("config set", commands.Set)
+            .Read("config unset", commands.Unset)
+            .Read("injectargs", commands.Inject)
             .Commands;
     }
 
@@ -45,7 +45,7 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
     private static KeyValuePair<string, string> Checked(ConfigOption option, string text)
     {
         Refuse.If(
-            !option.CanUpdate || MonitorSettings.IsOfQuorum(option.Name),
+            !option.CanUpdate || MonitorSettings.IsQuorumOption(option.Name),
             Errno.PermissionDenied,
             $"Configuration option '{option.Name}' may not be modified at runtime");
         return ConfigValue.TryParse(option, text, out var value, out var error)
@@ -120,8 +120,8 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
     private CommandResult Diff(CommandCall call)
     {
         JsonObject all = [];
-        var asked = call.Arguments.Has("var") ? Named(call).Name : null;
-        foreach (var name in ConfigReport.SetNames(Config).Where(name => asked is null || name == asked))
+        var requested = call.Arguments.Has("var") ? Named(call).Name : null;
+        foreach (var name in ConfigReport.SetNames(Config).Where(name => requested is null || name == requested))
         {
             all[name] = ConfigReport.Diff(Config, name, static value => JsonValue.Create(value));
         }

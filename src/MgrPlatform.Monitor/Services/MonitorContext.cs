@@ -46,7 +46,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 
     internal StepBudget Budget { get; } = new();
 
-    internal OwedSubscriptions Owed { get; } = new();
+    internal DeferredSubscriptions DeferredUpdates { get; } = new();
 
     /// <summary>True after <c>quorum exit</c>. The monitor then neither receives nor sends quorum messages.</summary>
     internal bool IsWithdrawn { get; set; }
@@ -232,7 +232,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
             // managers.
             if (Budget.IsSpent && session.Name.Type != EntityType.Manager)
             {
-                Owed.Add(session, subscription);
+                DeferredUpdates.Add(session, subscription);
             }
             else
             {
@@ -299,7 +299,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
             return;
         }
 
-        Owed.Remove(connection);
+        DeferredUpdates.Remove(connection);
         foreach (var name in session.Subscriptions.Keys)
         {
             _subscribers.Remove(name, session);

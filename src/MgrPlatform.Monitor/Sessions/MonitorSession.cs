@@ -56,7 +56,7 @@ public sealed record MonitorSession(
     internal int Forwarded { get; set; }
 
     /// <summary>The number of this session's requests that are waiting for the active manager's reply.</summary>
-    internal int HandedOn { get; set; }
+    internal int ForwardedToManager { get; set; }
 
     /// <summary>The monitor's index, which lists this session's subscriptions; null for a client of another monitor.</summary>
     internal SubscriberIndex? Subscribers { get; set; }

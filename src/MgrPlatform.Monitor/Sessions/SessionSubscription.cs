@@ -16,5 +16,5 @@ public sealed class SessionSubscription(string what, ulong next, bool isOnce)
     public bool IsOnce { get; } = isOnce;
 
     /// <summary>Whether an update is queued for a later step.</summary>
-    internal bool IsOwed { get; set; }
+    internal bool IsDeferred { get; set; }
 }

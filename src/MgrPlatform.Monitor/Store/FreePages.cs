@@ -10,11 +10,11 @@ namespace MgrPlatform.Monitor.Store;
 internal sealed class FreePages(SqliteConnection connection)
 {
     // Less free space than this is not worth returning, because new writes soon reuse it.
-    private const long WorthBytes = 16 * 1024 * 1024;
+    private const long MinFreeBytes = 16 * 1024 * 1024;
     private const int DiskFull = 13; // SQLITE_FULL
 
     // About twice the pages that are written between two calls. Freeing them takes a few milliseconds.
-    private const int PagesAtOnce = 512;
+    private const int PagesPerCall = 512;
     private const int Incremental = 2;
 
     /// <summary>
@@ -26,7 +26,7 @@ internal sealed class FreePages(SqliteConnection connection)
     /// <summary>Rewrites a store that cannot shrink incrementally. Runs at startup, when no client is waiting.</summary>
     public void Rewrite()
     {
-        if (!AreMany() || Number("auto_vacuum") == Incremental)
+        if (!HasManyFreePages() || ReadPragma("auto_vacuum") == Incremental)
         {
             return;
         }
@@ -44,15 +44,15 @@ internal sealed class FreePages(SqliteConnection connection)
     }
 
     /// <summary>Truncates the file by a limited number of pages if much of it is free. Must be called outside a transaction.</summary>
-    public void GiveBackSome()
+    public void ReleaseSome()
     {
-        if (!AreMany())
+        if (!HasManyFreePages())
         {
             return;
         }
 
         using var command = connection.CreateCommand();
-        command.CommandText = string.Create(CultureInfo.InvariantCulture, $"PRAGMA incremental_vacuum({PagesAtOnce})");
+        command.CommandText = string.Create(CultureInfo.InvariantCulture, $"PRAGMA incremental_vacuum({PagesPerCall})");
         using var reader = command.ExecuteReader();
         while (reader.Read())
         {
@@ -60,10 +60,10 @@ internal sealed class FreePages(SqliteConnection connection)
         }
     }
 
-    private bool AreMany() =>
-        Number("freelist_count") is var free && free * Number("page_size") > WorthBytes && free * 4 > Number("page_count");
+    private bool HasManyFreePages() =>
+        ReadPragma("freelist_count") is var free && free * ReadPragma("page_size") > MinFreeBytes && free * 4 > ReadPragma("page_count");
 
-    private long Number(string pragma)
+    private long ReadPragma(string pragma)
     {
         using var command = connection.CreateCommand();
         command.CommandText = "PRAGMA " + pragma;

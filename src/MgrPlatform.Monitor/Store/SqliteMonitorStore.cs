@@ -16,11 +16,11 @@ namespace MgrPlatform.Monitor.Store;
 public sealed class SqliteMonitorStore : IMonitorStore
 {
     // The buffer is written to the database above this size. That is a few hundred commits, and writing them takes tens of ms.
-    private const long GatheredLimit = 1024 * 1024;
+    private const long BufferLimit = 1024 * 1024;
 
-    private const int FirstPieceEntries = 4;
-    private const int PieceEntries = 256;
-    private const long PieceBytes = 1024 * 1024;
+    private const int FirstBatchEntries = 4;
+    private const int BatchEntries = 256;
+    private const long BatchBytes = 1024 * 1024;
 
     // Seconds to wait for the store's lock, in case the previous process is still exiting. After that, opening the store fails.
     private const int LockTimeout = 2;
@@ -37,13 +37,13 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private readonly SqliteCommand _addCommit;
     private readonly SqliteCommand _deleteCommits;
     private readonly CommitLog _log;
-    private readonly FreePages _free;
+    private readonly FreePages _freePages;
     private long? _raisedFormat;
     // The write buffer. A null value marks an erased key. Only the latest value of each key is kept, so order does not matter.
-    private readonly Dictionary<(string Prefix, string Key), byte[]?> _gathered = [];
-    private long _gatheredBytes;
+    private readonly Dictionary<(string Prefix, string Key), byte[]?> _buffer = [];
+    private long _bufferBytes;
     private MonitorTransaction _unsynced = new();
-    private SqliteTransaction? _open;
+    private SqliteTransaction? _transaction;
 
     private SqliteMonitorStore(string path)
     {
@@ -72,9 +72,9 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _deleteCommits = Prepare("DELETE FROM commits");
         StoreFormat.Mark(_connection);
         _log = new CommitLog(path);
-        _free = new FreePages(_connection);
-        CarryOutCommits();
-        _free.Rewrite();
+        _freePages = new FreePages(_connection);
+        ReplayCommits();
+        _freePages.Rewrite();
     }
 
     /// <summary>True if some applied changes are not durable yet.</summary>
@@ -129,11 +129,11 @@ public sealed class SqliteMonitorStore : IMonitorStore
         return Guard(path, () => new SqliteMonitorStore(path));
     }
 
-    public byte[]? Get(string prefix, string key) => _gathered.TryGetValue((prefix, key), out var gathered) ? gathered : Guard(_path, () =>
+    public byte[]? Get(string prefix, string key) => _buffer.TryGetValue((prefix, key), out var buffered) ? buffered : Guard(_path, () =>
     {
         _get.Parameters[0].Value = prefix;
         _get.Parameters[1].Value = key;
-        _get.Transaction = _open;
+        _get.Transaction = _transaction;
         return _get.ExecuteScalar() as byte[];
     });
 
@@ -143,9 +143,9 @@ public sealed class SqliteMonitorStore : IMonitorStore
         // The first batches are small, because many callers stop after a few entries.
         var after = from;
         var inclusive = true;
-        for (var limit = FirstPieceEntries; ; limit = Math.Min(4 * limit, PieceEntries))
+        for (var limit = FirstBatchEntries; ; limit = Math.Min(4 * limit, BatchEntries))
         {
-            var (entries, isLast) = ReadPiece(prefix, after, inclusive, limit);
+            var (entries, isLast) = ReadBatch(prefix, after, inclusive, limit);
             foreach (var entry in entries)
             {
                 yield return entry;
@@ -163,9 +163,9 @@ public sealed class SqliteMonitorStore : IMonitorStore
 
     public IReadOnlyList<string> Prefixes() => Guard(_path, () =>
     {
-        WriteGathered();
+        WriteBuffer();
         using var command = _connection.CreateCommand();
-        command.Transaction = _open;
+        command.Transaction = _transaction;
         command.CommandText = "SELECT DISTINCT prefix FROM entries ORDER BY prefix";
         using var reader = command.ExecuteReader();
         List<string> prefixes = [];
@@ -181,13 +181,13 @@ public sealed class SqliteMonitorStore : IMonitorStore
     {
         foreach (var operation in transaction.Operations)
         {
-            Gather(operation);
+            Buffer(operation);
         }
 
         _unsynced.Append(transaction.Operations);
-        if (_gatheredBytes > GatheredLimit)
+        if (_bufferBytes > BufferLimit)
         {
-            WriteGathered();
+            WriteBuffer();
         }
 
         return true;
@@ -200,10 +200,10 @@ public sealed class SqliteMonitorStore : IMonitorStore
             return true;
         }
 
-        var isWhole = _open is not null;
-        if (isWhole)
+        var hasOpenTransaction = _transaction is not null;
+        if (hasOpenTransaction)
         {
-            CommitGathered();
+            CommitBuffer();
         }
         else
         {
@@ -218,9 +218,9 @@ public sealed class SqliteMonitorStore : IMonitorStore
 
         _log.Flush();
         _unsynced = new MonitorTransaction();
-        if (isWhole)
+        if (hasOpenTransaction)
         {
-            _free.GiveBackSome();
+            _freePages.ReleaseSome();
         }
 
         return true;
@@ -231,7 +231,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     public void CheckIntegrity()
     {
         using var command = Prepare("PRAGMA integrity_check(1)");
-        command.Transaction = _open;
+        command.Transaction = _transaction;
         if (Guard(_path, command.ExecuteScalar) is var result and not "ok")
         {
             throw new MonitorStoreException($"the store is damaged: {result}");
@@ -244,7 +244,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
 
     public void Dispose()
     {
-        _open?.Dispose();
+        _transaction?.Dispose();
         _get.Dispose();
         _scan.Dispose();
         _put.Dispose();
@@ -293,40 +293,40 @@ public sealed class SqliteMonitorStore : IMonitorStore
         }
     }
 
-    private (List<KeyValuePair<string, byte[]>> Entries, bool IsLast) ReadPiece(
+    private (List<KeyValuePair<string, byte[]>> Entries, bool IsLast) ReadBatch(
         string prefix, string after, bool inclusive, int limit) => Guard(_path, () =>
     {
-        WriteGathered();
+        WriteBuffer();
         _scan.Parameters[0].Value = prefix;
         _scan.Parameters[1].Value = after;
         _scan.Parameters[2].Value = inclusive;
-        _scan.Transaction = _open;
+        _scan.Transaction = _transaction;
         using var reader = _scan.ExecuteReader();
         List<KeyValuePair<string, byte[]>> entries = [];
         long bytes = 0;
-        while (entries.Count < limit && bytes < PieceBytes && reader.Read())
+        while (entries.Count < limit && bytes < BatchBytes && reader.Read())
         {
             entries.Add(new(reader.GetString(0), (byte[])reader.GetValue(1)));
             bytes += entries[^1].Value.Length;
         }
 
-        return (entries, entries.Count < limit && bytes < PieceBytes);
+        return (entries, entries.Count < limit && bytes < BatchBytes);
     });
 
-    private void Gather(StoreOperation operation)
+    private void Buffer(StoreOperation operation)
     {
         switch (operation.Kind)
         {
             case StoreOperationKind.Put:
-                _gathered[(operation.Prefix, operation.Key)] = operation.Value;
+                _buffer[(operation.Prefix, operation.Key)] = operation.Value;
                 break;
             case StoreOperationKind.Erase:
-                _gathered[(operation.Prefix, operation.Key)] = null;
+                _buffer[(operation.Prefix, operation.Key)] = null;
                 break;
             case StoreOperationKind.EraseRange:
                 // The buffer does not show which stored keys are in the range, so the erase must run in the database.
-                WriteGathered();
-                _open ??= _connection.BeginTransaction();
+                WriteBuffer();
+                _transaction ??= _connection.BeginTransaction();
                 Run(_eraseRange, operation.Prefix, operation.Key, operation.EndKey);
                 return;
             case StoreOperationKind.Compact:
@@ -335,19 +335,19 @@ public sealed class SqliteMonitorStore : IMonitorStore
                 throw new MonitorStoreException($"unknown store operation {operation.Kind}");
         }
 
-        _gatheredBytes += operation.Key.Length + operation.Value.Length;
+        _bufferBytes += operation.Key.Length + operation.Value.Length;
     }
 
     /// <summary>Moves the buffer into the open SQLite transaction. The changes are not durable until that transaction commits.</summary>
-    private void WriteGathered()
+    private void WriteBuffer()
     {
-        if (_gathered.Count == 0)
+        if (_buffer.Count == 0)
         {
             return;
         }
 
-        _open ??= _connection.BeginTransaction();
-        foreach (var ((prefix, key), value) in _gathered)
+        _transaction ??= _connection.BeginTransaction();
+        foreach (var ((prefix, key), value) in _buffer)
         {
             if (value is null)
             {
@@ -359,28 +359,28 @@ public sealed class SqliteMonitorStore : IMonitorStore
             }
         }
 
-        _gathered.Clear();
-        _gatheredBytes = 0;
+        _buffer.Clear();
+        _bufferBytes = 0;
     }
 
     /// <summary>
     /// Commits all applied changes to the <c>entries</c> table, and atomically deletes the <c>commits</c> rows that this makes
     /// redundant.
     /// </summary>
-    private void CommitGathered()
+    private void CommitBuffer()
     {
-        WriteGathered();
-        _open ??= _connection.BeginTransaction();
+        WriteBuffer();
+        _transaction ??= _connection.BeginTransaction();
         Run(_deleteCommits);
-        _open.Commit();
-        _open.Dispose();
-        _open = null;
+        _transaction.Commit();
+        _transaction.Dispose();
+        _transaction = null;
     }
 
     /// <summary>
     /// Replays the <c>commits</c> rows that the previous process synced but had not yet written to the <c>entries</c> table.
     /// </summary>
-    private void CarryOutCommits()
+    private void ReplayCommits()
     {
         List<MonitorTransaction> commits = [];
         using (var command = _connection.CreateCommand())
@@ -395,12 +395,12 @@ public sealed class SqliteMonitorStore : IMonitorStore
 
         foreach (var operation in commits.SelectMany(static commit => commit.Operations))
         {
-            Gather(operation);
+            Buffer(operation);
         }
 
         if (commits.Count > 0)
         {
-            CommitGathered();
+            CommitBuffer();
             _log.Flush();
         }
     }
@@ -412,7 +412,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
             command.Parameters[i].Value = values[i];
         }
 
-        command.Transaction = _open;
+        command.Transaction = _transaction;
         command.ExecuteNonQuery();
     }
 

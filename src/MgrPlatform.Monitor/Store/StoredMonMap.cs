@@ -15,9 +15,9 @@ internal static class StoredMonMap
     {
         var last = store.GetNumber(StoreKeys.MonMap, StoreKeys.LastCommitted);
         var committed = last > 0 ? store.Load<MonMap>(StoreKeys.MonMap, MonitorTransaction.Version(last)) : null;
-        var told = Find(store, StoreKeys.TempNewerMonMap);
-        return committed is null || told?.Epoch > committed.Epoch
-            ? told ?? MonitorSeed.ReadMonMap(store) ?? Find(store, StoreKeys.LatestMonMap)
+        var newer = Find(store, StoreKeys.TempNewerMonMap);
+        return committed is null || newer?.Epoch > committed.Epoch
+            ? newer ?? MonitorSeed.ReadMonMap(store) ?? Find(store, StoreKeys.LatestMonMap)
                 ?? throw new MonitorStoreException("the store has no monmap")
             : committed;
     }

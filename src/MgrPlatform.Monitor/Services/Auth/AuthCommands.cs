@@ -49,7 +49,7 @@ internal static class AuthCommands
 
     private static CommandResult Key(AuthService auth, CommandCall call)
     {
-        var name = Asked(call);
+        var name = NameForRead(call);
         var entity = auth.Keys.Entities.GetValueOrDefault(name)
             ?? throw new CommandException(Errno.NotFound, $"don't have {name}");
         return call.IsPlain
@@ -120,8 +120,9 @@ internal static class AuthCommands
         }
 
         // One bad entry must not keep a backup from being restored.
-        var fault = entries.SelectMany(CapsCheck.Faults).FirstOrDefault();
-        return CommandOutcome.AfterCommit("imported keyring" + (fault is null ? "" : $"; warning: invalid caps grant no access: {fault}"));
+        var capsError = entries.SelectMany(CapsCheck.FindErrors).FirstOrDefault();
+        return CommandOutcome.AfterCommit(
+            "imported keyring" + (capsError is null ? "" : $"; warning: invalid caps grant no access: {capsError}"));
     }
 
     private static CommandOutcome Add(AuthService auth, CommandCall call)
@@ -250,14 +251,14 @@ internal static class AuthCommands
     }
 
     // Ceph's error message for a bad name differs between read and write commands.
-    public static EntityName Name(CommandCall call, string otherwise = "bad entity name") =>
-        EntityName.TryParse(call.Arguments.String("entity"), out var name) ? name : throw new CommandException(Errno.Invalid, otherwise);
+    public static EntityName Name(CommandCall call, string errorMessage = "bad entity name") =>
+        EntityName.TryParse(call.Arguments.String("entity"), out var name) ? name : throw new CommandException(Errno.Invalid, errorMessage);
 
-    private static EntityName Asked(CommandCall call) => Name(call, $"invalid entity_auth {call.Arguments.String("entity")}");
+    private static EntityName NameForRead(CommandCall call) => Name(call, $"invalid entity_auth {call.Arguments.String("entity")}");
 
     private static (EntityName Name, EntityAuth Entity) Existing(AuthService auth, CommandCall call)
     {
-        var name = Asked(call);
+        var name = NameForRead(call);
         return auth.Keys.Entities.TryGetValue(name, out var entity)
             ? (name, entity)
             : throw new CommandException(Errno.NotFound, $"failed to find {name} in keyring");
@@ -295,21 +296,21 @@ internal static class AuthCommands
     /// <summary>Parses the command's <c>caps</c> argument, which is a list of pairs of a service and its caps.</summary>
     private static IReadOnlyDictionary<string, string> Caps(CommandCall call, IReadOnlyDictionary<string, string>? fallback)
     {
-        var words = call.Arguments.Strings("caps");
-        if (words.Length % 2 != 0)
+        var arguments = call.Arguments.Strings("caps");
+        if (arguments.Length % 2 != 0)
         {
             throw new CommandException(Errno.Invalid, "bad capabilities request; odd number of arguments");
         }
 
-        if (words.Length == 0 && fallback is not null)
+        if (arguments.Length == 0 && fallback is not null)
         {
             return fallback;
         }
 
         var caps = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        for (var i = 0; i < words.Length; i += 2)
+        for (var i = 0; i < arguments.Length; i += 2)
         {
-            caps[words[i]] = words[i + 1];
+            caps[arguments[i]] = arguments[i + 1];
         }
 
         return caps;

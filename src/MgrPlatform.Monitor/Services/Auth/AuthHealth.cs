@@ -17,8 +17,8 @@ internal static class AuthHealth
         ImmutableSortedDictionary<EntityName, EntityAuth> entities,
         ImmutableSortedDictionary<EntityType, RotatingKeys> rotating)
     {
-        var knowsBetter = map.AuthAllowedCiphers.Any(static cipher => (KeyType)cipher == KeyType.Aes256k);
-        if (!knowsBetter)
+        var allowsAes256k = map.AuthAllowedCiphers.Any(static cipher => (KeyType)cipher == KeyType.Aes256k);
+        if (!allowsAes256k)
         {
             yield break;
         }
@@ -77,12 +77,12 @@ internal static class AuthHealth
 
     public static IEnumerable<KeyValuePair<string, HealthCheck>> CheckCaps(IEnumerable<KeyValuePair<EntityName, EntityAuth>> entities)
     {
-        if (entities.Select(CapsCheck.Faults).Where(Enumerable.Any).ToList() is { Count: > 0 } bad)
+        if (entities.Select(CapsCheck.FindErrors).Where(Enumerable.Any).ToList() is { Count: > 0 } bad)
         {
             yield return new("AUTH_BAD_CAPS", new HealthCheck(
                 HealthSeverity.Error,
                 $"{bad.Count} auth entities have invalid capabilities",
-                [.. bad.SelectMany(static faults => faults).Take(DetailLimit)],
+                [.. bad.SelectMany(static errors => errors).Take(DetailLimit)],
                 bad.Count));
         }
     }

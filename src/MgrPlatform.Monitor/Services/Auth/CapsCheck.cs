@@ -11,16 +11,16 @@ namespace MgrPlatform.Monitor.Services.Auth;
 internal static class CapsCheck
 {
     // Caches each entity's errors, because the health check examines all entities at every auth commit.
-    private static readonly ConditionalWeakTable<EntityAuth, string[]> Known = [];
+    private static readonly ConditionalWeakTable<EntityAuth, string[]> Cache = [];
 
     /// <exception cref="CommandException">Some caps are invalid. The message is the same as Ceph's.</exception>
     public static void Check(IReadOnlyDictionary<string, string> caps)
     {
         foreach (var (service, text) in caps)
         {
-            if (Fault(service, text) is { } fault)
+            if (FindError(service, text) is { } error)
             {
-                throw new CommandException(Errno.Invalid, fault);
+                throw new CommandException(Errno.Invalid, error);
             }
         }
     }
@@ -29,12 +29,12 @@ internal static class CapsCheck
     public static void CheckFile(IReadOnlyDictionary<string, string> caps) =>
         Check(caps.Where(static cap => cap.Value.Length > 0).ToDictionary());
 
-    public static IEnumerable<string> Faults(KeyValuePair<EntityName, EntityAuth> entity) => Known
+    public static IEnumerable<string> FindErrors(KeyValuePair<EntityName, EntityAuth> entity) => Cache
         .GetValue(entity.Value, static auth =>
-            [.. auth.Caps.Where(static cap => cap.Value.Length > 0).Select(static cap => Fault(cap.Key, cap.Value)).OfType<string>()])
-        .Select(fault => $"{entity.Key} {fault}");
+            [.. auth.Caps.Where(static cap => cap.Value.Length > 0).Select(static cap => FindError(cap.Key, cap.Value)).OfType<string>()])
+        .Select(error => $"{entity.Key} {error}");
 
-    private static string? Fault(string service, string text)
+    private static string? FindError(string service, string text)
     {
         var rest = text;
         switch (service)
@@ -43,7 +43,7 @@ internal static class CapsCheck
                 return MonCapsText.TryParse(text, out rest) ? null
                     : Failed(service, $", stopped at {(text.Length == 0 ? "end of" : $"'{rest}' of")} '{text}'");
             case "mgr":
-                return MgrCaps.Fault(text) is { } fault ? Failed(service, fault) : null;
+                return MgrCaps.FindError(text) is { } error ? Failed(service, error) : null;
             case "osd" or "mds":
                 return (service == "osd" ? OsdCaps.TryParse(text, out rest) : MdsCaps.TryParse(text, out rest)) ? null
                     : Failed(service, $", stopped at '{rest}' of '{text}'");

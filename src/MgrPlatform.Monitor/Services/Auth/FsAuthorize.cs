@@ -12,25 +12,25 @@ internal static class FsAuthorize
     private static readonly string[] Known = ["r", "rw", "rwp", "rws", "rwps"];
 
     /// <param name="filesystems">The names of the existing file systems.</param>
-    /// <param name="words">
+    /// <param name="arguments">
     /// For each path: the path, its permissions and an optional <c>root_squash</c>. A final path without permissions is ignored.
     /// </param>
     /// <exception cref="CommandException">The arguments are invalid. The message is the same as Ceph's.</exception>
     public static IReadOnlyDictionary<string, string> Caps(
-        IReadOnlyCollection<string> filesystems, string filesystem, IReadOnlyList<string> words)
+        IReadOnlyCollection<string> filesystems, string filesystem, IReadOnlyList<string> arguments)
     {
-        var isEvery = filesystem is "all" or "*";
-        if (!isEvery && !filesystems.Contains(filesystem))
+        var isAll = filesystem is "all" or "*";
+        if (!isAll && !filesystems.Contains(filesystem))
         {
             throw new CommandException(Errno.Invalid, $"filesystem {filesystem} does not exist.");
         }
 
-        var only = isEvery ? "" : $" fsname={filesystem}";
+        var only = isAll ? "" : $" fsname={filesystem}";
         var mayWrite = false;
         var mds = new StringBuilder();
-        for (var i = 0; i + 1 < words.Count; i += 2)
+        for (var i = 0; i + 1 < arguments.Count; i += 2)
         {
-            var (path, permissions) = (words[i], words[i + 1]);
+            var (path, permissions) = (arguments[i], arguments[i + 1]);
             Check(permissions);
             mayWrite |= permissions.Contains('w', StringComparison.Ordinal);
             var grant = $"allow {permissions}{only}{(path == "/" ? "" : $" path={path}")}";
@@ -45,7 +45,7 @@ internal static class FsAuthorize
                 throw Unparsed("path=", grant);
             }
 
-            if (i + 2 < words.Count && words[i + 2] == RootSquash)
+            if (i + 2 < arguments.Count && arguments[i + 2] == RootSquash)
             {
                 grant += " " + RootSquash;
                 i++;

@@ -39,12 +39,12 @@ internal static class RotatingSecrets
     public static KeyValuePair<ulong, RotatingKey> Current(RotatingKeys keys) => keys.Keys.GetAt(Math.Max(0, keys.Keys.Count - 2));
 
     /// <summary>Returns the keys after a rotation, or null if the current key has not expired.</summary>
-    /// <param name="isForLogins">
+    /// <param name="isAuthService">
     /// True for the auth service. After the monitors were down for days, every key that may have encrypted a ticket is then kept.
     /// Daemons that kept running reconnect with such a ticket, and treat a rejection as final.
     /// </param>
     public static RotatingKeys? Rotate(
-        RotatingKeys keys, KeyType type, UTime now, TimeSpan lifetime, FillRandom random, bool isForLogins = false)
+        RotatingKeys keys, KeyType type, UTime now, TimeSpan lifetime, FillRandom random, bool isAuthService = false)
     {
         if (keys.Keys.Count < Kept)
         {
@@ -65,7 +65,7 @@ internal static class RotatingSecrets
             // The monitors were down for so long that even the next key has expired. It was never used, so it can be replaced.
             rotated.RemoveAt(rotated.Count - 1);
             rotated[++newest] = new RotatingKey(CephxKey.Create(type, now, random), last = After(now, lifetime));
-            kept += isForLogins ? 1 : 0;
+            kept += isAuthService ? 1 : 0;
         }
 
         rotated[++newest] = new RotatingKey(CephxKey.Create(type, now, random), After(last, lifetime));

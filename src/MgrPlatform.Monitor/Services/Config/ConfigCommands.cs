@@ -141,15 +141,15 @@ internal static class ConfigCommands
             foreach (var (name, text) in options)
             {
                 var value = "";
-                var fits = ConfigEntry.TryParseWho(section, out _, out _) && !ConfigSchema.IsLocal(name)
+                var canStore = ConfigEntry.TryParseWho(section, out _, out _) && !ConfigSchema.IsLocal(name)
                     && ConfigSchema.Find(name, modules) is { } option && ConfigValue.TryParse(option, text, out value, out _);
-                var held = fits ? config.Find(section, "", name)?.Value : null;
-                if (!fits || (held is not null && held != value))
+                var stored = canStore ? config.Find(section, "", name)?.Value : null;
+                if (!canStore || (stored is not null && stored != value))
                 {
                     rest.TryAdd(section, new SortedDictionary<string, string>(StringComparer.Ordinal));
                     rest[section][name] = text;
                 }
-                else if (held is null)
+                else if (stored is null)
                 {
                     config.Set(section, name, value, "");
                     isChanged = true;

@@ -21,8 +21,8 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
 
     private readonly List<ConfigChange> _pending = [];
     private List<ConfigEntry> _entries = [];
-    private uint _judgedBy;
-    private string _pendingWho = "";
+    private uint _maskedAtEpoch;
+    private string _pendingAuthor = "";
 
     public override IReadOnlyList<MonitorCommand> Commands => [.. ConfigCommands.Of(this), .. ConfigShowCommands.Of(this)];
 
@@ -63,9 +63,9 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
     /// <summary>Reevaluates masks after each OSD map epoch, because an OSD's location or device class may have changed.</summary>
     public override void Tick()
     {
-        if (Osds?.Map.Epoch is { } epoch && epoch != _judgedBy && Monitor.IsReadable)
+        if (Osds?.Map.Epoch is { } epoch && epoch != _maskedAtEpoch && Monitor.IsReadable)
         {
-            _judgedBy = epoch;
+            _maskedAtEpoch = epoch;
             if (_entries.Any(static entry => entry.Mask.Length > 0))
             {
                 Monitor.UpdateSubscribers(this);
@@ -89,13 +89,13 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         }
     }
 
-    internal void Set(string who, string name, string? value, string byWhom)
+    internal void Set(string who, string name, string? value, string author)
     {
         var (section, mask) = ConfigEntry.SplitWho(who);
         var key = $"{who}/{name}";
         var before = Find(section, mask, name)?.Value;
         _pending.Add(new ConfigChange(key, before, value));
-        _pendingWho = byWhom;
+        _pendingAuthor = author;
         if (value is null)
         {
             Kv.Remove(new ConfigEntry(section, mask, name, "").Key);
@@ -133,7 +133,7 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
     protected override void CreatePending()
     {
         _pending.Clear();
-        _pendingWho = "";
+        _pendingAuthor = "";
     }
 
     protected override void EncodePending(MonitorTransaction transaction)
@@ -142,7 +142,7 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         var prefix = $"{HistoryPrefix}{MonitorTransaction.Version(version)}/";
         var writer = new WireWriter();
         writer.Write(_pending.Count == 0 ? UTime.Zero : Monitor.Now);
-        writer.WriteString(_pendingWho);
+        writer.WriteString(_pendingAuthor);
         transaction.Put(KvService.ValuesPrefix, prefix, writer.ToArray());
         foreach (var change in _pending)
         {

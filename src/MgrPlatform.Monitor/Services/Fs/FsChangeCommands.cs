@@ -18,24 +18,24 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(FsMapService service)
     {
-        var words = new FsChangeCommands(service);
+        var commands = new FsChangeCommands(service);
         return new CommandHandlers()
-            .Write("fs new", words.New)
-            .Write("fs rm", words.Remove)
-            .Write("fs fail", words.FailFilesystem)
-            .Write("fs reset", words.Reset)
+            .Write("fs new", commands.New)
+            .Write("fs rm", commands.Remove)
+            .Write("fs fail", commands.FailFilesystem)
+            .Write("fs reset", commands.Reset)
             .Write("fs rename", call => FsRenameCommands.Rename(service, call))
             .Write("fs swap", call => FsRenameCommands.Swap(service, call))
-            .Write("fs set", words.Set)
-            .Write("fs flag set", words.SetFlag)
-            .Write("fs add_data_pool", words.AddDataPool)
-            .Write("fs rm_data_pool", words.RemoveDataPool)
-            .Write("fs set-default", words.SetDefault)
-            .Write("fs set_default", words.SetDefault)
-            .Write("mds fail", words.FailDaemon)
-            .Write("mds rm", words.RemoveDaemon)
-            .Write("mds repaired", words.Repaired)
-            .Write("mds rmfailed", words.RemoveFailed)
+            .Write("fs set", commands.Set)
+            .Write("fs flag set", commands.SetFlag)
+            .Write("fs add_data_pool", commands.AddDataPool)
+            .Write("fs rm_data_pool", commands.RemoveDataPool)
+            .Write("fs set-default", commands.SetDefault)
+            .Write("fs set_default", commands.SetDefault)
+            .Write("mds fail", commands.FailDaemon)
+            .Write("mds rm", commands.RemoveDaemon)
+            .Write("mds repaired", commands.Repaired)
+            .Write("mds rmfailed", commands.RemoveFailed)
             .Commands;
     }
 
@@ -106,16 +106,16 @@ internal sealed class FsChangeCommands(FsMapService service)
     /// <summary>Reads <c>--recover</c> and <c>set VARIABLE VALUE...</c>, and checks them before anything is changed.</summary>
     private List<Func<MdsMap, MdsMap>> InitialSettings(CommandCall call, string name)
     {
-        var words = call.Arguments.Strings("set");
+        var arguments = call.Arguments.Strings("set");
         Refuse.If(
-            words.Length > 0 && (words is not ["set", _, _, ..] || words.Length % 2 == 0),
+            arguments.Length > 0 && (arguments is not ["set", _, _, ..] || arguments.Length % 2 == 0),
             Errno.Invalid,
             "give the settings after the pools, as 'set VARIABLE VALUE [VARIABLE VALUE...]'");
         List<Func<MdsMap, MdsMap>> changes = [];
         var trial = new MdsMap { FsName = name, MaxMds = 1 };
-        for (var i = 1; i < words.Length; i += 2)
+        for (var i = 1; i < arguments.Length; i += 2)
         {
-            var (change, _) = ReadSetting(call, trial, words[i], words[i + 1]);
+            var (change, _) = ReadSetting(call, trial, arguments[i], arguments[i + 1]);
             trial = change(trial);
             changes.Add(change);
         }
@@ -256,7 +256,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     {
         var filesystem = Find(Pending, call);
         var variable = call.Arguments.String("var");
-        var (change, said) = ReadSetting(call, filesystem.MdsMap, variable, call.Arguments.String("val"));
+        var (change, status) = ReadSetting(call, filesystem.MdsMap, variable, call.Arguments.String("val"));
         var changed = change(filesystem.MdsMap);
         if (!changed.Flags.HasFlag(MdsMapFlags.AllowStandbyReplay))
         {
@@ -268,7 +268,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         Pending.ChangeFilesystem(filesystem.Id, change);
-        return CommandOutcome.AfterCommit(said);
+        return CommandOutcome.AfterCommit(status);
     }
 
     private CommandOutcome SetFlag(CommandCall call)

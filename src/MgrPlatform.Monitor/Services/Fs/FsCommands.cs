@@ -11,21 +11,21 @@ internal sealed class FsCommands(FsMapService service)
 {
     public static IReadOnlyList<MonitorCommand> Of(FsMapService service)
     {
-        var words = new FsCommands(service);
+        var commands = new FsCommands(service);
         return new CommandHandlers()
-            .Read("fs ls", words.List)
-            .Read("fs dump", words.Dump)
-            .Read("fs get", words.Get)
-            .Read("fs lsflags", words.ListFlags)
-            .Read("mds last-seen", words.LastSeen)
-            .Read("mds stat", words.Stat)
-            .Read("mds metadata", words.Metadata)
-            .Read("mds count-metadata", call => words.Count(call, call.Arguments.String("property")))
-            .Read("mds versions", call => words.Count(call, "ceph_version"))
-            .Read("mds compat show", words.ShowCompat)
-            .Read("fs compat show", words.ShowFsCompat)
-            .Read("fs feature ls", words.ListFeatures)
-            .Read("mds ok-to-stop", words.OkToStop)
+            .Read("fs ls", commands.List)
+            .Read("fs dump", commands.Dump)
+            .Read("fs get", commands.Get)
+            .Read("fs lsflags", commands.ListFlags)
+            .Read("mds last-seen", commands.LastSeen)
+            .Read("mds stat", commands.Stat)
+            .Read("mds metadata", commands.Metadata)
+            .Read("mds count-metadata", call => commands.Count(call, call.Arguments.String("property")))
+            .Read("mds versions", call => commands.Count(call, "ceph_version"))
+            .Read("mds compat show", commands.ShowCompat)
+            .Read("fs compat show", commands.ShowFsCompat)
+            .Read("fs feature ls", commands.ListFeatures)
+            .Read("mds ok-to-stop", commands.OkToStop)
             .Commands;
     }
 

@@ -15,22 +15,22 @@ internal sealed class FsFeatureCommands(FsMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(FsMapService service)
     {
-        var words = new FsFeatureCommands(service);
+        var commands = new FsFeatureCommands(service);
         return new CommandHandlers()
-            .Write("fs compat", words.ChangeCompat)
-            .Write("mds compat rm_compat", call => words.ChangeDefault("rm_compat", call))
-            .Write("mds compat rm_incompat", call => words.ChangeDefault("rm_incompat", call))
-            .Write("fs required_client_features", words.RequireOfClients)
-            .Write("fs mirror enable", call => words.Mirror(call, static info => info with { Mirrored = true }))
-            .Write("fs mirror disable", call => words.Mirror(call, static _ => MirrorInfo.None))
-            .Write("fs mirror peer_add", words.AddPeer)
-            .Write("fs mirror peer_remove", words.RemovePeer)
+            .Write("fs compat", commands.ChangeCompat)
+            .Write("mds compat rm_compat", call => commands.ChangeDefault("rm_compat", call))
+            .Write("mds compat rm_incompat", call => commands.ChangeDefault("rm_incompat", call))
+            .Write("fs required_client_features", commands.RequireOfClients)
+            .Write("fs mirror enable", call => commands.Mirror(call, static info => info with { Mirrored = true }))
+            .Write("fs mirror disable", call => commands.Mirror(call, static _ => MirrorInfo.None))
+            .Write("fs mirror peer_add", commands.AddPeer)
+            .Write("fs mirror peer_remove", commands.RemovePeer)
             .Commands;
     }
 
     private static (CompatSet Changed, string Status) Edit(CompatSet set, string operation, CommandArguments arguments)
     {
-        if (operation.Split('_') is not [("add" or "rm") and var subcommand, ("compat" or "incompat") and var kind])
+        if (operation.Split('_') is not [("add" or "rm") and var action, ("compat" or "incompat") and var kind])
         {
             throw new CommandException(Errno.Invalid, $"subop '{operation}' not recognized");
         }
@@ -40,41 +40,41 @@ internal sealed class FsFeatureCommands(FsMapService service)
             : throw new CommandException(Errno.Invalid, "Invalid feature");
         var names = (kind == "compat" ? set.Compatible : set.Incompatible).Names.ToImmutableSortedDictionary();
         var (known, name) = (names.GetValueOrDefault(number), arguments.String("feature_str", ""));
-        var said = $"{(known is null ? "already " : "")}removed {kind} feature {number}";
-        if (subcommand == "add")
+        var status = $"{(known is null ? "already " : "")}removed {kind} feature {number}";
+        if (action == "add")
         {
             Refuse.If(name.Length == 0, Errno.Invalid, "adding a feature requires a feature string");
             Refuse.If(known is not null && known != name, Errno.Exists, $"feature with differing name `{known}' exists");
-            said = known is null ? $"added {kind} feature F({number}, \"{name}\")" : "feature already exists";
+            status = known is null ? $"added {kind} feature F({number}, \"{name}\")" : "feature already exists";
         }
 
-        names = subcommand == "add" ? names.SetItem(number, name) : names.Remove(number);
+        names = action == "add" ? names.SetItem(number, name) : names.Remove(number);
         var features = new CompatFeatures(names.Keys.Aggregate(0UL, static (mask, bit) => mask | (1UL << (int)bit)), names);
-        return (kind == "compat" ? set with { Compatible = features } : set with { Incompatible = features }, said);
+        return (kind == "compat" ? set with { Compatible = features } : set with { Incompatible = features }, status);
     }
 
     private CommandOutcome ChangeCompat(CommandCall call)
     {
         var filesystem = FsChangeCommands.Find(Pending, call);
         Refuse.If(filesystem.MdsMap.Up.Count > 0, Errno.Busy, "file system must be failed or down; use `ceph fs fail` to bring down");
-        var (changed, said) = Edit(filesystem.MdsMap.Compat, call.Arguments.String("subop"), call.Arguments);
+        var (changed, status) = Edit(filesystem.MdsMap.Compat, call.Arguments.String("subop"), call.Arguments);
         Pending.ChangeFilesystem(filesystem.Id, map => map with { Compat = changed });
-        return CommandOutcome.AfterCommit(said);
+        return CommandOutcome.AfterCommit(status);
     }
 
     private CommandOutcome ChangeDefault(string operation, CommandCall call)
     {
-        var (changed, said) = Edit(Pending.Map.Compat, operation, call.Arguments);
+        var (changed, status) = Edit(Pending.Map.Compat, operation, call.Arguments);
         Pending.Change(map => map with { Compat = changed });
-        return CommandOutcome.AfterCommit(said);
+        return CommandOutcome.AfterCommit(status);
     }
 
     private CommandOutcome RequireOfClients(CommandCall call)
     {
-        var (filesystem, word) = (FsChangeCommands.Find(Pending, call), call.Arguments.String("val"));
-        var bit = Enumerable.Range(0, Bits).FirstOrDefault(one => word == $"{one}" || word == MdsMap.ClientFeatureName(one), -1);
+        var (filesystem, feature) = (FsChangeCommands.Find(Pending, call), call.Arguments.String("val"));
+        var bit = Enumerable.Range(0, Bits).FirstOrDefault(one => feature == $"{one}" || feature == MdsMap.ClientFeatureName(one), -1);
         var name = MdsMap.ClientFeatureName(bit);
-        Refuse.If(name is "unknown" or "reserved", Errno.Invalid, $"Invalid feature name: {word}; see 'ceph fs feature ls'");
+        Refuse.If(name is "unknown" or "reserved", Errno.Invalid, $"Invalid feature name: {feature}; see 'ceph fs feature ls'");
         var (before, adds) = (filesystem.MdsMap.RequiredClientFeatures.FirstOrDefault(0UL), call.Arguments.String("subop") == "add");
         var after = adds ? before | (1UL << bit) : before & ~(1UL << bit);
         Pending.ChangeFilesystem(filesystem.Id, map => map with { RequiredClientFeatures = after == 0 ? [] : [after] });
@@ -99,21 +99,21 @@ internal sealed class FsFeatureCommands(FsMapService service)
     private CommandOutcome RemovePeer(CommandCall call)
     {
         var uuid = call.Arguments.String("uuid");
-        var said = Peers(call).Any(peer => peer.Uuid == uuid) ? "" : $"cannot find peer with uuid: {uuid}";
-        return Mirror(call, info => info with { Peers = [.. info.Peers.Where(peer => peer.Uuid != uuid)] }, said);
+        var status = Peers(call).Any(peer => peer.Uuid == uuid) ? "" : $"cannot find peer with uuid: {uuid}";
+        return Mirror(call, info => info with { Peers = [.. info.Peers.Where(peer => peer.Uuid != uuid)] }, status);
     }
 
     private IReadOnlyList<MirrorPeer> Peers(CommandCall call) => FsChangeCommands.Find(Pending, call).MirrorInfo is { Mirrored: true } info
         ? info.Peers
         : throw new CommandException(Errno.Invalid, $"Mirroring not enabled for filesystem '{call.Arguments.String("fs_name")}'");
 
-    private CommandOutcome Mirror(CommandCall call, Func<MirrorInfo, MirrorInfo> change, string said = "")
+    private CommandOutcome Mirror(CommandCall call, Func<MirrorInfo, MirrorInfo> change, string status = "")
     {
         var id = FsChangeCommands.Find(Pending, call).Id;
         Pending.Change(map => map with
         {
             Filesystems = [.. map.Filesystems.Select(one => one.Id == id ? one with { MirrorInfo = change(one.MirrorInfo) } : one)],
         });
-        return CommandOutcome.AfterCommit(said);
+        return CommandOutcome.AfterCommit(status);
     }
 }

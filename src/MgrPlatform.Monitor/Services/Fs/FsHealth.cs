@@ -30,9 +30,9 @@ internal static class FsHealth
         [16] = ("MDS_ESTIMATED_REPLAY_TIME", "{0} estimated journal replay time"),
     };
 
-    /// <param name="complaints">The health metrics in each MDS's last beacon, by global ID.</param>
+    /// <param name="reported">The health metrics in each MDS's last beacon, by global ID.</param>
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(
-        FsMap map, IReadOnlyDictionary<ulong, IReadOnlyList<MdsHealthMetric>> complaints)
+        FsMap map, IReadOnlyDictionary<ulong, IReadOnlyList<MdsHealthMetric>> reported)
     {
         var degraded = Of(map, StandbyChoice.IsDegraded);
         if (degraded.Count > 0)
@@ -53,7 +53,7 @@ internal static class FsHealth
                     + (filesystem.MdsMap.Failed.Count > 1 ? "mdss" : "mds"))]);
         }
 
-        foreach (var check in CheckNumbers(map).Concat(CheckDamage(map, [.. CheckComplaints(map, complaints)])))
+        foreach (var check in CheckNumbers(map).Concat(CheckDamage(map, [.. CheckHealthMetrics(map, reported)])))
         {
             yield return check;
         }
@@ -61,18 +61,18 @@ internal static class FsHealth
 
     // Damaged ranks and daemons that report damage share the code MDS_DAMAGE. They are merged, so that neither hides the other.
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckDamage(
-        FsMap map, IReadOnlyList<KeyValuePair<string, HealthCheck>> complaints)
+        FsMap map, IReadOnlyList<KeyValuePair<string, HealthCheck>> reported)
     {
         var ranks = map.Filesystems.SelectMany(static filesystem => filesystem.MdsMap.Damaged.Select(
             rank => $"fs {filesystem.MdsMap.FsName} mds.{rank} is damaged")).ToList();
         if (ranks.Count == 0)
         {
-            return complaints;
+            return reported;
         }
 
         List<string> all =
-            [.. ranks, .. complaints.Where(static check => check.Key == Damage).SelectMany(static check => check.Value.Detail)];
-        return complaints.Where(static check => check.Key != Damage)
+            [.. ranks, .. reported.Where(static check => check.Key == Damage).SelectMany(static check => check.Value.Detail)];
+        return reported.Where(static check => check.Key != Damage)
             .Prepend(Make(Damage, HealthSeverity.Error, $"{all.Count} mds daemon{(all.Count > 1 ? "s" : "")} damaged", all));
     }
 
@@ -118,10 +118,10 @@ internal static class FsHealth
         }
     }
 
-    private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckComplaints(
-        FsMap map, IReadOnlyDictionary<ulong, IReadOnlyList<MdsHealthMetric>> complaints)
+    private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckHealthMetrics(
+        FsMap map, IReadOnlyDictionary<ulong, IReadOnlyList<MdsHealthMetric>> reported)
     {
-        var byType = complaints
+        var byType = reported
             .SelectMany(pair => pair.Value.Select(metric => (Info: PendingFsMap.Find(map, pair.Key), Metric: metric)))
             .Where(static each => each.Info is { Rank: >= 0 } && Metrics.ContainsKey(each.Metric.Type))
             .GroupBy(static each => each.Metric.Type);

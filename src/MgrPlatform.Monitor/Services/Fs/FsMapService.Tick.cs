@@ -9,25 +9,25 @@ public sealed partial class FsMapService
     public override void OnRestart()
     {
         _beacons.Clear(); // A new leader gives every MDS the full grace period again.
-        _complaints.Clear();
+        _healthMetrics.Clear();
     }
 
     public override void Tick()
     {
         // A monitor that was itself stalled must not fail daemons for the beacons it missed.
-        var wasAway = Monitor.Elapsed - _lastTick > Options.BeaconGrace / 2;
+        var wasStalled = Monitor.Elapsed - _lastTick > Options.BeaconGrace / 2;
         _lastTick = Monitor.Elapsed;
         if (!IsWriteable || LastCommitted == 0)
         {
             return;
         }
 
-        if (wasAway)
+        if (wasStalled)
         {
             _beacons.Clear();
         }
 
-        var changes = DropSilent();
+        var changes = DropUnresponsive();
         changes |= Osds.IsWriteable && StandbyChoice.Apply(Pending);
         changes |= Pending.UpdateDerivedFields(Monitor.Release); // They can change after an upgrade of Ceph or mgrp.
         if (changes)
@@ -36,7 +36,7 @@ public sealed partial class FsMapService
         }
     }
 
-    private bool DropSilent()
+    private bool DropUnresponsive()
     {
         var any = false;
         // Check standby-replay daemons first, so that an unresponsive one is dropped before it can be chosen to take over a rank.

@@ -25,7 +25,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     private static readonly Codec<OrderedDictionary<string, string>> Texts = Codecs.Map(Codecs.String, Codecs.String);
 
     private readonly SortedDictionary<ulong, (TimeSpan At, ulong Sequence)> _beacons = [];
-    private readonly SortedDictionary<ulong, IReadOnlyList<MdsHealthMetric>> _complaints = [];
+    private readonly SortedDictionary<ulong, IReadOnlyList<MdsHealthMetric>> _healthMetrics = [];
     private SortedDictionary<ulong, OrderedDictionary<string, string>> _metadata = [];
     private SortedDictionary<ulong, OrderedDictionary<string, string>> _pendingMetadata = [];
     private PendingFsMap? _pending;
@@ -100,12 +100,12 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         }
 
         var isChange = info.State != beacon.State && beacon.State != MdsState.Boot && IsValidTransition(info, beacon.State);
-        if (!info.LaggySince.IsZero || isChange || info.JoinFilesystem != Joins(Map, beacon) || !IsKnownComplaint(beacon))
+        if (!info.LaggySince.IsZero || isChange || info.JoinFilesystem != JoinFilesystemOf(Map, beacon) || !HasSameHealthMetrics(beacon))
         {
             return false;
         }
 
-        Note(beacon);
+        RecordBeacon(beacon);
         Acknowledge(operation, beacon);
         return true;
     }
@@ -128,12 +128,12 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         }
 
         var beacon = (MMDSBeacon)operation.Message;
-        if (LocksOut(beacon) && !Osds.IsWriteable)
+        if (NeedsBlocklist(beacon) && !Osds.IsWriteable)
         {
             return UpdateOutcome.NotNow;
         }
 
-        Note(beacon);
+        RecordBeacon(beacon);
         if (beacon.State == MdsState.Boot && Pending.FindMds(beacon.GlobalId) is null)
         {
             Boot(operation.Session, beacon);
@@ -164,7 +164,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         }
 
         var mayWrite = info.Rank >= 0 && info.State != MdsState.StandbyReplay;
-        Pending.Fail(gid, mayWrite ? LockOut(info) : 0);
+        Pending.Fail(gid, mayWrite ? Blocklist(info) : 0);
         _pendingMetadata.Remove(gid);
         Propose();
     }
@@ -173,10 +173,10 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     private void Damage(int fs, int rank)
     {
         var holder = Pending.Find(fs)!.MdsMap.Up.TryGetValue(rank, out var gid) ? Pending.FindMds(gid) : null;
-        Pending.Damage(fs, rank, holder is null ? 0 : LockOut(holder));
+        Pending.Damage(fs, rank, holder is null ? 0 : Blocklist(holder));
     }
 
-    private uint LockOut(MdsInfo info) =>
+    private uint Blocklist(MdsInfo info) =>
         Osds.Blocklist([info.Addresses], UTime.From(Monitor.Now.ToDateTimeOffset() + Options.BlocklistTime));
 
     protected override void UpdateFromStore()
@@ -220,7 +220,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     }
 
     protected override IEnumerable<KeyValuePair<string, HealthCheck>> CheckHealth() =>
-        _pending is null ? [] : FsHealth.Check(_pending.Map, _complaints);
+        _pending is null ? [] : FsHealth.Check(_pending.Map, _healthMetrics);
 
     protected override ulong TrimTo() =>
         LastCommitted > Monitor.Options.MapVersionsKept ? LastCommitted - Monitor.Options.MapVersionsKept : 0;
@@ -238,7 +238,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     }
 
     // Looked up for every beacon, because the named file system may be created later, and mds_join_fs may change.
-    private static int Joins(FsMap map, MMDSBeacon beacon) =>
+    private static int JoinFilesystemOf(FsMap map, MMDSBeacon beacon) =>
         map.Filesystems.FirstOrDefault(filesystem => filesystem.MdsMap.FsName == beacon.FsName)?.Id ?? -1;
 
     // The monitor assigns a standby's state. The standby may only report that it is exiting or that what it reads is damaged. Any other
@@ -247,20 +247,20 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         ? wanted is MdsState.Absent or MdsState.Damaged || wanted == info.State
         : wanted is not (MdsState.Standby or MdsState.StandbyReplay);
 
-    private bool IsKnownComplaint(MMDSBeacon beacon)
+    private bool HasSameHealthMetrics(MMDSBeacon beacon)
     {
-        var known = _complaints.TryGetValue(beacon.GlobalId, out var complaints) ? complaints : [];
+        var known = _healthMetrics.TryGetValue(beacon.GlobalId, out var metrics) ? metrics : [];
         return known.Count == beacon.Health.Count
             && known.Zip(beacon.Health).All(static pair =>
                 pair.First.Type == pair.Second.Type && pair.First.Message == pair.Second.Message);
     }
 
     // An MDS that may have written is blocklisted in the proposal that reassigns its rank, to prevent two writers.
-    private bool LocksOut(MMDSBeacon beacon) => beacon.State is MdsState.Absent or MdsState.Damaged
+    private bool NeedsBlocklist(MMDSBeacon beacon) => beacon.State is MdsState.Absent or MdsState.Damaged
         || (beacon.State == MdsState.Boot
             && PendingFsMap.All(Pending.Map).Any(info => info.Name == beacon.Name && info.Gid != beacon.GlobalId));
 
-    private void Note(MMDSBeacon beacon) => _beacons[beacon.GlobalId] = (Monitor.Elapsed, beacon.Sequence);
+    private void RecordBeacon(MMDSBeacon beacon) => _beacons[beacon.GlobalId] = (Monitor.Elapsed, beacon.Sequence);
 
     private void Acknowledge(MonitorOperation operation, MMDSBeacon beacon) => Monitor.Reply(
         operation,
@@ -292,7 +292,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
             StateSequence = beacon.Sequence,
             Features = (Features)beacon.Features,
             Compat = beacon.Compat,
-            JoinFilesystem = Joins(Pending.Map, beacon),
+            JoinFilesystem = JoinFilesystemOf(Pending.Map, beacon),
         });
         _pendingMetadata[beacon.GlobalId] = new OrderedDictionary<string, string>(
             new SortedDictionary<string, string>(beacon.Metadata.ToDictionary(), StringComparer.Ordinal))
@@ -304,10 +304,10 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     // Applies a beacon's state to the pending map. Returns false if the beacon must not be acknowledged.
     private bool Transition(MdsInfo info, MMDSBeacon beacon)
     {
-        _complaints[beacon.GlobalId] = beacon.Health;
-        if (info.JoinFilesystem != Joins(Pending.Map, beacon))
+        _healthMetrics[beacon.GlobalId] = beacon.Health;
+        if (info.JoinFilesystem != JoinFilesystemOf(Pending.Map, beacon))
         {
-            Pending.ChangeMds(info.Gid, each => each with { JoinFilesystem = Joins(Pending.Map, beacon) });
+            Pending.ChangeMds(info.Gid, each => each with { JoinFilesystem = JoinFilesystemOf(Pending.Map, beacon) });
         }
 
         if (!info.LaggySince.IsZero)

@@ -16,35 +16,35 @@ internal static class FsSettings
     private const MdsMapFlags LaterFlags =
         MdsMapFlags.RefuseClientSession | MdsMapFlags.RefuseStandbyForAnotherFs | MdsMapFlags.BalanceAutomate;
 
-    /// <param name="isMeant">Whether <c>--yes-i-really-really-mean-it</c> was given.</param>
+    /// <param name="isConfirmed">Whether <c>--yes-i-really-really-mean-it</c> was given.</param>
     /// <param name="release">The release that the monitor reports.</param>
     /// <exception cref="CommandException">The variable is unknown, or the value is invalid for it.</exception>
     public static (Func<MdsMap, MdsMap> Change, string Status) Read(
-        MdsMap now, string variable, string value, bool isMeant, Release release)
+        MdsMap current, string variable, string value, bool isConfirmed, Release release)
     {
         // A map that already uses these settings, as after an import, can change them even if the upgrade is not finished.
         var isNewInReef = variable
             is "refuse_client_session" or "refuse_standby_for_another_fs" or "balance_automate" or "bal_rank_mask" or "max_xattr_size";
-        if (isNewInReef && now.StructVersion == MdsMap.PacificVersion && (now.Flags & LaterFlags) == 0)
+        if (isNewInReef && current.StructVersion == MdsMap.PacificVersion && (current.Flags & LaterFlags) == 0)
         {
             ReleaseRequirement.Check(release, Release.Reef, variable);
         }
 
-        return Parse(now, variable, value, isMeant);
+        return Parse(current, variable, value, isConfirmed);
     }
 
     private static (Func<MdsMap, MdsMap> Change, string Status) Parse(
-        MdsMap now, string variable, string value, bool isMeant) => variable switch
+        MdsMap current, string variable, string value, bool isConfirmed) => variable switch
     {
         "max_mds" => (SetMaxMds(value), ""),
-        "max_file_size" => (SetMaxFileSize(Whole(variable, value, MinFileSize, $"must at least {MinFileSize}")), ""),
+        "max_file_size" => (SetMaxFileSize(ParseInteger(variable, value, MinFileSize, $"must at least {MinFileSize}")), ""),
         "session_timeout" => (map => map with { SessionTimeout = Seconds(variable, value) }, ""),
         "session_autoclose" => (map => map with { SessionAutoclose = Seconds(variable, value) }, ""),
         "standby_count_wanted" => (map => map with { StandbyCountWanted = Count(variable, value) }, ""),
         "balancer" => (
             map => map with { Balancer = value },
             value.Length == 0 ? "unsetting the metadata load balancer" : $"setting the metadata load balancer to {value}"),
-        "inline_data" when IsTrue(value) && !isMeant => throw new CommandException(
+        "inline_data" when IsTrue(value) && !isConfirmed => throw new CommandException(
             Errno.PermissionDenied,
             "Inline data support is deprecated and will be removed in a future release. "
             + "Add --yes-i-really-really-mean-it if you are certain you want this enabled."),
@@ -56,22 +56,22 @@ internal static class FsSettings
         "allow_dirfrags" => (
             static map => map,
             "Directory fragmentation is now permanently enabled. This command is DEPRECATED and will be REMOVED from future releases."),
-        "joinable" => SetJoinable(now, IsTrue(value)),
-        "cluster_down" when SetJoinable(now, !IsTrue(value)) is var (change, said) => (
-            change, said + " WARNING: cluster_down flag is deprecated and will be removed in a future version. Please use \"joinable\"."),
+        "joinable" => SetJoinable(current, IsTrue(value)),
+        "cluster_down" when SetJoinable(current, !IsTrue(value)) is var (change, status) => (
+            change, status + " WARNING: cluster_down flag is deprecated and will be removed in a future version. Please use \"joinable\"."),
         "down" when IsTrue(value) => (
-            map => map with { OldMaxMds = map.MaxMds > 0 ? map.MaxMds : map.OldMaxMds, MaxMds = 0 }, $"{now.FsName} marked down. "),
-        "down" when now.MaxMds > 0 => (static map => map, $"{now.FsName} is already online"),
+            map => map with { OldMaxMds = map.MaxMds > 0 ? map.MaxMds : map.OldMaxMds, MaxMds = 0 }, $"{current.FsName} marked down. "),
+        "down" when current.MaxMds > 0 => (static map => map, $"{current.FsName} is already online"),
         "down" => (
             map => map with { MaxMds = Math.Max(1, map.OldMaxMds), OldMaxMds = 0 },
-            $"{now.FsName} marked up, max_mds = {Math.Max(1, now.OldMaxMds)}"),
+            $"{current.FsName} marked up, max_mds = {Math.Max(1, current.OldMaxMds)}"),
         "min_compat_client" => (SetOldestClient(value), "min_compat_client is deprecated; use 'ceph fs required_client_features'"),
         "refuse_client_session" => (
             Flag(MdsMapFlags.RefuseClientSession, IsTrue(value)), $"new client sessions are {(IsTrue(value) ? "refused" : "allowed")}"),
         "refuse_standby_for_another_fs" => (Flag(MdsMapFlags.RefuseStandbyForAnotherFs, IsTrue(value)), ""),
         "balance_automate" => (Flag(MdsMapFlags.BalanceAutomate, IsTrue(value)), ""),
         "bal_rank_mask" => (SetRankMask(value), ""),
-        "max_xattr_size" => (map => map with { MaxXattrSize = (ulong)Whole(variable, value, 0, "must be non-negative") }, ""),
+        "max_xattr_size" => (map => map with { MaxXattrSize = (ulong)ParseInteger(variable, value, 0, "must be non-negative") }, ""),
         _ => throw new CommandException(Errno.Invalid, $"unknown variable {variable}"),
     };
 
@@ -127,27 +127,27 @@ internal static class FsSettings
         };
     }
 
-    private static (Func<MdsMap, MdsMap> Change, string Status) SetJoinable(MdsMap now, bool isJoinable) => (
+    private static (Func<MdsMap, MdsMap> Change, string Status) SetJoinable(MdsMap current, bool isJoinable) => (
         Flag(MdsMapFlags.NotJoinable, !isJoinable),
-        isJoinable ? $"{now.FsName} marked joinable; MDS may join as newly active."
-            : $"{now.FsName} marked not joinable; MDS cannot join as newly active.");
+        isJoinable ? $"{current.FsName} marked joinable; MDS may join as newly active."
+            : $"{current.FsName} marked not joinable; MDS cannot join as newly active.");
 
     private static Func<MdsMap, MdsMap> Flag(MdsMapFlags flag, bool isSet) =>
         map => map with { Flags = isSet ? map.Flags | flag : map.Flags & ~flag };
 
     private static uint Seconds(string variable, string value) =>
-        Whole(variable, value, MinSeconds, $"must be at least {MinSeconds}s") is <= uint.MaxValue and var seconds
+        ParseInteger(variable, value, MinSeconds, $"must be at least {MinSeconds}s") is <= uint.MaxValue and var seconds
             ? (uint)seconds
             : throw new CommandException(Errno.OutOfRange, $"{variable} must be at most {uint.MaxValue}s");
 
     private static int Count(string variable, string value) =>
-        Whole(variable, value, 0, "must be non-negative") is <= int.MaxValue and var count
+        ParseInteger(variable, value, 0, "must be non-negative") is <= int.MaxValue and var count
             ? (int)count
             : throw new CommandException(Errno.OutOfRange, $"{variable} must be at most {int.MaxValue}");
 
-    private static long Whole(string variable, string value, long min, string otherwise) =>
+    private static long ParseInteger(string variable, string value, long min, string rangeMessage) =>
         !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? throw new CommandException(Errno.Invalid, $"{variable} requires an integer value")
             : number >= min ? number
-            : throw new CommandException(Errno.OutOfRange, $"{variable} {otherwise}");
+            : throw new CommandException(Errno.OutOfRange, $"{variable} {rangeMessage}");
 }

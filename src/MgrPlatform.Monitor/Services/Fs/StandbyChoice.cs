@@ -39,7 +39,7 @@ internal static class StandbyChoice
 
         var isForAll = !mds.Flags.HasFlag(MdsMapFlags.RefuseStandbyForAnotherFs);
         return map.Standbys.Values
-            .Where(info => info.State == MdsState.Standby && IsFit(info) && CanServe(mds, info)
+            .Where(info => info.State == MdsState.Standby && IsAvailable(info) && CanServe(mds, info)
                 && (isForAll || info.JoinFilesystem < 0 || info.JoinFilesystem == fs))
             .OrderBy(info => info.JoinFilesystem == fs ? 0 : info.JoinFilesystem < 0 ? 1 : 2)
             .ThenBy(static info => info.Gid)
@@ -54,16 +54,16 @@ internal static class StandbyChoice
     {
         var follower = map.Filesystems.FirstOrDefault(filesystem => filesystem.Id == fs)?.MdsMap.Daemons.Values
             .FirstOrDefault(info => info.Rank == rank && info.State == MdsState.StandbyReplay);
-        return follower is null ? Find(map, fs) : IsFit(follower) ? follower : null;
+        return follower is null ? Find(map, fs) : IsAvailable(follower) ? follower : null;
     }
 
     /// <summary>Whether any rank is failed, damaged or recovering.</summary>
     public static bool IsDegraded(MdsMap map) =>
-        map.Failed.Count > 0 || map.Damaged.Count > 0 || map.Daemons.Values.Any(static info => IsReturning(info.State));
+        map.Failed.Count > 0 || map.Damaged.Count > 0 || map.Daemons.Values.Any(static info => IsRecovering(info.State));
 
-    private static bool IsReturning(MdsState state) => state is >= MdsState.Replay and <= MdsState.ClientReplay;
+    private static bool IsRecovering(MdsState state) => state is >= MdsState.Replay and <= MdsState.ClientReplay;
 
-    private static bool IsFit(MdsInfo info) => info.LaggySince.IsZero && (info.Flags & Frozen) == 0;
+    private static bool IsAvailable(MdsInfo info) => info.LaggySince.IsZero && (info.Flags & Frozen) == 0;
 
     // An MDS that lacks a feature of the file system would damage it. An MDS with extra features would add them and lock out the
     // other daemons, so it may join only if the file system can be upgraded.

@@ -136,7 +136,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         foreach (var mute in _pendingMutes.Values.ToList())
         {
             var check = checks.GetValueOrDefault(mute.Code);
-            if (EndOf(mute, check) is { } reason)
+            if (ReasonToClear(mute, check) is { } reason)
             {
                 _pendingMutes.Remove(mute.Code);
                 Monitor.Log(LogLevel.Information, $"Health alert mute {mute.Code} cleared ({reason})");
@@ -152,7 +152,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         return isChanged;
     }
 
-    private string? EndOf(HealthMute mute, HealthCheck? check) =>
+    private string? ReasonToClear(HealthMute mute, HealthCheck? check) =>
         !mute.Until.IsZero && mute.Until <= Monitor.Now ? $"passed TTL {mute.Until}"
         : mute.Sticky ? null
         : check is null ? "health alert cleared"
@@ -208,8 +208,8 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
 
     private static LogLevel Level(HealthCheck check) => check.Severity == HealthSeverity.Error ? LogLevel.Error : LogLevel.Warning;
 
-    private static bool IsSame(SortedDictionary<string, HealthCheck> some, IReadOnlyDictionary<string, HealthCheck> others) =>
-        some.Count == others.Count && some.All(check =>
-            others.TryGetValue(check.Key, out var other) && other.Severity == check.Value.Severity && other.Summary == check.Value.Summary
+    private static bool IsSame(SortedDictionary<string, HealthCheck> left, IReadOnlyDictionary<string, HealthCheck> right) =>
+        left.Count == right.Count && left.All(check =>
+            right.TryGetValue(check.Key, out var other) && other.Severity == check.Value.Severity && other.Summary == check.Value.Summary
             && other.Count == check.Value.Count && other.Detail.SequenceEqual(check.Value.Detail));
 }

@@ -27,17 +27,17 @@ internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long 
 
     private static CommandOutcome Take(MonitorContext monitor, IDictionary<string, MemberReport> members, CommandCall call)
     {
-        var told = call.Arguments;
-        var rank = told.Integer("rank");
+        var arguments = call.Arguments;
+        var rank = arguments.Integer("rank");
         if (call.Session.Type != EntityType.Monitor || !monitor.Quorum.Contains((int)rank))
         {
             throw new CommandException(Errno.AccessDenied, "access denied");
         }
 
         members[monitor.MonMap.Ranks[(int)rank]] = new MemberReport(
-            new StoreSpace(told.Integer("store"), told.Integer("disk"), told.Integer("available")),
-            new SlowOperations(told.FindInteger("slow") ?? 0, told.FindInteger("oldest") ?? 0),
-            told.FindInteger("sync_ms") ?? 0);
+            new StoreSpace(arguments.Integer("store"), arguments.Integer("disk"), arguments.Integer("available")),
+            new SlowOperations(arguments.FindInteger("slow") ?? 0, arguments.FindInteger("oldest") ?? 0),
+            arguments.FindInteger("sync_ms") ?? 0);
         return CommandOutcome.Reply(CommandResult.Done);
     }
 }

@@ -76,10 +76,10 @@ internal static class MonitorChecks
             var found = members.Where(member => isWrong(member.Value)).ToList();
             if (found.Count > 0)
             {
-                var (plural, subcommand) = found.Count == 1 ? ("", "is") : ("s", "are");
+                var (plural, verb) = found.Count == 1 ? ("", "is") : ("s", "are");
                 checks[code] = new HealthCheck(
                     severity,
-                    $"mon{plural} {string.Join(',', found.Select(static member => member.Key))} {subcommand} {what}",
+                    $"mon{plural} {string.Join(',', found.Select(static member => member.Key))} {verb} {what}",
                     [.. found.Select(member => $"mon.{member.Key} {detail(member.Value)}")],
                     found.Count);
             }

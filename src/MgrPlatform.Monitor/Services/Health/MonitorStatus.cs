@@ -105,12 +105,12 @@ public static class MonitorStatus
         foreach (var kind in peers.GroupBy(static peer => peer.Type).OrderBy(static kind => (uint)kind.Key))
         {
             json.WriteStartArray(kind.Key.ToName());
-            foreach (var some in kind.GroupBy(static peer => peer.Item2).OrderBy(static some => (ulong)some.Key))
+            foreach (var sameFeatures in kind.GroupBy(static peer => peer.Item2).OrderBy(static sameFeatures => (ulong)sameFeatures.Key))
             {
                 json.WriteStartObject();
-                json.WriteString("features", string.Create(CultureInfo.InvariantCulture, $"0x{(ulong)some.Key:x}"));
-                json.WriteString("release", some.Key.HasFlag(Features.ServerSquid) ? "squid" : "luminous");
-                json.WriteNumber("num", some.Count());
+                json.WriteString("features", string.Create(CultureInfo.InvariantCulture, $"0x{(ulong)sameFeatures.Key:x}"));
+                json.WriteString("release", sameFeatures.Key.HasFlag(Features.ServerSquid) ? "squid" : "luminous");
+                json.WriteNumber("num", sameFeatures.Count());
                 json.WriteEndObject();
             }
 

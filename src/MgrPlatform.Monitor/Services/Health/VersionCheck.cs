@@ -14,17 +14,17 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
     // The check runs rarely, because it reads every daemon's metadata.
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
 
-    private TimeSpan _lookedAt;
+    private TimeSpan _checkedAt;
     private TimeSpan? _since;
     private List<string> _old = [];
 
     public HealthCheck? Find()
     {
         var delay = monitor.Config.Get(MonitorKeys.OlderVersionDelay).TotalSeconds;
-        if ((monitor.Elapsed - _lookedAt).TotalSeconds >= Math.Min(delay, Interval.TotalSeconds))
+        if ((monitor.Elapsed - _checkedAt).TotalSeconds >= Math.Min(delay, Interval.TotalSeconds))
         {
-            (_lookedAt, _old) = (monitor.Elapsed, [.. monitor.PaxosServices.SelectMany(Behind)]);
-            _since = _old.Count == 0 ? null : _since ?? _lookedAt;
+            (_checkedAt, _old) = (monitor.Elapsed, [.. monitor.PaxosServices.SelectMany(Behind)]);
+            _since = _old.Count == 0 ? null : _since ?? _checkedAt;
         }
 
         return (monitor.Elapsed - _since)?.TotalSeconds >= delay

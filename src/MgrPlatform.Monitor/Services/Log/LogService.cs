@@ -19,7 +19,7 @@ public sealed class LogService : PaxosService
     private const int MaxLineLength = 64 * 1024;
 
     private readonly List<LogEntry> _pending = [];
-    private readonly List<LogEntry> _ours = [];
+    private readonly List<LogEntry> _ownEntries = [];
     private readonly HashSet<LogLineId> _pendingLines = [];
     private ulong _loaded;
     private ulong _sequence;
@@ -93,7 +93,7 @@ public sealed class LogService : PaxosService
             var line = LogLineId.Of(entry);
             if (entry.Sequence == 0 || (!History.Contains(line) && _pendingLines.Add(line)))
             {
-                _pending.Add(entry with { Message = Cut(entry.Message) });
+                _pending.Add(entry with { Message = Truncate(entry.Message) });
             }
         }
 
@@ -107,7 +107,7 @@ public sealed class LogService : PaxosService
     /// </summary>
     private void Write(LogLevel level, string channel, string text)
     {
-        if (!Monitor.IsInQuorum || _ours.Count >= EntriesPerVersion)
+        if (!Monitor.IsInQuorum || _ownEntries.Count >= EntriesPerVersion)
         {
             return;
         }
@@ -120,7 +120,7 @@ public sealed class LogService : PaxosService
         }
         else
         {
-            _ours.Add(entry);
+            _ownEntries.Add(entry);
         }
     }
 
@@ -128,27 +128,27 @@ public sealed class LogService : PaxosService
     internal void Write(MonitorSession session, LogLevel level, string channel, string text)
     {
         _pending.Add(new LogEntry(
-            session.Name, new EntityInstance(session.Type, -1), session.Addresses, Monitor.Now, 0, level, Cut(text), channel));
+            session.Name, new EntityInstance(session.Type, -1), session.Addresses, Monitor.Now, 0, level, Truncate(text), channel));
         Propose();
     }
 
     public override void Tick()
     {
-        if (_ours.Count == 0)
+        if (_ownEntries.Count == 0)
         {
             return;
         }
 
         if (IsWriteable)
         {
-            _pending.AddRange(_ours);
-            _ours.Clear();
+            _pending.AddRange(_ownEntries);
+            _ownEntries.Clear();
             Propose();
         }
         else if (!Monitor.IsLeader && Monitor.LeaderName is { } leader)
         {
-            Monitor.SendToMonitor(leader, new MLog(0, Monitor.Fsid, [.. _ours]));
-            _ours.Clear();
+            Monitor.SendToMonitor(leader, new MLog(0, Monitor.Fsid, [.. _ownEntries]));
+            _ownEntries.Clear();
         }
     }
 
@@ -218,16 +218,16 @@ public sealed class LogService : PaxosService
         return isKnown;
     }
 
-    private static string Cut(string text) => text.Length <= MaxLineLength ? text : text[..MaxLineLength];
+    private static string Truncate(string text) => text.Length <= MaxLineLength ? text : text[..MaxLineLength];
 
     private LogEntry Entry(EntityType type, string id, LogLevel level, string channel, string text) => new(
         new EntityName(type, id),
         new EntityInstance(type, Monitor.Rank),
-        Monitor.MonMap.Monitors.TryGetValue(Monitor.Name, out var us) ? us.Addresses : EntityAddressVector.Empty,
+        Monitor.MonMap.Monitors.TryGetValue(Monitor.Name, out var self) ? self.Addresses : EntityAddressVector.Empty,
         Monitor.Now,
         ++_sequence,
         level,
-        Cut(text),
+        Truncate(text),
         channel);
 
     private IReadOnlyList<LogEntry> Entries(ulong version)

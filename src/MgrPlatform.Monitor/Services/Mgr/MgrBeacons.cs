@@ -123,11 +123,11 @@ internal static class MgrBeacons
     private static MgrStandby Standby(MMgrBeacon beacon) =>
         new(beacon.Gid, beacon.Name, [.. beacon.Modules.Select(static module => module.Name)], beacon.Modules, beacon.Features);
 
-    private static bool Same(MgrStandby some, MgrStandby other) =>
-        some.Name == other.Name && some.Features == other.Features && Same(some.AvailableModules, other.AvailableModules);
+    private static bool Same(MgrStandby left, MgrStandby right) =>
+        left.Name == right.Name && left.Features == right.Features && Same(left.AvailableModules, right.AvailableModules);
 
-    private static bool Same(IReadOnlyList<MgrModule> some, IReadOnlyList<MgrModule> others) =>
-        some.Count == others.Count && some.Zip(others).All(static pair =>
+    private static bool Same(IReadOnlyList<MgrModule> left, IReadOnlyList<MgrModule> right) => left.Count == right.Count
+        && left.Zip(right).All(static pair =>
             pair.First.Name == pair.Second.Name && pair.First.CanRun == pair.Second.CanRun && pair.First.ErrorText == pair.Second.ErrorText
             && pair.First.Options.Keys.SequenceEqual(pair.Second.Options.Keys));
 

@@ -27,13 +27,13 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private const string CommandsKey = "";
 
     private static readonly TimeSpan BeaconPeriod = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan JudgeAgain = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan FailoverRetryInterval = TimeSpan.FromMilliseconds(100);
     private static readonly Codec<OrderedDictionary<string, string>> MetadataCodec = Codecs.Map(Codecs.String, Codecs.String);
     private static readonly Codec<MonCommand[]> CommandsCodec = Codecs.List(Codecs.Of<MonCommand>());
 
     // The command table until a manager has reported its own. With it, the ceph CLI waits for a manager instead of rejecting the
     // command as unknown.
-    private static readonly IReadOnlyList<MonCommand> FirstCommands =
+    private static readonly IReadOnlyList<MonCommand> DefaultCommands =
         [.. CommandCatalog.Manager.Declarations.Select(static command => command.ToManagerCommand())];
 
     private readonly BeaconClock _beacons = new();
@@ -42,12 +42,12 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private IReadOnlyList<MonCommand>? _pendingCommands;
     private TimeSpan _nextDigest;
     private TimeSpan? _inactiveSince;
-    private TimeSpan? _judgeAt; // The deadline for the active manager to reconnect after it lost its session.
+    private TimeSpan? _checkActiveAt; // The deadline for the active manager to reconnect after it lost its session.
 
     public MgrMap Map { get; private set; } = new();
 
     /// <summary>The active manager's commands. They have the manager flag (8), so that clients send them to the manager.</summary>
-    public IReadOnlyList<MonCommand> ManagerCommands { get; private set; } = FirstCommands;
+    public IReadOnlyList<MonCommand> ManagerCommands { get; private set; } = DefaultCommands;
 
     public override IReadOnlyList<MonitorCommand> Commands => [.. MgrCommands.Of(this), .. MgrSessions.Of(this)];
 
@@ -65,7 +65,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
 
     internal MgrMap Pending => _pending;
 
-    internal override TimeSpan? WakeAt => IsWriteable ? _judgeAt : null;
+    internal override TimeSpan? WakeAt => IsWriteable ? _checkActiveAt : null;
 
     public override bool Offers(string subscription) => subscription is "mgrmap" or "mgrdigest";
 
@@ -205,7 +205,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         _beacons.SessionChanged(gid, isOpen, Monitor.Elapsed);
         if (!isOpen && gid == _pending.ActiveGid)
         {
-            _judgeAt = Monitor.Elapsed + Monitor.Options.ManagerReturnGrace;
+            _checkActiveAt = Monitor.Elapsed + Monitor.Options.ManagerReturnGrace;
         }
     }
 
@@ -227,7 +227,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     public override void OnRestart()
     {
         _beacons.Forget();
-        _judgeAt = null;
+        _checkActiveAt = null;
     }
 
     public override void Tick()
@@ -248,7 +248,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             Change(_pending with { AlwaysOnModules = AlwaysOnModules.ByRelease });
         }
 
-        _judgeAt = _judgeAt <= Monitor.Elapsed ? null : _judgeAt;
+        _checkActiveAt = _checkActiveAt <= Monitor.Elapsed ? null : _checkActiveAt;
         _beacons.Tick(Monitor.Elapsed, Monitor.Options.ManagerBeaconGrace - BeaconPeriod);
         foreach (var standby in _pending.Standbys.Values.ToList())
         {
@@ -263,14 +263,14 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
 
         if (_pending.ActiveGid != 0)
         {
-            JudgeActive();
+            CheckActive();
         }
         else if (_pending.Standbys.Count > 0)
         {
             Promote();
         }
 
-        JudgeHealth();
+        ProposeIfHealthChanged();
     }
 
     protected override void UpdateFromStore()
@@ -278,7 +278,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         Map = LastCommitted > 0 ? LoadVersion<MgrMap>(LastCommitted) : Map;
         ManagerCommands = Store.Get(CommandsPrefix, CommandsKey) is { } bytes
             ? StoreReading.Decode(CommandsPrefix, CommandsKey, bytes, static (ref r) => CommandsCodec.Read(ref r))
-            : FirstCommands;
+            : DefaultCommands;
     }
 
     protected override void PostRefresh() => Monitor.UpdateSubscribers(this, static what => what == "mgrmap");
@@ -335,7 +335,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private TimeSpan Age() =>
         Monitor.MonMap.Created.IsZero ? TimeSpan.MaxValue : Monitor.Now.ToTimeSpan() - Monitor.MonMap.Created.ToTimeSpan();
 
-    private void JudgeActive()
+    private void CheckActive()
     {
         var gid = _pending.ActiveGid;
         if (_beacons.Since(gid, Monitor.Elapsed) > Monitor.Options.ManagerBeaconGrace)
@@ -345,11 +345,11 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         else if (_beacons.LostFor(gid, Monitor.Elapsed) >= Monitor.Options.ManagerReturnGrace && _pending.Standbys.Count > 0
             && !DropActive($"Manager daemon {_pending.ActiveName} has closed its session, replacing it with standby daemon {NextName()}"))
         {
-            _judgeAt = Monitor.Elapsed + JudgeAgain;
+            _checkActiveAt = Monitor.Elapsed + FailoverRetryInterval;
         }
     }
 
-    private void JudgeHealth()
+    private void ProposeIfHealthChanged()
     {
         if (_pending.ActiveGid != 0 && _pending.Available)
         {

@@ -190,8 +190,8 @@ internal static class MonmapChangeCommands
     };
 
     private static IReadOnlyList<int> Ciphers(string names) =>
-        names.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } some
-            ? [.. some.Select(Cipher).Distinct().Order()]
+        names.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } parts
+            ? [.. parts.Select(Cipher).Distinct().Order()]
             : throw new CommandException(Errno.Invalid, "(22) Invalid argument");
 
     private static MonInfo Existing(MonmapService monmap, CommandCall call)

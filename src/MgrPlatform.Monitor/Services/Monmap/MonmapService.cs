@@ -144,11 +144,11 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
         }
     }
 
-    public override void OnActive() => CommitMapInForce();
+    public override void OnActive() => CommitInjectedMap();
 
     public override void Tick()
     {
-        CommitMapInForce();
+        CommitInjectedMap();
         RaiseMinimumRelease([]);
     }
 
@@ -166,7 +166,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
     /// Commits the monmap in use if it is newer than the committed one, so that the other monitors and the clients receive it. A
     /// recovered leader is in that state only if an operator injected the map into its store.
     /// </summary>
-    private void CommitMapInForce()
+    private void CommitInjectedMap()
     {
         if (IsWriteable && LastCommitted > 0 && Monitor.MonMap.Epoch > Map.Epoch && !_isPendingChanged)
         {
@@ -218,9 +218,9 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
         LastCommitted > Monitor.Options.MapVersionsKept ? LastCommitted - Monitor.Options.MapVersionsKept : 0;
 
     private static bool Same(
-        IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> some,
-        IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> others) =>
-        some.Count == others.Count && some.All(member =>
-            others.TryGetValue(member.Key, out var other) && other.Count == member.Value.Count
+        IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> left,
+        IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> right) =>
+        left.Count == right.Count && left.All(member =>
+            right.TryGetValue(member.Key, out var other) && other.Count == member.Value.Count
             && member.Value.All(pair => other.TryGetValue(pair.Key, out var value) && value == pair.Value));
 }

@@ -166,10 +166,10 @@ internal static class ClusterReport
             json.WriteNumber("osd", osd.Index);
             json.WriteNumber("seq", osd.Item);
         });
-        WriteList(json, "num_pg_by_state", digest.PgsByState, groups =>
+        WriteList(json, "num_pg_by_state", digest.PgsByState, pgs =>
         {
-            json.WriteString("state", ((PgState)groups.Key).ToName());
-            json.WriteNumber("num", groups.Value);
+            json.WriteString("state", ((PgState)pgs.Key).ToName());
+            json.WriteNumber("num", pgs.Value);
         });
     }
 

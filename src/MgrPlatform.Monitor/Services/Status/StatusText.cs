@@ -114,9 +114,9 @@ internal static class StatusText
         foreach (var group in byTask)
         {
             text.Append($"    {group.Key}:\n");
-            foreach (var (_, daemon, words) in group)
+            foreach (var (_, daemon, taskStatus) in group)
             {
-                text.Append($"        {daemon}: {words}\n");
+                text.Append($"        {daemon}: {taskStatus}\n");
             }
         }
     }
@@ -129,13 +129,13 @@ internal static class StatusText
             text.Append($"    volumes: {volumes}\n");
         }
 
-        var figures = new PgUsage(status.Digest);
-        foreach (var line in figures.DataLines())
+        var usage = new PgUsage(status.Digest);
+        foreach (var line in usage.DataLines())
         {
             text.Append("    ").Append(line).Append('\n');
         }
 
-        var traffic = figures.TrafficLines().ToList();
+        var traffic = usage.TrafficLines().ToList();
         if (traffic.Count > 0)
         {
             text.Append(" \n  io:\n");

@@ -12,7 +12,7 @@ public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(mo
     private const double OldWeight = 0.8;
 
     private static readonly SortedDictionary<int, double> None = [];
-    private readonly SortedDictionary<int, TimeSpan> _asked = [];
+    private readonly SortedDictionary<int, TimeSpan> _pingedAt = [];
     private TimeSpan? _next;
     private int _skewedRounds;
 
@@ -36,7 +36,7 @@ public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(mo
     public override void OnRestart()
     {
         _next = null;
-        _asked.Clear();
+        _pingedAt.Clear();
         Skews.Clear();
         Latencies.Clear();
         Round = 0;
@@ -51,12 +51,12 @@ public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(mo
         }
 
         Round += Round % 2 == 0 ? 1UL : 2UL;
-        _asked.Clear();
+        _pingedAt.Clear();
         Skews[Monitor.Rank] = 0;
         Latencies[Monitor.Rank] = 0;
         foreach (var rank in Monitor.Quorum.Where(rank => rank != Monitor.Rank))
         {
-            _asked[rank] = Monitor.Elapsed;
+            _pingedAt[rank] = Monitor.Elapsed;
             Send(rank, TimeCheckOperation.Ping, UTime.Zero);
         }
 
@@ -75,8 +75,8 @@ public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(mo
             case TimeCheckOperation.Ping when from == Monitor.Leader:
                 Send(from, TimeCheckOperation.Pong, Monitor.Now, message.Round);
                 break;
-            case TimeCheckOperation.Pong when Monitor.IsLeader && message.Round == Round && _asked.Remove(from, out var asked):
-                OnPong(from, message.Timestamp, Monitor.Elapsed - asked);
+            case TimeCheckOperation.Pong when Monitor.IsLeader && message.Round == Round && _pingedAt.Remove(from, out var pingedAt):
+                OnPong(from, message.Timestamp, Monitor.Elapsed - pingedAt);
                 break;
             case TimeCheckOperation.Report when from == Monitor.Leader:
                 OnReport(message);
@@ -90,7 +90,7 @@ public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(mo
         Latencies[from] = Latencies.TryGetValue(from, out var before) ? (before * OldWeight) + (seconds * (1 - OldWeight)) : seconds;
         var delta = Math.Abs((Monitor.Now.ToTimeSpan() - time.ToTimeSpan()).TotalSeconds);
         Skews[from] = Math.Max(0, delta - seconds);
-        if (_asked.Count > 0)
+        if (_pingedAt.Count > 0)
         {
             return;
         }

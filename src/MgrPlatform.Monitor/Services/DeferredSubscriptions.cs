@@ -6,7 +6,7 @@ namespace MgrPlatform.Monitor.Services;
 /// The sessions with deferred subscription updates. An update is deferred if the state is not readable or the step's budget is
 /// spent. Each session is queued only once.
 /// </summary>
-internal sealed class OwedSubscriptions
+internal sealed class DeferredSubscriptions
 {
     private readonly Dictionary<long, MonitorSession> _sessions = [];
     private readonly Queue<long> _order = [];
@@ -15,7 +15,7 @@ internal sealed class OwedSubscriptions
 
     public void Add(MonitorSession session, SessionSubscription subscription)
     {
-        subscription.IsOwed = true;
+        subscription.IsDeferred = true;
         if (_sessions.TryAdd(session.Connection, session))
         {
             _order.Enqueue(session.Connection);
