@@ -83,6 +83,21 @@ public sealed class MonitorCaps
         return false;
     }
 
+    private static bool Applies(CapGrant grant, CapRequest request)
+    {
+        if (grant.Service.Length > 0)
+        {
+            return grant.Service == request.Service;
+        }
+
+        if (grant.Command.Length > 0)
+        {
+            return grant.Command == request.Command && grant.ConstraintsHold(request.Arguments);
+        }
+
+        return request.Service != SecretService;
+    }
+
     private static CapPermissions Granted(CapGrant grant, CapRequest request)
     {
         if (grant.Profile.Length > 0)
@@ -91,9 +106,6 @@ public sealed class MonitorCaps
                 .Aggregate(CapPermissions.None, (allowed, part) => allowed | Granted(part, request));
         }
 
-        var holds = grant.Service.Length > 0 ? grant.Service == request.Service
-            : grant.Command.Length > 0 ? grant.Command == request.Command && grant.ConstraintsHold(request.Arguments)
-            : request.Service != SecretService;
-        return holds ? grant.Permissions : CapPermissions.None;
+        return Applies(grant, request) ? grant.Permissions : CapPermissions.None;
     }
 }

@@ -84,7 +84,8 @@ internal sealed class BlockDevices(string root = "/")
             var mountPoint = escaped.Replace(@"\040", " ", StringComparison.Ordinal).TrimEnd('/') + "/";
             if (mountPoint.Length >= longest && (directory + "/").StartsWith(mountPoint, StringComparison.Ordinal))
             {
-                (number, longest) = (device, mountPoint.Length);
+                number = device;
+                longest = mountPoint.Length;
             }
         }
 

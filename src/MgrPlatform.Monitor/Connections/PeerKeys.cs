@@ -22,7 +22,14 @@ internal sealed class PeerKeys(CephxKey fileKey, Func<KeyServer>? database = nul
     /// The keys that a peer may use. The file's key stays valid until the file is replaced, so that a monitor that missed the
     /// rotation can rejoin and receive the new key.
     /// </summary>
-    public IReadOnlyList<CephxKey> Accepted => Newest is var newest && ReferenceEquals(newest, fileKey) ? [fileKey] : [newest, fileKey];
+    public IReadOnlyList<CephxKey> Accepted
+    {
+        get
+        {
+            var newest = Newest;
+            return ReferenceEquals(newest, fileKey) ? [fileKey] : [newest, fileKey];
+        }
+    }
 
     private CephxKey Newest =>
         database?.Invoke().Entities.GetValueOrDefault(Monitors)?.Key is { } stored && stored.Created > fileKey.Created ? stored : fileKey;

@@ -29,7 +29,12 @@ internal sealed class MgrpPeers
     public bool Accepts(string address, Message message)
     {
         var isKnown = _isMgrp.TryGetValue(address, out var wasMgrp);
-        var isMgrp = message is MMonProbe probe ? Identify(probe) : isKnown ? null : Identify(message);
+        var isMgrp = message switch
+        {
+            MMonProbe probe => Identify(probe),
+            _ when isKnown => null,
+            _ => Identify(message),
+        };
         if (isMgrp is { } identified && (isKnown || _isMgrp.Count < MaxAddresses))
         {
             _isMgrp[address] = identified;
@@ -52,15 +57,18 @@ internal sealed class MgrpPeers
     /// Returns true for an mgrp monitor and false for a ceph-mon. Returns null for a request from a new monitor with an empty
     /// store, which could be either.
     /// </summary>
-    private static bool? Identify(MMonProbe probe) =>
-        probe.RequiredFeatures == Mark ? true
+    private static bool? Identify(MMonProbe probe) => probe switch
+    {
+        { RequiredFeatures: Mark } => true,
+
         // The remaining checks detect the first mgrp release. It always reports Pacific, sends a monmap in Tentacle's format, and
         // includes its Paxos versions even in a probe request.
-        : probe.Release != Release.Pacific ? false
-        : probe.MonMap is { } map ? HasMgrpFormat(map)
-        : probe.PaxosLast > 0 ? true
-        : probe.HasEverJoined ? false
-        : null;
+        { Release: not Release.Pacific } => false,
+        { MonMap: { } map } => HasMgrpFormat(map),
+        { PaxosLast: > 0 } => true,
+        { HasEverJoined: true } => false,
+        _ => null,
+    };
 
     private static bool? Identify(Message message) => message switch
     {

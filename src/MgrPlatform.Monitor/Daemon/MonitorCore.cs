@@ -334,14 +334,14 @@ public sealed class MonitorCore
     private void AnnounceTick()
     {
         _backlogSince = _requests.HasBacklog || _subscriptions.HasBacklog ? _backlogSince ?? _monitor.Elapsed : null;
-        var due = _proposals.Due is { } proposal && proposal < _nextTick ? proposal : _nextTick;
-        due = _backlogSince is { } backlog && backlog < due ? backlog : due;
-        due = _managers.WakeAt is { } manager && manager < due ? manager : due;
+        var due = Earlier(_nextTick, _proposals.Due);
+        due = Earlier(due, _backlogSince);
+        due = Earlier(due, _managers.WakeAt);
         if (_monitor.IsInQuorum)
         {
             foreach (var service in _monitor.Services)
             {
-                due = service.WakeAt is { } wake && wake < due ? wake : due;
+                due = Earlier(due, service.WakeAt);
             }
         }
 
@@ -351,6 +351,8 @@ public sealed class MonitorCore
             _monitor.Effects.Add(new MonitorEffect.TickAt(due));
         }
     }
+
+    private static TimeSpan Earlier(TimeSpan time, TimeSpan? other) => other < time ? other.Value : time;
 
     private static MonitorSession Peer() => new(
         0,

@@ -121,8 +121,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         try
         {
             // On a full disk the monitor would join, crash at its first write and cause an election, again after every restart.
-            if (StoreSpace.Of(options.Directory.Path, store.Size()).AvailablePercent is var percent
-                && percent <= options.Monitor.DataAvailableCritical)
+            var percent = StoreSpace.Of(options.Directory.Path, store.Size()).AvailablePercent;
+            if (percent <= options.Monitor.DataAvailableCritical)
             {
                 throw new MonitorStoreException(
                     $"{options.Directory.Path} is on a disk with {percent}% available, too little to start with (mon_data_avail_crit is "
@@ -282,9 +282,13 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             next = sync;
         }
 
-        if (_connections.HasUnsent && Elapsed() + FlushRetryInterval is var flush && (next is null || flush < next))
+        if (_connections.HasUnsent)
         {
-            next = flush;
+            var flush = Elapsed() + FlushRetryInterval;
+            if (next is null || flush < next)
+            {
+                next = flush;
+            }
         }
 
         if (next is { } due && due.Ticks < Volatile.Read(ref _wakesAt))

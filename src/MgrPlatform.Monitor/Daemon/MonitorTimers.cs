@@ -10,7 +10,19 @@ internal sealed class MonitorTimers
     private TimeSpan? _tick;
 
     /// <summary>The earliest due time, or null if no timer is set.</summary>
-    public TimeSpan? Next => _due.Count == 0 ? _tick : _tick is { } tick && tick < _due.Values.Min() ? tick : _due.Values.Min();
+    public TimeSpan? Next
+    {
+        get
+        {
+            if (_due.Count == 0)
+            {
+                return _tick;
+            }
+
+            var earliest = _due.Values.Min();
+            return _tick < earliest ? _tick : earliest;
+        }
+    }
 
     public void Set(QuorumTimer timer, TimeSpan due) => _due[timer] = due;
 

@@ -321,7 +321,16 @@ internal sealed partial class QuorumDriver
         }
 
         Func<string, IEnumerable<string>>? keys = prefixes is null ? null : ChangedKeys;
-        var changed = _monitor.PaxosServices.Where(service => prefixes?.Contains(service.Name) != false && service.Refresh(keys)).ToList();
+        List<PaxosService> changed = [];
+        foreach (var service in _monitor.PaxosServices)
+        {
+            var isAffected = prefixes is null || prefixes.Contains(service.Name);
+            if (isAffected && service.Refresh(keys))
+            {
+                changed.Add(service);
+            }
+        }
+
         UpdateContext();
         var monmap = _monitor.Service<MonmapService>();
         if (monmap.LastCommitted > 0 && monmap.Map.Epoch > _machine.Map.Epoch)

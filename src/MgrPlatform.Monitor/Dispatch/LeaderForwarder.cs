@@ -99,7 +99,8 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         var all = _inFlight.Values.Concat(_queued).Select(static pending => pending.Operation).ToList();
         _inFlight.Clear();
         _queued.Clear();
-        (_countInFlight, _bytesInFlight) = (0, 0);
+        _countInFlight = 0;
+        _bytesInFlight = 0;
         foreach (var operation in all)
         {
             operation.Session.Forwarded = 0;

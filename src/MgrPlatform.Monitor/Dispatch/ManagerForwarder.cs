@@ -81,7 +81,9 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
             return; // Wait for the retry interval.
         }
 
-        (_target, _isConnected, _retryAt) = (manager, true, monitor.Elapsed + RetryInterval);
+        _target = manager;
+        _isConnected = true;
+        _retryAt = monitor.Elapsed + RetryInterval;
         monitor.Effects.Add(new MonitorEffect.ConnectToManager(++_connection, manager));
         foreach (var (id, pending) in _inFlight.ToList())
         {

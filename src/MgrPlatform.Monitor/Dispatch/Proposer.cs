@@ -26,10 +26,23 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
     /// When the next proposal is due; null if none is. Replies that have no state change are due at once if no proposal is in
     /// flight, and are batched otherwise.
     /// </summary>
-    public TimeSpan? Due => _withoutChange.Count > 0 && _inFlight.Count == 0 ? TimeSpan.Zero
-        : monitor.PaxosServices.Select(static service => service.ProposeAt).Min() is not { } due ? null
-        : HasRoom ? due
-        : TimeSpan.Zero;
+    public TimeSpan? Due
+    {
+        get
+        {
+            if (_withoutChange.Count > 0 && _inFlight.Count == 0)
+            {
+                return TimeSpan.Zero;
+            }
+
+            if (monitor.PaxosServices.Select(static service => service.ProposeAt).Min() is not { } due)
+            {
+                return null;
+            }
+
+            return HasRoom ? due : TimeSpan.Zero;
+        }
+    }
 
     /// <summary>False once the pending changes fill a proposal. Further requests must wait for the next one.</summary>
     public bool HasRoom => _pendingBytes < MaxValueSize;
@@ -82,7 +95,11 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
         var transaction = new MonitorTransaction();
         var proposal = new Proposal(services, [.. _withoutChange]);
         _withoutChange.Clear();
-        _pendingPacedBytes = services.Any(static service => service.IsPaced) ? 0 : _pendingPacedBytes;
+        if (services.Any(static service => service.IsPaced))
+        {
+            _pendingPacedBytes = 0;
+        }
+
         _pendingBytes = _pendingPacedBytes;
         foreach (var service in services)
         {
@@ -132,7 +149,8 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
             .Concat(_withoutChange).ToList();
         _pendingWaiters.Clear();
         _withoutChange.Clear();
-        (_pendingBytes, _pendingPacedBytes) = (0, 0);
+        _pendingBytes = 0;
+        _pendingPacedBytes = 0;
         Finish(waiters, isCommitted: false);
     }
 

@@ -127,7 +127,10 @@ internal sealed class ReplyCache(MonitorContext monitor)
 
     private ulong FirstToKeep()
     {
-        var (count, size, dropped, first) = (_replies.Count, _size, 0, _first);
+        var count = _replies.Count;
+        var size = _size;
+        var dropped = 0;
+        var first = _first;
         foreach (var row in _rows)
         {
             if (dropped == MaxTrimCount
@@ -138,7 +141,10 @@ internal sealed class ReplyCache(MonitorContext monitor)
                 break;
             }
 
-            (count, size, dropped, first) = (count - row.Requests.Length, size - row.Size, dropped + 1, row.Number + 1);
+            count -= row.Requests.Length;
+            size -= row.Size;
+            dropped++;
+            first = row.Number + 1;
         }
 
         return dropped >= MinTrimCount ? first : _first;

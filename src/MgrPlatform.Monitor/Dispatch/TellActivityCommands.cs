@@ -55,8 +55,13 @@ internal static class TellActivityCommands
         var (description, nick) = Describe(name);
         return new JsonObject
         {
-            ["type"] = isCounter ? 10 : 2, ["metric_type"] = isCounter ? "counter" : "gauge", ["value_type"] = "integer",
-            ["description"] = description, ["nick"] = nick, ["priority"] = nick.Length > 0 ? 8 : 5, ["units"] = "none",
+            ["type"] = isCounter ? 10 : 2,
+            ["metric_type"] = isCounter ? "counter" : "gauge",
+            ["value_type"] = "integer",
+            ["description"] = description,
+            ["nick"] = nick,
+            ["priority"] = nick.Length > 0 ? 8 : 5,
+            ["units"] = "none",
         };
     }
 

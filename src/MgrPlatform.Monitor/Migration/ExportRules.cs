@@ -63,7 +63,8 @@ internal static class ExportRules
         report.RefuseIf(
             CountEntries(source, StoreLayout.Creating, StoreLayout.CreatingKey) > 0,
             "PGs are being created; start the monitors and wait until all PGs are active");
-        if (CountEntries(source, StoreLayout.OsdMap, "blocklist_extensions") is var extended and > 0)
+        var extended = CountEntries(source, StoreLayout.OsdMap, "blocklist_extensions");
+        if (extended > 0)
         {
             report.Warn($"{extended} blocklist entries that were extended will expire at their first time; add them again");
         }

@@ -112,7 +112,11 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     public IReadOnlyList<MonitorService> Services
     {
         get;
-        internal set => (field, PaxosServices) = (value, [.. value.OfType<PaxosService>()]);
+        internal set
+        {
+            field = value;
+            PaxosServices = [.. value.OfType<PaxosService>()];
+        }
     } = [];
 
     /// <summary>The services that store state through Paxos.</summary>

@@ -52,7 +52,12 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     internal bool HasPending { get; private set; }
 
     /// <summary>When the pending state should be proposed, on the monotonic clock; null if it has no changes.</summary>
-    internal TimeSpan? ProposeAt => _changedAt is not { } first ? null : _isUrgent ? first : DueAfter(first);
+    internal TimeSpan? ProposeAt => _changedAt switch
+    {
+        null => null,
+        { } first when _isUrgent => first,
+        { } first => DueAfter(first),
+    };
 
     /// <summary>
     /// Whether the service's versions are so costly that its changes wait for its own deadline, and do not join other services'
@@ -178,6 +183,13 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
 
     protected internal byte[]? GetFull(ulong version) => Store.Get(Name, FullKey(version));
 
+    /// <summary>Reads and decodes a version. Returns null if it is not stored.</summary>
+    private protected T? FindVersion<T>(ulong version)
+        where T : class, IWireType<T> =>
+        GetVersion(version) is { } bytes
+            ? StoreReading.Decode(Name, MonitorTransaction.Version(version), bytes, static (ref reader) => reader.Read<T>())
+            : null;
+
     /// <exception cref="MonitorStoreException">The value is missing or cannot be decoded.</exception>
     protected T LoadVersion<T>(ulong version)
         where T : IWireType<T> =>
@@ -235,7 +247,8 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     {
         CreatePending();
         HasPending = true;
-        (_changedAt, _isUrgent) = (null, false);
+        _changedAt = null;
+        _isUrgent = false;
         if (LastCommitted == 0)
         {
             CreateInitial();
@@ -246,7 +259,8 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     internal void EndLeading()
     {
         HasPending = false;
-        (_changedAt, _isUrgent) = (null, false);
+        _changedAt = null;
+        _isUrgent = false;
     }
 
     /// <summary>
@@ -255,7 +269,8 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     internal void Encode(MonitorTransaction transaction)
     {
         HasPending = false;
-        (_changedAt, _isUrgent) = (null, false);
+        _changedAt = null;
+        _isUrgent = false;
         EncodePending(transaction);
         EncodeHealth(transaction);
         EncodeTrim(transaction);

@@ -60,8 +60,11 @@ internal sealed class FreePages(SqliteConnection connection)
         }
     }
 
-    private bool HasManyFreePages() =>
-        ReadPragma("freelist_count") is var free && free * ReadPragma("page_size") > MinFreeBytes && free * 4 > ReadPragma("page_count");
+    private bool HasManyFreePages()
+    {
+        var free = ReadPragma("freelist_count");
+        return free * ReadPragma("page_size") > MinFreeBytes && free * 4 > ReadPragma("page_count");
+    }
 
     private long ReadPragma(string pragma)
     {

@@ -86,11 +86,18 @@ public sealed class SqliteMonitorStore : IMonitorStore
     public static SqliteMonitorStore Open(string path)
     {
         RetiredStore.ThrowIfRetired(path);
-        return File.Exists(path)
-            ? Guard(path, () => new SqliteMonitorStore(path))
-            : Directory.Exists(path) ? throw new MonitorStoreException(
-                $"{path} is a store of Ceph's own monitor; start it with Ceph's ceph-mon, or convert it with 'mgrp mon import'")
-            : throw new MonitorStoreException(DescribeMissing(path));
+        if (File.Exists(path))
+        {
+            return Guard(path, () => new SqliteMonitorStore(path));
+        }
+
+        if (Directory.Exists(path))
+        {
+            throw new MonitorStoreException(
+                $"{path} is a store of Ceph's own monitor; start it with Ceph's ceph-mon, or convert it with 'mgrp mon import'");
+        }
+
+        throw new MonitorStoreException(DescribeMissing(path));
     }
 
     // File.Exists is also false for a file in a directory that this user cannot enter.
@@ -102,7 +109,8 @@ public sealed class SqliteMonitorStore : IMonitorStore
         }
         catch (UnauthorizedAccessException)
         {
-            var (user, directory) = (Environment.UserName, Path.GetDirectoryName(path));
+            var user = Environment.UserName;
+            var directory = Path.GetDirectoryName(path);
             return $"the user {user} cannot read {path}: permission denied; as root, run 'chown -R {user}: {directory}'";
         }
         catch (IOException)
@@ -232,7 +240,8 @@ public sealed class SqliteMonitorStore : IMonitorStore
     {
         using var command = Prepare("PRAGMA integrity_check(1)");
         command.Transaction = _transaction;
-        if (Guard(_path, command.ExecuteScalar) is var result and not "ok")
+        var result = Guard(_path, command.ExecuteScalar);
+        if (result is not "ok")
         {
             throw new MonitorStoreException($"the store is damaged: {result}");
         }

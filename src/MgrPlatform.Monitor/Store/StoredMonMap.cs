@@ -16,10 +16,15 @@ internal static class StoredMonMap
         var last = store.GetNumber(StoreKeys.MonMap, StoreKeys.LastCommitted);
         var committed = last > 0 ? store.Load<MonMap>(StoreKeys.MonMap, MonitorTransaction.Version(last)) : null;
         var newer = Find(store, StoreKeys.TempNewerMonMap);
-        return committed is null || newer?.Epoch > committed.Epoch
-            ? newer ?? MonitorSeed.ReadMonMap(store) ?? Find(store, StoreKeys.LatestMonMap)
-                ?? throw new MonitorStoreException("the store has no monmap")
-            : committed;
+        if (committed is not null)
+        {
+            return newer?.Epoch > committed.Epoch ? newer : committed;
+        }
+
+        return newer
+            ?? MonitorSeed.ReadMonMap(store)
+            ?? Find(store, StoreKeys.LatestMonMap)
+            ?? throw new MonitorStoreException("the store has no monmap");
     }
 
     private static MonMap? Find(IMonitorStore store, string key) =>

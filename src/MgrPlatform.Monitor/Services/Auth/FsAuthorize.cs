@@ -30,7 +30,8 @@ internal static class FsAuthorize
         var mds = new StringBuilder();
         for (var i = 0; i + 1 < arguments.Count; i += 2)
         {
-            var (path, permissions) = (arguments[i], arguments[i + 1]);
+            var path = arguments[i];
+            var permissions = arguments[i + 1];
             Check(permissions);
             mayWrite |= permissions.Contains('w', StringComparison.Ordinal);
             var grant = $"allow {permissions}{only}{(path == "/" ? "" : $" path={path}")}";

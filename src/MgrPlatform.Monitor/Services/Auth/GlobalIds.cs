@@ -58,8 +58,11 @@ public sealed class GlobalIds
         {
             if (monmap != _monmap)
             {
-                (_last, _limit) = (limit, limit);
-                (_rank, _members, _monmap) = ((uint)rank, (uint)members, monmap);
+                _last = limit;
+                _limit = limit;
+                _rank = (uint)rank;
+                _members = (uint)members;
+                _monmap = monmap;
             }
 
             _isOpen = true;

@@ -13,7 +13,8 @@ internal static class KeyDump
 {
     public static Func<CommandResult> Snapshot(AuthService auth, CommandCall call)
     {
-        var (keys, version) = (auth.Keys, auth.LastCommitted);
+        var keys = auth.Keys;
+        var version = auth.LastCommitted;
         return () => call.Json(json => Write(json, keys, version), prettyByDefault: true);
     }
 

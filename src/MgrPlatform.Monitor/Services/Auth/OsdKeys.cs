@@ -93,10 +93,17 @@ internal sealed class OsdKeys(AuthService auth, KvService keys) : IOsdKeys
     private bool Matches(EntityName name, string secret, string what)
     {
         var key = ToKey(secret, what);
-        return auth.FindPending(name) is { } known
-            && (known.Key.Secret.Bytes.SequenceEqual(key.Secret.Bytes)
-                ? true
-                : throw new CommandException(Errno.Exists, $"entity {name} exists but key does not match"));
+        if (auth.FindPending(name) is not { } known)
+        {
+            return false;
+        }
+
+        if (!known.Key.Secret.Bytes.SequenceEqual(key.Secret.Bytes))
+        {
+            throw new CommandException(Errno.Exists, $"entity {name} exists but key does not match");
+        }
+
+        return true;
     }
 
     private static CephxKey ToKey(string secret, string what) =>

@@ -64,7 +64,8 @@ internal static class RotatingSecrets
         {
             // The monitors were down for so long that even the next key has expired. It was never used, so it can be replaced.
             rotated.RemoveAt(rotated.Count - 1);
-            rotated[++newest] = new RotatingKey(CephxKey.Create(type, now, random), last = After(now, lifetime));
+            last = After(now, lifetime);
+            rotated[++newest] = new RotatingKey(CephxKey.Create(type, now, random), last);
             kept += isAuthService ? 1 : 0;
         }
 

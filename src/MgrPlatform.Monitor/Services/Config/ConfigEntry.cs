@@ -22,7 +22,12 @@ public sealed record ConfigEntry(string Section, string Mask, string Name, strin
     public string Who => Mask.Length == 0 ? Section : Section + "/" + Mask;
 
     /// <summary>The section's precedence: 0 for global, 1 for a daemon type, and 2 for one daemon. The highest wins.</summary>
-    public int Rank => Section == Global ? 0 : Section.Contains('.', StringComparison.Ordinal) ? OwnRank : 1;
+    public int Rank => Section switch
+    {
+        Global => 0,
+        _ when Section.Contains('.', StringComparison.Ordinal) => OwnRank,
+        _ => 1,
+    };
 
     /// <summary>Returns null if the key is not that of an option.</summary>
     public static ConfigEntry? FromStore(string key, string value)

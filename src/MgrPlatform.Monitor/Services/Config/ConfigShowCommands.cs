@@ -79,9 +79,12 @@ internal static class ConfigShowCommands
         }
 
         var option = Option(config, key.Replace(' ', '_')) ?? throw new CommandException(Errno.NotFound, $"unrecognized key '{key}'");
-        var value = option.Name == "fsid" ? config.Context.Fsid.ToString()
-            : resolved.TryGetValue(option.Name, out var entry) ? entry.Value
-            : ConfigValue.Normalize(option, option.Default);
+        if (option.Name == "fsid")
+        {
+            return CommandResult.Success($"{config.Context.Fsid}\n");
+        }
+
+        var value = resolved.TryGetValue(option.Name, out var entry) ? entry.Value : ConfigValue.Normalize(option, option.Default);
         return CommandResult.Success(value + "\n");
     }
 

@@ -19,7 +19,8 @@ internal sealed class DaemonPlace
     /// <param name="hostName">The host name that the daemon reports; empty if the request does not come from that daemon.</param>
     public DaemonPlace(EntityName daemon, string hostName, CrushMap? crush)
     {
-        (_crush, _hostName) = (crush, hostName);
+        _crush = crush;
+        _hostName = hostName;
         if (crush is not null && daemon.Type == EntityType.Osd
             && int.TryParse(daemon.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var device))
         {
@@ -48,6 +49,6 @@ internal sealed class DaemonPlace
 
     private static IEnumerable<(string Kind, string Value)> Parts(string mask) => mask
         .Split('/', StringSplitOptions.RemoveEmptyEntries)
-        .Select(static part => (part.IndexOf(':', StringComparison.Ordinal), part))
-        .Select(static part => (part.part[..part.Item1], part.part[(part.Item1 + 1)..]));
+        .Select(static text => (Text: text, Colon: text.IndexOf(':', StringComparison.Ordinal)))
+        .Select(static part => (part.Text[..part.Colon], part.Text[(part.Colon + 1)..]));
 }

@@ -49,7 +49,8 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         var name = call.Arguments.String("fs_name");
-        var (metadataName, dataName) = (call.Arguments.String("metadata"), call.Arguments.String("data"));
+        var metadataName = call.Arguments.String("metadata");
+        var dataName = call.Arguments.String("data");
         if (Pending.Find(name)?.MdsMap is { } known)
         {
             Refuse.If(

@@ -125,7 +125,8 @@ internal sealed class FsCommands(FsMapService service)
     private CommandResult LastSeen(CommandCall call)
     {
         ReleaseRequirement.Check(service.Context.Version.Release, ReleaseTraits.FileSystemBirthTime, "'mds last-seen'");
-        var (name, now) = (call.Arguments.String("id"), service.Context.Now);
+        var name = call.Arguments.String("id");
+        var now = service.Context.Now;
         var leftAt = now;
         for (var map = service.Map; map is not null && !leftAt.IsZero; map = service.FindMap(map.Epoch - 1))
         {

@@ -39,7 +39,8 @@ internal sealed class FsFeatureCommands(FsMapService service)
             ? (ulong)given
             : throw new CommandException(Errno.Invalid, "Invalid feature");
         var names = (kind == "compat" ? set.Compatible : set.Incompatible).Names.ToImmutableSortedDictionary();
-        var (known, name) = (names.GetValueOrDefault(number), arguments.String("feature_str", ""));
+        var known = names.GetValueOrDefault(number);
+        var name = arguments.String("feature_str", "");
         var status = $"{(known is null ? "already " : "")}removed {kind} feature {number}";
         if (action == "add")
         {
@@ -71,15 +72,22 @@ internal sealed class FsFeatureCommands(FsMapService service)
 
     private CommandOutcome RequireOfClients(CommandCall call)
     {
-        var (filesystem, feature) = (FsChangeCommands.Find(Pending, call), call.Arguments.String("val"));
+        var filesystem = FsChangeCommands.Find(Pending, call);
+        var feature = call.Arguments.String("val");
         var bit = Enumerable.Range(0, Bits).FirstOrDefault(one => feature == $"{one}" || feature == MdsMap.ClientFeatureName(one), -1);
         var name = MdsMap.ClientFeatureName(bit);
         Refuse.If(name is "unknown" or "reserved", Errno.Invalid, $"Invalid feature name: {feature}; see 'ceph fs feature ls'");
-        var (before, adds) = (filesystem.MdsMap.RequiredClientFeatures.FirstOrDefault(0UL), call.Arguments.String("subop") == "add");
+        var before = filesystem.MdsMap.RequiredClientFeatures.FirstOrDefault(0UL);
+        var adds = call.Arguments.String("subop") == "add";
         var after = adds ? before | (1UL << bit) : before & ~(1UL << bit);
         Pending.ChangeFilesystem(filesystem.Id, map => map with { RequiredClientFeatures = after == 0 ? [] : [after] });
-        return CommandOutcome.AfterCommit(after == before ? $"feature '{name}' is already {(adds ? "set" : "unset")}"
-            : adds ? $"added feature '{name}' to required_client_features" : $"removed feature '{name}' from required_client_features");
+        if (after == before)
+        {
+            return CommandOutcome.AfterCommit($"feature '{name}' is already {(adds ? "set" : "unset")}");
+        }
+
+        return CommandOutcome.AfterCommit(
+            adds ? $"added feature '{name}' to required_client_features" : $"removed feature '{name}' from required_client_features");
     }
 
     private CommandOutcome AddPeer(CommandCall call)

@@ -17,7 +17,8 @@ internal static class FsRenameCommands
             return CommandOutcome.Retry;
         }
 
-        var (name, newName) = (call.Arguments.String("fs_name"), call.Arguments.String("new_fs_name"));
+        var name = call.Arguments.String("fs_name");
+        var newName = call.Arguments.String("new_fs_name");
         var isTaken = service.Pending.Find(newName) is not null;
         if (isTaken && service.Pending.Find(name) is null)
         {
@@ -46,7 +47,8 @@ internal static class FsRenameCommands
 
         var first = FsChangeCommands.Find(service.Pending, call, "fs1_name");
         var second = FsChangeCommands.Find(service.Pending, call, "fs2_name");
-        var (firstName, secondName) = (first.MdsMap.FsName, second.MdsMap.FsName);
+        var firstName = first.MdsMap.FsName;
+        var secondName = second.MdsMap.FsName;
         var ids = (call.Arguments.Integer("fs1_id"), call.Arguments.Integer("fs2_id"));
         var swapsIds = FsSettings.IsTrue(call.Arguments.String("swap_fscids"));
         Refuse.If(first.Id == second.Id, Errno.Invalid, $"cannot swap file system '{firstName}' with itself");
@@ -70,7 +72,8 @@ internal static class FsRenameCommands
 
     private static void CheckRenamable(Filesystem filesystem, CommandCall call, bool mustBeOffline)
     {
-        var (map, name) = (filesystem.MdsMap, filesystem.MdsMap.FsName);
+        var map = filesystem.MdsMap;
+        var name = filesystem.MdsMap.FsName;
         Refuse.If(filesystem.MirrorInfo.Mirrored, Errno.PermissionDenied, $"file system '{name}' is mirrored; disable mirroring first");
         Refuse.If(
             !call.Arguments.Flag("yes_i_really_mean_it"),

@@ -145,9 +145,13 @@ internal static class FsSettings
             ? (int)count
             : throw new CommandException(Errno.OutOfRange, $"{variable} must be at most {int.MaxValue}");
 
-    private static long ParseInteger(string variable, string value, long min, string rangeMessage) =>
-        !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            ? throw new CommandException(Errno.Invalid, $"{variable} requires an integer value")
-            : number >= min ? number
-            : throw new CommandException(Errno.OutOfRange, $"{variable} {rangeMessage}");
+    private static long ParseInteger(string variable, string value, long min, string rangeMessage)
+    {
+        if (!long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+        {
+            throw new CommandException(Errno.Invalid, $"{variable} requires an integer value");
+        }
+
+        return number >= min ? number : throw new CommandException(Errno.OutOfRange, $"{variable} {rangeMessage}");
+    }
 }

@@ -32,7 +32,8 @@ internal static class MdsCompat
     /// </summary>
     public static bool CanWrite(CompatSet features, CompatSet stored)
     {
-        var (has, needs) = (Known(features), Known(stored));
+        var has = Known(features);
+        var needs = Known(stored);
         return (needs.Incompatible.Mask & ~(has.Incompatible.Mask | Always | 1UL << (int)InlineData.Number)) == 0
             && (needs.ReadOnlyCompatible.Mask & ~(has.ReadOnlyCompatible.Mask | Always)) == 0;
     }

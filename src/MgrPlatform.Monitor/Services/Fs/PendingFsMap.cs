@@ -149,8 +149,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         });
         ChangeFilesystem(fs, map =>
         {
-            var state = map.Stopped.Contains(rank) ? MdsState.Starting : map.In.Contains(rank) ? MdsState.Replay : MdsState.Creating;
-            var ranked = info with { Rank = rank, State = state, Incarnation = (int)Epoch };
+            var ranked = info with { Rank = rank, State = InitialState(map, rank), Incarnation = (int)Epoch };
             return map with
             {
                 // Features are only ever added, because an older MDS cannot read what a newer one has written.
@@ -312,6 +311,16 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         {
             Fail(follower.Gid, 0);
         }
+    }
+
+    private static MdsState InitialState(MdsMap map, int rank)
+    {
+        if (map.Stopped.Contains(rank))
+        {
+            return MdsState.Starting;
+        }
+
+        return map.In.Contains(rank) ? MdsState.Replay : MdsState.Creating;
     }
 
     private static MdsMap Removed(MdsMap map, MdsInfo info) => map with

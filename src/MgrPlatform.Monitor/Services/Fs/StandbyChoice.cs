@@ -41,7 +41,7 @@ internal static class StandbyChoice
         return map.Standbys.Values
             .Where(info => info.State == MdsState.Standby && IsAvailable(info) && CanServe(mds, info)
                 && (isForAll || info.JoinFilesystem < 0 || info.JoinFilesystem == fs))
-            .OrderBy(info => info.JoinFilesystem == fs ? 0 : info.JoinFilesystem < 0 ? 1 : 2)
+            .OrderBy(info => AffinityOrder(info, fs))
             .ThenBy(static info => info.Gid)
             .FirstOrDefault();
     }
@@ -54,12 +54,25 @@ internal static class StandbyChoice
     {
         var follower = map.Filesystems.FirstOrDefault(filesystem => filesystem.Id == fs)?.MdsMap.Daemons.Values
             .FirstOrDefault(info => info.Rank == rank && info.State == MdsState.StandbyReplay);
-        return follower is null ? Find(map, fs) : IsAvailable(follower) ? follower : null;
+        if (follower is null)
+        {
+            return Find(map, fs);
+        }
+
+        return IsAvailable(follower) ? follower : null;
     }
 
     /// <summary>Whether any rank is failed, damaged or recovering.</summary>
     public static bool IsDegraded(MdsMap map) =>
         map.Failed.Count > 0 || map.Damaged.Count > 0 || map.Daemons.Values.Any(static info => IsRecovering(info.State));
+
+    // A standby that asks for this file system comes first, then one that asks for none, and last one that asks for another.
+    private static int AffinityOrder(MdsInfo info, int fs) => info.JoinFilesystem switch
+    {
+        var wanted when wanted == fs => 0,
+        < 0 => 1,
+        _ => 2,
+    };
 
     private static bool IsRecovering(MdsState state) => state is >= MdsState.Replay and <= MdsState.ClientReplay;
 

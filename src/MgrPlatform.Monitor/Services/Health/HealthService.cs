@@ -152,13 +152,30 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         return isChanged;
     }
 
-    private string? ReasonToClear(HealthMute mute, HealthCheck? check) =>
-        !mute.Until.IsZero && mute.Until <= Monitor.Now ? $"passed TTL {mute.Until}"
-        : mute.Sticky ? null
-        : check is null ? "health alert cleared"
-        : mute.Count > 0 ? (check.Count > mute.Count ? $"count increased from {mute.Count} to {check.Count}" : null)
-        : check.Summary != mute.Summary ? "summary changed"
-        : null;
+    private string? ReasonToClear(HealthMute mute, HealthCheck? check)
+    {
+        if (!mute.Until.IsZero && mute.Until <= Monitor.Now)
+        {
+            return $"passed TTL {mute.Until}";
+        }
+
+        if (mute.Sticky)
+        {
+            return null;
+        }
+
+        if (check is null)
+        {
+            return "health alert cleared";
+        }
+
+        if (mute.Count > 0)
+        {
+            return check.Count > mute.Count ? $"count increased from {mute.Count} to {check.Count}" : null;
+        }
+
+        return check.Summary != mute.Summary ? "summary changed" : null;
+    }
 
     private void Report()
     {
@@ -203,7 +220,8 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
             Monitor.Log(LogLevel.Information, "Cluster is now healthy");
         }
 
-        (_logged, _loggedStatus) = (now, status);
+        _logged = now;
+        _loggedStatus = status;
     }
 
     private static LogLevel Level(HealthCheck check) => check.Severity == HealthSeverity.Error ? LogLevel.Error : LogLevel.Warning;

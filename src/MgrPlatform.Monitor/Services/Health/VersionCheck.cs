@@ -23,7 +23,8 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
         var delay = monitor.Config.Get(MonitorKeys.OlderVersionDelay).TotalSeconds;
         if ((monitor.Elapsed - _checkedAt).TotalSeconds >= Math.Min(delay, Interval.TotalSeconds))
         {
-            (_checkedAt, _old) = (monitor.Elapsed, [.. monitor.PaxosServices.SelectMany(Behind)]);
+            _checkedAt = monitor.Elapsed;
+            _old = [.. monitor.PaxosServices.SelectMany(Behind)];
             _since = _old.Count == 0 ? null : _since ?? _checkedAt;
         }
 

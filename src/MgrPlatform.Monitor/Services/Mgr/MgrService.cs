@@ -82,11 +82,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     }
 
     /// <summary>Returns the map of an epoch, or the newest for 0. Returns null if the epoch is not stored.</summary>
-    public MgrMap? Find(ulong epoch) =>
-        epoch == 0 || epoch == Map.Epoch ? Map
-        : GetVersion(epoch) is { } bytes ? StoreReading.Decode(
-            Name, MonitorTransaction.Version(epoch), bytes, static (ref r) => r.Read<MgrMap>())
-        : null;
+    public MgrMap? Find(ulong epoch) => epoch == 0 || epoch == Map.Epoch ? Map : FindVersion<MgrMap>(epoch);
 
     /// <summary>Returns the metadata that a manager reported; empty for an unknown manager.</summary>
     public IReadOnlyDictionary<string, string> Metadata(string name) =>
@@ -162,10 +158,13 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     /// </summary>
     internal bool? Fail(string who)
     {
-        var gid = who.Length == 0 ? _pending.ActiveGid
-            : ulong.TryParse(who, out var number) ? number
-            : _pending.ActiveName == who ? _pending.ActiveGid
-            : _pending.Standbys.Values.Where(standby => standby.Name == who).Select(static standby => standby.Gid).FirstOrDefault();
+        var gid = who switch
+        {
+            "" => _pending.ActiveGid,
+            _ when ulong.TryParse(who, out var number) => number,
+            _ when who == _pending.ActiveName => _pending.ActiveGid,
+            _ => _pending.Standbys.Values.FirstOrDefault(standby => standby.Name == who)?.Gid ?? 0,
+        };
         if (gid == 0)
         {
             return false;
@@ -189,10 +188,15 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     /// Returns null if a change from this manager term may be made, and otherwise the command's outcome. While the term's end is
     /// only pending, the command is retried and not rejected, because an election could discard that failover.
     /// </summary>
-    internal CommandOutcome? Fence(ManagerTerm term) =>
-        ManagerTerm.Of(_pending) == term ? null
-        : ManagerTerm.Of(Map) == term ? CommandOutcome.Retry
-        : CommandOutcome.Reply(ManagerTerm.Ended);
+    internal CommandOutcome? Fence(ManagerTerm term)
+    {
+        if (ManagerTerm.Of(_pending) == term)
+        {
+            return null;
+        }
+
+        return ManagerTerm.Of(Map) == term ? CommandOutcome.Retry : CommandOutcome.Reply(ManagerTerm.Ended);
+    }
 
     internal void Change(MgrMap map)
     {

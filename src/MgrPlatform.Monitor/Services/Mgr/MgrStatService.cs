@@ -93,8 +93,13 @@ public sealed class MgrStatService(MonitorContext monitor) : PaxosService(monito
 
     protected override void PostRefresh() => Monitor.UpdateSubscribers(this);
 
-    protected override void CreatePending() =>
-        (_pendingDigest, _pendingServices, _pendingProgress, _pendingChecks) = (Digest, Services, Progress, HealthChecks);
+    protected override void CreatePending()
+    {
+        _pendingDigest = Digest;
+        _pendingServices = Services;
+        _pendingProgress = Progress;
+        _pendingChecks = HealthChecks;
+    }
 
     protected override void CreateInitial() => _pendingServices = NoServices with { Epoch = 1 };
 

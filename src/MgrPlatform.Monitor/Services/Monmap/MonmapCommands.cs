@@ -72,7 +72,8 @@ internal static class MonmapCommands
 
     private static CommandResult Stat(MonmapService monmap, CommandCall call)
     {
-        var (map, context) = (monmap.Map, monmap.Context);
+        var map = monmap.Map;
+        var context = monmap.Context;
         if (!call.IsPlain)
         {
             return call.Json(json =>

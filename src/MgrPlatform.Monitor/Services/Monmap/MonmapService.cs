@@ -72,11 +72,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
     public MMonMap Message() => new(Map);
 
     /// <summary>Returns the map of an epoch, or the newest for 0. Returns null if the epoch is not stored.</summary>
-    public MonMap? Find(ulong epoch) =>
-        epoch == 0 || epoch == Map.Epoch ? Map
-        : GetVersion(epoch) is { } bytes ? StoreReading.Decode(
-            Name, MonitorTransaction.Version(epoch), bytes, static (ref r) => r.Read<MonMap>())
-        : null;
+    public MonMap? Find(ulong epoch) => epoch == 0 || epoch == Map.Epoch ? Map : FindVersion<MonMap>(epoch);
 
     /// <summary>Whether the current quorum would still be a majority if this monitor were removed from the map.</summary>
     internal bool HasQuorumWithout(string name)
@@ -155,8 +151,13 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
     /// <param name="members">The metadata of the quorum's members, after an election.</param>
     internal void RaiseMinimumRelease(IReadOnlyCollection<IReadOnlyDictionary<string, string>> members)
     {
-        if (IsWriteable && LastCommitted > 0 && MinimumRelease.Of(_pending, Monitor.Release, members) is var release
-            && release > _pending.MinMonRelease)
+        if (!IsWriteable || LastCommitted == 0)
+        {
+            return;
+        }
+
+        var release = MinimumRelease.Of(_pending, Monitor.Release, members);
+        if (release > _pending.MinMonRelease)
         {
             Change(_pending with { MinMonRelease = release });
         }

@@ -20,7 +20,8 @@ internal static class QuorumFormat
     /// </summary>
     public static void Raise(MonmapService monmap, IReadOnlyDictionary<int, MemberTraits> members)
     {
-        var (monitor, map) = (monmap.Context, monmap.Pending);
+        var monitor = monmap.Context;
+        var map = monmap.Pending;
         if (Of(map) == 1 && members.Values.Count(static one => ((MonFeatures)one.MonFeatures).HasFlag(Supported)) == map.Ranks.Count)
         {
             monmap.Change(map with { PersistentFeatures = map.PersistentFeatures | MonFeatures.MgrpFormat2 });

@@ -27,7 +27,10 @@ internal static class ClusterReport
         var head = JsonBytes.Write(json => WriteHead(json, monitor, string.Join(' ', call.Arguments.Strings("tags"))));
         var tail = JsonBytes.Write(json => WriteTail(json, monitor));
         var osds = monitor.Service<OsdMapService>();
-        var (map, release, metadata, clean) = (osds.Map, monitor.Release, osds.SnapshotDaemonMetadata(), osds.CleanEpochs());
+        var map = osds.Map;
+        var release = monitor.Release;
+        var metadata = osds.SnapshotDaemonMetadata();
+        var clean = osds.CleanEpochs();
         return () =>
         {
             var report = call.Json(Write, prettyByDefault: true);
@@ -73,7 +76,8 @@ internal static class ClusterReport
 
     private static void WriteTail(Utf8JsonWriter json, MonitorContext monitor)
     {
-        var (auth, statistics) = (monitor.Service<AuthService>(), monitor.Service<MgrStatService>());
+        var auth = monitor.Service<AuthService>();
+        var statistics = monitor.Service<MgrStatService>();
         json.WriteStartObject();
         monitor.Service<FsMapService>().Map.Dump(Member(json, "fsmap"), monitor.Release);
         json.WriteStartObject("auth");

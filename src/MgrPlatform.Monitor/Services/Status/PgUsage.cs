@@ -145,7 +145,8 @@ internal sealed class PgUsage(PgMapDigest digest)
 
     private string Client()
     {
-        var (reads, writes) = (Delta(ObjectStat.Reads), Delta(ObjectStat.Writes));
+        var reads = Delta(ObjectStat.Reads);
+        var writes = Delta(ObjectStat.Writes);
         if (reads + writes == 0 || _seconds <= 0)
         {
             return "";
@@ -163,7 +164,8 @@ internal sealed class PgUsage(PgMapDigest digest)
             return "";
         }
 
-        var (keys, objects) = (Rate(ObjectStat.KeysRecovered), Rate(ObjectStat.ObjectsRecovered));
+        var keys = Rate(ObjectStat.KeysRecovered);
+        var objects = Rate(ObjectStat.ObjectsRecovered);
         return $"{Sizes.Bytes(Rate(ObjectStat.BytesRecovered))}/s" + (keys > 0 ? $", {Sizes.Count(keys)} keys/s" : "")
             + (objects > 0 ? $", {Sizes.Count(objects)} objects/s" : "");
     }

@@ -90,7 +90,8 @@ public sealed class StatusService(MonitorContext monitor) : MonitorService(monit
 
     private CommandResult Space(CommandCall call)
     {
-        var (map, detail) = (Monitor.Service<OsdMapService>().Map, call.Arguments.Find("detail") == "detail");
+        var map = Monitor.Service<OsdMapService>().Map;
+        var detail = call.Arguments.Find("detail") == "detail";
         return call.IsPlain
             ? CommandResult.Success(new SpaceTables(map, Digest, detail).ToText())
             : call.Json(json => SpaceReport.Write(json, map, Digest, detail));
