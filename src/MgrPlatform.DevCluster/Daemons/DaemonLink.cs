@@ -56,7 +56,7 @@ internal sealed class DaemonLink : IAsyncDisposable
                 () => link._monitors?.Credentials.VerifierFor(name.Type, Modes), static _ => PeerPolicy.Lossy, handler);
             await link._endpoint.ListenAsync([new IPEndPoint(IPAddress.Loopback, 0)], accept, cancellationToken);
             link._monitors = new MonitorClient(clientOptions, link._endpoint, options.Time, loggers.CreateLogger<MonitorClient>());
-            link._monitors.Listen(told => listener(link, told));
+            link._monitors.Listen(monitorEvent => listener(link, monitorEvent));
             await link._monitors.ConnectAsync(options.ConnectLimit, cancellationToken);
             link._manager = new ManagerClient(
                 link._monitors, link._endpoint, reporter, options.Time, loggers.CreateLogger<ManagerClient>());

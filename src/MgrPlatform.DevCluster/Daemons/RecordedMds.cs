@@ -81,12 +81,12 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
         var inputs = NewQueue();
         _inputs = inputs;
         return DaemonLink.OpenAsync(
-            _options, ["mdsmap"], TellCommands(), this, (link, told) => OnEvent(inputs.Writer, link, told), _loggers, cancellationToken);
+            _options, ["mdsmap"], TellCommands(), this, (link, monitorEvent) => OnEvent(inputs.Writer, link, monitorEvent), _loggers, cancellationToken);
     }
 
-    private static void OnEvent(ChannelWriter<MdsInput> inputs, DaemonLink link, MonitorEvent told)
+    private static void OnEvent(ChannelWriter<MdsInput> inputs, DaemonLink link, MonitorEvent monitorEvent)
     {
-        MdsInput? input = told switch
+        MdsInput? input = monitorEvent switch
         {
             MonitorEvent.MessageArrived { Message: MMDSMap map } => new MdsInput.MapSeen(map.Map),
             MonitorEvent.MessageArrived { Message: MMDSBeacon beacon } when beacon.GlobalId == link.Monitors.GlobalId =>

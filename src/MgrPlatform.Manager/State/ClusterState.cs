@@ -127,9 +127,9 @@ public sealed class ClusterState
     }
 
     /// <summary>Applies a monitor event and collects the resulting notifications for modules.</summary>
-    public void Apply(MonitorEvent told, ICollection<BackendEvent> events)
+    public void Apply(MonitorEvent monitorEvent, ICollection<BackendEvent> events)
     {
-        switch (told)
+        switch (monitorEvent)
         {
             case MonitorEvent.MonMapChanged changed:
                 MonMap = changed.Map;

@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Actions;
 /// Which modules are in observe mode. The mode is a key that every manager follows, under a name that no module can have, so it outlives
 /// a failover, an upgrade and the removal of the module. Safe from any thread.
 /// </summary>
-internal sealed class ModuleModes(IModuleBackend backend, RunReports told, ModuleHostOptions options)
+internal sealed class ModuleModes(IModuleBackend backend, RunReports reports, ModuleHostOptions options)
 {
     public const string Prefix = "mgr/.modes/";
     public const string Observe = "observe";
@@ -92,5 +92,5 @@ internal sealed class ModuleModes(IModuleBackend backend, RunReports told, Modul
         $"module '{module}' cannot be observed: it uses its own librados connection ({evidence}), "
             + "and the manager cannot see or stop what it does there";
 
-    private string? FindConnection(string module) => told.HasClients(module) ? Obstacle(module, "it is connected now") : null;
+    private string? FindConnection(string module) => reports.HasClients(module) ? Obstacle(module, "it is connected now") : null;
 }

@@ -178,7 +178,7 @@ internal sealed class RunReports(IModuleBackend backend)
                 backend.SetHealthChecks(module, ImmutableSortedDictionary<string, HealthCheck>.Empty);
             }
 
-            foreach (var (name, _) in _uris.Where(told => told.Value == (module, run)).ToList())
+            foreach (var (name, _) in _uris.Where(entry => entry.Value == (module, run)).ToList())
             {
                 _uris.Remove(name);
                 backend.SetServiceUri(name, null);
@@ -202,7 +202,7 @@ internal sealed class RunReports(IModuleBackend backend)
 
     private void Complete(Func<ProgressOwner, bool> isMeant)
     {
-        foreach (var (id, owner) in _progress.Where(told => isMeant(told.Value)).ToList())
+        foreach (var (id, owner) in _progress.Where(entry => isMeant(entry.Value)).ToList())
         {
             _progress.Remove(id);
             _progressExcess.Remove(owner.Module);

@@ -75,15 +75,15 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
 
     private static string PathOf(AnonymousPipeServerStream pipe) => $"/proc/{Environment.ProcessId}/fd/{pipe.GetClientHandleAsString()}";
 
-    private static async Task<string> ExitAsync(int id, Task<int> told, Launcher parent)
+    private static async Task<string> ExitAsync(int id, Task<int> exitStatus, Launcher parent)
     {
-        await Task.WhenAny(told, parent.Ended);
-        while (!told.IsCompleted && ChildFamily.IsInSession(id, id))
+        await Task.WhenAny(exitStatus, parent.Ended);
+        while (!exitStatus.IsCompleted && ChildFamily.IsInSession(id, id))
         {
             await Task.Delay(TimeSpan.FromMilliseconds(250)); // Poll, because no parent reports an orphan's exit.
         }
 
-        return told.IsCompleted ? IRunProcess.Describe(await told) : "it exited";
+        return exitStatus.IsCompleted ? IRunProcess.Describe(await exitStatus) : "it exited";
     }
 
     /// <summary>Null unless the plugin is a package among Ceph's modules. A sandboxed one must import its libraries itself.</summary>
