@@ -85,7 +85,7 @@ internal static class OverviewRoutes
         var nodes = tree.GetProperty("nodes").EnumerateArray().Concat(tree.GetProperty("stray").EnumerateArray())
             .Select(static node => (Id: node.GetProperty("id").GetInt32(), Node: node)).ToList();
         Dictionary<int, (string Rack, string Host)> places = [];
-        foreach (var (id, bucket) in nodes.Where(static node => node.Id < 0)) // A bucket comes before what lies in it.
+        foreach (var (id, bucket) in nodes.Where(static node => node.Id < 0)) // A bucket comes before its children.
         {
             var (place, name) = (places.GetValueOrDefault(id, Nowhere), $"{bucket.GetProperty("name")}");
             place = $"{bucket.GetProperty("type")}" switch { "rack" => (name, ""), "host" => (place.Rack, name), _ => place };

@@ -198,8 +198,8 @@ internal sealed class ProbeRoutes(
             return requester.IsInFullSync; // Two new members may form a quorum. A member with a partial copy must ignore a new one.
         }
 
-        // A member that has been in a quorum knows the highest version it had (the floor), so any provider at or above it will do.
-        // Any other member may sync only from an established quorum.
+        // If this monitor has been in a quorum, it knows the highest version that it had (the floor), and may sync from any monitor that
+        // has at least that version. Otherwise it may sync only from a member of a current quorum.
         var mayProvide = reply.PaxosLast > 0 && (membership.HasJoined ? reply.PaxosLast >= requester.Floor : reply.Quorum.Count > 0);
         if (mayProvide)
         {

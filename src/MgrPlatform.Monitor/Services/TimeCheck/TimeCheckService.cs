@@ -16,7 +16,9 @@ public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(mo
     private TimeSpan? _next;
     private int _skewedRounds;
 
-    /// <summary>The skew in seconds by rank: the clock difference that exceeds the round-trip time. It is 0 for the leader.</summary>
+    /// <summary>
+    /// The clock skew of each rank, in seconds: its clock difference from the leader minus the round-trip time, and at least 0.
+    /// </summary>
     public SortedDictionary<int, double> Skews { get; } = [];
 
     /// <summary>The smoothed round-trip time in seconds, by rank.</summary>
