@@ -81,7 +81,13 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
         var inputs = NewQueue();
         _inputs = inputs;
         return DaemonLink.OpenAsync(
-            _options, ["mdsmap"], TellCommands(), this, (link, monitorEvent) => OnEvent(inputs.Writer, link, monitorEvent), _loggers, cancellationToken);
+            _options,
+            ["mdsmap"],
+            TellCommands(),
+            this,
+            (link, monitorEvent) => OnEvent(inputs.Writer, link, monitorEvent),
+            _loggers,
+            cancellationToken);
     }
 
     private static void OnEvent(ChannelWriter<MdsInput> inputs, DaemonLink link, MonitorEvent monitorEvent)
