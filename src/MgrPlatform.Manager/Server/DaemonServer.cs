@@ -94,7 +94,10 @@ public sealed partial class DaemonServer(
         var caps = identity.AllowAll || identity.Name.Type == EntityType.Monitor
             ? ManagerCaps.Everything
             : ManagerCaps.Parse(identity.Caps);
-        connection.Tag ??= new ServerPeer(identity, new DaemonPeer(identity.Name, identity.GlobalId, address), caps);
+        connection.Tag ??= new ServerPeer(identity, new DaemonPeer(identity.Name, identity.GlobalId, address), caps)
+        {
+            SourceIp = peer.SocketAddress.EndPoint?.Address,
+        };
         return ValueTask.CompletedTask;
     }
 
@@ -398,11 +401,10 @@ public sealed partial class DaemonServer(
 
     private static CommandRequest Request(JsonObject command, ServerPeer peer, ReadOnlyMemory<byte> input, out string prefix)
     {
-        var address = peer.Session.Peer.Address.EndPoint?.Address;
         var caller = new CommandCaller(
             peer.Identity.Name.ToString(),
             asked => peer.Caps.Allows(new CommandClaim(
-                ServiceOf(asked), asked.Module, asked.Prefix, asked.Arguments, asked.Permission, address)));
+                ServiceOf(asked), asked.Module, asked.Prefix, asked.Arguments, asked.Permission, peer.SourceIp)));
         var request = new CommandRequest(command, input, caller) { HasClientGone = () => peer.IsClosed };
         prefix = request.Prefix;
         return request;

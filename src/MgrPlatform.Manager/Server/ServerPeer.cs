@@ -1,3 +1,4 @@
+using System.Net;
 using MgrPlatform.Manager.Caps;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Messenger.Auth;
@@ -13,6 +14,9 @@ internal sealed class ServerPeer(AuthenticatedPeer identity, DaemonPeer daemon, 
     public DaemonSession Session { get; } = new(daemon);
 
     public ManagerCaps Caps { get; } = caps;
+
+    /// <summary>Where the connection comes from, for capabilities that name a network.</summary>
+    public required IPAddress? SourceIp { get; init; }
 
     /// <summary>Commands of this peer that are in progress.</summary>
     public int Commands;

@@ -186,7 +186,10 @@ public sealed class ServerMachine(
             session,
             new PeerEntity(
                 _clientType, ident.Addresses, ident.Supported & (Self.Supported | Features.SincePacific), ident.GlobalId, _auth!.Mode,
-                Client),
+                Client)
+            {
+                SourceIp = clientAddress.EndPoint?.Address,
+            },
             effects);
     }
 

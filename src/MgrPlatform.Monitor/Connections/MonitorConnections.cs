@@ -156,7 +156,7 @@ internal sealed class MonitorConnections(
         var lane = new ClientLane(Interlocked.Increment(ref _last));
         connection.Tag = lane;
         _clients[lane.Id] = connection;
-        inbox.Post(lane, new MonitorInput.ClientReady(lane.Id, peer, peer.Addresses.Legacy));
+        inbox.Post(lane, new MonitorInput.ClientReady(lane.Id, peer, peer.SocketAddress));
         return ValueTask.CompletedTask;
     }
 
