@@ -8,8 +8,10 @@ using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Services;
@@ -237,6 +239,34 @@ public sealed class MgrServiceTests
         Beat(cluster, cluster.Connect("a", "client.evil", "allow r", First), "x", First);
 
         Assert.Equal("", cluster.Leader.Service<MgrService>().Map.ActiveName);
+    }
+
+    [Theory]
+    [InlineData(null, 4000, 1000, 3000)]
+    [InlineData(1L, 1200, 200, 1000)]
+    [InlineData(99L, 4000, 1000, 3000)]
+    public void Statfs_of_a_pool_shows_usable_space_and_that_of_the_cluster_raw_space(long? pool, ulong kb, ulong used, ulong available)
+    {
+        var cluster = new TestCluster(1).Start();
+        var manager = Connect(cluster, "a", "x", First);
+        Beat(cluster, manager, "x", First);
+        var client = cluster.Connect("a");
+        client.Type("osd pool create data 1");
+        var stored = PoolStat.Zero with { Stats = ObjectStatSum.Of((ObjectStat.Bytes, 200 << 10)) };
+        var digest = new PgMapDigest
+        {
+            OsdSum = new OsdStat { Statfs = StoreStatfs.Zero with { Total = 4000 << 10, Available = 3000 << 10 } },
+            Pools = new Dictionary<int, PoolStat> { [1] = stored },
+            AvailableByRule = new Dictionary<int, long> { [0] = 3000 << 10 },
+        };
+        manager.Send(new MMonMgrReport { Gid = First, Data = WireWriter.Encode(digest) });
+        cluster.Until(() => cluster.Leader.Service<MgrStatService>().Digest is not null);
+
+        client.Send(new MStatfs(0, TestCluster.Fsid, pool));
+        cluster.Settle();
+
+        var reply = Assert.Single(client.All<MStatfsReply>());
+        Assert.Equal((kb, used, available), (reply.Kb, reply.KbUsed, reply.KbAvailable));
     }
 
     [Fact]

@@ -101,16 +101,23 @@ public sealed class StatusService(MonitorContext monitor) : MonitorService(monit
     private MStatfsReply Statfs(MStatfs request)
     {
         var digest = Digest;
-        var statfs = digest.OsdSum.Statfs;
-        var pool = request.DataPool is { } id ? digest.Pools.GetValueOrDefault((int)id) ?? PoolStat.Zero : digest.PoolSum;
-        var used = request.DataPool is null ? statfs.UsedRaw : (ulong)pool.Stats[ObjectStat.Bytes];
-        return new MStatfsReply(
-            Monitor.Fsid,
-            Monitor.Service<MgrStatService>().LastCommitted,
-            statfs.Total / Kb,
-            used / Kb,
-            statfs.Available / Kb,
-            (ulong)pool.Stats[ObjectStat.Objects]);
+        var version = Monitor.Service<MgrStatService>().LastCommitted;
+        var map = Monitor.Service<OsdMapService>().Map;
+
+        // A CephFS mount with one data pool shows that pool's stored and available bytes, not the cluster's raw space.
+        if (request.DataPool is { } id && digest.Pools.TryGetValue((int)id, out var stat) && map.Client.Pools.TryGetValue(id, out var pool))
+        {
+            var usedKb = (ulong)stat.Stats[ObjectStat.Bytes] / Kb;
+            var rawAvailable = Math.Max(0, digest.AvailableByRule.GetValueOrDefault(pool.CrushRule));
+            var rate = PoolSpace.RawUsedRate(map, pool);
+            var availableKb = rate > 0 ? (ulong)(rawAvailable / rate) / Kb : 0;
+            var objects = (ulong)stat.Stats[ObjectStat.Objects];
+            return new MStatfsReply(Monitor.Fsid, version, usedKb + availableKb, usedKb, availableKb, objects);
+        }
+
+        var raw = digest.OsdSum.Statfs;
+        var allObjects = (ulong)digest.PoolSum.Stats[ObjectStat.Objects];
+        return new MStatfsReply(Monitor.Fsid, version, raw.Total / Kb, raw.UsedRaw / Kb, raw.Available / Kb, allObjects);
     }
 
     private MGetPoolStatsReply PoolStats(MGetPoolStats request)
