@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
@@ -37,17 +38,22 @@ public sealed class DocumentTests
         // Else groups are split between what the one manager tells and what the other does.
         plan = plan with { Options = "osd_pool_default_pg_autoscale_mode = off" };
         await using var cluster = await RealCluster.StartAsync(plan, Token);
+
+        // Enabling a module restarts ceph-mgr. If that is slow, a standby takes over, so ours starts only afterwards.
+        await cluster.AskAsync("mgr module enable docdump --force", Token);
+        await Eventually.SeeAsync(() => TryAsync(cluster, "pg_ready"), static text => text.Length > 0, "ceph-mgr has restarted", Token);
         await using var ours = await ManagerProcess.StartAsync(cluster, "y", Token);
         TakeoverTests.Copy(Path.Combine(AppContext.BaseDirectory, "modules", "docdump"), Path.Combine(ours.Plugins, "docdump"));
         await ours.UntilStandbyAsync(Token);
         await cluster.UntilSettledAsync(Token);
-        await cluster.AskAsync("mgr module enable docdump --force", Token);
         var theirs = await AskAllAsync(cluster);
+        Assert.Equal("x", ActiveName(theirs));
 
         await cluster.AskAsync("mgr fail x", Token);
         await ours.UntilAvailableAsync(Token);
         await cluster.UntilCleanAsync(Token);
         var mine = await AskAllAsync(cluster);
+        Assert.True(ActiveName(mine) == ours.Name, $"our manager has lost the active role:\n{ours.Log}");
 
         Assert.Empty(StrictDocuments.Names.SelectMany(name => StrictDocuments.FindMismatch(name, theirs[name])));
         Assert.Empty(StrictDocuments.Names.SelectMany(name => StrictDocuments.FindMismatch(name, mine[name])));
@@ -64,6 +70,9 @@ public sealed class DocumentTests
         Assert.True(
             !untrue.Any(), $"documents/differences.tsv has rows that do not differ in {plan.Release}:\n{string.Join('\n', untrue)}");
     }
+
+    private static string? ActiveName(Dictionary<string, string> documents) =>
+        JsonElement.Parse(documents["mgr_map"]).GetProperty("active_name").GetString();
 
     private static async Task<Dictionary<string, string>> AskAllAsync(RealCluster cluster)
     {
