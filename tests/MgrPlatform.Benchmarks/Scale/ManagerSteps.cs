@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MgrPlatform.Benchmarks.Ceph;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
@@ -73,7 +74,14 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     /// <summary>Lasts until the <c>progress</c> module has created its event.</summary>
     public async Task MarkOutAsync()
     {
-        await meter.MeasureAsync("progress after osd out", manager.Processes, MarkOutAndWaitAsync, settles: false);
+        const string Name = "progress after osd out";
+        if (cluster.Ceph?.Release == CephRelease.Tentacle)
+        {
+            meter.Add(new StepResult(Name) { IsUnsupported = true }); // By default, its module does not follow the OSD map.
+            return;
+        }
+
+        await meter.MeasureAsync(Name, manager.Processes, MarkOutAndWaitAsync, settles: false);
         await cluster.MonitorAsync(new { prefix = "osd in", ids = OutOsds });
     }
 

@@ -35,9 +35,6 @@ internal sealed class ScaleManager : IAsyncDisposable
         // These two would change the cluster at a different moment in each run.
         await cluster.SetOptionAsync("mgr", "mgr/balancer/active", "false");
         await cluster.SetOptionAsync("mgr", "mgr/devicehealth/enable_monitoring", "false");
-
-        // Ceph 20.2 needs this to create an event for an OSD that is marked out, which 16.2 always does.
-        await cluster.SetOptionAsync("mgr", "mgr/progress/allow_pg_recovery_event", "true");
         var metricsPort = FreePorts.OfKernel(1)[0];
         await cluster.SetOptionAsync("mgr", "mgr/prometheus/server_addr", "127.0.0.1");
         await cluster.SetOptionAsync("mgr", "mgr/prometheus/server_port", $"{metricsPort}");
