@@ -26,7 +26,7 @@ class Module(MgrModule):
         return _timed(lambda: self.get('osd_map'), count)
 
     @CLIReadCommand('bench py load')
-    def load(self, model: bool) -> HandleCommandResult:
+    def load(self, model: bool = False) -> HandleCommandResult:
         """Load the placement model or pg_stats"""
         from mgrp import placement_model
         if model:
