@@ -10,7 +10,7 @@ internal sealed partial class AdminSocketConnection
             Message = "A client of {Path} did not read its reply in time and was disconnected")]
         internal static partial void ClientTooSlow(ILogger logger, string path);
 
-        [LoggerMessage(EventId = 4202, Level = LogLevel.Error, Message = "The command '{Prefix}' failed inside the manager")]
+        [LoggerMessage(EventId = 4202, Level = LogLevel.Error, Message = "The command '{Prefix}' failed inside the daemon")]
         internal static partial void HandlerFailed(ILogger logger, string prefix, Exception error);
     }
 }

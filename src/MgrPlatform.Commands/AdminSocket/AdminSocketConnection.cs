@@ -148,14 +148,14 @@ internal sealed partial class AdminSocketConnection(
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            return CommandResult.Failure(Errno.Canceled, "the manager is stopping; send the command again when it is back");
+            return CommandResult.Failure(Errno.Canceled, "the daemon is stopping; send the command again when it is back");
         }
 #pragma warning disable CA1031 // The client gets a reply whatever the handler throws, and the exception is logged.
         catch (Exception error)
 #pragma warning restore CA1031
         {
             Log.HandlerFailed(logger, command.Prefix, error);
-            return CommandResult.Failure(Errno.InputOutput, $"'{command.Prefix}' failed inside the manager; its log has the details");
+            return CommandResult.Failure(Errno.InputOutput, $"'{command.Prefix}' failed inside the daemon; its log has the details");
         }
     }
 

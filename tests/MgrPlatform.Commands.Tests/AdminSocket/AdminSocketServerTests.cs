@@ -167,7 +167,7 @@ public sealed class AdminSocketServerTests : IDisposable
     {
         await using var server = Start((_, _) => throw new InvalidOperationException("secret detail"));
 
-        Assert.EndsWith("]ERROR: (5) Input/output error\n'x' failed inside the manager; its log has the details\n",
+        Assert.EndsWith("]ERROR: (5) Input/output error\n'x' failed inside the daemon; its log has the details\n",
             await RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"x\"}\0"), StringComparison.Ordinal);
     }
 
@@ -208,7 +208,7 @@ public sealed class AdminSocketServerTests : IDisposable
 
         await server.StopAsync().WaitAsync(Limit, TestContext.Current.CancellationToken);
 
-        Assert.Contains("ERROR: (125) Operation canceled\nthe manager is stopping", await reply, StringComparison.Ordinal);
+        Assert.Contains("ERROR: (125) Operation canceled\nthe daemon is stopping", await reply, StringComparison.Ordinal);
     }
 
     private static Task<CommandResult> Unknown(CommandRequest request, CancellationToken cancellationToken) =>

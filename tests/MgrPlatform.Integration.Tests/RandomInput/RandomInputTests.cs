@@ -119,7 +119,7 @@ public sealed partial class RandomInputTests(ITestOutputHelper output)
         return string.Join('\n', _faults.Union(lines).Take(MaxTraceLines));
     }
 
-    [GeneratedRegex(@"[Ii]nternal error|failed inside the manager|failed to handle|mgr\.. failed| at MgrPlatform\.|System\.\S*Exception")]
+    [GeneratedRegex(@"[Ii]nternal error|failed inside the daemon|failed to handle|mgr\.. failed| at MgrPlatform\.|System\.\S*Exception")]
     private static partial Regex ErrorLine();
 
     private static Task<TestCluster> StartAsync() => TestCluster.StartAsync(
