@@ -53,7 +53,7 @@ public sealed class QuorumMachine
         _leader = new PaxosLeader(_context, _log, _lease, _promise, _proposals);
         _peon = new PaxosPeon(_context, _log, _lease, _promise);
         _prober = new Prober(_context);
-        _requester = new SyncRequester(_context, _log);
+        _requester = new SyncRequester(_context, _log, this);
         _provider = new SyncProvider(_context, _log);
         _elections = new ElectionRoutes(_context, _elector, _membership, _prober, _holders, this);
         var witness = new Witness(_context, _log, _membership);
@@ -243,6 +243,7 @@ public sealed class QuorumMachine
     internal void BecomeSynchronizing(string provider, bool isFull, ulong known)
     {
         LeaveRole();
+        _provider.Clear(); // A full sync empties the store that the sessions read from.
         Role = QuorumRole.Synchronizing;
         Announce($"copying {(isFull ? "everything" : "what is missing")} from {_context.NameOf(provider)}");
         _requester.Start(provider, isFull, known);

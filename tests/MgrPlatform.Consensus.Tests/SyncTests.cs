@@ -176,6 +176,66 @@ public sealed class SyncTests
         Assert.NotEmpty(rig["d"].Sent<JoinMessage>());
     }
 
+    /// <summary>A restarted provider issues the same cookies again, so another member may still hold this one.</summary>
+    [Fact]
+    public void A_request_with_the_cookie_of_another_member_does_not_end_its_session()
+    {
+        var provider = Away(5).Leader;
+        var first = Request(provider, "v2:x", SyncOperation.GetCookieFull).Cookie;
+        var second = Request(provider, "v2:y", SyncOperation.GetCookieFull).Cookie;
+
+        Assert.Equal(SyncOperation.NoCookie, Request(provider, "v2:y", SyncOperation.GetChunk, first).Operation);
+
+        Assert.NotEmpty(Request(provider, "v2:x", SyncOperation.GetChunk, first).Chunk);
+        Assert.NotEmpty(Request(provider, "v2:y", SyncOperation.GetChunk, second).Chunk);
+    }
+
+    [Fact]
+    public void A_provider_that_clears_its_own_store_stops_providing()
+    {
+        var rig = QuorumRig.WithQuorum(3);
+        rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "1")));
+        rig.Settle();
+        rig.Advance(TimeSpan.FromSeconds(3));
+        var provider = rig["c"];
+        var cookie = Request(provider, "v2:x", SyncOperation.GetCookieFull).Cookie;
+        Assert.NotEqual(0UL, cookie);
+
+        // Its own sync stalls, because it ignores a chunk with the wrong cookie.
+        rig.Alter = static (_, message) => message is SyncMessage { Chunk.Length: > 0 } chunk ? chunk with { Cookie = 0 } : message;
+        provider.Step(new QuorumInput.SyncForced());
+        rig.Settle();
+        rig.Advance(TimeSpan.FromSeconds(5));
+        Assert.NotNull(provider.Store.Get(StoreKeys.MonSync, StoreKeys.InSync));
+
+        Assert.Equal(SyncOperation.NoCookie, Request(provider, "v2:x", SyncOperation.GetChunk, cookie).Operation);
+    }
+
+    [Fact]
+    public void A_member_whose_synced_store_is_inconsistent_stops()
+    {
+        var rig = Away(200);
+        rig.Alter = (_, message) => message is SyncMessage { Chunk.Length: > 0 } sync && rig.Codec.TryDecode(sync.Chunk, out var chunk)
+            ? sync with { Chunk = rig.Codec.Encode(WithoutFirstCommitted(chunk)) }
+            : message;
+        rig["c"].Start();
+        var machine = rig["c"].Machine;
+
+        rig.Settle();
+
+        Assert.Contains(rig["c"].Log, static effect => effect is QuorumEffect.Exit { Reason: ExitReason.StoreFailed });
+        Assert.Equal(QuorumRole.Stopped, machine.Role);
+    }
+
+    private static StoreTransaction WithoutFirstCommitted(StoreTransaction chunk) =>
+        new([.. chunk.Operations.Where(static operation => operation.Key != StoreKeys.FirstCommitted)]);
+
+    private static SyncMessage Request(RigNode provider, string from, SyncOperation operation, ulong cookie = 0)
+    {
+        provider.Step(new QuorumInput.Received(from, new SyncMessage { Operation = operation, Cookie = cookie }));
+        return provider.Sent<SyncMessage>().Last();
+    }
+
     private static QuorumRig Away(int commits)
     {
         var rig = QuorumRig.WithQuorum(3, static options => options with

@@ -51,10 +51,14 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
     public void OnChunkRequest(string from, SyncMessage message)
     {
         context.Pass(Failpoint.SyncProvider2ChunkAsked);
-        if (!_sessions.TryGetValue(message.Cookie, out var session)
-            || session.Address != from
-            || !TryResume(session, message)
-            || session.Position + 1 < log.First)
+        if (!_sessions.TryGetValue(message.Cookie, out var session) || session.Address != from)
+        {
+            // Cookies repeat after a restart, so another member's valid session may have this one.
+            Refuse(from, message.Cookie);
+            return;
+        }
+
+        if (!TryResume(session, message) || session.Position + 1 < log.First)
         {
             _sessions.Remove(message.Cookie);
             Refuse(from, message.Cookie);

@@ -10,7 +10,7 @@ namespace MgrPlatform.Consensus.Sync;
 /// which is invalid while the sync flag is set; after a crash the sync restarts. The Paxos promises, <c>last_pn</c> and
 /// <c>accepted_pn</c>, are preserved when the store is cleared.
 /// </summary>
-internal sealed class SyncRequester(MachineContext context, PaxosLog log)
+internal sealed class SyncRequester(MachineContext context, PaxosLog log, QuorumMachine machine)
 {
     // A provider usually refuses only until it gets its next lease, so the first retries are quick.
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(10);
@@ -254,7 +254,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
                 context.Pass(Failpoint.SyncRequester10Done);
                 if (!log.Load())
                 {
-                    context.Emit(new QuorumEffect.Exit(ExitReason.StoreFailed, "the synced store is inconsistent"));
+                    machine.Exit(ExitReason.StoreFailed, "the synced store is inconsistent");
                     return;
                 }
 
