@@ -72,6 +72,22 @@ public sealed class MembersTests
         }
     }
 
+    /// <summary>The expected texts are those of ceph-mon 16.2.</summary>
+    [Fact]
+    public void Each_feature_is_listed_with_its_own_bit()
+    {
+        var admin = new TestCluster(1).Start().Connect("a");
+
+        var plain = admin.Type("mon feature ls --with-value");
+        var json = admin.Run(new { prefix = "mon feature ls", with_value = true, format = "json" }).Output;
+
+        Assert.Contains(
+            "persistent: [kraken(1),luminous(2),mimic(4),osdmap-prune(8),nautilus(16),octopus(32),pacific(64),elector-pinging(128)]\n",
+            plain,
+            StringComparison.Ordinal);
+        Assert.StartsWith("""{"all":{"supported":["kraken(1)","luminous(2)","mimic(4)",""", json, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void More_requests_than_a_connection_holds_are_all_answered_by_the_leader()
     {

@@ -158,7 +158,7 @@ internal static class MonmapCommands
                 void WriteList(string name, MonFeatures features)
                 {
                     json.WriteStartArray(name);
-                    foreach (var feature in features.ToNames())
+                    foreach (var feature in Labels(features))
                     {
                         json.WriteStringValue(feature);
                     }
@@ -173,8 +173,13 @@ internal static class MonmapCommands
             $"on current monmap (epoch {map.Epoch})\n\tpersistent: {List(map.PersistentFeatures)}\n" +
             $"\trequired: {List(map.PersistentFeatures | map.OptionalFeatures)}\n");
 
-        string List(MonFeatures features) =>
-            "[" + string.Join(',', features.ToNames().Select(name => withValue ? $"{name}({(ulong)features})" : name)) + "]";
+        string List(MonFeatures features) => $"[{string.Join(',', Labels(features))}]";
+
+        IEnumerable<string> Labels(MonFeatures features) =>
+            from bit in Enumerable.Range(0, 64)
+            let value = 1UL << bit
+            from name in (features & (MonFeatures)value).ToNames()
+            select withValue ? $"{name}({value})" : name;
     }
 
     private static CommandResult OkToStop(MonmapService monmap, CommandCall call)
