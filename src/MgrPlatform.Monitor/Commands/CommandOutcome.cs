@@ -24,7 +24,10 @@ public abstract record CommandOutcome
     /// <summary>Reply with success and this status text once the pending state is committed.</summary>
     public static CommandOutcome AfterCommit(string status) => new Later(CommandResult.FromStatus(status));
 
-    /// <summary>The command cannot run now. It is run again from the start after the next commit or quorum change.</summary>
+    /// <summary>
+    /// The command cannot run now. It is run again from the start after the next commit or quorum change. The client's later commands
+    /// for this service wait until then.
+    /// </summary>
     public static readonly CommandOutcome Retry = new Again();
 
     internal sealed record Now(CommandResult Result) : CommandOutcome;

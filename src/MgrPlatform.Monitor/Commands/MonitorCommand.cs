@@ -16,7 +16,10 @@ public sealed record MonitorCommand(string Prefix, CommandDeclaration Declaratio
     /// <summary>For a slow read: whether this particular call is cheap enough to run on the loop.</summary>
     internal Func<CommandCall, bool>? IsQuick { get; init; }
 
-    /// <summary>Runs the command on the leader, while the service is writeable.</summary>
+    /// <summary>
+    /// Runs the command on the leader, while the service is writeable. It must decide from the pending state, because the committed
+    /// state lacks the earlier commands of the same proposal. If it cannot, it returns <see cref="CommandOutcome.Retry"/>.
+    /// </summary>
     internal Func<CommandCall, CommandOutcome>? WriteHandler { get; init; }
 
     /// <summary>

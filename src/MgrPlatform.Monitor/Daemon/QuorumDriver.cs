@@ -177,11 +177,18 @@ internal sealed partial class QuorumDriver
 
         FollowMap();
         UpdateContext();
-        if (isReady)
+        if (isReady && !IsMapChanging())
         {
             OnReadiness();
         }
     }
+
+    /// <summary>
+    /// Whether the services already have a new monmap, while the quorum's ranks still refer to the old one. No request may run then. The
+    /// state machine gets the map within this step, and the waiting requests run after the election that follows.
+    /// </summary>
+    private bool IsMapChanging() =>
+        _inputs.Count > 0 && _inputs.OfType<QuorumInput.MapChanged>().Any(changed => changed.Map.Epoch > _machine.Map.Epoch);
 
     /// <summary>
     /// Returns the prefixes of all commits in this step, so that the changed services are refreshed together and never see each

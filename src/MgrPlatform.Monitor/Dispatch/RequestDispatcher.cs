@@ -12,7 +12,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
 /// Routes requests to their handler: this monitor, a service, or the leader. A request that cannot be served yet is queued and retried
-/// after every state change.
+/// after every state change. The commands that one client sends to one service run in the order of their arrival.
 /// </summary>
 internal sealed class RequestDispatcher(
     MonitorContext monitor, LeaderForwarder forwarder, ManagerForwarder managers, Proposer proposals, CommandDispatcher commands,
@@ -21,6 +21,7 @@ internal sealed class RequestDispatcher(
     private readonly SortedDictionary<MessageType, MonitorService> _byType = [];
     private readonly WaitingRequests _waiting = new(monitor);
     private readonly SlowReads _slowReads = new(monitor);
+    private long _lastArrival;
 
     public int Waiting => _waiting.Count;
 
@@ -30,6 +31,8 @@ internal sealed class RequestDispatcher(
     /// <summary>Accepts a new request. It does not overtake requests of the same client that are in the backlog.</summary>
     public void Take(MonitorOperation operation)
     {
+        operation.Arrival = ++_lastArrival;
+
         // Forwarded requests are queued while more monitor messages wait, so that they do not delay the peon's heartbeats, which
         // arrive on the same connection.
         var mustQueue = operation.Route is null
@@ -141,6 +144,9 @@ internal sealed class RequestDispatcher(
             case CommandVerdict.Read read when monitor.IsReadable:
                 Reply(operation, message, CommandDispatcher.Run(read.Command, read.Call));
                 break;
+            case CommandVerdict.Write write when _waiting.HasBlockedCommand(operation, write.Service):
+                _waiting.Block(operation, write.Service);
+                break;
             case CommandVerdict.Write write when write.IsOsdStartup && !monitor.IsReadable:
                 Wait(operation);
                 break;
@@ -188,7 +194,7 @@ internal sealed class RequestDispatcher(
 
         if (IsInFlight(identity))
         {
-            Wait(operation);
+            _waiting.Block(operation, write.Service);
             return;
         }
 
@@ -206,7 +212,7 @@ internal sealed class RequestDispatcher(
                 });
                 break;
             default:
-                Wait(operation);
+                _waiting.Block(operation, write.Service);
                 break;
         }
     }
@@ -332,7 +338,7 @@ internal sealed class RequestDispatcher(
     }
 
     private void WaitForCommit(MonitorOperation operation, PaxosService service, RecordedReply? reply, Action finish) =>
-        proposals.WaitFor(service, operation.Size, reply, WhenCommitted(operation, finish));
+        proposals.WaitFor(service, operation.Size, reply, WhenCommitted(operation, service, finish));
 
     /// <summary>
     /// Finishes a request that changed nothing. Its reply is still committed, because a duplicate may be queued at another monitor
@@ -340,10 +346,9 @@ internal sealed class RequestDispatcher(
     /// </summary>
     private void FinishUnchanged(MonitorOperation operation, PaxosService service, RecordedReply? reply, Action finish)
     {
-        if (service is { IsPaced: true, ProposeAt: not null })
+        if (service.ProposeAt is not null)
         {
-            // The reply may depend on pending changes ("already set"). A proposal of replies alone would not include the changes of
-            // a paced service, so wait for the service's own proposal.
+            // The reply may depend on pending changes ("already set"), so it waits for the service's own proposal.
             service.Propose(cause: operation);
             WaitForCommit(operation, service, reply, finish);
         }
@@ -353,11 +358,11 @@ internal sealed class RequestDispatcher(
         }
         else
         {
-            proposals.Record(reply, WhenCommitted(operation, finish));
+            proposals.Record(reply, WhenCommitted(operation, service, finish));
         }
     }
 
-    private Action<bool> WhenCommitted(MonitorOperation operation, Action finish) =>
+    private Action<bool> WhenCommitted(MonitorOperation operation, PaxosService service, Action finish) =>
         isCommitted =>
         {
             if (isCommitted)
@@ -366,7 +371,7 @@ internal sealed class RequestDispatcher(
             }
             else
             {
-                Wait(operation); // Retry from the start with the next leader, which may still commit this attempt.
+                _waiting.Block(operation, service); // Retry from the start with the next leader, which may still commit this attempt.
             }
         };
 

@@ -16,6 +16,9 @@ public sealed record MonitorOperation(MonitorSession Session, Message Message, u
     /// </summary>
     internal uint ElectionEpoch { get; init; }
 
+    /// <summary>Numbers the requests in the order in which this monitor received them.</summary>
+    internal long Arrival { get; set; }
+
     /// <summary>True once the request is finished. A request gets at most one reply.</summary>
     internal bool HasReply { get; set; }
 

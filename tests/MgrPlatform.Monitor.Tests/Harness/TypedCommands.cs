@@ -17,6 +17,10 @@ internal static class TypedCommands
         return output + status;
     }
 
+    /// <summary>Sends a command without waiting for its reply, and returns its transaction ID.</summary>
+    public static ulong Start(this TestClient client, string line, byte[]? input = null) =>
+        client.Ask(Bind(CommandCatalog.Monitor, line), input);
+
     public static void TypeAll(this TestClient client, params string[] lines) => Array.ForEach(lines, line => client.Type(line));
 
     /// <summary>At a monitor's admin socket.</summary>

@@ -31,7 +31,7 @@ internal sealed class OsdKeys(AuthService auth, KvService keys) : IOsdKeys
         if (secrets.Lockbox is not null && secrets.Dmcrypt is not null)
         {
             isKnown &= Matches(Lockbox(uuid), secrets.Lockbox, "cephx lockbox");
-            var stored = keys.Entries(DiskKey(uuid)).FirstOrDefault(entry => entry.Key == DiskKey(uuid)).Value;
+            var stored = keys.FindPending(DiskKey(uuid));
             if (stored is not null && !stored.AsSpan().SequenceEqual(System.Text.Encoding.UTF8.GetBytes(secrets.Dmcrypt)))
             {
                 throw new CommandException(Errno.Exists, $"dm-crypt key for osd.{osd} exists but does not match");
@@ -71,15 +71,8 @@ internal sealed class OsdKeys(AuthService auth, KvService keys) : IOsdKeys
             }
         }
 
-        foreach (var (key, _) in keys.Entries($"dm-crypt/osd/{uuid}/").ToList())
-        {
-            keys.Remove(key);
-        }
-
-        foreach (var (key, _) in keys.Entries($"daemon-private/osd.{osd}/").ToList())
-        {
-            keys.Remove(key);
-        }
+        keys.RemoveAll($"dm-crypt/osd/{uuid}/");
+        keys.RemoveAll($"daemon-private/osd.{osd}/");
     }
 
     private void Set(EntityName name, CephxKey key, IReadOnlyDictionary<string, string> caps)

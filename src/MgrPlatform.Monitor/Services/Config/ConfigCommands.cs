@@ -44,8 +44,7 @@ internal static class ConfigCommands
             }
         }
 
-        var (section, mask) = ConfigEntry.SplitWho(who);
-        if (config.Find(section, mask, name)?.Value == value)
+        if (config.FindPending(who, name) == value)
         {
             return CommandOutcome.Reply(CommandResult.Done); // The value is unchanged, so no history version is created.
         }
@@ -70,8 +69,7 @@ internal static class ConfigCommands
             return CommandOutcome.Retry;
         }
 
-        var (section, mask) = ConfigEntry.SplitWho(who);
-        if (config.Find(section, mask, name) is null)
+        if (config.FindPending(who, name) is null)
         {
             return CommandOutcome.Reply(CommandResult.Done);
         }
@@ -82,15 +80,16 @@ internal static class ConfigCommands
 
     private static CommandOutcome Reset(ConfigService config, CommandCall call)
     {
+        // The history does not have the pending changes yet, and they must be undone too.
+        if (!config.CanChange || config.HasPendingChanges)
+        {
+            return CommandOutcome.Retry;
+        }
+
         var number = (ulong)Math.Max(0, call.Arguments.Integer("num"));
         if (number > config.LastCommitted)
         {
             throw new CommandException(Errno.Invalid, $"last version is {config.LastCommitted}");
-        }
-
-        if (!config.CanChange)
-        {
-            return CommandOutcome.Retry;
         }
 
         // Walk the history from newest to oldest. Each option ends up with the value that it had at the requested version.
@@ -143,7 +142,7 @@ internal static class ConfigCommands
                 var value = "";
                 var canStore = ConfigEntry.TryParseWho(section, out _, out _) && !ConfigSchema.IsLocal(name)
                     && ConfigSchema.Find(name, modules) is { } option && ConfigValue.TryParse(option, text, out value, out _);
-                var stored = canStore ? config.Find(section, "", name)?.Value : null;
+                var stored = canStore ? config.FindPending(section, name) : null;
                 if (!canStore || (stored is not null && stored != value))
                 {
                     rest.TryAdd(section, new SortedDictionary<string, string>(StringComparer.Ordinal));

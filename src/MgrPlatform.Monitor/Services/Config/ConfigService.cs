@@ -19,7 +19,8 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
 {
     private const string HistoryPrefix = "config-history/";
 
-    private readonly List<ConfigChange> _pending = [];
+    /// <summary>The net change of each option in the next version, by <see cref="ConfigChange.Key"/>.</summary>
+    private readonly SortedDictionary<string, ConfigChange> _pending = new(StringComparer.Ordinal);
     private List<ConfigEntry> _entries = [];
     private uint _maskedAtEpoch;
     private string _pendingAuthor = "";
@@ -77,6 +78,13 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
     public ConfigEntry? Find(string section, string mask, string name) =>
         _entries.FirstOrDefault(entry => entry.Section == section && entry.Mask == mask && entry.Name == name);
 
+    /// <summary>Returns an option's value as it will be after the pending changes are committed, or null if it will not be set.</summary>
+    internal string? FindPending(string who, string name)
+    {
+        var (section, mask) = ConfigEntry.SplitWho(who);
+        return _pending.TryGetValue($"{who}/{name}", out var change) ? change.After : Find(section, mask, name)?.Value;
+    }
+
     /// <summary>Reads the changes of the last <paramref name="count"/> versions from the store, newest first.</summary>
     internal IEnumerable<(ulong Version, UTime Stamp, string Who, IReadOnlyList<ConfigChange> Changes)> History(int count)
     {
@@ -94,7 +102,7 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         var (section, mask) = ConfigEntry.SplitWho(who);
         var key = $"{who}/{name}";
         var before = Find(section, mask, name)?.Value;
-        _pending.Add(new ConfigChange(key, before, value));
+        _pending[key] = new ConfigChange(key, before, value);
         _pendingAuthor = author;
         if (value is null)
         {
@@ -110,6 +118,8 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
 
     /// <summary>Whether both this service and the config-key service, which stores the values, are writeable.</summary>
     internal bool CanChange => IsWriteable && Kv.IsWriteable;
+
+    internal bool HasPendingChanges => _pending.Count > 0;
 
     protected override void UpdateFromStore()
     {
@@ -144,7 +154,7 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         writer.Write(_pending.Count == 0 ? UTime.Zero : Monitor.Now);
         writer.WriteString(_pendingAuthor);
         transaction.Put(KvService.ValuesPrefix, prefix, writer.ToArray());
-        foreach (var change in _pending)
+        foreach (var change in _pending.Values)
         {
             if (change.Before is { } before)
             {

@@ -54,7 +54,7 @@ internal static class KvCommands
     private static CommandOutcome Remove(KvService kv, CommandCall call)
     {
         var key = call.Arguments.String("key");
-        if (kv.Find(key) is null)
+        if (kv.FindPending(key) is null)
         {
             return CommandOutcome.Reply(CommandResult.FromStatus("key deleted")); // Ceph reports this whether or not the key existed.
         }

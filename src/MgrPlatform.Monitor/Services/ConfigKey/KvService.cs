@@ -78,6 +78,19 @@ public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "k
         }
     }
 
+    /// <summary>Returns a value as it will be after the pending changes are committed, or null if the key will not exist.</summary>
+    internal byte[]? FindPending(string key) => _pending.TryGetValue(key, out var value) ? value : Find(key);
+
+    /// <summary>Removes all keys that start with the prefix, including those that are only pending.</summary>
+    internal void RemoveAll(string prefix)
+    {
+        var pending = _pending.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal));
+        foreach (var key in Entries(prefix).Select(static entry => entry.Key).Union(pending).ToList())
+        {
+            Remove(key);
+        }
+    }
+
     /// <summary>Changes a key in the pending state. Commands and other services call this on the leader.</summary>
     public void Set(string key, byte[] value)
     {

@@ -56,8 +56,11 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     /// <summary>The next version. It may be used only on the leader, while <see cref="PaxosService.IsWriteable"/> is true.</summary>
     internal PendingFsMap Pending => _pending ?? throw new InvalidOperationException("the map of file systems has no pending changes here");
 
-    /// <summary>Whether any file system uses the pool for data or metadata.</summary>
-    internal bool Uses(long pool) => Map.Filesystems.Any(
+    /// <summary>
+    /// Whether any file system uses the pool for data or metadata. The leader includes the pending changes, which are committed no
+    /// later than the pending OSD map.
+    /// </summary>
+    internal bool Uses(long pool) => (Monitor.IsWriteable && _pending is not null ? _pending.Map : Map).Filesystems.Any(
         filesystem => filesystem.MdsMap.MetadataPool == pool || filesystem.MdsMap.DataPools.Contains(pool));
 
     /// <summary>Returns the metadata that an MDS reported when it started.</summary>

@@ -25,6 +25,11 @@ internal static class MonmapChangeCommands
 
     private static CommandOutcome Add(MonmapService monmap, CommandCall call)
     {
+        if (monmap.AreMembersChanging)
+        {
+            return CommandOutcome.Retry;
+        }
+
         var name = call.Arguments.String("name");
         var addresses = Addresses(call.Arguments.String("addr"));
         if (monmap.Pending.Monitors.Values.Any(static member => member.Addresses.Addresses.Count > 1))
@@ -64,6 +69,11 @@ internal static class MonmapChangeCommands
 
     private static CommandOutcome Remove(MonmapService monmap, CommandCall call)
     {
+        if (monmap.AreMembersChanging)
+        {
+            return CommandOutcome.Retry;
+        }
+
         var name = call.Arguments.String("name");
         if (!monmap.Pending.Monitors.TryGetValue(name, out var monitor))
         {

@@ -59,6 +59,12 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
     /// <summary>The map as it will be after the pending changes are committed.</summary>
     internal MonMap Pending => _pending;
 
+    /// <summary>
+    /// Whether the pending map adds or removes a monitor. A command that would change the members again must wait for it, because only
+    /// the election after that change shows whether the next one keeps a quorum.
+    /// </summary>
+    internal bool AreMembersChanging => !_pending.Ranks.SequenceEqual(Map.Ranks);
+
     public override bool Offers(string subscription) => subscription == "monmap";
 
     public override void Update(MonitorSession session, SessionSubscription subscription)

@@ -130,9 +130,8 @@ internal sealed class BlocklistCommands(OsdMapService service)
         }
 
         var until = UTime.From(service.Context.Now.ToDateTimeOffset() + TimeSpan.FromSeconds(seconds));
-        var isTaken = removed.Remove(address);
-        if (!isTaken && current.TryGetValue(address, out var inMap)
-            && service.BlocklistExtensions.ExpiryOf(address, inMap) is var known && known >= until)
+        var wasRemoved = removed.Remove(address);
+        if (!wasRemoved && FindExpiry(address, added, current) is { } known && known >= until)
         {
             // The caller that requested the longer expiry still relies on it. Use "rm" to unblock the client.
             return CommandOutcome.Reply(CommandResult.FromStatus($"{address} is already blocklisted until {known}"));
@@ -140,6 +139,17 @@ internal sealed class BlocklistCommands(OsdMapService service)
 
         added[address] = until;
         return CommandOutcome.AfterCommit($"blocklisting {address} until {until} ({NumberFormat.Number(seconds)} sec)");
+    }
+
+    private UTime? FindExpiry(
+        EntityAddress address, SortedDictionary<EntityAddress, UTime> added, IReadOnlyDictionary<EntityAddress, UTime> current)
+    {
+        if (added.TryGetValue(address, out var pending))
+        {
+            return pending;
+        }
+
+        return current.TryGetValue(address, out var inMap) ? service.BlocklistExtensions.ExpiryOf(address, inMap) : null;
     }
 
     private static CommandOutcome Remove(

@@ -51,6 +51,11 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         }
 
         var id = wanted ?? FirstFree();
+        if (Pending.Removes(id))
+        {
+            return CommandOutcome.Retry;
+        }
+
         if (wanted is not null && Pending.Exists(id) && !Pending.StateOf(id).HasFlag(OsdState.Destroyed))
         {
             throw new CommandException(IdInUseErrno(call), $"osd.{id} is already in use: destroy it first");
@@ -69,17 +74,13 @@ internal sealed class OsdCreationCommands(OsdMapService service)
             service.Propose(immediately: true); // The keys are proposed immediately, and the map must go with them.
         }
 
-        if (Pending.Exists(id))
+        if (!Pending.Exists(id))
         {
-            Pending.SetBits(id, OsdState.Destroyed | (~Pending.StateOf(id) & OsdState.New));
-        }
-        else
-        {
-            // A nonzero weight sets the OSD's 'exists' bit.
-            Pending.SetBits(id, OsdState.New);
-            Pending.NewWeight[id] = FullWeight;
+            Pending.SetWeight(id, FullWeight); // A nonzero weight sets the OSD's 'exists' bit.
         }
 
+        Pending.SetBits(id, OsdState.Destroyed, isSet: false);
+        Pending.SetBits(id, OsdState.New, isSet: true);
         if (uuid != Guid.Empty)
         {
             Pending.NewUuid[id] = uuid;

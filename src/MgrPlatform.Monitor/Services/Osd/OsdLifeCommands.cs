@@ -50,8 +50,6 @@ internal sealed class OsdLifeCommands(OsdMapService service)
     // The keys and the map must change in the same proposal.
     private bool CanChangeKeys => service.Keys?.IsWriteable ?? true;
 
-    private Guid UuidOf(int osd) => osd < Pending.Current.Daemons.Uuids.Count ? Pending.Current.Daemons.Uuids[osd] : Guid.Empty;
-
     private CommandOutcome Out(CommandCall call) => ForEach(call, osd => Pending.IsIn(osd), osd =>
     {
         if (!Pending.IsIn(osd))
@@ -105,7 +103,12 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         }
 
         var wasUp = Pending.IsUp(osd);
-        Pending.SetBits(osd, wasUp ? OsdState.Up | OsdState.Stop : OsdState.Stop);
+        if (wasUp)
+        {
+            Pending.MarkDown(osd);
+        }
+
+        Pending.SetBits(osd, OsdState.Stop, isSet: true);
         return wasUp ? $"stop osd.{osd}. " : $"stop down osd.{osd}. ";
     });
 
@@ -132,9 +135,15 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
     private CommandOutcome ForEach(CommandCall call, Func<int, bool> isMeantByAll, Func<int, string> change)
     {
+        var osds = Named(call, isMeantByAll);
+        if (call.Arguments.Prefix is "osd down" or "osd stop" && osds.Any(Pending.NewUpClient.ContainsKey))
+        {
+            return CommandOutcome.Retry; // An incremental applies a boot last, so the boot would undo this change.
+        }
+
         var text = new StringBuilder();
         var isChanged = false;
-        foreach (var osd in Named(call, isMeantByAll))
+        foreach (var osd in osds)
         {
             isChanged |= Pending.Exists(osd) && (isMeantByAll(osd) || Pending.Changes(osd));
             text.Append(Pending.Exists(osd) ? change(osd) : $"osd.{osd} does not exist. ");
@@ -161,7 +170,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         }
 
         var units = (uint)(weight * UnitWeight);
-        Pending.NewWeight[osd] = units;
+        Pending.SetWeight(osd, units);
         return CommandOutcome.AfterCommit($"reweighted osd.{osd} to {NumberFormat.Number(weight)} ({units:x})");
     }
 
@@ -176,7 +185,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
         foreach (var (osd, weight) in weights)
         {
-            Pending.NewWeight[osd] = weight;
+            Pending.SetWeight(osd, weight);
         }
 
         return CommandOutcome.AfterCommit("");
@@ -217,7 +226,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             throw new CommandException(Errno.Busy, $"osd.{osd} is not down");
         }
 
-        Pending.NewLost[osd] = Math.Max(Pending.InfoOf(osd).DownAt, 1);
+        Pending.NewLost[osd] = Pending.Current.IsUp(osd) ? Pending.Epoch : Math.Max(Pending.InfoOf(osd).DownAt, 1);
         return CommandOutcome.AfterCommit($"marked osd lost in epoch {Pending.NewLost[osd]}");
     }
 
@@ -240,7 +249,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         if (!Pending.StateOf(osd).HasFlag(OsdState.Destroyed))
         {
             RemoveKeys(osd);
-            Pending.SetBits(osd, OsdState.Destroyed);
+            Pending.SetBits(osd, OsdState.Destroyed, isSet: true);
             Pending.NewUuid[osd] = Guid.Empty;
             service.RemoveMetadata(osd);
         }
@@ -296,7 +305,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
     private void RemoveKeys(int osd)
     {
-        service.Keys?.Remove(osd, UuidOf(osd));
+        service.Keys?.Remove(osd, Pending.UuidOf(osd));
         service.Propose(immediately: true); // The keys are proposed immediately, and the map must go with them.
     }
 
@@ -306,6 +315,8 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         Pending.NewUuid.Remove(osd);
         Pending.NewExtraInfo.Remove(osd);
         Pending.NewWeight.Remove(osd);
+        Pending.NewPrimaryAffinity.Remove(osd);
+        Pending.NewLost.Remove(osd);
         if (Pending.Current.Exists(osd))
         {
             Pending.NewState[osd] = (uint)OsdState.Exists; // Removing an OSD clears all its other state.
@@ -379,22 +390,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             }
         }
 
-        var osd = OsdArguments.Id(who);
-        foreach (var (_, bit) in GroupFlags)
-        {
-            if (bits.HasFlag(bit))
-            {
-                Flip(osd, bit, isSet);
-            }
-        }
-    }
-
-    private void Flip(int osd, OsdState bit, bool isSet)
-    {
-        if (Pending.StateOf(osd).HasFlag(bit) != isSet)
-        {
-            Pending.NewState[osd] = Pending.NewState.GetValueOrDefault(osd) ^ (uint)bit;
-        }
+        Pending.SetBits(OsdArguments.Id(who), bits, isSet);
     }
 
     private int Existing(CommandCall call)

@@ -86,6 +86,11 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             return UpdateOutcome.Retry; // A duplicate in the same epoch gets its reply after the first boot is committed.
         }
 
+        if (Pending.Removes(osd))
+        {
+            return UpdateOutcome.Retry; // Booting would bring the OSD back. It is rejected once the removal is committed.
+        }
+
         OsdBoot.Apply(Pending, boot, operation.Session.Addresses, Options, Monitor.Now);
         service.SetMetadata(osd, boot.Metadata);
         liveness.OnBoot(osd, boot.Superblock.CleanThru);
@@ -166,13 +171,13 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             return Monitor.Ignore(operation);
         }
 
-        var flipped = (Pending.StateOf(osd) ^ full.State) & Fullness;
-        if (flipped == OsdState.None)
+        if ((Pending.StateOf(osd) & Fullness) == (full.State & Fullness))
         {
             return maps.ReplyUnchanged(operation, (uint)full.PaxosVersion);
         }
 
-        Pending.NewState[osd] = Pending.NewState.GetValueOrDefault(osd) ^ (uint)flipped;
+        Pending.SetBits(osd, Fullness, isSet: false);
+        Pending.SetBits(osd, full.State & Fullness, isSet: true);
         return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, full.PaxosVersion + 1));
     }
 
@@ -195,7 +200,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
                 continue; // The pool was removed, or the PG was merged, after the request was sent.
             }
 
-            var current = Map.Client.PgTemp.TryGetValue(pg, out var assigned) ? assigned : [];
+            var current = Pending.NewPgTemp.GetValueOrDefault(pg) ?? Map.Client.PgTemp.GetValueOrDefault(pg) ?? [];
             var wanted = pool.ToPgTemp(osds);
             if (temporary.Forced || !current.SequenceEqual(wanted))
             {

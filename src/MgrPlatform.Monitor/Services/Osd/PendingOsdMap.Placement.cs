@@ -30,12 +30,6 @@ internal sealed partial class PendingOsdMap
             }
         }
 
-        // OSDs read a state change of 0 as "flip up", so remove entries whose bits were flipped back.
-        foreach (var osd in NewState.Where(static pair => pair.Value == 0).Select(static pair => pair.Key).ToList())
-        {
-            NewState.Remove(osd);
-        }
-
         // OSDs drop the flags of a device class when the class is removed.
         var flagged = Current.Daemons.DeviceClassFlags.Keys.Union(NewDeviceClassFlags.Keys).ToList();
         foreach (var id in flagged.Where(id => NewCrush?.ClassNames.ContainsKey(id) == false))

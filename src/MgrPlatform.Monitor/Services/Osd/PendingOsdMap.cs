@@ -120,12 +120,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
     /// <summary>An OSD's state in the next epoch.</summary>
     public OsdState StateOf(int osd)
     {
-        var state = Current.StateOf(osd);
-        if (NewWeight.GetValueOrDefault(osd) > 0)
-        {
-            state = (state | OsdState.Exists) & ~(OsdState.AutoOut | OsdState.New);
-        }
-
+        var state = Weighted(Current.StateOf(osd), NewWeight.GetValueOrDefault(osd));
         if (NewState.TryGetValue(osd, out var flipped))
         {
             state = state.HasFlag(OsdState.Exists) && ((OsdState)flipped).HasFlag(OsdState.Exists)
@@ -170,20 +165,39 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public OsdInfo InfoOf(int osd) => osd < Current.Daemons.Infos.Count ? Current.Daemons.Infos[osd] : default;
 
-    public void MarkDown(int osd) => SetBits(osd, OsdState.Up);
+    public Guid UuidOf(int osd) => NewUuid.TryGetValue(osd, out var uuid) ? uuid : Current.Daemons.Uuids.ElementAtOrDefault(osd);
 
-    /// <summary>Flips state bits in the next epoch. Repeating the call does not flip them back.</summary>
-    public void SetBits(int osd, OsdState bits) => NewState[osd] = NewState.GetValueOrDefault(osd) | (uint)bits;
+    /// <summary>Whether the next epoch removes this OSD. The same epoch cannot create it again.</summary>
+    public bool Removes(int osd) => Current.Exists(osd) && !Exists(osd);
+
+    /// <summary>Marks down an OSD that is up in the committed map. Repeating the call has no effect.</summary>
+    public void MarkDown(int osd) => NewState[osd] = NewState.GetValueOrDefault(osd) | (uint)OsdState.Up;
+
+    /// <summary>Sets or clears state bits other than <c>exists</c> and <c>up</c>, whatever this epoch has done to them so far.</summary>
+    public void SetBits(int osd, OsdState bits, bool isSet) => Flip(osd, bits & (isSet ? ~StateOf(osd) : StateOf(osd)));
+
+    /// <summary>
+    /// Sets an OSD's reweight. A nonzero weight also changes state bits, and an incremental holds only the last weight. The state changes
+    /// are therefore adjusted, so that the result is the same as with an epoch for each weight.
+    /// </summary>
+    public void SetWeight(int osd, uint weight)
+    {
+        const OsdState Affected = OsdState.Exists | OsdState.AutoOut | OsdState.New;
+        var wanted = Weighted(StateOf(osd), weight);
+        NewWeight[osd] = weight;
+        var unadjusted = Weighted(Current.StateOf(osd), weight) ^ (OsdState)NewState.GetValueOrDefault(osd);
+        Flip(osd, (unadjusted ^ wanted) & Affected);
+    }
 
     /// <summary>Marks an OSD out and records its previous reweight.</summary>
     /// <param name="automatically">The OSD is marked in again when it boots.</param>
     public void MarkOut(int osd, bool automatically)
     {
         NewExtraInfo[osd] = ExtraInfoOf(osd) with { OldWeight = WeightOf(osd) };
-        NewWeight[osd] = 0;
-        if (automatically && !Current.StateOf(osd).HasFlag(OsdState.AutoOut))
+        SetWeight(osd, 0);
+        if (automatically)
         {
-            SetBits(osd, OsdState.AutoOut);
+            SetBits(osd, OsdState.AutoOut, isSet: true);
         }
     }
 
@@ -191,7 +205,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
     public void MarkIn(int osd)
     {
         var info = ExtraInfoOf(osd);
-        NewWeight[osd] = info.OldWeight > 0 ? info.OldWeight : FullWeight;
+        SetWeight(osd, info.OldWeight > 0 ? info.OldWeight : FullWeight);
         NewExtraInfo[osd] = info with { OldWeight = 0 };
     }
 
@@ -286,6 +300,23 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     /// <summary>Whether the next epoch changes this OSD's state, weight or address.</summary>
     public bool Changes(int osd) => NewState.ContainsKey(osd) || NewWeight.ContainsKey(osd) || NewUpClient.ContainsKey(osd);
+
+    private static OsdState Weighted(OsdState state, uint weight) =>
+        weight > 0 ? (state | OsdState.Exists) & ~(OsdState.AutoOut | OsdState.New) : state;
+
+    // OSDs read a state change of 0 as "flip up", so an entry whose bits are all flipped back is removed.
+    private void Flip(int osd, OsdState bits)
+    {
+        var flipped = NewState.GetValueOrDefault(osd) ^ (uint)bits;
+        if (flipped == 0)
+        {
+            NewState.Remove(osd);
+        }
+        else
+        {
+            NewState[osd] = flipped;
+        }
+    }
 
     // An OSD that is purged while it is up goes down as well.
     private bool GoesUpOrDown(int osd, uint bits) =>

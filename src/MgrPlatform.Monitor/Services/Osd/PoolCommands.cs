@@ -147,6 +147,11 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         CheckRemovable(name, id);
+        if (!service.Map.Client.Pools.ContainsKey(id))
+        {
+            return CommandOutcome.Retry; // The pool exists only in the pending map. It must be committed before it can be deleted.
+        }
+
         if (!call.Arguments.Flag("yes_i_really_really_mean_it_not_faking") && FakePoolDeletion.TryRename(service, id))
         {
             return CommandOutcome.AfterCommit($"pool '{name}' removed");
@@ -155,11 +160,6 @@ internal sealed class PoolCommands(OsdMapService service)
         Pending.NewPools.Remove(id);
         Pending.NewPoolNames.Remove(id);
         service.PendingCreations.Forget(id);
-        if (!service.Map.Client.Pools.ContainsKey(id))
-        {
-            return CommandOutcome.Retry; // The pool existed only in the pending map. The retry will report that it does not exist.
-        }
-
         Pending.OldPools.Add(id);
         return CommandOutcome.AfterCommit($"pool '{name}' removed");
     }

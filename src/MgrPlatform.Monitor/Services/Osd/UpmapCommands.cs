@@ -48,15 +48,8 @@ internal sealed class UpmapCommands(OsdMapService service)
         var osds = named.Distinct().ToArray();
         var duplicates = string.Concat(
             named.Where((osd, i) => Array.IndexOf(named, osd) < i).Select(static osd => $"osd.{osd} already exists, "));
-        if (Pending.NewPgUpmap.ContainsKey(pg) || Pending.OldPgUpmap.Contains(pg))
+        if (SetIfValid(Pending.NewPgUpmap, Pending.OldPgUpmap, pg, osds) is { } fault)
         {
-            return CommandOutcome.Retry;
-        }
-
-        Pending.NewPgUpmap[pg] = osds;
-        if (FindFault(pg) is { } fault)
-        {
-            Pending.NewPgUpmap.Remove(pg);
             throw Refused(pg, osds, duplicates, fault);
         }
 
@@ -110,15 +103,8 @@ internal sealed class UpmapCommands(OsdMapService service)
             throw new CommandException(Errno.Invalid, warnings + NoValidPairs);
         }
 
-        if (Pending.NewPgUpmapItems.ContainsKey(pg) || Pending.OldPgUpmapItems.Contains(pg))
+        if (SetIfValid(Pending.NewPgUpmapItems, Pending.OldPgUpmapItems, pg, [.. pairs]) is { } fault)
         {
-            return CommandOutcome.Retry;
-        }
-
-        Pending.NewPgUpmapItems[pg] = [.. pairs];
-        if (FindFault(pg) is { } fault)
-        {
-            Pending.NewPgUpmapItems.Remove(pg);
             throw Refused(pg, pairs.Select(static pair => pair.To), warnings, fault);
         }
 
@@ -160,6 +146,34 @@ internal sealed class UpmapCommands(OsdMapService service)
         Pending.NewPgUpmapPrimaries.Clear();
         Pending.OldPgUpmapPrimaries.UnionWith(Pending.Current.Client.PgUpmapPrimaries.Keys);
         return CommandOutcome.AfterCommit("cleared all pg_upmap_primary mappings");
+    }
+
+    /// <summary>Replaces the PG's pending change. If the new upmap is invalid, restores that change and returns the reason.</summary>
+    private string? SetIfValid<T>(SortedDictionary<PgId, T[]> added, SortedSet<PgId> removed, PgId pg, T[] upmap)
+    {
+        var wasRemoved = removed.Remove(pg);
+        var earlier = added.GetValueOrDefault(pg);
+        added[pg] = upmap;
+        if (FindFault(pg) is not { } fault)
+        {
+            return null;
+        }
+
+        if (earlier is null)
+        {
+            added.Remove(pg);
+        }
+        else
+        {
+            added[pg] = earlier;
+        }
+
+        if (wasRemoved)
+        {
+            removed.Add(pg);
+        }
+
+        return fault;
     }
 
     private string? FindFault(PgId pg) => service.AcceptsInvalidUpmaps ? null : new UpmapCheck(Pending.Placement.View()).Judge(pg).Fault;
