@@ -27,7 +27,7 @@ internal sealed class CandidateOrder(MachineContext context)
 
     public bool IsBefore(int rank, int other) => SortKey(rank).CompareTo(SortKey(other)) < 0;
 
-    public bool MayBeBeaten(int candidate) => Others.Any(rank => IsReachable(rank) && IsBefore(rank, candidate));
+    public bool HasBetterCandidate(int candidate) => Others.Any(rank => IsReachable(rank) && IsBefore(rank, candidate));
 
     private bool IsReachable(int rank) => context.Peers.IsReachable(context.Map.Members[rank].Address, context.Now);
 

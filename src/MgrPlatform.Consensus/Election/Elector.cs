@@ -288,7 +288,7 @@ internal sealed class Elector(MachineContext context)
             return;
         }
 
-        if (!Order.MayBeBeaten(from))
+        if (!Order.HasBetterCandidate(from))
         {
             Vote(from);
             return;

@@ -14,7 +14,7 @@ internal sealed class Witness(MachineContext context, PaxosLog log, Membership m
     public bool CanProvideFor(string address)
     {
         var rank = context.Map.RankOf(address);
-        return rank != QuorumMap.NoRank && rank != context.Rank && IsInEveryMajority && KnowsOfNoOtherMap;
+        return rank != QuorumMap.NoRank && rank != context.Rank && IsInEveryMajority && IsMapCurrent;
     }
 
     /// <summary>
@@ -30,7 +30,7 @@ internal sealed class Witness(MachineContext context, PaxosLog log, Membership m
     /// must also be no pending monmap change: it may already be committed and add members that can form a majority without this
     /// one.
     /// </summary>
-    private bool KnowsOfNoOtherMap =>
+    private bool IsMapCurrent =>
         context.Store.GetNumber(StoreKeys.MonMap, StoreKeys.LastCommitted) == context.Map.Epoch
         && log.Pending?.Transaction.Operations.Any(static operation => operation.Prefix == StoreKeys.MonMap) != true;
 }

@@ -44,7 +44,7 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
     }
 
     /// <summary>Gives up the leader's lease. The leader can neither read nor grant leases until every peon has promised again.</summary>
-    public void Renounce()
+    public void Release()
     {
         if (_peons.Count > 0)
         {

@@ -25,7 +25,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     private PendingValue? _previous;
     private PaxosMessage? _unannounced; // A commit that has not been sent to the peons yet.
     private bool _grantsFollow;
-    private TimeSpan _begun;
+    private TimeSpan _roundStartedAt;
     private TimeSpan _committed;
     private TimeSpan _granted;
 
@@ -293,7 +293,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     {
         _replied.Clear();
         _heldPn.Clear();
-        _begun = context.Now;
+        _roundStartedAt = context.Now;
         var version = log.Last + 1;
         log.Accept(bytes, transaction, () =>
         {
@@ -362,13 +362,13 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         var changesMap = log.Pending.ChangesMap;
         if (changesMap)
         {
-            lease.Renounce();
+            lease.Release();
         }
 
         var committed = log.CommitPending();
         context.Pass(Failpoint.Paxos7CommitWritten);
         var commit = log.Message(_epoch, PaxosOperation.Commit) with { Values = new Dictionary<ulong, byte[]> { [version] = bytes } };
-        var mayRead = _begun - _committed >= context.Options.GrantDelay || context.Now - _granted >= context.Options.GrantInterval;
+        var mayRead = _roundStartedAt - _committed >= context.Options.GrantDelay || context.Now - _granted >= context.Options.GrantInterval;
         _committed = context.Now;
         _behind.UnionWith(_peons.Where(peon => !_replied.Contains(peon)));
         _unannounced = commit;

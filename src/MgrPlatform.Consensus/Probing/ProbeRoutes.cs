@@ -123,7 +123,7 @@ internal sealed class ProbeRoutes(
             return;
         }
 
-        if (machine.Role == QuorumRole.Probing && reply.PaxosFirst <= reply.PaxosLast && !BeginsSync(from, reply))
+        if (machine.Role == QuorumRole.Probing && reply.PaxosFirst <= reply.PaxosLast && !TryStartSync(from, reply))
         {
             SeekQuorum(from, context.Map.RankOf(from), reply);
         }
@@ -152,11 +152,11 @@ internal sealed class ProbeRoutes(
     /// <summary>
     /// Starts a sync from the sender if one is needed and allowed. Returns true if the reply must not be used to form a quorum.
     /// </summary>
-    private bool BeginsSync(string from, ProbeMessage reply)
+    private bool TryStartSync(string from, ProbeMessage reply)
     {
         if (requester.IsInFullSync || !membership.IsTrusted)
         {
-            return BeginsFirstSync(from, reply);
+            return TryStartFirstSync(from, reply);
         }
 
         if (requester.IsForced)
@@ -191,7 +191,7 @@ internal sealed class ProbeRoutes(
         return false;
     }
 
-    private bool BeginsFirstSync(string from, ProbeMessage reply)
+    private bool TryStartFirstSync(string from, ProbeMessage reply)
     {
         if (!reply.HasEverJoined)
         {
@@ -227,7 +227,7 @@ internal sealed class ProbeRoutes(
         {
             if (context.Rank == QuorumMap.NoRank)
             {
-                AskToJoin(reply);
+                RequestJoin(reply);
             }
             else if (prober.MayCallElection())
             {
@@ -249,7 +249,7 @@ internal sealed class ProbeRoutes(
         }
     }
 
-    private void AskToJoin(ProbeMessage reply)
+    private void RequestJoin(ProbeMessage reply)
     {
         if (reply.Leader >= 0 && reply.Leader < context.Map.Members.Count)
         {

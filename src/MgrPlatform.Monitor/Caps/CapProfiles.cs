@@ -87,9 +87,9 @@ internal static class CapProfiles
             return []; // Avoid building these grants for every message of every daemon.
         }
 
-        var mine = ("key", ArgumentConstraint.BeginsWith($"daemon-private/{request.Name}/"));
+        var ownKeys = ("key", ArgumentConstraint.BeginsWith($"daemon-private/{request.Name}/"));
         return ((string[])["get", "put", "set", "exists", "delete", "rm"])
-            .Select(subcommand => CapGrant.ForCommand("config-key " + subcommand, mine));
+            .Select(subcommand => CapGrant.ForCommand("config-key " + subcommand, ownKeys));
     }
 
     private static IEnumerable<CapGrant> Bootstrap(

@@ -54,8 +54,8 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
                     break;
                 }
 
-                lane.Room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                room = lane.Room.Task;
+                lane.SpaceAvailable ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                room = lane.SpaceAvailable.Task;
                 if (!fits && !lane.IsBlocked)
                 {
                     lane.IsBlocked = true;
@@ -133,8 +133,8 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
 
     private static void Release(ClientLane lane)
     {
-        lane.Room?.SetResult();
-        lane.Room = null;
+        lane.SpaceAvailable?.SetResult();
+        lane.SpaceAvailable = null;
     }
 
     private bool Fits(int size) => _count == 0 || (_count < messages && _bytes + size <= bytes);

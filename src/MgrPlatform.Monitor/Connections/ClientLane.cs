@@ -11,7 +11,7 @@ internal sealed class ClientLane(long id)
     public Queue<(MonitorInput Input, int Size)> Waiting { get; } = [];
 
     /// <summary>Set while the client's connection waits for space in the inbox.</summary>
-    public TaskCompletionSource? Room { get; set; }
+    public TaskCompletionSource? SpaceAvailable { get; set; }
 
     /// <summary>True while the client waits because the limit for all clients together is reached.</summary>
     public bool IsBlocked { get; set; }

@@ -8,7 +8,7 @@ internal sealed class MachineLoad
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // Up to this many runnable threads per CPU, a thread that wakes up is still scheduled promptly.
-    private const double HarmlessThreadsPerCpu = 2;
+    private const double NormalThreadsPerCpu = 2;
     private const double MaxFactor = 15;
     private const double Decay = 0.8;
 
@@ -21,7 +21,7 @@ internal sealed class MachineLoad
         var running = Read("/proc/loadavg").FirstOrDefault("").Split(' ', '/') is [_, _, _, var now, ..] && int.TryParse(now, out var count)
             ? count
             : 0;
-        return _factor = Math.Clamp(Math.Max(((double)running / _cpus) - HarmlessThreadsPerCpu, _factor * Decay), 1, MaxFactor);
+        return _factor = Math.Clamp(Math.Max(((double)running / _cpus) - NormalThreadsPerCpu, _factor * Decay), 1, MaxFactor);
     }
 
     private static string[] Read(string file)

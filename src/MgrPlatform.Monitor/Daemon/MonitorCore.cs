@@ -51,7 +51,7 @@ public sealed class MonitorCore
         _proposals = new Proposer(_monitor, _replies);
         _managers = new ManagerForwarder(_monitor);
         _requests = new RequestDispatcher(_monitor, forward, _managers, _proposals, _commands, _replies);
-        _monitor.TakeAgain = _requests.RetryLater;
+        _monitor.RetryLater = _requests.RetryLater;
         _monitor.Defer = _requests.Defer;
         _monitor.HasBacklog = () => _requests.HasBacklog;
         _subscriptions = new SubscriptionDispatcher(_monitor);

@@ -200,8 +200,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             () => new MonitorAuthenticator(() => _core.Keys, _peers, _options.Modes, Now, RandomNumberGenerator.Fill),
             static type => type == EntityType.Monitor ? PeerPolicy.Lossless : PeerPolicy.Lossy,
             _connections);
-        var speaksLegacy = _options.Modes.Contains(ConnectionMode.Crc) && _core.Context.Config.Get(MonitorKeys.BindsMsgr1);
-        var legacy = _addresses.Addresses.Where(address => speaksLegacy && address.Type == EntityAddressType.Legacy);
+        var acceptsMsgr1 = _options.Modes.Contains(ConnectionMode.Crc) && _core.Context.Config.Get(MonitorKeys.BindsMsgr1);
+        var legacy = _addresses.Addresses.Where(address => acceptsMsgr1 && address.Type == EntityAddressType.Legacy);
         var bound = legacy.Prepend(_addresses.Msgr2!).Select(address => MonitorAddresses.ToBind(address, _options.BindAddress));
         await _endpoint.ListenAsync([.. bound], accept, cancellationToken, _addresses);
         _syncs.Start();

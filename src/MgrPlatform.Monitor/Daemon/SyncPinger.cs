@@ -82,7 +82,7 @@ internal sealed partial class SyncPinger : IDisposable
 
     private void Ping(RunningSync sync)
     {
-        var age = _time.GetElapsedTime(sync.Began);
+        var age = _time.GetElapsedTime(sync.StartedAt);
         if (age >= sync.Timeout)
         {
             Interlocked.CompareExchange(ref _running, null, sync);
@@ -103,5 +103,5 @@ internal sealed partial class SyncPinger : IDisposable
         Message = "A sync of the store has not returned for {Seconds} s; this monitor is unavailable until it does. Check its disk")]
     private static partial void LogHung(ILogger logger, int seconds);
 
-    private sealed record RunningSync(long Began, TimeSpan Timeout, IReadOnlyList<string> Peers);
+    private sealed record RunningSync(long StartedAt, TimeSpan Timeout, IReadOnlyList<string> Peers);
 }

@@ -17,7 +17,7 @@ internal static class TellActivityCommands
         .Read("dump_historic_ops", call => call.Json(Operations(monitor.Activity.Last, monitor.Now)))
         .Read("dump_ops_in_flight", call => call.Json(Operations(monitor.Activity.Open, monitor.Now)))
         .Read("dump_historic_ops_by_duration", call => call.Json(
-            Operations(monitor.Activity.Last.OrderByDescending(static operation => operation.Took), monitor.Now)))
+            Operations(monitor.Activity.Last.OrderByDescending(static operation => operation.Duration), monitor.Now)))
         .Read("dump_historic_slow_ops", call => call.Json(Operations(monitor.Activity.Slow, monitor.Now)))
         .Read("perf dump", call => call.Json(Values(monitor, call)))
         .Read("perf schema", call => call.Json(Schemas(monitor, call)))
@@ -31,11 +31,11 @@ internal static class TellActivityCommands
         JsonArray all =
         [
             .. from operation in operations
-               let age = now.ToTimeSpan() - operation.Begun.ToTimeSpan()
+               let age = now.ToTimeSpan() - operation.StartedAt.ToTimeSpan()
                select (JsonNode)new JsonObject
                {
-                   ["description"] = $"mon_command({operation.Prefix}) of {operation.Client}", ["initiated_at"] = $"{operation.Begun}",
-                   ["age"] = age.TotalSeconds, ["duration"] = (operation.Took ?? age).TotalSeconds,
+                   ["description"] = $"mon_command({operation.Prefix}) of {operation.Client}", ["initiated_at"] = $"{operation.StartedAt}",
+                   ["age"] = age.TotalSeconds, ["duration"] = (operation.Duration ?? age).TotalSeconds,
                },
         ];
         return new JsonObject { ["ops"] = all, ["num_ops"] = all.Count };

@@ -12,7 +12,7 @@ internal sealed class CephStoreReader(CephPrograms programs, string path, Migrat
     // These prefixes hold most of a store's bytes, and only their version counters are converted.
     private static readonly string[] CountersOnly = [StoreKeys.Paxos, StoreLayout.Log];
 
-    private static readonly string[] Whole =
+    private static readonly string[] FullyReadPrefixes =
     [
         .. StoreLayout.Counters.Except(CountersOnly), .. StoreLayout.Unchanged,
         StoreKeys.Monitor, StoreKeys.MonSync, StoreLayout.Creating, StoreLayout.Gateways, StoreLayout.OsdSnap,
@@ -36,7 +36,7 @@ internal sealed class CephStoreReader(CephPrograms programs, string path, Migrat
     {
         var writer = StoreWriter.To(target);
         var listed = List();
-        LoadPrefixes(Whole, listed, writer);
+        LoadPrefixes(FullyReadPrefixes, listed, writer);
         foreach (var prefix in CountersOnly)
         {
             LoadCounters(prefix, listed, writer);
@@ -50,7 +50,7 @@ internal sealed class CephStoreReader(CephPrograms programs, string path, Migrat
             writer.Flush();
         }
 
-        var unknown = listed.Keys.Except([.. Whole, .. CountersOnly, .. Obsolete]);
+        var unknown = listed.Keys.Except([.. FullyReadPrefixes, .. CountersOnly, .. Obsolete]);
         report.WarnAny(unknown, "mgrp does not know these prefixes, and leaves them out");
     }
 

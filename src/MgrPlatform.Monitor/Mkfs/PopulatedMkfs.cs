@@ -92,12 +92,12 @@ public static class PopulatedMkfs
             MdsRoles = ReadOnlyDictionary<ulong, int>.Empty,
             Standbys = ReadOnlyDictionary<ulong, MdsInfo>.Empty,
             StandbyEpochs = ReadOnlyDictionary<ulong, uint>.Empty,
-            Filesystems = [.. map.Filesystems.Select(fs => fs with { MdsMap = Vacate(fs.MdsMap) with { Compat = compat } })],
+            Filesystems = [.. map.Filesystems.Select(fs => fs with { MdsMap = WithoutDaemons(fs.MdsMap) with { Compat = compat } })],
         };
         PutOnlyVersion(transaction, FsMapPrefix, vacant.Epoch, WireWriter.Encode(vacant));
     }
 
-    private static MdsMap Vacate(MdsMap map) => map with
+    private static MdsMap WithoutDaemons(MdsMap map) => map with
     {
         Daemons = ReadOnlyDictionary<ulong, MdsInfo>.Empty,
         Up = ReadOnlyDictionary<int, ulong>.Empty,

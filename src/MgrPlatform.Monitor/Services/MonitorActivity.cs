@@ -14,7 +14,7 @@ internal sealed class MonitorActivity
 
     private readonly Dictionary<(long Connection, ulong Id), Operation> _open = [];
 
-    public IEnumerable<Operation> Open => _open.Values.OrderBy(static operation => operation.Begun.ToTimeSpan());
+    public IEnumerable<Operation> Open => _open.Values.OrderBy(static operation => operation.StartedAt.ToTimeSpan());
 
     public Queue<Operation> Last { get; } = [];
 
@@ -42,9 +42,9 @@ internal sealed class MonitorActivity
             return;
         }
 
-        operation = operation with { Took = now.ToTimeSpan() - operation.Begun.ToTimeSpan() };
+        operation = operation with { Duration = now.ToTimeSpan() - operation.StartedAt.ToTimeSpan() };
         Keep(Last, operation);
-        if (operation.Took >= SlowFrom)
+        if (operation.Duration >= SlowFrom)
         {
             Keep(Slow, operation);
         }
@@ -68,5 +68,5 @@ internal sealed class MonitorActivity
         }
     }
 
-    internal readonly record struct Operation(EntityName Client, string Prefix, UTime Begun, TimeSpan? Took = null);
+    internal readonly record struct Operation(EntityName Client, string Prefix, UTime StartedAt, TimeSpan? Duration = null);
 }

@@ -262,7 +262,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     internal Action<LogLevel, string, string>? Logged { get; set; }
 
     /// <summary>Dispatches a request again after the next state change, such as a new quorum. The core sets it.</summary>
-    internal Action<MonitorOperation>? TakeAgain { get; set; }
+    internal Action<MonitorOperation>? RetryLater { get; set; }
 
     /// <summary>Dispatches a request again in a later step. The core sets it.</summary>
     internal Action<MonitorOperation>? Defer { get; set; }

@@ -26,7 +26,7 @@ internal static class AuthRequests
             return type switch
             {
                 RequestType.ServiceTickets => RenewTickets(keys, session, request.Payload, now, random),
-                RequestType.RotatingKeys => GiveRotatingKeys(keys, session, random),
+                RequestType.RotatingKeys => ReplyWithRotatingKeys(keys, session, random),
                 _ => null,
             };
         }
@@ -60,7 +60,7 @@ internal static class AuthRequests
         return Reply(session, 0, new ServiceTicketsReply(0, tickets));
     }
 
-    private static MAuthReply GiveRotatingKeys(KeyServer keys, MonitorSession session, FillRandom random)
+    private static MAuthReply ReplyWithRotatingKeys(KeyServer keys, MonitorSession session, FillRandom random)
     {
         // Only OSDs, MDS daemons and managers get rotating keys, each for its own service. The monitors' keys are never sent.
         if (session.Type is not (EntityType.Osd or EntityType.Mds or EntityType.Manager)

@@ -73,10 +73,10 @@ public sealed record ConfigEntry(string Section, string Mask, string Name, strin
 
         // Finding a location walks the CRUSH tree, which only masks need.
         var own = entries.Where(entry => entry.IsFor(entity)).ToList();
-        var place = new DaemonPlace(entity, hostName, own.Exists(static entry => entry.Mask.Length > 0) ? crush : null);
-        foreach (var entry in own.Where(entry => place.Fits(entry.Mask))
+        var location = new DaemonLocation(entity, hostName, own.Exists(static entry => entry.Mask.Length > 0) ? crush : null);
+        foreach (var entry in own.Where(entry => location.Fits(entry.Mask))
             .OrderBy(static entry => entry.Rank == OwnRank)
-            .ThenByDescending(entry => place.Width(entry.Mask))
+            .ThenByDescending(entry => location.Width(entry.Mask))
             .ThenBy(static entry => entry.Rank)
             .ThenBy(static entry => entry.Section.Length))
         {

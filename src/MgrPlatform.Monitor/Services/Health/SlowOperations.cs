@@ -10,7 +10,7 @@ internal readonly record struct SlowOperations(long Count, long OldestSeconds)
     {
         var limit = monitor.Config.Get(MonitorKeys.ComplaintTime).TotalSeconds;
         var now = monitor.Now.ToTimeSpan();
-        var ages = monitor.Activity.Open.Select(operation => (now - operation.Begun.ToTimeSpan()).TotalSeconds)
+        var ages = monitor.Activity.Open.Select(operation => (now - operation.StartedAt.ToTimeSpan()).TotalSeconds)
             .TakeWhile(age => age >= limit)
             .ToList();
         return new SlowOperations(ages.Count, (long)ages.FirstOrDefault());

@@ -12,8 +12,8 @@ internal static class MgrHealth
     {
         // A cluster that never had a manager needs none until it has OSDs and the mkfs grace has passed. A newly activated manager
         // gets the beacon grace period to become available.
-        var everHadOne = !map.ActiveChange.IsZero;
-        var isMissed = everHadOne || (hasOsds && age >= options.ManagerMkfsGrace);
+        var hasEverBeenActive = !map.ActiveChange.IsZero;
+        var isMissed = hasEverBeenActive || (hasOsds && age >= options.ManagerMkfsGrace);
         if (map.Available || !isMissed || (map.ActiveGid != 0 && inactiveFor <= options.ManagerBeaconGrace))
         {
             yield break;

@@ -53,7 +53,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         {
             if (isRange)
             {
-                RequireOsdsThatKnowRanges();
+                RequireRangeSupport();
             }
             else if (IsNetwork(text, address))
             {
@@ -102,7 +102,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         && text.Split('/') is [var host, _] && IPAddress.TryParse(host, out _) && !host.Contains("]:", StringComparison.Ordinal);
 
     // An OSD without the feature ignores range entries, so it would still accept writes from that network.
-    private void RequireOsdsThatKnowRanges()
+    private void RequireRangeSupport()
     {
         for (var osd = 0; osd < Pending.MaxOsd; osd++)
         {

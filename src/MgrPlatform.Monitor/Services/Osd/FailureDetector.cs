@@ -46,7 +46,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         {
             // An OSD sends a report only once, so process it again. Forwarded reports are resent by the monitor that forwarded
             // them.
-            Monitor.TakeAgain?.Invoke(operation);
+            Monitor.RetryLater?.Invoke(operation);
         }
 
         _downSince.Clear();
@@ -71,7 +71,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         }
 
         var changed = MarkFailed();
-        changed |= MarkSilent(timeout);
+        changed |= MarkDownSilentOsds(timeout);
         changed |= MarkOutDownOsds();
         return changed;
     }
@@ -178,7 +178,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         if (!failure.Flags.HasFlag(OsdFailureFlags.Failed))
         {
             _failures.Withdraw(target, reporter);
-            Dismiss(_reporters.Remove(target, reporter));
+            FinishWithoutReply(_reporters.Remove(target, reporter));
             return Monitor.Ignore(operation);
         }
 
@@ -200,7 +200,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
 
         if (!goesDown)
         {
-            Dismiss(_reporters.Add(target, reporter, operation));
+            FinishWithoutReply(_reporters.Add(target, reporter, operation));
             return UpdateOutcome.Done;
         }
 
@@ -234,7 +234,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return any;
     }
 
-    private bool MarkSilent(TimeSpan timeout)
+    private bool MarkDownSilentOsds(TimeSpan timeout)
     {
         var any = false;
         OsdCounts? counts = null;
@@ -316,7 +316,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return isDown;
     }
 
-    private void Dismiss(MonitorOperation? report)
+    private void FinishWithoutReply(MonitorOperation? report)
     {
         if (report is not null)
         {

@@ -49,10 +49,10 @@ internal static class OsdBoot
 
         ApplyHistory(map, boot.Superblock);
         map.NewExtraInfo[osd] = Lagginess(map.ExtraInfoOf(osd), boot, options, now) with { Features = boot.Features };
-        var comesIn = (before.HasFlag(OsdState.AutoOut) && options.Config.Get(MonitorKeys.MarksAutoOutIn))
+        var isMarkedIn = (before.HasFlag(OsdState.AutoOut) && options.Config.Get(MonitorKeys.MarksAutoOutIn))
             || (before.HasFlag(OsdState.New) && options.Config.Get(MonitorKeys.MarksNewIn))
             || (!map.IsIn(osd) && options.Config.Get(MonitorKeys.MarksAnyIn));
-        if (comesIn && !map.Forbids(osd, OsdMapFlags.NoIn, OsdState.NoIn))
+        if (isMarkedIn && !map.Forbids(osd, OsdMapFlags.NoIn, OsdState.NoIn))
         {
             map.MarkIn(osd);
         }

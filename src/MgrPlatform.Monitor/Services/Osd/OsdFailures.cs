@@ -64,13 +64,13 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
 
         var options = current();
         var failedFor = now - reports.Values.Max();
-        var places = reports.Keys.Select(reporter => PlaceOf(map, reporter, options)).Distinct().Take(options.MinDownReporters);
+        var domains = reports.Keys.Select(reporter => FailureDomainOf(map, reporter, options)).Distinct().Take(options.MinDownReporters);
         return failedFor >= options.HeartbeatGrace
-            && places.Count() >= options.MinDownReporters
+            && domains.Count() >= options.MinDownReporters
             && failedFor >= GraceOf(map, target, failedFor, reports.Keys, options);
     }
 
-    private static int PlaceOf(PendingOsdMap map, int osd, OsdMapOptions options)
+    private static int FailureDomainOf(PendingOsdMap map, int osd, OsdMapOptions options)
     {
         var crush = map.Crush;
         var place = crush.AncestorsOf(osd).FirstOrDefault(

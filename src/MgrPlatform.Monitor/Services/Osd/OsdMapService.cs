@@ -65,7 +65,7 @@ public sealed class OsdMapService : PaxosService
 
     public override IReadOnlyList<MonitorCommand> Commands =>
     [
-        .. OsdCommands.Of(this), .. OsdChangeCommands.Of(this), .. OsdLifeCommands.Of(this),
+        .. OsdCommands.Of(this), .. OsdChangeCommands.Of(this), .. OsdLifecycleCommands.Of(this),
         .. PoolCommands.Of(this), .. PoolSetCommands.Of(this),
         .. CrushCommands.Of(this), .. CrushRuleCommands.Of(this),
         .. CrushClassCommands.Of(this), .. WeightSetCommands.Of(this), .. Tiers.TierCommands.Of(this), .. OsdReportCommands.Of(this),

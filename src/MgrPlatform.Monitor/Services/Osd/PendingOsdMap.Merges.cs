@@ -6,7 +6,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal sealed partial class PendingOsdMap
 {
     /// <summary>Removes a PG's upmaps and temporary mappings, because a later split can create a PG with the same ID.</summary>
-    public void ForgetExceptions(PgId pg)
+    public void RemoveMappingOverrides(PgId pg)
     {
         if (Current.Client.PgTemp.ContainsKey(pg))
         {

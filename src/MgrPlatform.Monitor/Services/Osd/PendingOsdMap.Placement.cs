@@ -11,7 +11,7 @@ internal sealed partial class PendingOsdMap
     public PendingPlacement Placement => field ??= new PendingPlacement(this);
 
     /// <summary>Called for every epoch before it is written.</summary>
-    private void KeepRules()
+    private void EnforceInvariants()
     {
         foreach (var (pg, osds) in Current.Client.PgTemp.Where(pair => !NewPgTemp.ContainsKey(pair.Key)))
         {

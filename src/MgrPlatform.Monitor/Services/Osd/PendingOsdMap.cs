@@ -253,7 +253,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
     /// <param name="features">The features to encode for. The checksum depends on them.</param>
     public (OsdMapIncremental Incremental, OsdMap Next, byte[] Encoded) Build(UTime now, Features features, OsdMapEncoder encoder)
     {
-        KeepRules();
+        EnforceInvariants();
         var draft = new OsdMapIncremental(BuildClient(now), BuildDaemons(features), 0, 0);
         var next = OsdMapUpdate.Apply(Current, draft);
         var encoded = encoder.Encode(next, features).ToArray();
@@ -275,7 +275,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         NewFlags = NewFlags is { } flags && flags != Current.Client.Flags ? (int)flags : OsdIncrementalClientPart.Unchanged,
         Crush = NewCrush,
         NewMaxOsd = NewMaxOsd ?? OsdIncrementalClientPart.Unchanged,
-        NewPools = Touched(),
+        NewPools = BuildPools(),
         NewPoolNames = NewPoolNames,
         OldPools = [.. OldPools],
         NewUpClient = NewUpClient,
@@ -322,7 +322,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
     private bool GoesUpOrDown(int osd, uint bits) =>
         Current.IsUp(osd) && ((OsdState)bits & (OsdState.Up | OsdState.Exists)) != OsdState.None;
 
-    private SortedDictionary<long, PgPool> Touched()
+    private SortedDictionary<long, PgPool> BuildPools()
     {
         var pools = new SortedDictionary<long, PgPool>();
         foreach (var (id, pool) in NewPools)

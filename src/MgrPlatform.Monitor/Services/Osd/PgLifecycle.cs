@@ -183,7 +183,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
                     merge.Pg, Pending.Epoch, merge.LastEpochStarted, merge.LastEpochClean, merge.SourceVersion, merge.TargetVersion),
                 LastForceOpResendPrenautilus = Pending.Epoch,
             };
-            Pending.ForgetExceptions(merge.Pg);
+            Pending.RemoveMappingOverrides(merge.Pg);
         }
         else
         {

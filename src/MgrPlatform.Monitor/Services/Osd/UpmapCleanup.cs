@@ -101,7 +101,7 @@ internal static class UpmapCleanup
         HashSet<long> pools = [.. pending.OldPools];
         foreach (var (id, pool) in pending.NewPools)
         {
-            if (!pending.Current.Client.Pools.TryGetValue(id, out var old) || !PlaceAlike(old, pool))
+            if (!pending.Current.Client.Pools.TryGetValue(id, out var old) || !HaveSamePlacement(old, pool))
             {
                 pools.Add(id);
             }
@@ -111,7 +111,7 @@ internal static class UpmapCleanup
     }
 
     // Most changes to a pool are snapshots, which do not affect its placement.
-    private static bool PlaceAlike(PgPool old, PgPool next) =>
+    private static bool HaveSamePlacement(PgPool old, PgPool next) =>
         (old.Type, old.Size, old.CrushRule, old.Flags) == (next.Type, next.Size, next.CrushRule, next.Flags)
         && (old.PgCount, old.PgpCount, old.PgCountPending) == (next.PgCount, next.PgpCount, next.PgCountPending);
 

@@ -310,7 +310,7 @@ public sealed class OsdLifeTests
     {
         var cluster = new OsdCluster(4);
         List<MonitorOperation> again = [];
-        cluster.Leader.Context.TakeAgain = again.Add;
+        cluster.Leader.Context.RetryLater = again.Add;
         cluster.Report(0, 3, 30); // One report is not enough, and an OSD says it once.
 
         cluster.Service.OnRestart();

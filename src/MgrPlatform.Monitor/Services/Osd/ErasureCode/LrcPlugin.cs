@@ -6,20 +6,20 @@ namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 /// </summary>
 internal sealed class LrcPlugin : ErasureCodePlugin
 {
-    private const int NotGiven = -1;
+    private const int Unspecified = -1;
     private const string DefaultDomain = "host";
 
     public override ErasureCode Read(ErasureCodeParameters parameters)
     {
-        var k = parameters.Number("k", NotGiven);
-        var m = parameters.Number("m", NotGiven);
-        var l = parameters.Number("l", NotGiven);
-        if (k == NotGiven && m == NotGiven && l == NotGiven)
+        var k = parameters.Number("k", Unspecified);
+        var m = parameters.Number("m", Unspecified);
+        var l = parameters.Number("l", Unspecified);
+        if (k == Unspecified && m == Unspecified && l == Unspecified)
         {
             return LrcLayers.Read(parameters) with { Placement = ReadSteps(parameters) };
         }
 
-        if (k == NotGiven || m == NotGiven || l == NotGiven)
+        if (k == Unspecified || m == Unspecified || l == Unspecified)
         {
             throw ErasureCodeParameters.Refused("plugin=lrc requires all of k, m and l, or mapping and layers instead");
         }

@@ -19,16 +19,16 @@ internal sealed class TierCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var words = new TierCommands(service);
+        var handlers = new TierCommands(service);
         return new CommandHandlers()
-            .Write("osd tier add", words.Add)
-            .Write("osd tier add-cache", words.AddCache)
-            .Write("osd tier rm", words.Remove)
-            .Write("osd tier remove", words.Remove)
-            .Write("osd tier cache-mode", words.SetMode)
-            .Write("osd tier set-overlay", words.SetOverlay)
-            .Write("osd tier rm-overlay", words.RemoveOverlay)
-            .Write("osd tier remove-overlay", words.RemoveOverlay)
+            .Write("osd tier add", handlers.Add)
+            .Write("osd tier add-cache", handlers.AddCache)
+            .Write("osd tier rm", handlers.Remove)
+            .Write("osd tier remove", handlers.Remove)
+            .Write("osd tier cache-mode", handlers.SetMode)
+            .Write("osd tier set-overlay", handlers.SetOverlay)
+            .Write("osd tier rm-overlay", handlers.RemoveOverlay)
+            .Write("osd tier remove-overlay", handlers.RemoveOverlay)
             .Commands;
     }
 

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Config;
 
 /// <summary>A daemon's CRUSH location and device class, which determine whether a masked option applies to it.</summary>
-internal sealed class DaemonPlace
+internal sealed class DaemonLocation
 {
     private const string Host = "host";
     private const string Class = "class";
@@ -17,7 +17,7 @@ internal sealed class DaemonPlace
     private readonly string _deviceClass = "";
 
     /// <param name="hostName">The host name that the daemon reports; empty if the request does not come from that daemon.</param>
-    public DaemonPlace(EntityName daemon, string hostName, CrushMap? crush)
+    public DaemonLocation(EntityName daemon, string hostName, CrushMap? crush)
     {
         _crush = crush;
         _hostName = hostName;

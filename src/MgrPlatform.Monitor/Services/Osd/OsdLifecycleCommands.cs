@@ -11,7 +11,7 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>The commands that change individual OSDs: their state, weights and flags, and their removal.</summary>
-internal sealed class OsdLifeCommands(OsdMapService service)
+internal sealed class OsdLifecycleCommands(OsdMapService service)
 {
     private const int UnitWeight = 0x10000;
 
@@ -20,7 +20,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
-        var handlers = new OsdLifeCommands(service);
+        var handlers = new OsdLifecycleCommands(service);
         var commands = new CommandHandlers()
             .Write("osd out", handlers.Out)
             .Write("osd in", handlers.In)
@@ -133,9 +133,9 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         return CommandOutcome.AfterCommit(text.ToString());
     }
 
-    private CommandOutcome ForEach(CommandCall call, Func<int, bool> isMeantByAll, Func<int, string> change)
+    private CommandOutcome ForEach(CommandCall call, Func<int, bool> isSelectedByAll, Func<int, string> change)
     {
-        var osds = Named(call, isMeantByAll);
+        var osds = Named(call, isSelectedByAll);
         if (call.Arguments.Prefix is "osd down" or "osd stop" && osds.Any(Pending.NewUpClient.ContainsKey))
         {
             return CommandOutcome.Retry; // An incremental applies a boot last, so the boot would undo this change.
@@ -145,7 +145,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         var isChanged = false;
         foreach (var osd in osds)
         {
-            isChanged |= Pending.Exists(osd) && (isMeantByAll(osd) || Pending.Changes(osd));
+            isChanged |= Pending.Exists(osd) && (isSelectedByAll(osd) || Pending.Changes(osd));
             text.Append(Pending.Exists(osd) ? change(osd) : $"osd.{osd} does not exist. ");
         }
 
@@ -153,11 +153,11 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         return isChanged ? CommandOutcome.AfterCommit(text.ToString()) : CommandOutcome.Reply(CommandResult.FromStatus(text.ToString()));
     }
 
-    private IReadOnlyList<int> Named(CommandCall call, Func<int, bool> isMeantByAll)
+    private IReadOnlyList<int> Named(CommandCall call, Func<int, bool> isSelectedByAll)
     {
         var ids = call.Arguments.Strings("ids");
         return OsdArguments.IsAll(ids)
-            ? [.. Enumerable.Range(0, Pending.MaxOsd).Where(osd => Pending.Exists(osd) && isMeantByAll(osd))]
+            ? [.. Enumerable.Range(0, Pending.MaxOsd).Where(osd => Pending.Exists(osd) && isSelectedByAll(osd))]
             : OsdArguments.Ids(ids);
     }
 

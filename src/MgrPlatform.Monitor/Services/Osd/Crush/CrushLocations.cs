@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Crush;
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
 /// <summary>Looks up items and their locations in a CRUSH map. Parents and ancestors never include shadow buckets.</summary>
-internal static class CrushPlaces
+internal static class CrushLocations
 {
     /// <summary>Returns an item's parent bucket, or null for a root or an unlinked item.</summary>
     public static CrushBucket? ParentOf(this CrushMap map, int item) => CrushIndex.Of(map).ParentOf(item);
