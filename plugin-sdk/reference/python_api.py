@@ -24,6 +24,8 @@ INTERNAL = re.compile(r"""
     | (Placement\w+|ShardMove|WhatIfResult|Request|LoadedModule)\.__init__
 """, re.X)
 DOCUMENT_TYPES = "mgrp_runtime.document_types"
+# These types have no public module, so their section has a title instead of a module's name.
+NESTED_TYPES = "Types nested in documents"
 MAX_VALUE_LENGTH = 100
 
 
@@ -40,10 +42,12 @@ class Source:
     def exports(self) -> list[str]:
         for node in self.body:
             if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__all__":
-                return [name for name in ast.literal_eval(node.value) if self.imports.get(name) != DOCUMENT_TYPES]
+                return list(ast.literal_eval(node.value))
         return [found.name for found in self.declarations(self.body)] + REEXPORTS.get(self.module, [])
 
     def find(self, name: str) -> Declaration:
+        if self.imports.get(name) == DOCUMENT_TYPES:
+            return document_type(name)
         if name in self.imports:
             return load(self.imports[name]).find(name)
         return {found.name: found for found in self.declarations(self.body)}[name]
@@ -116,5 +120,33 @@ def load(module: str) -> Source:
     return Source(module)
 
 
+def document_fields(name: str) -> Iterator[Declaration]:
+    """The keys of a TypedDict. Its private bases hold the required keys, and those that are keywords of Python."""
+    source = load(DOCUMENT_TYPES)
+    if name not in source.classes:
+        call = next(node.value for node in source.body if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == name)
+        assert isinstance(call, ast.Call) and isinstance(call.args[1], ast.Dict), f"{name} is not a TypedDict"
+        for literal, annotation in zip(call.args[1].keys, call.args[1].values):
+            assert isinstance(literal, ast.Constant)
+            yield Declaration(literal.value, f"{literal.value}: {ast.unparse(annotation)}", "")
+        return
+    node = source.classes[name]
+    for base in filter(source.is_mixin, map(ast.unparse, node.bases)):
+        yield from document_fields(base)
+    are_optional = "total=False" in map(ast.unparse, node.keywords)
+    for found in source.declarations(node.body):
+        if are_optional:
+            found.signature = f"{found.name}: NotRequired[{found.signature.partition(': ')[2]}]"
+        yield found
+
+
+def document_type(name: str) -> Declaration:
+    doc = ast.get_docstring(load(DOCUMENT_TYPES).classes[name]) or ""
+    return Declaration(name, f"class {name}(TypedDict)", doc, list(document_fields(name)))
+
+
 def read() -> Api:
-    return {module: [load(module).find(name) for name in load(module).exports()] for module in MODULES}
+    api = {module: [load(module).find(name) for name in load(module).exports()] for module in MODULES}
+    exported = load("mgrp").exports()
+    api[NESTED_TYPES] = [document_type(name) for name in load(DOCUMENT_TYPES).classes if not name.startswith("_") and name not in exported]
+    return api

@@ -12,7 +12,10 @@ from api_model import SDK, Api, Declaration
 
 REFERENCE = SDK.parent / "docs" / "reference"
 PYTHON = """A module derives from [`MgrModule`](#mgrmodule). The names in `mgrp` do not exist in `ceph-mgr`. None of them is in
-`mgr_module` or on `MgrModule`, so they cannot collide with the names of an existing module."""
+`mgr_module` or on `MgrModule`, so they cannot collide with the names of an existing module.
+
+`get()` returns a document such as [`Df`](#df) as a plain dictionary, and a `NotRequired` key may be absent from it. The
+[nested types](#types-nested-in-documents) describe the dictionaries inside a document. `mgrp` does not export them."""
 JAVASCRIPT = """A module passes a [`ModuleDefinition`](#moduledefinition) to [`defineModule`](#definemodule), and calls the manager
 through [`Mgr`](#mgr). `mgrp module sdk PATH` copies these declarations to `PATH/.sdk/node_modules/mgrp`."""
 DOTNET = "A module derives from [`MgrModule`](#mgrmodule), and calls the manager through [`ModuleHost`](#modulehost)."
@@ -41,6 +44,10 @@ def member(found: Declaration, language: str) -> str:
     return f"- `{found.signature}`{'<br>' if found.doc else ''}\n{text}".rstrip()
 
 
+def heading(name: str) -> str:
+    return name if name == python_api.NESTED_TYPES else f"`{name}`"
+
+
 def blocks(api: Api, language: str) -> Iterator[str]:
     anchors: Counter[str] = Counter()
 
@@ -48,13 +55,13 @@ def blocks(api: Api, language: str) -> Iterator[str]:
         anchor = re.sub(r"[^\w ]", "", name.lower()).replace(" ", "-")
         suffix = f"-{anchors[anchor]}" if anchors[anchor] else ""
         anchors[anchor] += 1
-        return f"[`{name}`](#{anchor}{suffix})"
+        return f"[{heading(name)}](#{anchor}{suffix})"
 
     for module, declarations in api.items():
         declarations.sort(key=lambda found: found.name.lower())
         yield wrap(f"**{link(module)}**: " + ", ".join(link(found.name) for found in declarations))
     for module, declarations in api.items():
-        yield f"## `{module}`"
+        yield f"## {heading(module)}"
         for found in declarations:
             yield f"### `{found.name}`"
             yield f"```{language}\n{found.signature}\n```"
@@ -68,8 +75,8 @@ def page(sdk: str, title: str, language: str, introduction: str, api: Api) -> st
     head = [
         f"<!-- Generated from plugin-sdk/{sdk} by docs/reference/generate.sh. Do not edit. -->",
         f"# {title} SDK reference",
-        wrap(f"For an introduction, see the [{title} guide](../module-authors/{sdk}.md). {introduction}"),
-        "The fields of the cluster's documents are in [their schema](../../plugin-sdk/types/documents.schema.json).",
+        prose(f"For an introduction, see the [{title} guide](../module-authors/{sdk}.md). {introduction}", language),
+        "The types of the cluster's documents are generated from [a JSON Schema](../../plugin-sdk/types/documents.schema.json).",
     ]
     return "\n\n".join(filter(None, [*head, *blocks(api, language)])) + "\n"
 

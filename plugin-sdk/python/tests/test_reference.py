@@ -1,5 +1,6 @@
 """The generated SDK references in docs/reference are current and complete."""
 
+import json
 import re
 import sys
 import unittest
@@ -54,6 +55,17 @@ class Reference(unittest.TestCase):
         types = [found for found in python_api.read()["mgrp"] if found.name.startswith(("Placement", "WhatIf", "ShardMove"))]
         self.assertEqual(8, len(types))
         self.assertEqual([], [member.name for found in types for member in found.members if member.signature == member.name])
+
+    def test_every_field_of_a_python_document_has_its_type(self):
+        api = python_api.read()
+        types = {found.name: found for found in api["mgrp"] + api[python_api.NESTED_TYPES]}
+        schemas = json.loads((SDK / "types" / "documents.schema.json").read_text(encoding="utf-8"))["$defs"]
+        self.assertGreater(len(schemas), 40)
+        for name, schema in schemas.items():
+            fields = dict(member.signature.split(": ") for member in types[name].members)
+            self.assertEqual(set(schema["properties"]), set(fields), name)
+            required = {key for key, annotation in fields.items() if not annotation.startswith("NotRequired[")}
+            self.assertEqual(set(schema["required"]), required, name)
 
     def test_every_javascript_export_and_member_is_found(self):
         found = set(re.findall(r"\w+", " ".join(signatures(javascript_api.read()).values())))
