@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Osd;
@@ -35,7 +36,7 @@ public sealed class OsdMapFollower
         return taken;
     }
 
-    private bool TryNext(MOSDMap message, out OsdMap next, out bool isWhole)
+    private bool TryNext(MOSDMap message, [NotNullWhen(true)] out OsdMap? next, out bool isWhole)
     {
         isWhole = false;
         if (Map is { } map && message.Incrementals.TryGetValue(map.Epoch + 1, out var changes))
@@ -55,7 +56,7 @@ public sealed class OsdMapFollower
         var epoch = message.Maps.Keys.Where(candidate => candidate > from).DefaultIfEmpty().Min();
         if (epoch == 0)
         {
-            next = null!;
+            next = null;
             return false;
         }
 

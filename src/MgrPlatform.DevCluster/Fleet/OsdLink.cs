@@ -111,9 +111,9 @@ internal sealed class OsdLink(int osd, CephxKey key, MessengerEndpoint endpoint,
 
     private OsdSession Connect(EntityType peer, EntityAddressVector addresses, IClientAuthenticator login)
     {
-        var session = new OsdSession(fleet);
-        var options = new ConnectOptions(peer, PeerPolicy.Lossy, () => login, session) { Modes = Modes };
-        session.Connection = endpoint.Connect(addresses, options);
-        return session;
+        return new OsdSession(fleet, Open);
+
+        PeerConnection Open(IPeerHandler handler) =>
+            endpoint.Connect(addresses, new ConnectOptions(peer, PeerPolicy.Lossy, () => login, handler) { Modes = Modes });
     }
 }

@@ -10,13 +10,21 @@ namespace MgrPlatform.DevCluster.Fleet;
 /// One connection of a simulated OSD to a monitor or a manager. It records its state for the fleet's loop, and passes on scrub
 /// orders. The maps that a monitor sends are not decoded, because the fleet follows them once for all OSDs.
 /// </summary>
-internal sealed class OsdSession(OsdFleet fleet) : IPeerHandler
+internal sealed class OsdSession : IPeerHandler
 {
+    private readonly OsdFleet _fleet;
     private volatile bool _isReady;
     private volatile CloseReason? _closed;
     private volatile MMgrConfigure? _configuration;
 
-    public PeerConnection Connection { get; set; } = null!;
+    /// <param name="connect">Opens a connection with the given handler.</param>
+    public OsdSession(OsdFleet fleet, Func<IPeerHandler, PeerConnection> connect)
+    {
+        _fleet = fleet;
+        Connection = connect(this);
+    }
+
+    public PeerConnection Connection { get; }
 
     /// <summary>Whether the loop has reacted to the connection becoming ready.</summary>
     public bool IsStarted { get; set; }
@@ -41,7 +49,7 @@ internal sealed class OsdSession(OsdFleet fleet) : IPeerHandler
     public ValueTask OnReadyAsync(PeerConnection connection)
     {
         _isReady = true;
-        fleet.Wake();
+        _fleet.Wake();
         return ValueTask.CompletedTask;
     }
 
@@ -50,11 +58,11 @@ internal sealed class OsdSession(OsdFleet fleet) : IPeerHandler
         if ((MessageType)message.Header.Type == MessageType.MgrConfigure && message.Decode() is MMgrConfigure configuration)
         {
             _configuration = configuration;
-            fleet.Wake();
+            _fleet.Wake();
         }
 
         return (MessageType)message.Header.Type == MessageType.OsdScrub2 && message.Decode() is MOSDScrub2 order
-            ? new ValueTask(fleet.ScrubAsync(order))
+            ? new ValueTask(_fleet.ScrubAsync(order))
             : ValueTask.CompletedTask;
     }
 
@@ -65,7 +73,7 @@ internal sealed class OsdSession(OsdFleet fleet) : IPeerHandler
     public ValueTask OnClosedAsync(PeerConnection connection, CloseReason reason)
     {
         _closed = reason;
-        fleet.Wake();
+        _fleet.Wake();
         return ValueTask.CompletedTask;
     }
 }

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Modules.Backend;

@@ -40,9 +40,13 @@ internal static class TermServices
         state.SetAddresses([s.Get<MonitorLogin>().Place.Address.ToString()]); // Modules that serve on a standby listen there.
         var statistics = s.Get<TermStatistics>();
         s.Get<ManagerOptions>().DataSource.PublishIn(state);
-        return new ActiveTerm(
+        var term = new ActiveTerm(
             scope, backend, host, s.Get<TermFence>(), statistics, s.Get<TermSubscriptions>(), s.Get<TermServer>(), s.Get<TermLoop>(),
             s.Get<CommandLearner>());
+
+        // A module may send its first command while it stops, when the scope no longer resolves services.
+        _ = s.GetDeferred<CommandDispatcher>();
+        return term;
     }
 
     private static IServiceCollection AddBackend(this IServiceCollection services) => services
@@ -55,8 +59,10 @@ internal static class TermServices
             new ClusterState(s.Get<RunningOptions>()) { InstalledRelease = ClusterFacts.NumberOf(s.Get<MonitorLogin>().Facts.Version) })
         .AddScoped(static s => new ClusterCommands(
             s.Get<MonitorClient>(), s.Get<DaemonClient>(), s.Get<ClusterState>(), s.Get<TermFence>()))
+        .AddScoped(static s => new Deferred<CommandDispatcher>(() => s.Get<TermServer>().Commands.Dispatcher))
+        .AddScoped(static s => new TermSender(s.Get<ClusterCommands>(), s.Get<Deferred<CommandDispatcher>>()))
         .AddScoped(static s => new ManagerBackend(
-            s.Get<MonitorLogin>().Identity, s.Get<ClusterState>(), s.Get<DaemonStateIndex>(), s.Get<ClusterCommands>(),
+            s.Get<MonitorLogin>().Identity, s.Get<ClusterState>(), s.Get<DaemonStateIndex>(), s.Get<TermSender>(),
             s.Get<TimeProvider>())
         {
             ActiveCheck = s.Get<TermFence>().ConfirmActiveAsync,
@@ -124,7 +130,6 @@ internal static class TermServices
             ScrubOrderSent = options.ScrubOrderSent,
         };
         var dispatcher = new CommandDispatcher(s.Get<ModuleHost>(), executor, options.CommandTimeout, options.Time);
-        sender.Dispatcher = dispatcher;
         return new TermCommands(dispatcher, s.Get<ManagerDaemon>().TellCommands, sender, s.Get<ManagerBackend>().Identity);
     }
 

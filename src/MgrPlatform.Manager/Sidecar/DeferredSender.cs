@@ -3,6 +3,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Messenger;
 using MgrPlatform.Modules.Backend;

@@ -5,7 +5,6 @@ using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
-using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
@@ -13,16 +12,13 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>Sends the commands of modules and of the manager to the cluster. All of them pass the fence.</summary>
+/// <summary>Sends the commands of modules and of the manager to other daemons. All of them pass the fence.</summary>
 internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemons, ClusterState state, TermFence fence) : ICommandSender
 {
     // A compaction takes many minutes, and ceph-mgr's modules wait for it. This timeout only cleans up abandoned commands.
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
     private static readonly TimeSpan MapTimeout = TimeSpan.FromSeconds(10);
     private static readonly CommandTarget Monitors = new("mon", "");
-
-    /// <summary>Handles commands for the active manager. The term sets it, because it depends on the modules that send them.</summary>
-    public CommandDispatcher Dispatcher { get; set; } = null!;
 
     public async Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
@@ -34,8 +30,6 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
             "osd" when int.TryParse(target.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) =>
                 await TellAsync((text, token) => daemons.TellOsdAsync(osd, text, input, Limit, token)),
             "mds" => await TellAsync((text, token) => daemons.TellMdsAsync(target.Id, text, input, Limit, token)),
-            // Runs in this term, so its changes come back here.
-            "mgr" => await Dispatcher.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken),
             _ => CommandResult.Failure(Errno.Invalid, $"cannot send a command to '{target.Type}.{target.Id}': no such daemon"),
         };
 

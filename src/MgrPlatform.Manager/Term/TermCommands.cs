@@ -15,6 +15,8 @@ internal sealed class TermCommands(CommandDispatcher dispatcher, ManagerTellComm
     private readonly CommandAudit _audit = new(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
     private readonly AdminSocketBuiltins _builtins = new(() => identity.CephVersion, () => ManagerTellCommands.With(dispatcher.Table));
 
+    public CommandDispatcher Dispatcher => dispatcher;
+
     /// <inheritdoc cref="CommandDispatcher.Table"/>
     public CommandTable Table => dispatcher.Table;
 
