@@ -1,6 +1,6 @@
 using MgrPlatform.CephTool;
 
 var subcommand = ProgramName.AsSubcommand(args);
-return SmallTool.Replies(subcommand) && !ProgramName.AsksCephsVersion(subcommand)
-    ? await SmallTool.RunAsync(subcommand)
+return FastEntryPoint.Replies(subcommand) && !ProgramName.AsksCephsVersion(subcommand)
+    ? await FastEntryPoint.RunAsync(subcommand)
     : SiblingProgram.Exec(SiblingProgram.For(subcommand), args);

@@ -149,7 +149,7 @@ public sealed class ConfigSnapshot
             return type == EntityType.Client ? FindOption(name)?.Default.TrimEnd(',') : $"${type.ToName()}_data/keyring";
         }
 
-        return key?.OwnDefault ?? FindOption(name)?.Default;
+        return key?.DefaultOverride ?? FindOption(name)?.Default;
     }
 
     private sealed record Identity(EntityName Name, string Cluster);

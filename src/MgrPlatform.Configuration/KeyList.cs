@@ -16,7 +16,7 @@ internal sealed class KeyList(OptionUse use)
 
     public OptionKey<bool> Flag(string name) => Add(name, static text => ConfigValue.ParseBoolean(text) == true);
 
-    public OptionKey<string> Text(string name, string? ownDefault = null) => Add(name, static text => text, ownDefault);
+    public OptionKey<string> Text(string name, string? defaultOverride = null) => Add(name, static text => text, defaultOverride);
 
     public OptionKey<double> Real(string name, double min = 0, double max = double.MaxValue) =>
         Add(name, text => Math.Clamp(Number(text), min, max));
@@ -24,12 +24,12 @@ internal sealed class KeyList(OptionUse use)
     public OptionKey<T> Whole<T>(string name, double min = 0, double max = double.MaxValue)
         where T : IBinaryInteger<T> => Add(name, text => T.CreateSaturating(Math.Clamp(Number(text), min, max)));
 
-    public OptionKey<TimeSpan> Seconds(string name, double min = 0, double max = MaxSeconds, string? ownDefault = null) =>
-        Add(name, text => TimeSpan.FromSeconds(Math.Clamp(Number(text), min, max)), ownDefault, isDuration: true);
+    public OptionKey<TimeSpan> Seconds(string name, double min = 0, double max = MaxSeconds, string? defaultOverride = null) =>
+        Add(name, text => TimeSpan.FromSeconds(Math.Clamp(Number(text), min, max)), defaultOverride, isDuration: true);
 
-    public OptionKey<T> Add<T>(string name, Func<string, T> read, string? ownDefault = null, bool isDuration = false)
+    public OptionKey<T> Add<T>(string name, Func<string, T> read, string? defaultOverride = null, bool isDuration = false)
     {
-        var key = new OptionKey<T>(name, use, read) { OwnDefault = ownDefault, IsDuration = isDuration };
+        var key = new OptionKey<T>(name, use, read) { DefaultOverride = defaultOverride, IsDuration = isDuration };
         Keys.Add(key);
         return key;
     }

@@ -67,9 +67,9 @@ public static class ManagerKeys
 
     // Modules.
     public static readonly OptionKey<string> ModulePath = Process.Text("mgr_module_path");
-    public static readonly OptionKey<string> PluginPath = Process.Text("mgrp_plugin_path", ownDefault: "");
-    public static readonly OptionKey<string> Python = Process.Text("mgrp_python", ownDefault: "");
-    public static readonly OptionKey<string> Node = Process.Text("mgrp_node", ownDefault: "node");
+    public static readonly OptionKey<string> PluginPath = Process.Text("mgrp_plugin_path", defaultOverride: "");
+    public static readonly OptionKey<string> Python = Process.Text("mgrp_python", defaultOverride: "");
+    public static readonly OptionKey<string> Node = Process.Text("mgrp_node", defaultOverride: "node");
 
     /// <summary>The options of the manager in <c>mgrp mgr run</c> and <c>mgrp dev</c>.</summary>
     public static ObeyedOptions All { get; } =

@@ -27,14 +27,14 @@ public static class MonitorKeys
         "public_network_interface");
 
     // The quorum. Ceph's defaults are 5, 5 and 2 s.
-    public static readonly OptionKey<TimeSpan> Lease = Local.Seconds("mon_lease", ownDefault: "1");
-    public static readonly OptionKey<TimeSpan> ElectionTimeout = Local.Seconds("mon_election_timeout", ownDefault: "1");
-    public static readonly OptionKey<TimeSpan> ProbeTimeout = Local.Seconds("mon_probe_timeout", ownDefault: "1");
+    public static readonly OptionKey<TimeSpan> Lease = Local.Seconds("mon_lease", defaultOverride: "1");
+    public static readonly OptionKey<TimeSpan> ElectionTimeout = Local.Seconds("mon_election_timeout", defaultOverride: "1");
+    public static readonly OptionKey<TimeSpan> ProbeTimeout = Local.Seconds("mon_probe_timeout", defaultOverride: "1");
 
     // The daemon.
     public static readonly OptionKey<string> Host = Local.Text("host");
     public static readonly OptionKey<bool> BindsMsgr1 = Local.Flag("ms_bind_msgr1");
-    public static readonly OptionKey<TimeSpan> TickInterval = Runtime.Seconds("mon_tick_interval", 0.1, ownDefault: "1");
+    public static readonly OptionKey<TimeSpan> TickInterval = Runtime.Seconds("mon_tick_interval", 0.1, defaultOverride: "1");
     public static readonly OptionKey<bool> RefusesDeprecated = Runtime.Flag("mon_debug_deprecated_as_obsolete");
     public static readonly OptionKey<TimeSpan> AuthTicketLifetime = Runtime.Seconds("auth_mon_ticket_ttl", 1);
     public static readonly OptionKey<TimeSpan> ServiceTicketLifetime = Runtime.Seconds("auth_service_ticket_ttl", 1);

@@ -24,7 +24,7 @@ public abstract class OptionKey(string name, OptionUse use)
     public OptionUse Use { get; } = use;
 
     /// <summary>A default that replaces the one in the release's table, or null to use the table's.</summary>
-    public string? OwnDefault { get; internal init; }
+    public string? DefaultOverride { get; internal init; }
 
     internal bool IsDuration { get; init; }
 }
@@ -33,7 +33,7 @@ public abstract class OptionKey(string name, OptionUse use)
 public sealed class OptionKey<T>(string name, OptionUse use, Func<string, T> read) : OptionKey(name, use)
 {
     /// <summary>The value while the option is not set: the default of the earliest release that has it.</summary>
-    public T Default => read(OwnDefault ?? OptionSchema.FindInAnyRelease(Name)?.Default ?? "");
+    public T Default => read(DefaultOverride ?? OptionSchema.FindInAnyRelease(Name)?.Default ?? "");
 
     /// <param name="value">A valid value in its normal form.</param>
     internal T Read(string value) => read(value);

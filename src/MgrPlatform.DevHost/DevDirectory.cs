@@ -51,7 +51,7 @@ public sealed class DevDirectory(string path)
         if (!isKept)
         {
             RefuseStores();
-            WriteWhole(Conf, ConfText(replica?.OsdMap.Client.Fsid ?? Guid.NewGuid(), FindPorts(asked ?? 1, path), asked ?? 1));
+            WriteAtomically(Conf, ConfText(replica?.OsdMap.Client.Fsid ?? Guid.NewGuid(), FindPorts(asked ?? 1, path), asked ?? 1));
         }
 
         var configuration = Load(new EntityName(EntityType.Client, "admin"));
@@ -71,13 +71,13 @@ public sealed class DevDirectory(string path)
         if (!File.Exists(MonitorsKeyring))
         {
             RefuseStores();
-            WriteWhole(MonitorsKeyring, MonitorMkfs.NewKeyring(KeyType.Aes, now, RandomNumberGenerator.Fill));
+            WriteAtomically(MonitorsKeyring, MonitorMkfs.NewKeyring(KeyType.Aes, now, RandomNumberGenerator.Fill));
         }
 
         if (!File.Exists(AdminKeyring))
         {
             var keys = File.ReadAllText(MonitorsKeyring);
-            WriteWhole(AdminKeyring, keys[keys.IndexOf("[client.admin]", StringComparison.Ordinal)..]);
+            WriteAtomically(AdminKeyring, keys[keys.IndexOf("[client.admin]", StringComparison.Ordinal)..]);
         }
 
         var map = MonitorMkfs.NewMap(
@@ -102,7 +102,7 @@ public sealed class DevDirectory(string path)
     public CephConfiguration Load(EntityName name) => CephConfiguration.Load(new CephConfigurationSource { Name = name, Path = Conf });
 
     /// <summary>The key of a daemon, in its own folder.</summary>
-    public void WriteDaemonKey(string name, string keyring) => WriteWhole(Path.Combine(MakeDaemon(name), "keyring"), keyring);
+    public void WriteDaemonKey(string name, string keyring) => WriteAtomically(Path.Combine(MakeDaemon(name), "keyring"), keyring);
 
     /// <returns>The new key, else the one that was kept; null when there is neither.</returns>
     public string? KeepConsoleKey(string? made)
@@ -110,7 +110,7 @@ public sealed class DevDirectory(string path)
         var file = Path.Combine(path, "console.key");
         if (made is not null)
         {
-            WriteWhole(file, made + "\n");
+            WriteAtomically(file, made + "\n");
         }
 
         return File.Exists(file) ? File.ReadAllText(file).Trim() : null;
@@ -127,7 +127,7 @@ public sealed class DevDirectory(string path)
             ? last
             : otherwise;
         var count = asked ?? kept;
-        WriteWhole(file, string.Create(CultureInfo.InvariantCulture, $"{count}\n"));
+        WriteAtomically(file, string.Create(CultureInfo.InvariantCulture, $"{count}\n"));
         return count;
     }
 
@@ -138,22 +138,23 @@ public sealed class DevDirectory(string path)
         if (!File.Exists(file) || !Guid.TryParse(File.ReadAllText(file), out var uuid))
         {
             uuid = Guid.NewGuid();
-            WriteWhole(file, $"{uuid}\n");
+            WriteAtomically(file, $"{uuid}\n");
         }
 
         return uuid;
     }
 
     /// <summary>Stores the UUID that the OSD map already has for an OSD, in place of any earlier one.</summary>
-    public void KeepOsdUuid(int osd, Guid uuid) => WriteWhole(Path.Combine(MakeDaemon($"osd.{osd}"), "fsid"), $"{uuid}\n");
+    public void KeepOsdUuid(int osd, Guid uuid) => WriteAtomically(Path.Combine(MakeDaemon($"osd.{osd}"), "fsid"), $"{uuid}\n");
 
     private string MakeDaemon(string name) => Directory.CreateDirectory(Daemon(name), OwnerOnly | UnixFileMode.UserExecute).FullName;
 
     /// <summary>Replaces a file in one step. Only its owner can read it.</summary>
-    public static void WriteWhole(string file, string text) => WriteWhole(file, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
+    public static void WriteAtomically(string file, string text) =>
+        WriteAtomically(file, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
 
-    /// <inheritdoc cref="WriteWhole(string, string)"/>
-    public static void WriteWhole(string file, Action<Stream> write)
+    /// <inheritdoc cref="WriteAtomically(string, string)"/>
+    public static void WriteAtomically(string file, Action<Stream> write)
     {
         var fresh = file + ".new";
         File.Delete(fresh);

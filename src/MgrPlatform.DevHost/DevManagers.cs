@@ -111,7 +111,7 @@ public sealed class DevManagers(
             }
             else if (Stopwatch.GetElapsedTime(askedAt) > ForeignManagerTimeout)
             {
-                if (await FindStrangerAsync(cancellationToken) is { } stranger)
+                if (await FindForeignManagerAsync(cancellationToken) is { } stranger)
                 {
                     return stranger;
                 }
@@ -126,8 +126,8 @@ public sealed class DevManagers(
     /// <summary>
     /// Finds an active manager in another process. It must reply to a command, because the map may name one that has exited.
     /// </summary>
-    private async Task<string?> FindStrangerAsync(CancellationToken cancellationToken) =>
-        admin.MgrMap is { Available: true } map && !IsOurs(map)
+    private async Task<string?> FindForeignManagerAsync(CancellationToken cancellationToken) =>
+        admin.MgrMap is { Available: true } map && !IsLocalActive(map)
             && (await admin.AskManagerAsync("""{"prefix":"pg stat"}""", ForeignManagerTimeout, cancellationToken)).IsSuccess
             && admin.MgrMap is { } now && now.ActiveGid == map.ActiveGid
             ? $"mgr.{map.ActiveName}"
@@ -143,7 +143,7 @@ public sealed class DevManagers(
     private (string Name, ManagerDaemon? Daemon) Find(Func<ManagerRole, bool> hasRole) =>
         Running.Select(static pair => (pair.Key, pair.Value.Daemon)).FirstOrDefault(manager => hasRole(manager.Daemon.Role));
 
-    private bool IsOurs(MgrMap map) => Names.Contains($"mgr.{map.ActiveName}");
+    private bool IsLocalActive(MgrMap map) => Names.Contains($"mgr.{map.ActiveName}");
 
     /// <summary>Why no manager serves yet.</summary>
     private string DescribeBlocker()
@@ -163,7 +163,7 @@ public sealed class DevManagers(
             return "the monitors to choose a manager";
         }
 
-        if (IsOurs(map))
+        if (IsLocalActive(map))
         {
             return $"the monitors to drop the previous instance of mgr.{map.ActiveName}";
         }

@@ -24,7 +24,7 @@ public sealed class DevMonitors(DevDirectory directory, DevLogs logs, StartupWai
 
     /// <summary>Waits until all of them are in the quorum.</summary>
     /// <exception cref="CommandLineException">They do not form a quorum before the timeout.</exception>
-    public Task WhenTogetherAsync(DevAdmin admin, CancellationToken cancellationToken)
+    public Task WhenInQuorumAsync(DevAdmin admin, CancellationToken cancellationToken)
     {
         var missing = Names;
         return waiter.AwaitAsync(

@@ -13,7 +13,7 @@ public sealed class DevSeed(DevAdmin admin)
 
     /// <summary>Enables the bundled modules, before any manager runs.</summary>
     /// <exception cref="CommandLineException">The monitors refuse something.</exception>
-    public async Task PlantModulesAsync(IEnumerable<string> modules, CancellationToken cancellationToken)
+    public async Task SeedModulesAsync(IEnumerable<string> modules, CancellationToken cancellationToken)
     {
         await OnceAsync(
             "mgrp/dev/modules",
@@ -37,7 +37,7 @@ public sealed class DevSeed(DevAdmin admin)
 
     /// <summary>Creates the recorded pools and their file system, which need OSDs. Returns whether they were created now.</summary>
     /// <exception cref="CommandLineException">The monitors refuse something.</exception>
-    public Task<bool> PlantPoolsAsync(CancellationToken cancellationToken) => OnceAsync(
+    public Task<bool> SeedPoolsAsync(CancellationToken cancellationToken) => OnceAsync(
         "mgrp/dev/pools",
         async () =>
         {

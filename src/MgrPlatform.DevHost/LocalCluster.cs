@@ -84,7 +84,7 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
         Monitors = Keep(new DevMonitors(Directory, logs, StartupWaiter, Warn));
         await Monitors.StartAllAsync(_monitorNames, cancellationToken);
         Admin = Keep(await DevAdmin.ConnectAsync(Directory, StartupWaiter, cancellationToken));
-        await Monitors.WhenTogetherAsync(Admin, cancellationToken);
+        await Monitors.WhenInQuorumAsync(Admin, cancellationToken);
         Managers = Keep(new DevManagers(Directory, options, Admin, logs, StartupWaiter, report));
         Storage = Keep<SimulatedStorage>(Replica is null
             ? new DevStorage(Directory, Admin, logs, StartupWaiter, Warn)
@@ -117,7 +117,7 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
 
             // With fewer OSDs than copies not even new pools become clean.
             await Admin.StepAsync(
-                async token => _isNew = await new DevSeed(Admin).PlantPoolsAsync(token) && osds >= DefaultOsds, cancellationToken);
+                async token => _isNew = await new DevSeed(Admin).SeedPoolsAsync(token) && osds >= DefaultOsds, cancellationToken);
         }
     }
 
@@ -126,7 +126,7 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
     {
         if (options.HasBundledModules)
         {
-            await Admin.StepAsync(token => new DevSeed(Admin).PlantModulesAsync(options.BundledModules, token), cancellationToken);
+            await Admin.StepAsync(token => new DevSeed(Admin).SeedModulesAsync(options.BundledModules, token), cancellationToken);
         }
 
         return await Managers.StartAllAsync(ManagerNames[..options.Managers], cancellationToken);

@@ -89,8 +89,8 @@ public sealed class ReplicaFiles(DevDirectory directory)
 
         var created = request.Create();
         File.Delete(StateFile);
-        DevDirectory.WriteWhole(SnapshotFile, file => SnapshotWriter.Write(file, created, []));
-        DevDirectory.WriteWhole(OriginFile, request.Origin + "\n");
+        DevDirectory.WriteAtomically(SnapshotFile, file => SnapshotWriter.Write(file, created, []));
+        DevDirectory.WriteAtomically(OriginFile, request.Origin + "\n");
         return new Replica(request.Origin, created);
     }
 

@@ -27,7 +27,7 @@ public sealed class LogFile : IAsyncDisposable
     private bool _isStale;
     private long _dropped;
     private long _missing; // Lines that were lost to failed writes.
-    private string _trouble = "";
+    private string _lastError = "";
 
     /// <param name="complaints">Gets one message when writes begin to fail; by default stderr.</param>
     /// <exception cref="IOException">The file cannot be opened.</exception>
@@ -122,7 +122,7 @@ public sealed class LogFile : IAsyncDisposable
             if (_missing > 0)
             {
                 // Starts with a newline, because the last line may be incomplete.
-                text = string.Create(CultureInfo.InvariantCulture, $"\n({_missing} lines were dropped: {_trouble})\n{text}");
+                text = string.Create(CultureInfo.InvariantCulture, $"\n({_missing} lines were dropped: {_lastError})\n{text}");
             }
 
             await _file.WriteAsync(Encoding.UTF8.GetBytes(text));
@@ -142,7 +142,7 @@ public sealed class LogFile : IAsyncDisposable
             }
 
             _missing += lines;
-            _trouble = error.Message;
+            _lastError = error.Message;
         }
     }
 

@@ -67,12 +67,12 @@ public sealed class ScriptRun
         {
             var modules = new ScriptModules(this);
             using var engine = Engine = new Engine(options => Configure(options, modules));
-            engine.Advanced.PromiseRejectionTracker += (_, told) =>
+            engine.Advanced.PromiseRejectionTracker += (_, rejection) =>
             {
-                _rejected.Remove(told.Promise);
-                if (told.Operation == PromiseRejectionOperation.Reject)
+                _rejected.Remove(rejection.Promise);
+                if (rejection.Operation == PromiseRejectionOperation.Reject)
                 {
-                    _rejected[told.Promise] = told.Value ?? JsValue.Undefined;
+                    _rejected[rejection.Promise] = rejection.Value ?? JsValue.Undefined;
                 }
             };
             _globals = modules.Require(ModuleResolver.BuiltIn + "globals");

@@ -11,7 +11,7 @@ internal static class EventRoutes
 {
     private const string ContentType = "text/event-stream";
 
-    private static readonly TimeSpan SignOfLife = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(15);
 
     public static IEnumerable<RestRoute> Of(EventHub hub, TimeProvider time, CancellationToken stopping)
     {
@@ -50,7 +50,7 @@ internal static class EventRoutes
                 {
                     await WriteAsync(context, text);
                 }
-                else if (!await listener.WaitAsync(SignOfLife, time, ending.Token) && listener.IsOpen)
+                else if (!await listener.WaitAsync(KeepAliveInterval, time, ending.Token) && listener.IsOpen)
                 {
                     await WriteAsync(context, ": still here\n\n");
                 }

@@ -15,7 +15,7 @@ internal sealed class ClusterStatus
     private const string MonitorsUnreachable = "MGR_MONITORS_UNREACHABLE";
 
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan OldestAnswer = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxReplyAge = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
     private Task<JsonElement[]>? _replies;
@@ -86,7 +86,7 @@ internal sealed class ClusterStatus
     {
         lock (_lock)
         {
-            if (_replies is null or { IsFaulted: true } || (_replies.IsCompleted && time.GetElapsedTime(_askedAt) > OldestAnswer))
+            if (_replies is null or { IsFaulted: true } || (_replies.IsCompleted && time.GetElapsedTime(_askedAt) > MaxReplyAge))
             {
                 _askedAt = time.GetTimestamp();
                 _replies = Task.WhenAll(

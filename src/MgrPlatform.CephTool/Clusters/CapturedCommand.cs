@@ -26,7 +26,7 @@ public sealed class CapturedCommand(ClusterClient client, ConfigSnapshot options
         input = arguments.InputFile is null ? input : await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
         var format = ReplyFormat.Parse(arguments.Format, null);
         await using var details = new StringWriter();
-        var dialogue = new CommandDialogue(_cluster, format.Requested, input, details)
+        var dialogue = new CommandExchange(_cluster, format.Requested, input, details)
         {
             Trailing = arguments.Trailing,
             PrintAsync = static (_, _) => throw new CommandLineException("the command would never return; omit --follow"),

@@ -84,7 +84,7 @@ public static class CephCompletion
         }
 
         await using var cluster = await ConnectedCluster.ConnectAsync(connection, CompletionTimeout, TextWriter.Null, cancellationToken);
-        return await CommandDialogue.DescribeAsync(cluster, new CommandTarget("mon", ""), cancellationToken);
+        return await CommandExchange.DescribeAsync(cluster, new CommandTarget("mon", ""), cancellationToken);
     }
 
     public static IEnumerable<string> Candidates(CommandTable commands, ImmutableArray<string> words) => commands.Entries

@@ -68,7 +68,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
         foreach (var target in targets)
         {
             var name = targets.Length > 1 ? $"{target.Type}.{target.Id}" : null;
-            var dialogue = new CommandDialogue(cluster, format.Requested, input, stderr)
+            var dialogue = new CommandExchange(cluster, format.Requested, input, stderr)
             {
                 IsVerbose = arguments.Verbose,
                 Period = arguments.Period,
@@ -88,7 +88,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
 
     private async Task<int> HelpAsync(CommandTarget target, IReadOnlyList<string> filter, CancellationToken cancellationToken)
     {
-        var table = await CommandDialogue.DescribeAsync(cluster, target, cancellationToken);
+        var table = await CommandExchange.DescribeAsync(cluster, target, cancellationToken);
         await WriteAsync(CommandHelp.Render(table, filter, TerminalSize.Columns), cancellationToken);
         return ExitCode.Success;
     }

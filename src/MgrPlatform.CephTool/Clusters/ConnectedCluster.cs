@@ -43,7 +43,7 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
 
             // Ceph's CLI writes keyrings that others can read, and scripts expect its stderr, so only a terminal gets that warning.
             var isScript = Console.IsErrorRedirected;
-            ClusterLogin.PrintWarnings(isScript ? client.Warnings.Except(client.Monitors.Options.Warnings) : client.Warnings, warnings);
+            ClusterConnector.PrintWarnings(isScript ? client.Warnings.Except(client.Monitors.Options.Warnings) : client.Warnings, warnings);
             return new ConnectedCluster(client, configuration.Snapshot);
         }
         catch (ClientException error)

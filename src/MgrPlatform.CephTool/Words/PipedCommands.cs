@@ -28,7 +28,7 @@ internal sealed class PipedCommands
         {
             try
             {
-                await runAsync(arguments.ForPipedLine(ShellWords.Split(line)));
+                await runAsync(arguments.ForPipedLine(PipedLineSplitter.Split(line)));
             }
             catch (CommandLineException error)
             {

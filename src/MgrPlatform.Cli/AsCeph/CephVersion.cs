@@ -10,7 +10,7 @@ namespace MgrPlatform.Cli.AsCeph;
 /// <summary><c>--version</c> in the format that orchestrators parse, followed by the mgrp version.</summary>
 internal static class CephVersion
 {
-    private const string Own = "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)";
+    private const string BuiltIn = "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)";
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
@@ -28,7 +28,7 @@ internal static class CephVersion
     public static string Choose(string? version) =>
         version?.StartsWith("ceph version ", StringComparison.Ordinal) == true && CephBuild.Parse(version) is not { IsMgrp: true }
             ? version
-            : Own;
+            : BuiltIn;
 
     /// <summary>
     /// Prints the monitors' version. If they are unreachable, as in a new container, prints that of the installed Ceph.

@@ -60,7 +60,7 @@ internal sealed record InitialMonitors(IReadOnlyList<(string Name, EntityAddress
         var text = configuration.Get("public_addrv", configuration.Get("public_addr", ""));
         if (text is "" or "-" or "[]")
         {
-            var address = ListenPlace.FindInPublicNetwork(configuration.Find);
+            var address = ListenAddressChooser.FindInPublicNetwork(configuration.Find);
             return address is null ? EntityAddressVector.Empty : AtDefaultPorts(address, usesLegacy);
         }
 

@@ -65,7 +65,11 @@ internal static class ManagerService
         {
             var monitors = await MonitorHosts.FindAsync(options.Configuration, cancellationToken);
             var starting = ManagerHost.StartAsync(
-                options with { ChooseAddress = find => ListenPlace.Choose(address, find, monitors[0].EndPoint!), Verbosity = verbosity },
+                options with
+                {
+                    ChooseAddress = find => ListenAddressChooser.Choose(address, find, monitors[0].EndPoint!),
+                    Verbosity = verbosity,
+                },
                 loggers,
                 cancellationToken);
             if (await Task.WhenAny(starting, Task.Delay(LoginTimeout, CancellationToken.None)) != starting)

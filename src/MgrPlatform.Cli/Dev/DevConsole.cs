@@ -40,7 +40,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         {
             try
             {
-                await ObeyAsync(TypedLine.Words(line), cancellationToken);
+                await RunPromptCommandAsync(TypedLine.Words(line), cancellationToken);
             }
             catch (Exception error) when (error is CommandLineException or Client.ClientException or IOException or MonitorStoreException)
             {
@@ -53,7 +53,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         }
     }
 
-    private async Task ObeyAsync(string[] words, CancellationToken cancellationToken)
+    private async Task RunPromptCommandAsync(string[] words, CancellationToken cancellationToken)
     {
         if (words is [])
         {

@@ -75,7 +75,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 
     private async Task StartManagersAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
-        var (managers, news) = (cluster.Managers, new StartNews(terminal.CreateProgress()));
+        var (managers, news) = (cluster.Managers, new ModuleStartReporter(terminal.CreateProgress()));
         managers.ModuleChanged += news.Show;
         var active = "";
         await news.RunAsync(async () =>

@@ -88,7 +88,7 @@ internal sealed class PackCommand
         var package = PackageWriter.Write(files.Packed, found, files.Scratch);
         if (isChecked)
         {
-            await PackageTrial.RunAsync(package, _interpreters.ClusterFor(parsed, plugin), cancellationToken);
+            await PackageLoadCheck.RunAsync(package, _interpreters.ClusterFor(parsed, plugin), cancellationToken);
         }
 
         var folder = parsed.GetRequiredValue(_folder);

@@ -18,7 +18,7 @@ namespace MgrPlatform.Cli.Plugins;
 /// </summary>
 internal static class CheckCommand
 {
-    private const double MuchCpuPercent = 25;
+    private const double HighCpuPercent = 25;
 
     /// <summary>A failing serve usually fails at once. On a busy machine, the module is observed for as long as it took to start.</summary>
     private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
@@ -114,7 +114,7 @@ internal static class CheckCommand
 
         var commands = cluster.Managers.Active!.Commands.Entries.Where(entry => entry.Owner == plugin.Name);
         Print(plugin, status with { Commands = [.. commands.Select(static entry => entry.Declaration)] }, output);
-        foreach (var warning in JintAdvice.For(plugin, computes: status.CpuPercent > MuchCpuPercent))
+        foreach (var warning in JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent))
         {
             await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: {ControlCharacters.Replace(warning)}");
         }
@@ -122,7 +122,7 @@ internal static class CheckCommand
         List<string> problems = [.. remarks];
         if (cluster.Managers.Active!.Probe!.Host is { Options.Offline: { } offline } host && problems.Count == 0)
         {
-            var trial = new HandlerTrial(host, plugin, offline, remarks);
+            var trial = new HandlerCheck(host, plugin, offline, remarks);
             await trial.RunAsync(token => WhenIdleAsync(cluster, plugin, token), cancellationToken);
             trial.Lines.ForEach(output.WriteLine);
             problems.AddRange(trial.Problems);

@@ -75,7 +75,7 @@ internal static class ModuleDevCommand
         async Task ServeAsync(LocalCluster cluster)
         {
             DevConsole.Introduce(cluster, terminal);
-            var news = new StartNews(terminal.CreateProgress());
+            var news = new ModuleStartReporter(terminal.CreateProgress());
             cluster.Managers.Echo = (level, category, line) => Echo(terminal, plugin.Name, level, category, line);
             cluster.Managers.ModuleChanged += news.Show;
             await news.RunAsync(async () => news.Show(

@@ -119,12 +119,12 @@ internal static class RunCommand
             return await CephCommand.AskSocketAsync(arguments, found, cancellationToken);
         }
 
-        var configuration = ClusterLogin.FindConfiguration(arguments);
+        var configuration = ClusterConnector.FindConfiguration(arguments);
         var timeout = arguments.Connection.Timeout ?? ConnectTimeout;
         await using var client = await ClusterClient.ConnectAsync(configuration, timeout, loggers, cancellationToken);
         await using var sidecar = await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
         var module = await StartModuleAsync(sidecar, finder, given, cancellationToken);
-        ClusterLogin.PrintWarnings(client.Warnings, Console.Error);
+        ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
         return await CephCommand.AskSocketAsync(arguments, module, cancellationToken);
     }
 

@@ -65,7 +65,7 @@ internal sealed class SidecarCommand(
             using var loggers = CreateLoggers(run.LogLevelOf(parsed));
             try
             {
-                var sidecar = new SidecarCommand(directory, ClusterLogin.FindConfiguration(client), options, loggers);
+                var sidecar = new SidecarCommand(directory, ClusterConnector.FindConfiguration(client), options, loggers);
                 return await DaemonHost.RunAsync(sidecar.ServeAsync, cancellationToken);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -111,7 +111,7 @@ internal sealed class SidecarCommand(
         await using var locked = ClusterLock.Take(directory.FullPath, "sidecar");
         CheckDirectory();
         await using var client = await ClusterClient.ConnectAsync(configuration, null, loggers, cancellationToken);
-        ClusterLogin.PrintWarnings(client.Warnings, Console.Error);
+        ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
         await using var sidecar = await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
         var socketOptions = new AdminSocketOptions
         {

@@ -89,7 +89,7 @@ internal static class SnapshotCommand
 
     private static async Task<CapturedCluster> CaptureAsync(Request request, Action<string> progress, CancellationToken cancellationToken)
     {
-        await using var client = await ClusterLogin.ConnectAsync(request.Connection, request.Timeout, cancellationToken);
+        await using var client = await ClusterConnector.ConnectAsync(request.Connection, request.Timeout, cancellationToken);
         progress($"Connected to cluster {client.Monitors.Maps.MonMap?.Fsid} as {client.Monitors.Name}");
         return await new ClusterCapture(client, request.Timeout, progress).ReadAsync(cancellationToken);
     }

@@ -117,7 +117,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
                 {
                     if (gone.Reason.Kind == CloseKind.AuthenticationRefused)
                     {
-                        monitors.Credentials.DoubtTickets();
+                        monitors.Credentials.RefreshTickets();
                     }
 
                     return CommandResult.Failure(ErrnoOf(gone.Reason), $"{name}: {gone.Message}");

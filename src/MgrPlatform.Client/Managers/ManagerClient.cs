@@ -256,8 +256,8 @@ public sealed partial class ManagerClient : IAsyncDisposable
             case ManagerClientEffect.SendClose goodbye:
                 Send(goodbye.Connection, new MMgrClose(_introduction?.DaemonName ?? "", _introduction?.ServiceName ?? ""), 0);
                 break;
-            case ManagerClientEffect.DoubtTickets:
-                _monitors.Credentials.DoubtTickets();
+            case ManagerClientEffect.RefreshTickets:
+                _monitors.Credentials.RefreshTickets();
                 break;
             case ManagerClientEffect.Replied replied:
                 if (_questions.TryGetValue(replied.Id, out var asker))

@@ -28,7 +28,7 @@ public abstract record ManagerClientEffect
     public sealed record SendClose(int Connection) : ManagerClientEffect;
 
     /// <summary>The manager rejected the ticket, so the tickets should be renewed.</summary>
-    public sealed record DoubtTickets : ManagerClientEffect;
+    public sealed record RefreshTickets : ManagerClientEffect;
 
     public sealed record Replied(ulong Id, CommandResult Result) : ManagerClientEffect;
 

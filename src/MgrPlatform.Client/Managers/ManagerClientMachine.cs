@@ -197,7 +197,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
     {
         if (reason.Kind == CloseKind.AuthenticationRefused)
         {
-            effects.Add(new ManagerClientEffect.DoubtTickets());
+            effects.Add(new ManagerClientEffect.RefreshTickets());
         }
 
         if (reason.Kind == CloseKind.Oversized && _session!.IsOpen)

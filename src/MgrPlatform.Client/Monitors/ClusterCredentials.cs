@@ -14,19 +14,19 @@ public sealed class ClusterCredentials
 {
     private readonly MonitorClientOptions _options;
     private readonly TimeProvider _time;
-    private readonly Action _doubtTickets;
-    private readonly Action _doubtRotatingKeys;
+    private readonly Action _refreshTickets;
+    private readonly Action _refreshRotatingKeys;
     private ClientTickets? _tickets;
     private RotatingKeys? _rotating;
     private ulong _globalId;
     private bool _isOpen;
 
-    internal ClusterCredentials(MonitorClientOptions options, TimeProvider time, Action doubtTickets, Action doubtRotatingKeys)
+    internal ClusterCredentials(MonitorClientOptions options, TimeProvider time, Action refreshTickets, Action refreshRotatingKeys)
     {
         _options = options;
         _time = time;
-        _doubtTickets = doubtTickets;
-        _doubtRotatingKeys = doubtRotatingKeys;
+        _refreshTickets = refreshTickets;
+        _refreshRotatingKeys = refreshRotatingKeys;
     }
 
     /// <summary>The global ID, or zero before the first authentication.</summary>
@@ -62,16 +62,16 @@ public sealed class ClusterCredentials
     {
         if (RotatingKeys is not null)
         {
-            return new DoubtingVerifier(
+            return new KeyRefreshingVerifier(
                 new CephxServiceVerifier(service, FindRotatingKey, modes, UTime.From(_time.GetUtcNow()), RandomNumberGenerator.Fill),
-                _doubtRotatingKeys);
+                _refreshRotatingKeys);
         }
 
         return Volatile.Read(ref _isOpen) && Tickets is null ? new NoneServerAuthenticator(static _ => 0) : null;
     }
 
     /// <summary>Requests new tickets. Call it when a service rejects a ticket, because the service may have new keys.</summary>
-    public void DoubtTickets() => _doubtTickets();
+    public void RefreshTickets() => _refreshTickets();
 
     internal void Take(MonitorClientEffect.TicketsChanged changed)
     {
@@ -86,7 +86,7 @@ public sealed class ClusterCredentials
         RotatingKeys is { } rotating && rotating.Keys.TryGetValue(id, out var found) ? found.Key : null;
 
     /// <summary>A rejected peer may be valid and the local keys stale, so a rejection triggers a key refresh.</summary>
-    private sealed class DoubtingVerifier(IServerAuthenticator inner, Action doubt) : IServerAuthenticator
+    private sealed class KeyRefreshingVerifier(IServerAuthenticator inner, Action refreshKeys) : IServerAuthenticator
     {
         public ServerAuthStep Begin(AuthRequest request) => Pass(inner.Begin(request));
 
@@ -96,7 +96,7 @@ public sealed class ClusterCredentials
         {
             if (step is ServerAuthStep.Refused)
             {
-                doubt();
+                refreshKeys();
             }
 
             return step;

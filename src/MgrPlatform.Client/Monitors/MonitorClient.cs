@@ -50,7 +50,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         _links = new MonitorLinks(endpoint, PostAsync);
         _reloader = new OptionsReloader(options, Post, logger);
         Credentials = new ClusterCredentials(
-            options, time, () => Post(new MonitorClientInput.TicketsDoubted()), () => Post(new MonitorClientInput.RotatingKeysDoubted()));
+            options, time, () => Post(new MonitorClientInput.TicketRejected()), () => Post(new MonitorClientInput.RotatingKeysStale()));
         _timer = time.CreateTimer(_ => Post(new MonitorClientInput.TimePassed()), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _running = RunAsync();
     }

@@ -55,10 +55,10 @@ public abstract record MonitorClientInput
     public sealed record MessageGiven(Message Message, bool ReplacesEarlier = false) : MonitorClientInput;
 
     /// <summary>A service rejected a ticket, so the tickets should be renewed.</summary>
-    public sealed record TicketsDoubted : MonitorClientInput;
+    public sealed record TicketRejected : MonitorClientInput;
 
     /// <summary>A client presented a ticket that the current rotating keys cannot decrypt, so they should be fetched again.</summary>
-    public sealed record RotatingKeysDoubted : MonitorClientInput;
+    public sealed record RotatingKeysStale : MonitorClientInput;
 
     /// <summary>The current content of the keyring and the configuration.</summary>
     public sealed record Reloaded(CephxKey? Key, IReadOnlyList<EntityAddress> Seeds) : MonitorClientInput;

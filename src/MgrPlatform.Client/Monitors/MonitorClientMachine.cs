@@ -18,7 +18,7 @@ public sealed class MonitorClientMachine
 {
     // A session shorter than this counts as a failed attempt, which delays the next attempt at that monitor.
     private static readonly TimeSpan ShortSession = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BackoffDecayInterval = TimeSpan.FromSeconds(10);
 
     private readonly MonitorClientOptions _options;
     private readonly MonitorHunt _hunt;
@@ -85,7 +85,8 @@ public sealed class MonitorClientMachine
             var wake = _commands.NextDeadline is { } deadline && deadline < _hunt.NextWake ? deadline : _hunt.NextWake;
             return _session is null
                 ? wake
-                : new[] { wake, _tickets.NextWake, _log.NextSend ?? TimeSpan.MaxValue, _session.CalmAt, _undecodable.RetryAt }.Min();
+                : new[] { wake, _tickets.NextWake, _log.NextSend ?? TimeSpan.MaxValue, _session.BackoffDecayAt, _undecodable.RetryAt }
+                    .Min();
         }
     }
 
@@ -121,11 +122,11 @@ public sealed class MonitorClientMachine
             case MonitorClientInput.MessageGiven given:
                 OnMessageGiven(given, effects);
                 break;
-            case MonitorClientInput.TicketsDoubted:
-                _tickets.DoubtTickets(now);
+            case MonitorClientInput.TicketRejected:
+                _tickets.RefreshTickets(now);
                 break;
-            case MonitorClientInput.RotatingKeysDoubted:
-                _tickets.DoubtRotatingKeys(now);
+            case MonitorClientInput.RotatingKeysStale:
+                _tickets.RefreshRotatingKeys(now);
                 break;
             case MonitorClientInput.Reloaded reloaded when _session is null:
                 OnReloaded(reloaded, effects);
@@ -180,9 +181,9 @@ public sealed class MonitorClientMachine
             return;
         }
 
-        if (_session.CalmAt <= now.Uptime)
+        if (_session.BackoffDecayAt <= now.Uptime)
         {
-            _session.CalmAt = now.Uptime + CalmInterval;
+            _session.BackoffDecayAt = now.Uptime + BackoffDecayInterval;
             _hunt.Calm();
             _hunt.Praise(_session.Address);
         }
@@ -229,7 +230,10 @@ public sealed class MonitorClientMachine
             return;
         }
 
-        _session = new MonitorSession(opened.Connection, monitor.Name, monitor.Address, now.Uptime) { CalmAt = now.Uptime + CalmInterval };
+        _session = new MonitorSession(opened.Connection, monitor.Name, monitor.Address, now.Uptime)
+        {
+            BackoffDecayAt = now.Uptime + BackoffDecayInterval,
+        };
         Refusal = null;
         _tickets.TakeLogin(opened.Tickets, now);
         effects.Add(new MonitorClientEffect.TicketsChanged(opened.Tickets, opened.GlobalId));
@@ -365,7 +369,7 @@ public sealed class MonitorClientMachine
             return;
         }
 
-        if (type != MessageType.OsdMap || !_inbox.NeedsWholeOsdMap)
+        if (type != MessageType.OsdMap || !_inbox.NeedsFullOsdMap)
         {
             _undecodable.Remove(type, effects);
         }

@@ -15,7 +15,7 @@ namespace MgrPlatform.Client.Monitors;
 internal sealed class MonitorHunt
 {
     // After one monitor rejects the client, the other attempts get this long to succeed.
-    private static readonly TimeSpan SecondOpinion = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RefusalGracePeriod = TimeSpan.FromSeconds(1);
 
     private readonly MonitorClientOptions _options;
     private readonly FillRandom _random;
@@ -122,7 +122,7 @@ internal sealed class MonitorHunt
             }
 
             Refusal = reason;
-            _roundEnd = Min(_roundEnd, now + SecondOpinion);
+            _roundEnd = Min(_roundEnd, now + RefusalGracePeriod);
         }
 
         candidate.Fail(now);

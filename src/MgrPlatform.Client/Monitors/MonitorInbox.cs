@@ -43,7 +43,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
     };
 
     /// <summary>The last OSD map message could not be applied, and a full map was requested.</summary>
-    public bool NeedsWholeOsdMap => _osdMaps.NeedsWhole;
+    public bool NeedsFullOsdMap => _osdMaps.NeedsFullMap;
 
     /// <summary>Adds or restarts a subscription. A cluster log subscription replaces any other one.</summary>
     public void Want(string name, ulong start, bool once)
@@ -138,7 +138,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
                 break; // Nothing new.
             case MKVData data:
                 // Changes for a dropped subscription can still arrive. They must not stand in for the full list after a reconnect.
-                if (!data.Incremental || !subscriptions.AwaitsWhole("kv:" + data.Prefix))
+                if (!data.Incremental || !subscriptions.AwaitsFullVersion("kv:" + data.Prefix))
                 {
                     subscriptions.Got("kv:" + data.Prefix, data.Version);
                 }
@@ -184,7 +184,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
             subscriptions.Got("osdmap", newest.Epoch);
         }
 
-        if (_osdMaps.NeedsWhole)
+        if (_osdMaps.NeedsFullMap)
         {
             subscriptions.Restart("osdmap");
         }

@@ -8,7 +8,7 @@ namespace MgrPlatform.Client.Monitors;
 internal sealed record MonitorSession(int Connection, string Name, EntityAddress Address, TimeSpan OpenedAt)
 {
     /// <summary>When the hunt's backoff is next reduced because this session has been stable.</summary>
-    public TimeSpan CalmAt { get; set; }
+    public TimeSpan BackoffDecayAt { get; set; }
 
     public bool IsIn(MonMap map) =>
         map.Monitors.Values.Any(monitor => monitor.Addresses.Addresses.Any(address => Equals(address.EndPoint, Address.EndPoint)));

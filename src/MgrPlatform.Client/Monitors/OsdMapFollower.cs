@@ -17,22 +17,22 @@ public sealed class OsdMapFollower
     /// <summary>
     /// Whether the last message could not be applied to the current map. The caller must then subscribe again from epoch 0.
     /// </summary>
-    public bool NeedsWhole { get; private set; }
+    public bool NeedsFullMap { get; private set; }
 
     /// <summary>Applies a message and returns the new maps, oldest first. The list is empty if all were already known.</summary>
     /// <exception cref="WireFormatException">A map is malformed.</exception>
     public IReadOnlyList<(OsdMap Map, bool IsWhole)> Take(MOSDMap message)
     {
         List<(OsdMap, bool)> taken = [];
-        NeedsWhole = false;
-        while (!NeedsWhole && TryNext(message, out var next, out var isWhole))
+        NeedsFullMap = false;
+        while (!NeedsFullMap && TryNext(message, out var next, out var isWhole))
         {
             Map = next;
             taken.Add((next, isWhole));
         }
 
         var last = Math.Max(Last(message.Maps), Last(message.Incrementals));
-        NeedsWhole |= last > (Map?.Epoch ?? 0);
+        NeedsFullMap |= last > (Map?.Epoch ?? 0);
         return taken;
     }
 
@@ -48,11 +48,11 @@ public sealed class OsdMapFollower
                 return true;
             }
 
-            NeedsWhole = true;
+            NeedsFullMap = true;
         }
 
         // Use the full map of the next epoch, or of a later one if the epochs in between are missing.
-        var from = NeedsWhole ? Map!.Epoch : Map?.Epoch ?? 0;
+        var from = NeedsFullMap ? Map!.Epoch : Map?.Epoch ?? 0;
         var epoch = message.Maps.Keys.Where(candidate => candidate > from).DefaultIfEmpty().Min();
         if (epoch == 0)
         {
@@ -60,7 +60,7 @@ public sealed class OsdMapFollower
             return false;
         }
 
-        NeedsWhole = false;
+        NeedsFullMap = false;
         next = Decode<OsdMap>(message.Maps[epoch]);
         isWhole = Map is null || epoch != Map.Epoch + 1;
         return true;

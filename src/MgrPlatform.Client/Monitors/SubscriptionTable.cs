@@ -43,7 +43,7 @@ public sealed class SubscriptionTable
     }
 
     /// <summary>The newest version was requested in full, and has not arrived.</summary>
-    public bool AwaitsWhole(string name) =>
+    public bool AwaitsFullVersion(string name) =>
         (_new.TryGetValue(name, out var wanted) || _sent.TryGetValue(name, out wanted)) && wanted.Start == 0;
 
     /// <summary>

@@ -115,7 +115,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     }
 
     /// <summary>Renews the tickets now, because a service rejected one. Does nothing if a renewal is in progress or nearly due.</summary>
-    public void DoubtTickets(Moment now)
+    public void RefreshTickets(Moment now)
     {
         if (Tickets is not null && _renewAt > now.Uptime + ReplyTimeout)
         {
@@ -127,7 +127,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     /// Fetches the rotating keys again, because a client's ticket could not be decrypted. Unauthenticated peers can trigger this,
     /// so it is limited to one request every five seconds.
     /// </summary>
-    public void DoubtRotatingKeys(Moment now)
+    public void RefreshRotatingKeys(Moment now)
     {
         if (NeedsRotatingKeys)
         {

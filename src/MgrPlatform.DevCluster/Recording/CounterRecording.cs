@@ -14,7 +14,7 @@ internal static class CounterRecording
     /// <summary>The assumed uptime of a daemon that is missing from the next recorded moment.</summary>
     private const double UptimeSeconds = 75;
 
-    private static readonly StatusMetrics Figures = StatusMetrics.Read(RecordedFiles.Healthy);
+    private static readonly StatusMetrics Metrics = StatusMetrics.Read(RecordedFiles.Healthy);
     private static readonly ConcurrentDictionary<(string Type, string Id), RecordedCounter[]> Daemons = new();
 
     /// <summary>Sorted by their path.</summary>
@@ -53,13 +53,13 @@ internal static class CounterRecording
 
     private static double? Shown(string type, string id, string path) => (type, path) switch
     {
-        ("osd", "osd.op_w") => Figures.Osds[Index(id)].WriteOps,
-        ("osd", "osd.op_in_bytes") => Figures.Osds[Index(id)].WriteBytes,
-        ("osd", "osd.op_r") => Figures.Osds[Index(id)].ReadOps,
-        ("osd", "osd.op_out_bytes") => Figures.Osds[Index(id)].ReadBytes,
+        ("osd", "osd.op_w") => Metrics.Osds[Index(id)].WriteOps,
+        ("osd", "osd.op_in_bytes") => Metrics.Osds[Index(id)].WriteBytes,
+        ("osd", "osd.op_r") => Metrics.Osds[Index(id)].ReadOps,
+        ("osd", "osd.op_out_bytes") => Metrics.Osds[Index(id)].ReadBytes,
         ("osd", "osd.op_rw") => 0,
-        ("mds", "mds_server.handle_client_request") when id == "n" => Figures.Requests,
-        ("mds", _) when id == "n" && Figures.Mds.TryGetValue(path, out var figure) => figure,
+        ("mds", "mds_server.handle_client_request") when id == "n" => Metrics.Requests,
+        ("mds", _) when id == "n" && Metrics.Mds.TryGetValue(path, out var figure) => figure,
         _ => null,
     };
 

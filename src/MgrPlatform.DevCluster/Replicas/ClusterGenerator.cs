@@ -23,7 +23,7 @@ public static class ClusterGenerator
     private const int CodingShards = 2;
     private const string Profile = "k4m2";
     private const uint Epoch = 1;
-    private const uint WholeWeight = 0x10000;
+    private const uint FullWeight = 0x10000;
     private const long FsMetadataPool = 1;
     private const long FsDataPool = 2;
 
@@ -77,7 +77,7 @@ public static class ClusterGenerator
             PoolMax = Pools.Length,
             MaxOsd = osds,
             OsdStates = Each((uint)(OsdState.Exists | OsdState.Up)),
-            OsdWeights = Each(WholeWeight),
+            OsdWeights = Each(FullWeight),
             ClientAddresses = addresses,
             Crush = layout.Crush,
             CrushVersion = 1,

@@ -32,7 +32,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly long _started;
-    private readonly MonitorLogin _login;
+    private readonly MonitorConnector _login;
     private readonly MonitorClient _monitors;
     private readonly RunningOptions _running;
     private readonly ManagerTellCommands _tell;
@@ -58,7 +58,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private string? _mapProblem;
 
     internal ManagerDaemon(
-        ManagerOptions options, MonitorLogin login, MonitorClient monitors, RunningOptions running, Func<ActiveTerm> openTerm,
+        ManagerOptions options, MonitorConnector login, MonitorClient monitors, RunningOptions running, Func<ActiveTerm> openTerm,
         ILoggerFactory loggers)
     {
         _options = options;

@@ -32,10 +32,10 @@ internal static class ManagerServices
             Outgoing, options.Transport, options.Time, s.Get<ILoggerFactory>().CreateLogger<MessengerEndpoint>()))
         .AddSingleton(s => new MonitorClient(
             s.Get<MonitorClientOptions>(), s.Get<MessengerEndpoint>(), options.Time, s.Get<ILoggerFactory>().CreateLogger<MonitorClient>()))
-        .AddSingleton(s => new MonitorLogin(options, s.Get<MonitorClient>()))
-        .AddSingleton<IHostLifetime>(static s => s.Get<MonitorLogin>())
+        .AddSingleton(s => new MonitorConnector(options, s.Get<MonitorClient>()))
+        .AddSingleton<IHostLifetime>(static s => s.Get<MonitorConnector>())
         .AddSingleton(s => new ManagerDaemon(
-            options, s.Get<MonitorLogin>(), s.Get<MonitorClient>(), s.Get<RunningOptions>(),
+            options, s.Get<MonitorConnector>(), s.Get<MonitorClient>(), s.Get<RunningOptions>(),
             () => TermServices.Open(s.CreateAsyncScope()), s.Get<ILoggerFactory>()))
         .AddHostedService(static s => s.Get<ManagerDaemon>());
 

@@ -37,7 +37,7 @@ internal static class TermServices
         s.Get<DaemonStateIndex>().Queries.Changed += () => inputs.Post(new TermInput.QueriesChanged());
 
         var state = s.Get<ClusterState>();
-        state.SetAddresses([s.Get<MonitorLogin>().Place.Address.ToString()]); // Modules that serve on a standby listen there.
+        state.SetAddresses([s.Get<MonitorConnector>().Place.Address.ToString()]); // Modules that serve on a standby listen there.
         var statistics = s.Get<TermStatistics>();
         s.Get<ManagerOptions>().DataSource.PublishIn(state);
         var term = new ActiveTerm(
@@ -56,13 +56,13 @@ internal static class TermServices
         .AddScoped(static _ => new ServiceRegistry())
         .AddScoped(static s => new DaemonStateIndex(s.Get<ServiceRegistry>()))
         .AddScoped(static s =>
-            new ClusterState(s.Get<RunningOptions>()) { InstalledRelease = ClusterFacts.NumberOf(s.Get<MonitorLogin>().Facts.Version) })
+            new ClusterState(s.Get<RunningOptions>()) { InstalledRelease = ClusterFacts.NumberOf(s.Get<MonitorConnector>().Facts.Version) })
         .AddScoped(static s => new ClusterCommands(
             s.Get<MonitorClient>(), s.Get<DaemonClient>(), s.Get<ClusterState>(), s.Get<TermFence>()))
         .AddScoped(static s => new Deferred<CommandDispatcher>(() => s.Get<TermServer>().Commands.Dispatcher))
         .AddScoped(static s => new TermSender(s.Get<ClusterCommands>(), s.Get<Deferred<CommandDispatcher>>()))
         .AddScoped(static s => new ManagerBackend(
-            s.Get<MonitorLogin>().Identity, s.Get<ClusterState>(), s.Get<DaemonStateIndex>(), s.Get<TermSender>(),
+            s.Get<MonitorConnector>().Identity, s.Get<ClusterState>(), s.Get<DaemonStateIndex>(), s.Get<TermSender>(),
             s.Get<TimeProvider>())
         {
             ActiveCheck = s.Get<TermFence>().ConfirmActiveAsync,
@@ -73,7 +73,7 @@ internal static class TermServices
         .AddScoped(static s => new TermStatistics(
             s.Get<ManagerOptions>(), s.Get<ClusterState>(), s.Get<ManagerBackend>(), s.Get<InputQueue<TermInput>>()))
         .AddScoped(static s => new TermListener(
-            s.Get<MonitorLogin>().Place, s.Get<MonitorClient>(), s.Get<RunningOptions>(), s.Get<ClusterState>()))
+            s.Get<MonitorConnector>().Place, s.Get<MonitorClient>(), s.Get<RunningOptions>(), s.Get<ClusterState>()))
         .AddScoped(static s => new TermServer(
             s.Get<ManagerOptions>(), s.Get<DaemonStateIndex>(), s.Get<TermStatistics>(), s.Get<ManagerBackend>(), s.Get<TermListener>(),
             server => CreateCommands(s, server), s.Get<ILoggerFactory>()))

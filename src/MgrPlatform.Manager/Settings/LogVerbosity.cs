@@ -12,7 +12,7 @@ public sealed class LogVerbosity
 {
     private const string Manager = "debug_mgr";
     private const string Messenger = "debug_ms";
-    private const string MessengerRoom = "MgrPlatform.Messenger.";
+    private const string MessengerCategoryPrefix = "MgrPlatform.Messenger.";
 
     private readonly LogLevel _usual;
     private volatile LogLevel _manager;
@@ -23,7 +23,7 @@ public sealed class LogVerbosity
 
     /// <param name="category">The logger's; null for none.</param>
     public bool Includes(string? category, LogLevel level) =>
-        level >= (category?.StartsWith(MessengerRoom, StringComparison.Ordinal) == true ? _messenger : _manager);
+        level >= (category?.StartsWith(MessengerCategoryPrefix, StringComparison.Ordinal) == true ? _messenger : _manager);
 
     internal void Follow(ConfigSnapshot options)
     {

@@ -67,9 +67,9 @@ internal static class ConfigTellCommands
     {
         var name = call.Arguments.Find("var")!;
         var text = string.Join(' ', call.Arguments.Strings("val"));
-        var (errno, reason) = Change(options, name, text, out var said);
+        var (errno, reason) = Change(options, name, text, out var remark);
         return errno == 0
-            ? Reply(call, json => json.WriteString("success", said))
+            ? Reply(call, json => json.WriteString("success", remark))
             : Refuse(errno, $"error setting '{name}' to '{text}'", reason);
     }
 
@@ -104,7 +104,7 @@ internal static class ConfigTellCommands
             }
 
             var (_, name, text) = argument;
-            var (errno, reason) = Change(options, name, text, out var said);
+            var (errno, reason) = Change(options, name, text, out var remark);
             if (errno != 0)
             {
                 return CommandResult.Failure(
@@ -112,17 +112,17 @@ internal static class ConfigTellCommands
                     $"Parse error setting {name} to '{text}' using injectargs ({reason}).");
             }
 
-            remarks.Append(said);
+            remarks.Append(remark);
         }
 
         return Reply(call, static _ => { }, remarks.ToString());
     }
 
-    /// <param name="said">The message returned for a successful change.</param>
+    /// <param name="remark">The message returned for a successful change.</param>
     /// <returns>0 or an errno value, and the reason.</returns>
-    private static (int Errno, string Reason) Change(RunningOptions options, string name, string text, out string said)
+    private static (int Errno, string Reason) Change(RunningOptions options, string name, string text, out string remark)
     {
-        said = "";
+        remark = "";
         if (options.Current.Schema.Find(name) is not { } option)
         {
             return (Errno.NotFound, "there is no such option");
@@ -140,7 +140,7 @@ internal static class ConfigTellCommands
 
         var before = options.Current;
         options.Override(name, value);
-        said = DescribeChange(name, before, options.Current);
+        remark = DescribeChange(name, before, options.Current);
         return (0, "");
     }
 

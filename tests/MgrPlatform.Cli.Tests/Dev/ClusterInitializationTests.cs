@@ -88,10 +88,10 @@ public sealed class ClusterInitializationTests : IDisposable
         try
         {
             var seed = new DevSeed(admin);
-            await seed.PlantModulesAsync(["fsstatus", "rest", "webhook"], Token);
+            await seed.SeedModulesAsync(["fsstatus", "rest", "webhook"], Token);
             await using var storage = new DevStorage(directory, admin, logs, waiter, static _ => { });
             await storage.MakeAsync(Osds, isAsked, Token);
-            await seed.PlantPoolsAsync(Token);
+            await seed.SeedPoolsAsync(Token);
         }
         catch (CutOffException)
         {

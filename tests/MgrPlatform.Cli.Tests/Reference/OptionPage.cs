@@ -42,9 +42,9 @@ internal static class OptionPage
     {
         var option = OptionSchema.FindInAnyRelease(key.Name);
         var cephs = option?.Type == "bool" ? ConfigValue.Normalize(option, option.Default) : option?.Default;
-        var byDefault = key.Name == "keyring" && daemonType is not null ? $"${daemonType}_data/keyring" : key.OwnDefault ?? cephs;
+        var byDefault = key.Name == "keyring" && daemonType is not null ? $"${daemonType}_data/keyring" : key.DefaultOverride ?? cephs;
         var cell = string.IsNullOrEmpty(byDefault) || byDefault == "-" ? "none" : MarkdownPage.Code(byDefault);
-        var remark = key.OwnDefault is not null && cephs is not null ? $" (Ceph: `{cephs}`)" : "";
+        var remark = key.DefaultOverride is not null && cephs is not null ? $" (Ceph: `{cephs}`)" : "";
         return [MarkdownPage.Code(key.Name), option?.Type ?? "str", cell + remark, Describe(key.Use)];
     }
 

@@ -97,7 +97,7 @@ public sealed class ManagerMachineTests
 
         Step(new ManagerClientInput.ConnectionClosed(1, new CloseReason(CloseKind.AuthenticationRefused, "no")));
 
-        Assert.Contains(_effects, static effect => effect is ManagerClientEffect.DoubtTickets);
+        Assert.Contains(_effects, static effect => effect is ManagerClientEffect.RefreshTickets);
     }
 
     [Fact]

@@ -195,7 +195,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
         var before = client.Monitors.Credentials.Tickets!;
         _keys.Rotate();
 
-        client.Monitors.Credentials.DoubtTickets();
+        client.Monitors.Credentials.RefreshTickets();
 
         await UntilAsync(() => client.Monitors.Credentials.Tickets!.Services[EntityType.Osd].Blob.KeyId == 3);
         Assert.Same(before.Auth, client.Monitors.Credentials.Tickets!.Auth);

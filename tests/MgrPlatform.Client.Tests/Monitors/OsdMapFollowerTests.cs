@@ -27,7 +27,7 @@ public sealed class OsdMapFollowerTests
         Assert.Equal(94, _follower.Take(Message([], (First + 6, First + 99))).Count);
 
         Assert.Equal(First + 99, _follower.Map!.Epoch);
-        Assert.False(_follower.NeedsWhole);
+        Assert.False(_follower.NeedsFullMap);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class OsdMapFollowerTests
         _follower.Take(Message([First], (First + 1, First + 5)));
 
         Assert.Empty(_follower.Take(Message([First], (First + 1, First + 5))));
-        Assert.False(_follower.NeedsWhole);
+        Assert.False(_follower.NeedsFullMap);
         Assert.Equal([(First + 6, false)], Epochs(_follower.Take(Message([], (First + 4, First + 6)))));
     }
 
@@ -47,10 +47,10 @@ public sealed class OsdMapFollowerTests
 
         Assert.Empty(_follower.Take(Message([], (First + 4, First + 6))));
 
-        Assert.True(_follower.NeedsWhole);
+        Assert.True(_follower.NeedsFullMap);
         Assert.Equal(First + 2, _follower.Map!.Epoch);
         Assert.Equal([(First + 7, true), (First + 8, false)], Epochs(_follower.Take(Message([First + 7], (First + 8, First + 8)))));
-        Assert.False(_follower.NeedsWhole);
+        Assert.False(_follower.NeedsFullMap);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class OsdMapFollowerTests
     {
         Assert.Empty(_follower.Take(Message([], (First + 1, First + 2))));
 
-        Assert.True(_follower.NeedsWhole);
+        Assert.True(_follower.NeedsFullMap);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class OsdMapFollowerTests
 
         Assert.Empty(_follower.Take(message));
 
-        Assert.True(_follower.NeedsWhole);
+        Assert.True(_follower.NeedsFullMap);
         Assert.Equal(First + 1, _follower.Map!.Epoch);
     }
 

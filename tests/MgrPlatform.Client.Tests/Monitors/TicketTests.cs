@@ -106,10 +106,10 @@ public sealed class TicketTests
     {
         var harness = new MachineHarness().Connect();
 
-        harness.Step(new MonitorClientInput.TicketsDoubted());
+        harness.Step(new MonitorClientInput.TicketRejected());
 
         Assert.Single(harness.Sent.OfType<MAuth>());
-        Assert.Empty(harness.Step(new MonitorClientInput.TicketsDoubted()).Sent);
+        Assert.Empty(harness.Step(new MonitorClientInput.TicketRejected()).Sent);
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class TicketTests
 
         for (var i = 0; i < 100; i++)
         {
-            harness.Step(new MonitorClientInput.RotatingKeysDoubted());
+            harness.Step(new MonitorClientInput.RotatingKeysStale());
             asked += harness.Sent.OfType<MAuth>().Count();
             harness.Pass(TimeSpan.FromSeconds(0.1));
             asked += harness.Sent.OfType<MAuth>().Count();

@@ -11,7 +11,7 @@ namespace MgrPlatform.CephTool.Clusters;
 /// Runs one command: fetches the target's command descriptions, matches the arguments against them, and sends the result.
 /// </summary>
 /// <param name="format">The <c>format</c> to send with the command; null for the command's default.</param>
-internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnlyMemory<byte> input, TextWriter stderr)
+internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnlyMemory<byte> input, TextWriter stderr)
 {
     private const string Describe = "get_command_descriptions";
 
@@ -135,7 +135,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
 
     private async Task<CommandResult> FollowAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)
     {
-        const int AllThatAreKept = 500;
+        const int MaxLogLines = 500;
         command["after"] = 0;
         while (true)
         {
@@ -151,7 +151,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
                 await PrintAsync(CommandResult.Success(string.Join('\n', lines)), cancellationToken);
             }
 
-            (command["after"], command["lines"]) = (news["next"]!.GetValue<long>(), AllThatAreKept);
+            (command["after"], command["lines"]) = (news["next"]!.GetValue<long>(), MaxLogLines);
             await Task.Delay(TimeSpan.FromMilliseconds(300), cancellationToken);
         }
     }

@@ -3,14 +3,14 @@ using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Cli.Tests.Dev;
 
-public sealed class ModuleNewsTests
+public sealed class ModuleChangeReporterTests
 {
     [Theory]
     [InlineData(4711, 4712)]
     [InlineData(null, null)]
     public void Other_code_in_charge_is_news_whether_or_not_it_has_a_process(int? process, int? nextProcess)
     {
-        var news = new ModuleNews();
+        var news = new ModuleChangeReporter();
         news.Next(Running(run: 1, process));
 
         Assert.Null(news.Next(Running(run: 1, process)));

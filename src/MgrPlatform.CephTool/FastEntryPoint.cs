@@ -3,7 +3,7 @@ using MgrPlatform.CephTool.Clusters;
 namespace MgrPlatform.CephTool;
 
 /// <summary>The entry point for the commands that must start quickly: <c>mgrp ceph</c> and its shell completion.</summary>
-public static class SmallTool
+public static class FastEntryPoint
 {
     /// <summary>Whether this entry point handles a command line. All others need the full program.</summary>
     /// <remarks>Handlebars compiles a template at run time, so a command line that may contain one needs the full program.</remarks>

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Cli.Tests.Ceph;
 
-public sealed class SmallToolTests
+public sealed class FastEntryPointTests
 {
     [Theory]
     [InlineData("ceph")]
@@ -10,7 +10,7 @@ public sealed class SmallToolTests
     [InlineData("__complete -- ceph osd po")]
     [InlineData("__complete ceph osd po")]
     public void Cephs_words_and_their_completion_are_answered_by_the_small_program(string line) =>
-        Assert.True(SmallTool.Replies(line.Split(' ')));
+        Assert.True(FastEntryPoint.Replies(line.Split(' ')));
 
     [Theory]
     [InlineData("")]
@@ -24,5 +24,5 @@ public sealed class SmallToolTests
     [InlineData("ceph -s -f template={{health}}")]
     [InlineData("ceph -s -ftemplate=@file")]
     [InlineData("ceph --format=template={{health}} -s")]
-    public void All_else_is_for_the_whole_program(string line) => Assert.False(SmallTool.Replies(line.Split(' ')));
+    public void All_else_is_for_the_whole_program(string line) => Assert.False(FastEntryPoint.Replies(line.Split(' ')));
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MgrPlatform.CephTool;
 
 /// <summary>Connects another subcommand to the cluster that <c>mgrp ceph</c> would use.</summary>
-public static class ClusterLogin
+public static class ClusterConnector
 {
     /// <exception cref="ClientException">There is no usable ceph.conf.</exception>
     public static CephConfiguration FindConfiguration(CephArguments arguments)

@@ -3,7 +3,7 @@ using System.Text;
 namespace MgrPlatform.Cli.Dev;
 
 /// <summary>Splits a line into arguments as a shell does, with its rules for quotes and backslashes.</summary>
-internal static class ShellWords
+internal static class PromptLineSplitter
 {
     private const string EscapedInDoubleQuotes = "\"\\$`";
 

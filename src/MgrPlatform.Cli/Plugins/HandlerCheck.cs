@@ -12,7 +12,7 @@ namespace MgrPlatform.Cli.Plugins;
 
 /// <summary>Runs each handler of a module that needs no input once, in observe mode and without the network.</summary>
 /// <param name="warnings">Receives the host's warnings about the module, which include the tracebacks.</param>
-internal sealed partial class HandlerTrial(ModuleHost host, Plugin plugin, OfflineMode offline, ConcurrentQueue<string> warnings)
+internal sealed partial class HandlerCheck(ModuleHost host, Plugin plugin, OfflineMode offline, ConcurrentQueue<string> warnings)
 {
     private static readonly TimeSpan HandlerTimeout = TimeSpan.FromSeconds(25);
 

@@ -4,14 +4,14 @@ using MgrPlatform.Modules.Lifecycle;
 namespace MgrPlatform.Cli.Dev;
 
 /// <summary>Shows the modules' state changes as progress during the start, and as lines afterwards. Thread-safe.</summary>
-internal sealed class StartNews(IStartProgress progress)
+internal sealed class ModuleStartReporter(IStartProgress progress)
 {
-    private readonly ConcurrentDictionary<string, ModuleNews> _managers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, ModuleChangeReporter> _managers = new(StringComparer.Ordinal);
 
     public void Show(string manager, ModuleStatus status)
     {
         // Modules that a manager stops after a failover are not reported. The new active manager's modules are.
-        if (_managers.GetOrAdd(manager, static _ => new ModuleNews()).Next(status) is { } line
+        if (_managers.GetOrAdd(manager, static _ => new ModuleChangeReporter()).Next(status) is { } line
             && status.State is not (ModuleState.Draining or ModuleState.Stopped))
         {
             progress.Show(line);

@@ -12,7 +12,7 @@ namespace MgrPlatform.Cli.Daemons;
 /// <c>public_network</c>, and the local address that routes to the monitors. Without an explicit port, the manager uses the first
 /// free one from <c>ms_bind_port_min</c> to <c>ms_bind_port_max</c>.
 /// </summary>
-internal static class ListenPlace
+internal static class ListenAddressChooser
 {
     private const int FirstPort = 6800; // Ceph's default range, which firewalls are configured for.
     private const int LastPort = 7300;

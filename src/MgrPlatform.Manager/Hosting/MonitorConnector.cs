@@ -11,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 namespace MgrPlatform.Manager.Hosting;
 
 /// <summary>Connects to the monitors before the host creates the daemon. Unlike the default lifetime, it handles no signals.</summary>
-internal sealed class MonitorLogin(ManagerOptions options, MonitorClient monitors) : IHostLifetime
+internal sealed class MonitorConnector(ManagerOptions options, MonitorClient monitors) : IHostLifetime
 {
     public ListenRange Place { get; private set; } = new(IPAddress.Loopback, 0, 0);
 

@@ -6,7 +6,7 @@ using MgrPlatform.Modules.Packages;
 namespace MgrPlatform.Cli.Packages;
 
 /// <summary>Loads a new package on a temporary cluster, as <c>ceph module install</c> will. The module is not started.</summary>
-internal static class PackageTrial
+internal static class PackageLoadCheck
 {
     /// <exception cref="CommandLineException">The package does not load.</exception>
     public static async Task RunAsync(string package, DevOptions options, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using MgrPlatform.Modules.Lifecycle;
 namespace MgrPlatform.Cli.Dev;
 
 /// <summary>Reports changes to a module's state, reason or active code. Thread-safe.</summary>
-internal sealed class ModuleNews
+internal sealed class ModuleChangeReporter
 {
     private readonly ConcurrentDictionary<string, ModuleStatus> _known = new(StringComparer.Ordinal);
 

@@ -3,7 +3,7 @@ using MgrPlatform.Cli.Daemons;
 
 namespace MgrPlatform.Cli.Tests.Daemons;
 
-public sealed class ListenPlaceTests
+public sealed class ListenAddressChooserTests
 {
     private static readonly IPEndPoint Monitor = new(IPAddress.Loopback, 3300);
     private static readonly IPAddress[] Own =
@@ -23,7 +23,7 @@ public sealed class ListenPlaceTests
     [InlineData("0.0.0.0:6900", "public_network=192.0.2.0/24", "192.0.2.17", 6900, 6900)]
     public void It_is_where_the_command_line_or_the_options_say(string? given, string options, string address, int first, int last)
     {
-        var place = ListenPlace.Choose(given, Finder(options), Monitor, () => Own);
+        var place = ListenAddressChooser.Choose(given, Finder(options), Monitor, () => Own);
 
         Assert.Equal((address, first, last), (place.Address.ToString(), place.FirstPort, place.LastPort));
     }
@@ -36,7 +36,7 @@ public sealed class ListenPlaceTests
     [InlineData("ms_bind_port_min=many", "ms_bind_port_min = many is not a port number")]
     public void What_cannot_be_followed_is_said(string options, string words) => Assert.Contains(
         words,
-        Assert.Throws<CommandLineException>(() => ListenPlace.Choose(null, Finder(options), Monitor, () => Own)).Message,
+        Assert.Throws<CommandLineException>(() => ListenAddressChooser.Choose(null, Finder(options), Monitor, () => Own)).Message,
         StringComparison.Ordinal);
 
     private static Func<string, string?> Finder(string options)

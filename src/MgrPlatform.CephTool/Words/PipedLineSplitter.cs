@@ -3,7 +3,7 @@ using System.Text;
 namespace MgrPlatform.CephTool.Words;
 
 /// <summary>Splits a line into words with a POSIX shell's quotes and backslashes. Nothing is expanded.</summary>
-internal static class ShellWords
+internal static class PipedLineSplitter
 {
     private const char NoQuote = '\0';
 
