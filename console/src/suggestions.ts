@@ -1,7 +1,7 @@
 // The examples and choices that a module's page declares for its fields.
 import { createContext } from 'preact';
 import { useState } from 'preact/hooks';
-import { get, run, sentence } from './api';
+import { get, queryOf, sentence, type Reply, type Values } from './api';
 import { useRepeat } from './hooks';
 import type { Page, PageArgument } from './pageModel';
 import { isTable } from './parts/HintedTable';
@@ -14,14 +14,17 @@ export interface Suggestion { example: string; choices?: string[]; problem?: str
 /** By argument name. */
 export const SuggestionsContext = createContext(new Map<string, Suggestion>());
 
+/** Unlike run(), it times out. A monitor command gets no reply while the monitors have no quorum. */
+const query = (command: Values) => get<Reply>(`cluster/command?${queryOf(command)}`);
+
 const CLUSTER_LISTS = {
   pools: async () => (await get<{ name: string }[]>('cluster/pool')).map(({ name }) => name),
   hosts: async () => (await get<{ host: string }[]>('cluster/osd_usage')).map(({ host }) => host),
-  classes: async () => (await run('osd crush class ls', {}, true)).output as string[],
+  classes: async () => (await query({ prefix: 'osd crush class ls' })).output as string[],
 };
 
 async function firstColumnOf(prefix: string): Promise<string[]> {
-  const { output } = await run(prefix, { format: 'table-json' }, true);
+  const { output } = await query({ format: 'table-json', prefix });
   if (!isTable(output)) {
     throw new Error(`'${prefix}' did not return a table.`);
   }
@@ -44,10 +47,10 @@ export function useSuggestions(page: Page): Map<string, Suggestion> {
   const declared = Object.entries(page.arguments);
   const [suggestions, setSuggestions] = useState(new Map<string, Suggestion>(declared.map(([name, { example }]) => [name, { example }])));
   useRepeat('suggestions', async () => {
-    for (const [name, argument] of declared) {
+    await Promise.all(declared.map(async ([name, argument]) => {
       const suggestion = await read(argument);
       setSuggestions((known) => new Map(known).set(name, suggestion));
-    }
+    }));
   }, REFRESH_SECONDS, ['changed']);
   return suggestions;
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { choicesOf, go, logIn, press, rowsOf, section, see, submit, testPage } from './kit.mjs';
+import { choicesOf, go, logIn, open, press, rowsOf, section, see, submit, testPage } from './kit.mjs';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
 
@@ -129,6 +129,84 @@ testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, conte
     assert.deepEqual([await job('node-001').locator('.halted').count(), await job('node-003').locator('.halted').count()], [0, 1]);
     await job('node-002').getByRole('link').click();
     await see(usage, '1,000 bars');
+  });
+
+  await context.test('on the first page, a failing or waiting job does not look like a running one', async () => {
+    const classOf = (host) => job(host).getAttribute('class');
+    await dev.ceph('planner', 'start', 'node-005');
+    await go(page, 'cluster');
+    await see(page, 'Raw space used');
+    await see(job('node-005').locator('.badge'), 'failing');
+    await see(job('node-005'), 'cannot reach <b>node-005</b>');
+    await see(job('node-005'), 'no progress reported');
+    assert.deepEqual([await classOf('node-005'), await classOf('node-001')], ['entry brief bad', 'entry brief info']);
+    assert.deepEqual((await section(page, 'Jobs').locator('.badge').allInnerTexts()).slice(2), ['paused', 'running']);
+
+    await dev.ceph('module', 'mode', 'planner', 'observe');
+    await see(job('node-001').locator('.badge'), 'waiting');
+    await see(job('node-001'), 'waiting for act mode');
+    assert.equal(await classOf('node-001'), 'entry brief warn');
+    assert.equal(await job('node-001').locator('.halted').count(), 1);
+    await dev.ceph('module', 'mode', 'planner', 'act');
+    await see(job('node-001').locator('.badge'), 'running');
+  });
+
+  await context.test('before any OSD has reported, no usage is shown as zero', async () => {
+    const columns = [{ key: 'osd' }, { key: 'before', kind: 'percent' }, { key: 'after', kind: 'percent' }];
+    const rows = [['osd.0', null, null], ['osd.1', null, null]];
+    const status = await page.waitForResponse('**/cluster/status').then((response) => response.json());
+    Object.assign(status.pgmap, { bytes_used: 0, bytes_total: 0 });
+    await page.route('**/cluster/status', (route) => route.fulfill({ json: status }));
+    await page.route(/prefix=planner\+usage/, (route) => route.fulfill({ json: { output: { columns, rows }, stdout: '', stderr: '' } }));
+    await page.route('**/osd_usage', (route) => route.fulfill({ json: [{ rack: '', host: 'a', osds: [[0, true, true, null, 0, 0]] }] }));
+    try {
+      await page.reload();
+      const rawSpace = page.locator('.tile').filter({ hasText: 'Raw space used' });
+      assert.equal(await rawSpace.locator('b').innerText(), 'unknown');
+      assert.equal(await rawSpace.locator('.meter').count(), 0);
+
+      await go(page, 'osds');
+      await press(page, 'Usage');
+      assert.equal((await page.getByTitle('osd.0: up, in, usage unknown').getAttribute('class')).trim(), 'osd');
+
+      await go(page, 'pages/planner');
+      await see(usage, '2 unknown');
+      assert.deepEqual(await usage.locator('.legend .faint').allInnerTexts(), ['2 unknown (grey)', '2 unknown (grey)']);
+      assert.deepEqual([await barCounts('path[fill]'), await barCounts('.unknown')], [[0, 0], [2, 2]]);
+    } finally {
+      await page.unrouteAll();
+      await go(page, 'pages/planner');
+      await page.reload();
+    }
+  });
+
+  await context.test('choices that fail or never arrive are reported, delay no other field, and return', async (subtest) => {
+    const other = await open(page.context().browser(), dev.address);
+    subtest.after(() => other.close());
+    await other.clock.install();
+    await logIn(other, dev.key);
+    const inputs = other.getByLabel('Inputs');
+    const problem = inputs.getByText('The choices are not available.');
+    const classes = /prefix=osd\+crush\+class\+ls/;
+
+    await other.route(classes, () => {}); // Without a quorum, a monitor command gets no reply.
+    await go(other, 'pages/planner/choices');
+    assert.equal((await choicesOf(inputs, 'host')).length, 4);
+    assert.equal(await problem.count(), 0);
+    await other.clock.fastForward(21_000);
+    await problem.waitFor();
+
+    await other.route(classes, (route) => route.fulfill({ status: 503, json: { detail: 'no quorum' } }));
+    await other.clock.fastForward(60_000);
+    await inputs.getByTitle('no quorum').waitFor();
+    await inputs.locator('[name=device_class]').fill('nvme');
+
+    await other.unroute(classes);
+    await other.clock.fastForward(60_000);
+    assert.deepEqual(await choicesOf(inputs, 'device_class'), JSON.parse(await dev.ceph('osd', 'crush', 'class', 'ls', '-f', 'json')));
+    assert.equal(await problem.count(), 0);
+    assert.equal(await inputs.locator('[name=device_class]').inputValue(), 'nvme');
+    assert.deepEqual(other.troubles, []);
   });
 
   await context.test("thresholds follow the cluster's ratio, and an unknown value or ratio is named", async () => {

@@ -51,7 +51,11 @@ function Tiles({ status }: { status: Status }) {
       <Tile title="Metadata servers" figure={`${fsmap.by_rank.filter((mds) => mds.status === 'up:active').length} active`}>
         {count(fsmap['up:standby'])} standby
       </Tile>
-      <Tile title="Raw space used" figure={percent(used)}><Meter share={used} />{bytes(data.bytes_used)} of {bytes(data.bytes_total)}</Tile>
+      {data.bytes_total > 0
+        ? <Tile title="Raw space used" figure={percent(used)}>
+          <Meter share={used} />{bytes(data.bytes_used)} of {bytes(data.bytes_total)}
+        </Tile>
+        : <Tile title="Raw space used" figure="unknown">no OSD has reported its capacity</Tile>}
       <Tile title="Data" figure={bytes(data.data_bytes)}>{count(data.num_objects)} objects in {data.num_pools} pools</Tile>
       <Tile title="Reads" figure={`${bytes(data.read_bytes_sec)}/s`}>{count(data.read_op_per_sec)} op/s</Tile>
       <Tile title="Writes" figure={`${bytes(data.write_bytes_sec)}/s`}>

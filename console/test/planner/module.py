@@ -50,7 +50,7 @@ class Module(MgrModule):
         return Table([Column("time", "time"), Column("stored", "bytes"), Column("capacity", "bytes")], rows)
 
     @CLIReadCommand("planner hosts")
-    def hosts(self) -> Table:
+    def hosts(self, device_class: str = "") -> Table:
         """List the hosts; the usage of the last one is unknown"""
         return Table(["host", Column("used", "percent"), Column("left", "duration")], [
             ["storage-rack1-01", 0.21, 2300 * DAY], ["storage-rack1-02", 0.6, 700 * DAY],
@@ -80,4 +80,6 @@ class Module(MgrModule):
             return JobStep.blocked("no room for <b>1.2f</b>")
         if job.key == "node-004":
             return JobStep.blocked("no room for PG 1.2f")
+        if job.key == "node-005":
+            raise OSError("cannot reach <b>node-005</b>")
         return JobStep.next(progress=0.4, message="112 PGs left")
