@@ -219,5 +219,12 @@ class IncidentTests(unittest.TestCase):
         self.assertIsNotNone(finding["fix"], finding)
         self.cluster.shell(finding["fix"])
 
+    def preview_purge(self, osd):
+        """The codes of the reasons that `preview` gives against purging an OSD."""
+        command = [MGRP, "run", "-c", "ceph.conf", *READER, "preview", f"osd purge {osd} --force", "-f", "json"]
+        run = subprocess.run(command, cwd=self.cluster.folder, env=self.cluster.environment, capture_output=True, text=True, timeout=300)
+        self.assertTrue(run.stdout, run.stderr)
+        return [reason["code"] for reason in json.loads(run.stdout)["reasons"]]
+
     def expect_no_fault(self, words=()):
         eventually(lambda: self.cluster.diagnose(*words), lambda report: not report["findings"] and not report["unexplained"])

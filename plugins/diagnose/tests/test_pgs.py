@@ -139,6 +139,7 @@ class DownOsdTests(IncidentTests):
         self.cluster.ceph(SHORT_GRACE, "osd out 4 5")
         finding = self.expect(("OSD_DOWN", "h2"))
         self.assertEqual(("lost_redundancy", None), (finding["harm"], finding["fix"]))
+        self.assertNotIn("data_lost", self.preview_purge("osd.4"))
         self.assertRegex(finding["evidence"][0], "^(They|The first) went down")
         self.assertIn("was shut down", finding["evidence"][1])
         self.cluster.start_daemon("osd.4", "osd.5")
@@ -212,6 +213,7 @@ class DownOsdTests(IncidentTests):
         finding = self.expect(("OSD_DOWN", second))
         self.assertIsNone(finding["fix"])
         self.assertIn("peering-failure", finding["link"])
+        self.assertIn("data_lost", self.preview_purge(second))
         self.cluster.start_daemon(second)
         self.expect_no_fault()
 
@@ -226,6 +228,7 @@ class DownOsdTests(IncidentTests):
         eventually(lambda: self.cluster.diagnose(), lambda report: not report["skipped"])
         finding = self.expect(("OSD_DOWN", osds[0]), ("OSD_DOWN", osds[1]))
         self.assertIn("Do not erase", finding["advice"])
+        self.assertIn("data_lost", self.preview_purge(osds[0]))
         self.cluster.start_daemon(*osds)
         self.expect_no_fault()
 
@@ -241,6 +244,7 @@ class DownOsdTests(IncidentTests):
         eventually(lambda: "unfound" in self.cluster.pgs()[0]["state"])
         finding = self.expect(("OSD_DOWN", second))
         self.assertIn("unfound object", finding["evidence"][-1])
+        self.assertIn("data_lost", self.preview_purge(second))
         self.assertIsNone(finding["fix"])
 
         # Once the map has lost track of the OSD, only the primary can name it.
@@ -464,6 +468,7 @@ class RemovedOsdTests(IncidentTests):
         osd = self.cluster.pgs()[0]["acting"][0]
         self.cluster.stop_daemon(f"osd.{osd}")
         self.assertIn("Do not erase", self.expect(("OSD_DOWN", f"osd.{osd}"))["advice"])
+        self.assertIn("data_lost", self.preview_purge(f"osd.{osd}"))
         self.cluster.ceph(f"osd purge {osd} --force")
         self.assertIsNone(self.expect(("OSD_REMOVED", f"osd.{osd}"))["fix"])
 

@@ -84,8 +84,8 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
     {
         var map = maps.Complete ?? throw NoMap();
         var usage = new ClusterUsage(MapperOf(map.Epoch)!, statistics?.Invoke() ?? PgMapSnapshot.Empty);
-        var baseline = new Baseline(usage, Settings() ?? OsdSettings.Defaults, HostnameOf, IsStale: isStale?.Invoke() ?? false);
-        new AssessmentWriter(json).Write(Assessment.Of(map, baseline, request, cancellationToken));
+        var baseline = new Baseline(map, usage, Settings() ?? OsdSettings.Defaults, HostnameOf, IsStale: isStale?.Invoke() ?? false);
+        new AssessmentWriter(json).Write(Assessment.Of(baseline, request, cancellationToken));
     }
 
     /// <summary>Null before the first map.</summary>

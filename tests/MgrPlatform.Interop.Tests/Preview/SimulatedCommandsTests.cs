@@ -97,7 +97,7 @@ public sealed class SimulatedCommandsTests
     {
         var map = await GetMapAsync();
         var usage = new ClusterUsage(new PgMapper(map), PgMapSnapshot.Empty);
-        using var simulator = new ScriptSimulator(map, new Baseline(usage, OsdSettings.Defaults, static _ => null, IsStale: false));
+        using var simulator = new ScriptSimulator(map, new Baseline(map, usage, OsdSettings.Defaults, static _ => null, IsStale: false));
         var refused = 0;
         foreach (var command in script)
         {

@@ -2,11 +2,13 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.Placement.Assessments;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Tests.Placement;
 
@@ -87,6 +89,31 @@ public sealed class AssessmentTests
         var assessment = Assess("osd out 3");
         Assert.Contains(assessment.Reasons, static reason => reason.Code == "unknown_sizes");
         Assert.Null(assessment.Movement.Bytes);
+    }
+
+    [Theory]
+    [InlineData("osd purge 3 --force")]
+    [InlineData("osd destroy 3 --force")]
+    [InlineData("osd lost 3 --yes-i-really-mean-it")]
+    [InlineData("osd rm 3")]
+    public void Giving_up_a_down_osd_is_unsafe_while_a_pg_may_need_it(string script)
+    {
+        _map = Assess("osd down 3 20").After.Map;
+
+        Assert.True(LosesData(new PgStat { State = PgState.Down, Acting = [7], BlockedBy = [3] }));
+        Assert.True(LosesData(new PgStat { State = PgState.Incomplete, Acting = [7], BlockedBy = [20, 3] }));
+        Assert.True(LosesData(new PgStat { State = PgState.Stale | PgState.Active | PgState.Clean, Acting = [3] }));
+        Assert.True(LosesData(new PgStat { State = PgState.Active, Stats = ObjectStatSum.Of((ObjectStat.ObjectsUnfound, 1)) }));
+        Assert.True(LosesData(new PgStat { State = PgState.Unknown }));
+        Assert.False(LosesData(new PgStat { State = PgState.Down, Acting = [7], BlockedBy = [20] }));
+        Assert.False(LosesData(new PgStat { State = PgState.Stale | PgState.Active, Acting = [20] }));
+        Assert.False(LosesData(new PgStat { State = PgState.Active | PgState.Degraded, Acting = [7, 14] }));
+
+        bool LosesData(PgStat pg)
+        {
+            _statistics = RackReports.Report(_map, static _ => 0, firstPg: pg);
+            return Assess(new AssessmentRequest(script)).Reasons.Exists(static reason => reason is { Code: "data_lost", IsUnsafe: true });
+        }
     }
 
     [Fact]
@@ -202,7 +229,10 @@ public sealed class AssessmentTests
 
     private Assessment Assess(AssessmentRequest request)
     {
-        var baseline = new Baseline(new ClusterUsage(new PgMapper(_map), _statistics), OsdSettings.Defaults, _hostnameOf, _isStale);
-        return Assessment.Of(_map, baseline, request, Token);
+        var history = new OsdMapHistory(); // It keeps only a part of each map.
+        history.Add(_map);
+        var usage = new ClusterUsage(new PgMapper(history.Find(_map.Epoch)!), _statistics);
+        var baseline = new Baseline(_map, usage, OsdSettings.Defaults, _hostnameOf, _isStale);
+        return Assessment.Of(baseline, request, Token);
     }
 }

@@ -12,7 +12,9 @@ internal static class RackReports
     public const long Size = 1_000_000;
     public const long Db = 50_000;
 
-    public static PgMapSnapshot Report(OsdMap map, Func<int, int> undeleted, bool isBlueStore = true, long size = Size)
+    /// <param name="firstPg">Replaces the report of the first PG of <c>by_host</c>.</param>
+    public static PgMapSnapshot Report(
+        OsdMap map, Func<int, int> undeleted, bool isBlueStore = true, long size = Size, PgStat? firstPg = null)
     {
         var mapper = new PgMapper(map);
         var pgs = map.Client.Pools
@@ -24,6 +26,11 @@ internal static class RackReports
                 Acting = mapper.Map(pg).Up,
                 Stats = ObjectStatSum.Of((ObjectStat.Bytes, pg.Pool == RackMap.ByHost ? Shard : 0)),
             });
+        if (firstPg is not null)
+        {
+            pgs[new PgId(RackMap.ByHost, 0)] = firstPg;
+        }
+
         var osds = Enumerable.Range(0, map.Client.MaxOsd).ToList();
         return PgMap.Restore(map, new PgMapImage
         {

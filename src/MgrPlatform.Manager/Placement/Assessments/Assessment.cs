@@ -33,10 +33,10 @@ internal sealed class Assessment
     /// <summary>The PGs whose upmaps the monitors remove without being asked to.</summary>
     public int DroppedUpmaps { get; private set; }
 
-    /// <param name="map">The complete form of the baseline's map.</param>
     /// <exception cref="ModuleCallException">Ceph would refuse a command.</exception>
-    public static Assessment Of(OsdMap map, Baseline baseline, AssessmentRequest request, CancellationToken cancellationToken)
+    public static Assessment Of(Baseline baseline, AssessmentRequest request, CancellationToken cancellationToken)
     {
+        var map = baseline.Map;
         var commands = ScriptReader.Read(request.Script);
         var assessment = new Assessment(baseline);
         if (request.UpmapItems.Count > 0)

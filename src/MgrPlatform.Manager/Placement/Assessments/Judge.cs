@@ -18,7 +18,7 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
         var full = FindFull();
         Reason?[] reasons =
         [
-            FindDeletedData(), FindPause(), FindInactive(), FindUnplaced(), full, FindPgLimit(),
+            FindDeletedData(), FindLostData(), FindPause(), FindInactive(), FindUnplaced(), full, FindPgLimit(),
             FindDegraded(), FindFewerCopies(), FindNewStops(), FindNewOverflows(), full is null ? FindNearFull() : null,
             FindMuchData(), FindUnknownSizes(), FindOldBuckets(),
         ];
@@ -36,6 +36,15 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
         var pools = before.Pools.Where(pool => !after.Pools.ContainsKey(pool.Key) && pool.Value.Bytes != 0).ToList();
         return pools is [var first, ..]
             ? Reason.Unsafe("data_deleted", $"The data of pool '{before.NameOf(first.Key)}'{AndMore(pools.Count, "pool")} is deleted.")
+            : null;
+    }
+
+    private Reason? FindLostData()
+    {
+        var pgs = DataLoss.Find(baseline, after.Map).ToList();
+        var others = AndMore(pgs.Count, "PG");
+        return pgs is [var (pg, osd), ..]
+            ? Reason.Unsafe("data_lost", $"Data can be lost, because osd.{osd} may have the only current copy of PG {pg}{others}.")
             : null;
     }
 
