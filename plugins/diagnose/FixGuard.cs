@@ -60,6 +60,11 @@ internal static class FixGuard
         }
 
         var effect = string.Join(' ', reasons.Select(static reason => reason.Text("text")));
+        if (assessment.Items("steps").Any(IsUnsimulatedCrushChange))
+        {
+            return finding with { Effect = $"The data that it moves cannot be simulated. {effect}".TrimEnd(), MovesData = true };
+        }
+
         long? bytes = assessment.At("bytes_moved") is { ValueKind: JsonValueKind.Number } number ? number.GetInt64() : null;
         if (bytes > 0 && !reasons.Any(static reason => reason.Text("code") == "much_data"))
         {
@@ -69,6 +74,11 @@ internal static class FixGuard
         var movesData = assessment.Number("shards_moved") > 0;
         return finding with { Effect = effect.Length > 0 ? effect : null, MovesData = movesData, BytesMoved = bytes };
     }
+
+    /// <summary>For example, a change to a straw bucket.</summary>
+    private static bool IsUnsimulatedCrushChange(JsonElement step) =>
+        step.At("is_simulated") is { ValueKind: JsonValueKind.False }
+        && step.Text("command").Contains("osd crush ", StringComparison.Ordinal);
 
     private static Finding Withhold(Finding finding, string reason) =>
         finding with { Fix = null, Effect = $"The command is withheld. {reason}" };

@@ -40,6 +40,20 @@ public sealed class FixGuardTests
     }
 
     [Fact]
+    public async Task A_crush_change_that_is_not_simulated_is_not_shown_as_moving_nothing()
+    {
+        const string Fix = "ceph osd crush reweight osd.1 1";
+        List<Finding> findings = [WithFix(Fix)];
+
+        await FixGuard.ReviewAsync(findings, static _ => Returns($$"""
+            {"verdict": "warning", "reasons": [], "shards_moved": 0, "bytes_moved": 0,
+             "steps": [{"command": "{{Fix}}", "is_simulated": false}]}
+            """));
+
+        Assert.Equal(WithFix(Fix) with { Effect = "The data that it moves cannot be simulated.", MovesData = true }, findings[0]);
+    }
+
+    [Fact]
     public async Task Commands_beyond_the_limit_are_withheld_without_an_assessment()
     {
         var findings = Enumerable.Range(0, 20).Select(static osd => WithFix($"ceph osd out {osd}")).ToList();
