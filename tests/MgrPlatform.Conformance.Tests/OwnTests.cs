@@ -7,9 +7,6 @@ namespace MgrPlatform.Conformance.Tests;
 [Trait("tier", "slow")]
 public sealed class OwnTests
 {
-    /// <summary>In the full tier, <c>diagnose</c> stages about a hundred incidents on real clusters.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(Environment.GetEnvironmentVariable("MGRP_TESTS") == "full" ? 120 : 10);
-
     public static TheoryData<string, string> Folders
     {
         get
@@ -57,7 +54,7 @@ public sealed class OwnTests
             WorkingDirectory = whole
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(Limit);
+        limit.CancelAfter(LimitOf(folder));
         using var tests = Process.Start(start) ?? throw new InvalidOperationException($"{interpreter} did not start");
         try
         {
@@ -75,6 +72,10 @@ public sealed class OwnTests
             }
         }
     }
+
+    /// <summary>In the full tier, <c>diagnose</c> stages about a hundred incidents on real clusters.</summary>
+    private static TimeSpan LimitOf(string folder) =>
+        TimeSpan.FromMinutes(folder == "plugins/diagnose/tests" && Environment.GetEnvironmentVariable("MGRP_TESTS") == "full" ? 120 : 10);
 
     private static string[] NodeArguments(string folder)
     {
