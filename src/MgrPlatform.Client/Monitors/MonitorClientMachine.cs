@@ -184,8 +184,8 @@ public sealed class MonitorClientMachine
         if (_session.BackoffDecayAt <= now.Uptime)
         {
             _session.BackoffDecayAt = now.Uptime + BackoffDecayInterval;
-            _hunt.Calm();
-            _hunt.Praise(_session.Address);
+            _hunt.ReduceBackoff();
+            _hunt.RecordSuccess(_session.Address);
         }
 
         // A new session would resend the pending commands, so a planned reconnect waits for them if it can.
@@ -296,7 +296,7 @@ public sealed class MonitorClientMachine
         effects.Add(new MonitorClientEffect.Close(session.Connection));
         if (now.Uptime - session.OpenedAt < ShortSession && !_wantsNewGlobalId)
         {
-            _hunt.Punish(session.Address, now.Uptime);
+            _hunt.RecordFailure(session.Address, now.Uptime);
         }
 
         _tickets.LoseSession();

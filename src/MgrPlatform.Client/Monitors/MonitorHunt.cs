@@ -78,7 +78,7 @@ internal sealed class MonitorHunt
     }
 
     /// <summary>Shortens the rounds of the next hunt. Called periodically while a session lasts.</summary>
-    public void Calm() => _multiple = Math.Max(_multiple / _options.HuntBackoff, 1);
+    public void ReduceBackoff() => _multiple = Math.Max(_multiple / _options.HuntBackoff, 1);
 
     /// <summary>
     /// Ends the hunt with this connection as the winner, and closes the others. Returns null if the attempt was already abandoned.
@@ -200,10 +200,10 @@ internal sealed class MonitorHunt
     }
 
     /// <summary>Counts a short-lived session as a failure, to prevent a tight reconnect loop.</summary>
-    public void Punish(EntityAddress address, TimeSpan now) =>
+    public void RecordFailure(EntityAddress address, TimeSpan now) =>
         _candidates.Find(candidate => Equals(candidate.Address.EndPoint, address.EndPoint))?.Fail(now);
 
-    public void Praise(EntityAddress address) =>
+    public void RecordSuccess(EntityAddress address) =>
         _candidates.Find(candidate => Equals(candidate.Address.EndPoint, address.EndPoint))?.Succeed();
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;

@@ -48,7 +48,7 @@ internal static class SafetyCommands
         }
 
         var verdict = Judge(context.Map, osds);
-        if (verdict.IsBlind)
+        if (verdict.HasUnknownPgs)
         {
             return BuiltInReply.Refuse(-verdict.Code, verdict.Text);
         }
@@ -148,10 +148,10 @@ internal static class SafetyCommands
         public int AffectedPgs { get; set; }
 
         /// <summary>No conclusion is possible for any OSD.</summary>
-        public bool IsBlind => Unknown > 0;
+        public bool HasUnknownPgs => Unknown > 0;
 
         public int Code =>
-            IsBlind ? -Errno.TryAgain
+            HasUnknownPgs ? -Errno.TryAgain
             : Active.Count > 0 || StoredPgs.Count > 0 ? -Errno.Busy
             : MissingStats.Count > 0 ? -Errno.TryAgain
             : 0;
@@ -160,7 +160,7 @@ internal static class SafetyCommands
         {
             get
             {
-                if (IsBlind)
+                if (HasUnknownPgs)
                 {
                     return $"{Unknown} pgs have unknown state; cannot draw any conclusions";
                 }
