@@ -17,6 +17,7 @@ internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fi
     private const string Stamp = "life_expectancy_stamp";
 
     private static readonly string[] TimeFormats = ["yyyy-M-d", "yyyy-M-dTH:m:s.FFFFFFFK", "yyyy-M-d H:m:s.FFFFFFFK"];
+    private static readonly DeviceRecord Empty = new(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
 
     /// <summary>From 0 (new) to 1 and beyond.</summary>
     public float? Wear => float.TryParse(Fields.GetValueOrDefault("wear_level"), CultureInfo.InvariantCulture, out var wear)
@@ -25,15 +26,20 @@ internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fi
     /// <summary>A record that cannot be parsed is treated as empty.</summary>
     public static DeviceRecord Of(string device, IReadOnlyDictionary<string, string> records)
     {
+        if (!records.TryGetValue(KeyPrefix + device, out var stored))
+        {
+            return Empty;
+        }
+
         try
         {
-            var fields = JsonElement.Parse(records.GetValueOrDefault(KeyPrefix + device, "{}")).EnumerateObject()
+            var fields = JsonElement.Parse(stored).EnumerateObject()
                 .Select(static field => KeyValuePair.Create(field.Name, field.Value.GetString() ?? ""));
-            return new DeviceRecord(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal).SetItems(fields));
+            return new DeviceRecord(Empty.Fields.SetItems(fields));
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            return new DeviceRecord(ImmutableSortedDictionary<string, string>.Empty);
+            return Empty;
         }
     }
 
