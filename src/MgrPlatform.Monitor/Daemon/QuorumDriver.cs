@@ -149,7 +149,7 @@ internal sealed partial class QuorumDriver
                     OnRoleChanged(changed);
                     break;
                 case QuorumEffect.Committed:
-                    Refresh(prefixes ??= ChangedPrefixes(_effects));
+                    Refresh(prefixes ??= CommittedChanges.Prefixes(_effects));
                     break;
                 case QuorumEffect.Reloaded:
                     Refresh(null);
@@ -189,18 +189,6 @@ internal sealed partial class QuorumDriver
     /// </summary>
     private bool IsMapChanging() =>
         _inputs.Count > 0 && _inputs.OfType<QuorumInput.MapChanged>().Any(changed => changed.Map.Epoch > _machine.Map.Epoch);
-
-    /// <summary>
-    /// Returns the prefixes of all commits in this step, so that the changed services are refreshed together and never see each
-    /// other at different versions. Most commits affect one or two services, and refreshing all would cost more than the commit.
-    /// </summary>
-    private static HashSet<string> ChangedPrefixes(List<QuorumEffect> effects) => effects.OfType<QuorumEffect.Committed>()
-        .SelectMany(static committed => committed.Value.Operations).Select(static operation => operation.Prefix)
-        .ToHashSet(StringComparer.Ordinal);
-
-    private IEnumerable<string> ChangedKeys(string prefix) => _effects.OfType<QuorumEffect.Committed>()
-        .SelectMany(static committed => committed.Value.Operations)
-        .Where(operation => operation.Prefix == prefix).Select(static operation => operation.Key);
 
     private bool MaySend(QuorumEffect.Send send) => _mgrpPeers.MaySend(send.Address, send.Message)
         && (!_monitor.IsWithdrawn || send.Message is ElectionMessage { Operation: ElectionOperation.StepDown });
@@ -327,7 +315,7 @@ internal sealed partial class QuorumDriver
             _replies.LoadNewRows();
         }
 
-        Func<string, IEnumerable<string>>? keys = prefixes is null ? null : ChangedKeys;
+        Func<string, IEnumerable<string>>? keys = prefixes is null ? null : prefix => CommittedChanges.Keys(_effects, prefix);
         List<PaxosService> changed = [];
         foreach (var service in _monitor.PaxosServices)
         {
