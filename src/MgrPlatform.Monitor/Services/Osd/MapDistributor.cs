@@ -181,6 +181,9 @@ internal sealed class MapDistributor(OsdMapService service)
         return found;
     }
 
+    /// <summary>Saves the leader from reading the map that it has just encoded back from the store.</summary>
+    public void SetNewestFull(ulong epoch, byte[]? bytes) => _newestFull = (epoch, bytes);
+
     public byte[]? ReadFull(ulong epoch)
     {
         if (epoch == service.LastCommitted && _newestFull.Epoch != epoch)

@@ -39,6 +39,7 @@ public sealed class OsdMapService : PaxosService
     private readonly OsdMapEncoder _encoder = new();
     private PendingOsdMap? _pending;
     private OsdMap? _proposed;
+    private byte[]? _proposedBytes;
     private PgMapper? _mapper;
 
     public OsdMapService(MonitorContext monitor)
@@ -294,8 +295,14 @@ public sealed class OsdMapService : PaxosService
         Map = ApplyLastIncremental() ?? LoadFull<OsdMap>(LastCommitted);
         if (_proposed is not null)
         {
+            if (_proposed.Epoch == Map.Epoch && _proposed.Crc == Map.Crc)
+            {
+                _maps.SetNewestFull(Map.Epoch, _proposedBytes);
+            }
+
             _pace.OnCommitted(Monitor.Elapsed);
             _proposed = null;
+            _proposedBytes = null;
         }
 
         _metadata.OnCommitted(ChangedKeys(OsdMetadataStore.Prefix));
@@ -337,6 +344,7 @@ public sealed class OsdMapService : PaxosService
         (var incremental, _proposed, var full) = Pending.Build(Monitor.Now, features, _encoder);
         PutVersion(transaction, WireWriter.Encode(incremental, features));
         PutFull(transaction, full);
+        _proposedBytes = full;
         _purgedSnaps.Add(transaction, Pending);
         _pgs.Encode(transaction);
         _metadata.Encode(transaction);
