@@ -21,7 +21,17 @@ public sealed class Siege : IAsyncLifetime
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync() => _monitors = await MonitorProcesses.StartAsync(Members);
+    public async ValueTask InitializeAsync()
+    {
+        _monitors = await MonitorProcesses.StartAsync(Members);
+
+        // A peon of a new cluster closes connections until it has the keys. A real client then retries, but a bad peer does not.
+        foreach (var name in _monitors.Names)
+        {
+            await using var client = await _monitors.ConnectAsync(name);
+            await EpochAsync(client);
+        }
+    }
 
     public ValueTask DisposeAsync() => _monitors?.DisposeAsync() ?? ValueTask.CompletedTask;
 
