@@ -3,7 +3,7 @@ using MgrPlatform.Conformance.Tests.Replay;
 
 namespace MgrPlatform.Conformance.Tests;
 
-/// <summary>The SDKs and the bundled plugins have tests in their own languages; here they are part of CI.</summary>
+/// <summary>Runs the Python and Node.js suites with <c>.ci/suite</c>, which in CI also fails on an undeclared skip.</summary>
 [Trait("tier", "slow")]
 public sealed class OwnTests
 {
@@ -12,7 +12,7 @@ public sealed class OwnTests
         get
         {
             var folders = new TheoryData<string, string>();
-            foreach (var top in (string[])["plugin-sdk", "plugins"])
+            foreach (var top in (string[])[".ci", "plugin-sdk", "plugins"])
             {
                 foreach (var folder in Directory.EnumerateDirectories(
                     Path.Combine(Repository.Root, top), "test*", SearchOption.AllDirectories))
@@ -42,16 +42,13 @@ public sealed class OwnTests
     [MemberData(nameof(Folders))]
     public async Task The_tests_of_the_folder_pass(string language, string folder)
     {
-        var interpreter = SdkUnderTest.Of(language).RequireInterpreter();
-        var whole = Path.Combine(Repository.Root, folder);
-        string[] arguments = language == "python"
-            ? ["-m", "unittest", "discover", "-s", whole]
-            : NodeArguments(whole);
-        var start = new ProcessStartInfo(interpreter, arguments)
+        SdkUnderTest.Of(language).RequireInterpreter();
+        var interpreter = SdkUnderTest.Of("python").RequireInterpreter();
+        var start = new ProcessStartInfo(interpreter, [".ci/suite", language, folder])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            WorkingDirectory = whole
+            WorkingDirectory = Repository.Root
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         limit.CancelAfter(LimitOf(folder));
@@ -73,16 +70,9 @@ public sealed class OwnTests
         }
     }
 
-    /// <summary>In the full tier, <c>diagnose</c> stages about a hundred incidents on real clusters.</summary>
+    /// <summary>The full tier stages all incidents of <c>diagnose</c>. <c>.ci/qualify</c> runs them by class instead.</summary>
     private static TimeSpan LimitOf(string folder) =>
         TimeSpan.FromMinutes(folder == "plugins/diagnose/tests" && Environment.GetEnvironmentVariable("MGRP_TESTS") == "full" ? 120 : 10);
-
-    private static string[] NodeArguments(string folder)
-    {
-        var typeScript = Files(folder, "*.test.ts");
-        string[] loader = typeScript.Length > 0 ? ["--import", Path.Combine(Repository.Root, "plugin-sdk/javascript/register.mjs")] : [];
-        return [.. loader, "--test", .. Files(folder, "*.test.*js"), .. typeScript];
-    }
 
     private static string[] Files(string folder, string pattern) =>
         [.. Directory.EnumerateFiles(folder, pattern).Order(StringComparer.Ordinal)];

@@ -29,11 +29,7 @@ public sealed class CephConfigurationTests
     [Fact]
     public async Task The_official_tool_reads_the_same_values_and_refuses_the_same_mistakes()
     {
-        if (!File.Exists("/usr/bin/ceph-conf"))
-        {
-            Assert.SkipUnless(Environment.GetEnvironmentVariable("CI") != "true", "CI");
-            Assert.Skip("ceph-conf (package ceph-common) is not installed");
-        }
+        Assert.SkipUnless(File.Exists("/usr/bin/ceph-conf"), "ceph-conf (package ceph-common) is not installed");
 
         var folder = Directory.CreateTempSubdirectory("mgrp-conf-");
         try

@@ -35,5 +35,6 @@ public sealed class ConsoleTests
 
         Assert.True(run.ExitCode == 0, run.Everything);
         Assert.Matches("# pass [1-9]", run.Output);
+        Assert.DoesNotMatch("# (SKIP|TODO)", run.Output);
     }
 }

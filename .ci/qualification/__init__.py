@@ -1,0 +1,4 @@
+"""The code of .ci/qualify, .ci/install, .ci/suite and .ci/results. See docs/releasing.md."""
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
