@@ -1,6 +1,6 @@
 """Stresses a manager with reloads, commands and sandboxed starts while its garbage collector runs very often.
 
-Usage: stress.py MGRP SECONDS. It is meant for the NativeAOT executable, and exits with 1 after the first failure.
+Usage: stress.py MGRP SECONDS. It refuses a manager that runs on the JIT, and exits with 1 after the first failure.
 """
 import collections
 import json
@@ -119,6 +119,8 @@ def main() -> int:
                 if dev.poll() is not None or time.monotonic() > deadline:
                     sys.exit(f'the cluster did not start:\n{output.read_text()}')
                 time.sleep(0.2)
+            if 'libcoreclr' in pathlib.Path(f'/proc/{dev.pid}/maps').read_text():
+                sys.exit(f'{stress.mgrp} runs on the JIT; use the mgrp of a NativeAOT publish')
             stress.run(float(sys.argv[2]))
             stress.check_log()
             if dev.poll() is not None:
