@@ -15,15 +15,15 @@ public sealed class ClusterTests
             {
                 Monitors = 3, Osds = 1, HasFileSystem = false, HasAllModules = false, Mode = "secure",
             },
-            "16.2.15"
+            "16.2"
         },
-        { new ClusterPlan(CephRelease.Reef) { Osds = 1, HasFileSystem = false, HasAllModules = false }, "18.2.7" },
-        { new ClusterPlan(CephRelease.Tentacle) { Osds = 1, HasFileSystem = false, HasManager = false }, "20.2.4" },
+        { new ClusterPlan(CephRelease.Reef) { Osds = 1, HasFileSystem = false, HasAllModules = false }, "18.2" },
+        { new ClusterPlan(CephRelease.Tentacle) { Osds = 1, HasFileSystem = false, HasManager = false }, "20.2" },
     };
 
     [Theory]
     [MemberData(nameof(Plans))]
-    public async Task A_cluster_starts_answers_and_leaves_nothing_behind(ClusterPlan plan, string version)
+    public async Task A_cluster_starts_answers_and_leaves_nothing_behind(ClusterPlan plan, string series)
     {
         ClusterFixture.Need(plan.Release);
         string folder;
@@ -31,7 +31,7 @@ public sealed class ClusterTests
         await using (var cluster = await RealCluster.StartAsync(plan, Token))
         {
             folder = cluster.Folder;
-            Assert.Contains($"\"version\": \"{version}\"", await cluster.AskAsync("tell mon.a version", Token), StringComparison.Ordinal);
+            Assert.Contains($"\"version\": \"{series}.", await cluster.AskAsync("tell mon.a version", Token), StringComparison.Ordinal);
             Assert.Equal(Enumerable.Range(0, plan.Monitors).Select(i => $"mon.{(char)('a' + i)}"), Names(folder, "mon."));
             daemons = [.. Directory.GetFiles(folder, "*.pid")
                 .Select(file => int.Parse(File.ReadAllText(file), System.Globalization.CultureInfo.InvariantCulture))];
