@@ -1,24 +1,13 @@
-using MgrPlatform.TestKit;
-
 namespace MgrPlatform.Interop.Tests.Packaging;
 
-/// <summary>The output of <c>packaging/build.sh</c>, built once per run unless <c>MGRP_PACKAGES</c> names it.</summary>
+/// <summary>The output of <c>packaging/build.sh</c>. Tests do not build it, because that would starve other tests' clusters.</summary>
 internal static class BuiltPackages
 {
-    private static readonly Lazy<Task<string>> Built = new(BuildAsync);
-
-    public static Task<string> Folder => Built.Value;
-
-    private static async Task<string> BuildAsync()
+    /// <summary>Skips the test if <c>MGRP_PACKAGES</c> is not set.</summary>
+    public static string Require()
     {
-        if (Environment.GetEnvironmentVariable("MGRP_PACKAGES") is { Length: > 0 } built)
-        {
-            return built;
-        }
-
-        var folder = Directory.CreateDirectory(RepositoryFolder.File("artifacts/packages"));
-        folder.Delete(recursive: true);
-        await ShellScript.RunAsync("packaging/build.sh", folder.FullName);
-        return folder.FullName;
+        var folder = Environment.GetEnvironmentVariable("MGRP_PACKAGES") ?? "";
+        Assert.SkipWhen(folder.Length == 0, "set MGRP_PACKAGES to the output of packaging/build.sh, or use .ci/qualify");
+        return folder;
     }
 }

@@ -22,7 +22,7 @@ public sealed class DeploymentTests
     public async Task The_payload_of_the_rpm_runs_a_dev_cluster()
     {
         Need("rpmbuild");
-        await ShellScript.RunAsync("tests/assets/packaging/rpm.sh", await BuiltPackages.Folder);
+        await ShellScript.RunAsync("tests/assets/packaging/rpm.sh", BuiltPackages.Require());
     }
 
     [Fact]
@@ -77,6 +77,6 @@ public sealed class DeploymentTests
         var check = await ToolRun.RunAsync(start, TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         Assert.SkipWhen(check.ExitCode == CannotBoot, check.Output.Trim());
 
-        await ShellScript.RunAsync(Host, [await BuiltPackages.Folder, script, .. arguments]);
+        await ShellScript.RunAsync(Host, [BuiltPackages.Require(), script, .. arguments]);
     }
 }

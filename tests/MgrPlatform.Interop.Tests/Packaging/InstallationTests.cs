@@ -23,7 +23,7 @@ public sealed class InstallationTests
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "a chroot needs root");
 
         await ShellScript.RunAsync(
-            "tests/assets/packaging/in-place.sh", await BuiltPackages.Folder, CephInstallation.Of(release).Root + "/");
+            "tests/assets/packaging/in-place.sh", BuiltPackages.Require(), CephInstallation.Of(release).Root + "/");
     }
 
     [Fact]
@@ -32,6 +32,6 @@ public sealed class InstallationTests
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "a chroot needs root");
 
-        await ShellScript.RunAsync("tests/assets/packaging/clean-machine.sh", await BuiltPackages.Folder);
+        await ShellScript.RunAsync("tests/assets/packaging/clean-machine.sh", BuiltPackages.Require());
     }
 }

@@ -11,11 +11,11 @@ public sealed class PlatformTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task An_unprivileged_user_runs_the_archive_on_debian_11() => await RunAsync("old-linux.sh", await BuiltPackages.Folder);
+    public async Task An_unprivileged_user_runs_the_archive_on_debian_11() => await RunAsync("old-linux.sh", BuiltPackages.Require());
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task The_arm64_archive_runs_under_qemu_against_ceph() => await RunAsync("arm64.sh", await BuiltPackages.Folder);
+    public async Task The_arm64_archive_runs_under_qemu_against_ceph() => await RunAsync("arm64.sh", BuiltPackages.Require());
 
     [Fact]
     [Trait("matrix", "full")]

@@ -1,12 +1,10 @@
 #!/bin/bash
-# rolling.sh MGRP [OLD]: three monitors of the first release are upgraded one by one under a writer, go back before the last one, and on.
-# OLD is that release's mgrp; without it, it is built from this repository's history.
+# rolling.sh MGRP OLD: upgrades three monitors one by one while a client writes, with a downgrade before the last one.
+# OLD is the mgrp of an earlier release, which .ci/build-commit builds.
+old=$(realpath "${2:?usage: rolling.sh MGRP OLD}")
 . "$(dirname "$0")/../manager/common.sh"
-old=${2:-$work/old/artifacts/bin/MgrPlatform.Cli/debug/mgrp}
-if [ -z "${2:-}" ]; then
-  git -C "$assets/../.." archive --prefix old/ e35ee3b | tar -x
-  dotnet build -c Debug old/src/MgrPlatform.Cli -p:RunAnalyzers=false --disable-build-servers > build.out
-fi
+old_format=2
+[[ $("$old" --version) != *0.1.0* ]] || old_format=1
 net=127.$((RANDOM % 250 + 1)).$((RANDOM % 250 + 1))
 printf '[global]\nmon_host = %s\nkeyring = %s\n' "v2:$net.1:3300,v2:$net.2:3300,v2:$net.3:3300" "$work/keyring" > ceph.conf
 
@@ -50,18 +48,25 @@ writer=$!
 
 turn "$mgrp" a
 turn "$mgrp" b
-soon says 'not available until all monitors are upgraded' fails ceph osd tier add pool1 pool2 # The old one does not know the words.
+if [ $old_format = 1 ]; then
+  soon says 'not available until all monitors are upgraded' fails ceph osd tier add pool1 pool2
+fi
 turn "$old" a
 turn "$old" b
 for name in c b a; do turn "$mgrp" $name; done
 soon says 'required: .*mgrp-format-2' ceph mon feature ls
 ceph osd tier add pool1 pool2
 
-step "now the old one is sent away"
-run "$old" c
-soon grep 'needs features that this member has not' c.out
-soon gone "$(cat c.pid)"
-rm c.pid
+if [ $old_format = 1 ]; then
+  step "the quorum rejects the old release"
+  run "$old" c
+  soon grep 'needs features that this member has not' c.out
+  soon gone "$(cat c.pid)"
+  rm c.pid
+else
+  step "the old release rejoins, because the store format is the same"
+  turn "$old" c
+fi
 turn "$mgrp" c
 
 step "a port for kernel clients"

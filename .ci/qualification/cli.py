@@ -1,0 +1,140 @@
+"""Builds the packages and runs every test on them. A rerun on the same commit runs only the steps that have not passed."""
+import argparse
+import fcntl
+import hashlib
+import re
+import signal
+import subprocess
+import sys
+import zlib
+from pathlib import Path
+from typing import Callable
+
+from . import checkout
+from .context import Context
+from .installer import Installer
+from .journal import Journal
+from .runner import Runner
+from .step import Group, Row, Selection, Step
+
+Table = Callable[[Context], list[Row]]
+
+
+def parse_shard(text: str) -> tuple[int, int]:
+    match = re.fullmatch(r'(\d+)/(\d+)', text)
+    if not match or not 1 <= int(match[1]) <= int(match[2]):
+        raise argparse.ArgumentTypeError(f"'{text}' is not a shard such as 2/8")
+    return int(match[1]), int(match[2])
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('steps', nargs='*', metavar='STEP', help='a step, or its name up to a slash; by default all')
+    parser.add_argument('--list', action='store_true', help='print the steps with their limits, needs and results')
+    parser.add_argument('--again', action='store_true', help='also run the selected steps that have passed')
+    parser.add_argument('--seed', type=int, help='by default that of the last result, or one derived from the commit')
+    parser.add_argument('--packages', type=Path, metavar='DIR', help='test this output of packaging/build.sh')
+    parser.add_argument('--shard', type=parse_shard, metavar='I/N', help='run every Nth step, starting with the Ith')
+    parser.add_argument('--no-install', action='store_true', help='fail a step instead of installing what it needs')
+    options = parser.parse_args()
+    if options.seed is not None and not 0 <= options.seed <= 10**9:
+        parser.error('--seed must be between 0 and 1000000000')
+    if options.packages and not (options.packages / 'SHA256SUMS').is_file():
+        parser.error(f'{options.packages} has no SHA256SUMS; name the output of packaging/build.sh')
+    return options
+
+
+def create_context(root: Path, options: argparse.Namespace) -> Context:
+    revision = checkout.revision(root)
+    name = revision
+    packages = options.packages.resolve() if options.packages else None
+    if packages:
+        name += '-packages-' + hashlib.sha256((packages / 'SHA256SUMS').read_bytes()).hexdigest()[:8]
+    folder = root / 'artifacts/qualify' / name
+    seed = options.seed
+    if seed is None:
+        # A failed step must not pass only because its rerun got another seed.
+        results = Journal(folder).results
+        seed = results[-1].seed if results else zlib.crc32(revision.encode()) % 10**6
+    return Context(root, revision, folder, seed, packages)
+
+
+def select(rows: list[Row], selection: Selection) -> list[Row]:
+    if unmatched := selection.unmatched(rows):
+        sys.exit(f"qualify: there is no step '{unmatched[0]}'; see --list")
+    return list(filter(selection.includes, rows))
+
+
+def expand(rows: list[Row], selection: Selection, is_built: Callable[[Step], bool]) -> list[Row]:
+    """Replaces each selected group with its steps. A group remains if it is not built."""
+    expanded: list[Row] = []
+    for row in select(rows, selection):
+        if isinstance(row, Group) and all(map(is_built, row.after)):
+            steps = row.expand()
+            if not steps:
+                sys.exit(f'qualify: {row.name} has no tests')
+            expanded += steps
+        else:
+            expanded.append(row)
+    return select(expanded, selection)
+
+
+def list_steps(rows: list[Row], selection: Selection, journal: Journal) -> None:
+    for row in expand(rows, selection, lambda step: journal.has_passed(step.name)):
+        if isinstance(row, Group):
+            print(f'{row.name}/...: listed after a run has built the tests')
+        else:
+            print(f'{row.name}: {journal.describe(row.name)}; limit {row.minutes:g} min; needs {" ".join(row.needs) or "nothing"}')
+
+
+def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool) -> bool:
+    rows = expand(rows, selection, runner.ensure)
+    steps = selection.share_of([row for row in rows if isinstance(row, Step)])
+    for number, step in enumerate(steps, 1):
+        runner.ensure(step, f'[{number}/{len(steps)}]', again)
+
+    print()
+    for name in runner.outcomes:
+        attempts = runner.journal.attempts(name)
+        if any(attempt.failure for attempt in attempts):
+            print(f'{name}: {runner.journal.describe(name)}')
+        for skip in attempts[-1].skips:
+            print(f'{name}: skipped {skip}')
+    passed = sum(runner.outcomes.values())
+    failed = len(runner.outcomes) - passed
+    scope = 'selected steps' if selection.prefixes or selection.shard else 'all steps'
+    print(f'{runner.context.revision}, {scope}: {passed} passed, {failed} failed')
+    return passed > 0 and failed == 0
+
+
+def qualify(root: Path, table: Table, options: argparse.Namespace) -> int:
+    context = create_context(root, options)
+    selection = Selection(options.steps, options.shard)
+    if options.list:
+        list_steps(table(context), selection, Journal(context.folder))
+        return 0
+
+    context.create_folders()
+    with (context.folder.parent / 'lock').open('w') as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            sys.exit('qualify: another run is using this checkout; wait for it, because steps use fixed ports')
+        print(f'Seed {context.seed}; results in {context.folder.relative_to(root)}', flush=True)
+        runner = Runner(context, Journal(context.folder), None if options.no_install else Installer())
+        return 0 if run_steps(table(context), selection, runner, options.again) else 1
+
+
+def main(root: Path, table: Table) -> int:
+    # A shell starts background jobs with SIGINT ignored. Steps must not inherit that, because tests send it.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    is_under_nohup = signal.getsignal(signal.SIGHUP) == signal.SIG_IGN
+    signal.signal(signal.SIGHUP, (lambda *_: None) if is_under_nohup else signal.default_int_handler)
+    try:
+        return qualify(root, table, parse_options())
+    except KeyboardInterrupt:
+        print('Interrupted. Run the same command to resume.', file=sys.stderr)
+        return 130
+    except (OSError, subprocess.SubprocessError) as error:
+        sys.exit(f'qualify: {error}')

@@ -1,0 +1,70 @@
+"""Divides each .NET test project into steps: one for each class with full-tier tests, and one for all other classes."""
+import json
+import subprocess
+from dataclasses import replace
+
+from .context import Context
+from .step import Group, Step
+
+# These projects start neither mgrp nor Ceph, so they do not wait for the packages.
+STANDALONE = ('Architecture', 'Consensus', 'Simulation')
+NEEDS = ('dotnet', 'node', 'full', 'ceph18', 'ceph20')
+INTEROP_NEEDS = (*NEEDS, 'ceph-test16', 'ceph-test20')
+MINUTES = 60
+
+# Each test of these classes runs a long script, so each method is a step. The values are their additional needs.
+BY_METHOD: dict[str, list[str]] = {
+    'DeploymentTests': ['rpm', 'kubelet'],
+    'InstallationTests': ['lintian'],
+    'MigrationTests': [],
+    'OperatorSceneTests': [],
+    'PlatformTests': ['qemu-arm64'],
+}
+# suite_steps.py runs the same tests in smaller steps.
+SUITE_WRAPPER = 'MgrPlatform.Conformance.Tests.OwnTests'
+
+
+def rows(context: Context, unpack: Step) -> list[Group]:
+    projects = sorted(path.stem for path in context.root.glob('tests/*/*.Tests.csproj'))
+    return [group(context, project, unpack) for project in projects]
+
+
+def group(context: Context, project: str, unpack: Step) -> Group:
+    name = project.removeprefix('MgrPlatform.').removesuffix('.Tests')
+    build = Step(f'build/{name}', ['dotnet', 'build', '-c', 'Release', f'tests/{project}'], 30, ['dotnet', 'node'], is_resumable=False)
+    # The rows of a theory have their own traits only if they are enumerated in advance.
+    program = [f'{context.root}/artifacts/bin/{project}/release/{project}', '-noColor', '-noLogo', '-preEnumerateTheories']
+    whole = Step(f'tests/{name}', [*program, '-reporter', 'verbose'], MINUTES, NEEDS, [unpack], is_xunit=True)
+    if name in STANDALONE:
+        whole = replace(whole, needs=['dotnet'], after=[])
+    elif name == 'Interop':
+        whole = replace(whole, needs=INTEROP_NEEDS)
+
+    def list_methods(*filters: str) -> list[str]:
+        return json.loads(subprocess.check_output([*program, '-list', 'methods/json', *filters], env=context.environment(), timeout=600))
+
+    return Group(whole.name, lambda: divide(whole, list_methods(), list_methods('-trait', 'matrix=full')), [build])
+
+
+def class_of(method: str) -> str:
+    return method.rpartition('.')[0]
+
+
+def divide(whole: Step, methods: list[str], full_tier_methods: list[str]) -> list[Step]:
+    def part(name: str, filters: list[str], needs: list[str]) -> Step:
+        return replace(whole, name=f'{whole.name}/{name}', command=[*whole.command, *filters], needs=[*whole.needs, *needs])
+
+    separate = sorted(set(map(class_of, full_tier_methods)) - {SUITE_WRAPPER})
+    excluded = [*separate, SUITE_WRAPPER]
+    steps = []
+    if any(class_of(method) not in excluded for method in methods):
+        steps.append(part('other', [word for name in excluded for word in ('-class-', name)], []))
+    for test_class in separate:
+        name = test_class.split('.Tests.', 1)[-1].replace('.', '/')
+        needs = BY_METHOD.get(test_class.rpartition('.')[2])
+        if needs is None:
+            steps.append(part(name, ['-class', test_class], []))
+        else:
+            own = sorted({method for method in methods if class_of(method) == test_class})
+            steps += [part(f'{name}/{method.rpartition(".")[2]}', ['-method', method], needs) for method in own]
+    return steps

@@ -1,0 +1,53 @@
+"""The rows of the table of steps, and their selection by name."""
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Callable, Optional, Sequence, Union
+
+
+@dataclass(frozen=True)
+class Step:
+    name: str
+    command: Sequence[Union[str, Path]]
+    minutes: float
+    needs: Sequence[str] = ()
+    after: Sequence[Step] = ()
+    # The command is an xunit executable, whose results are checked as well as its exit code.
+    is_xunit: bool = False
+    # False if other work can overwrite the step's output, so that an earlier pass proves nothing.
+    is_resumable: bool = True
+
+
+@dataclass(frozen=True)
+class Group:
+    """Steps that are known only after a build. The name of each starts with the group's name."""
+
+    name: str
+    expand: Callable[[], list[Step]]
+    after: Sequence[Step] = ()
+
+
+Row = Union[Step, Group]
+
+
+def is_within(name: str, prefix: str) -> bool:
+    return f'{name}/'.startswith(f'{prefix.rstrip("/")}/')
+
+
+@dataclass(frozen=True)
+class Selection:
+    prefixes: Sequence[str] = ()
+    shard: Optional[tuple[int, int]] = None
+
+    def includes(self, row: Row) -> bool:
+        if isinstance(row, Group) and any(is_within(prefix, row.name) for prefix in self.prefixes):
+            return True
+        return not self.prefixes or any(is_within(row.name, prefix) for prefix in self.prefixes)
+
+    def unmatched(self, rows: Sequence[Row]) -> list[str]:
+        return [prefix for prefix in self.prefixes if not any(map(Selection([prefix]).includes, rows))]
+
+    def share_of(self, steps: list[Step]) -> list[Step]:
+        number, count = self.shard or (1, 1)
+        return steps[number - 1::count]

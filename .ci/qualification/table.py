@@ -1,0 +1,90 @@
+"""The steps of the qualification, in the order in which they run."""
+from . import dotnet_steps, suite_steps
+from .context import Context
+from .needs import CEPH18, CEPH20, TOOLS
+from .step import Row, Step
+
+RELEASES = {
+    '0.1.0': 'e35ee3b',
+    '0.2.0': '1f0c972',
+    '0.3.0': 'ada096f',
+    '0.4.0': 'd9996b6',
+    '0.5.0': '51c3c19',
+}
+# The manager's upgrade test uses secrets, which these lack.
+ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
+
+THRASH_SECONDS = 1200
+MINUTES_PER_CEPH_RELEASE = 20
+
+UNPACK = '''
+cd "$1"
+sha256sum --check SHA256SUMS
+rm -rf "$2"
+mkdir "$2"
+tar -xf mgrp-*-linux-x64.tar.gz -C "$2" --strip-components=1
+test -x "$2/mgrp-native"
+'''
+
+
+def rows(context: Context) -> list[Row]:
+    build = Step('packages/build', ['packaging/build.sh', context.packages, 'amd64', 'arm64', 'tool', 'sdks'], 120,
+                 ['dotnet', 'node', 'packaging'])
+    builds = [] if context.prebuilt_packages else [build]
+    unpack = Step('packages/unpack', ['bash', '-exc', UNPACK, '-', context.packages, context.mgrp.parent], 5,
+                  after=builds, is_resumable=False)
+    return [
+        Step('lint', ['.ci/lint'], 20, ['node']),
+        *builds,
+        unpack,
+        *package_checks(context, unpack),
+        *dotnet_steps.rows(context, unpack),
+        *suite_steps.rows(context, unpack),
+        *upgrades(context, unpack),
+        *scripts(context, unpack),
+        *thrashers(context, unpack),
+    ]
+
+
+def package_checks(context: Context, unpack: Step) -> list[Step]:
+    return [
+        Step('packages/symbols', ['packaging/check_symbols.py', context.mgrp.parent, '2.28'], 5, ['cc'], [unpack]),
+        Step('packages/smoke', ['tests/assets/packaging/published.sh', context.mgrp], 15, ['dotnet', 'node'], [unpack]),
+    ]
+
+
+def upgrades(context: Context, unpack: Step) -> list[Step]:
+    steps = []
+    for version, commit in RELEASES.items():
+        old = TOOLS / f'mgrp-{commit}/mgrp'
+        build = Step(f'build/{version}', ['.ci/build-commit', commit, old.parent], 30, ['dotnet', 'node'], is_resumable=False)
+        steps.append(Step(f'upgrade/{version}/monitors', ['tests/assets/monitors/rolling.sh', context.mgrp, old], 20,
+                          ['ceph16'], [unpack, build]))
+        if version not in ONLY_MONITOR_UPGRADES:
+            steps.append(Step(f'upgrade/{version}/managers', ['tests/assets/manager/mixed-versions.sh', old, context.mgrp], 20,
+                              ['jq'], [unpack, build]))
+    return steps
+
+
+def scripts(context: Context, unpack: Step) -> list[Step]:
+    def script(name: str, path: str, minutes: int, needs: list[str], *arguments: object) -> Step:
+        return Step(f'scripts/{name}', [f'tests/assets/{path}', context.mgrp, *map(str, arguments)], minutes, needs, [unpack])
+
+    monitoring = TOOLS / 'monitoring'
+    return [
+        script('dev-starts', 'dev/starts.sh', 60, []),
+        script('alerts', 'manager/alerts.sh', 30, ['ceph16', 'prometheus'], monitoring / 'etc/prometheus/ceph/ceph_default_alerts.yml'),
+        script('dashboards', 'manager/expressions.sh', 30, ['ceph16', 'prometheus'], monitoring),
+        script('busy-cpu', 'monitors/patience.sh', 15, ['ceph16']),
+        script('kernel/v1', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel'),
+        script('kernel/secure', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel', 'ms_mode=secure'),
+        script('workloads', 'monitors/life.sh', 120, ['ceph16', 'ceph18', 'ceph20', 'radosgw'], MINUTES_PER_CEPH_RELEASE, CEPH18, CEPH20),
+    ]
+
+
+def thrashers(context: Context, unpack: Step) -> list[Step]:
+    command = ['tests/assets/thrasher/thrash', '--daemons', 'mgrp', '--seed', str(context.seed), '--seconds', str(THRASH_SECONDS)]
+    return [
+        Step('thrasher/16', [*command, '--release', '16'], 60, ['ceph16', 'ceph-test16'], [unpack]),
+        Step('thrasher/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'ceph-test20'], [unpack]),
+    ]

@@ -1,0 +1,126 @@
+"""The command line of .ci/qualify, with small tables in a temporary repository."""
+import fcntl
+import json
+import shutil
+import unittest
+from pathlib import Path
+
+from qualification import checkout
+from support import PASSED, CommandTests, skipped, trx
+
+PROGRAM = '''
+import pathlib, sys
+from qualification import cli
+from qualification.needs import NEEDS, Need
+from qualification.step import Group, Step
+
+root = pathlib.Path.cwd()
+NEEDS['tool'] = [Need((f'{root}/tool',), commands=(('touch', 'tool'),))]
+NEEDS['hidden'] = [Need(('mgrp-hidden-tool',), commands=(('true',),))]
+
+def step(name, script='', minutes=5, **options):
+    return Step(name, ['/bin/sh', '-c', f'cd {root}; echo {name} >> ran; {script}'], minutes, **options)
+
+sys.exit(cli.main(root, lambda context: [ROWS]))
+'''
+
+
+@unittest.skipUnless(shutil.which('git'), 'needs git')
+class QualifyTests(CommandTests):
+    def setUp(self) -> None:
+        super().setUp()
+        (self.folder / '.gitignore').write_text('*\n!source\n')
+        checkout.git(self.folder, 'init', '-q')
+        self.commit()
+
+    def commit(self) -> None:
+        identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com']
+        checkout.git(self.folder, *identity, 'commit', '-q', '--allow-empty', '--no-gpg-sign', '-m', 'Test')
+
+    def qualify(self, exit_code: int, rows: str, *options: str) -> str:
+        return self.python(exit_code, '-c', PROGRAM.replace('ROWS', rows), *options)
+
+    def read(self, name: str = 'ran') -> list[str]:
+        return (self.folder / name).read_text().split()
+
+    def test_an_interrupted_run_resumes_with_the_interrupted_step(self) -> None:
+        self.qualify(130, "step('a'), step('b', 'kill $PPID; exec tail -f /dev/null'), step('c')")
+        output = self.qualify(0, "step('a'), step('b'), step('c')")
+
+        self.assertEqual(['a', 'b', 'b', 'c'], self.read())
+        self.assertIn('all steps: 3 passed, 0 failed', output)
+
+    def test_a_failed_step_is_repeated_with_its_seed_and_stays_on_record(self) -> None:
+        self.qualify(1, "step('a', 'exit 77'), step('b')", '--seed', '42')
+        output = self.qualify(0, "step('a', 'test $MGRP_SEED = 42'), step('b')")
+
+        commit = checkout.revision(self.folder)
+        results = json.loads((self.folder / 'artifacts/qualify' / commit / 'results.json').read_text())
+        self.assertEqual([('a', 'exit code 77'), ('b', ''), ('a', '')], [(each['step'], each['failure']) for each in results])
+        self.assertEqual({(commit, 42)}, {(each['commit'], each['seed']) for each in results})
+        self.assertIn('failed attempts: 1', output)
+
+    def test_a_pass_does_not_count_for_other_sources_or_packages(self) -> None:
+        self.qualify(0, "step('a')")
+        self.commit()
+        self.qualify(0, "step('a')")
+        (self.folder / 'source').touch()
+        self.qualify(0, "step('a')")
+        (self.folder / 'SHA256SUMS').touch()
+        self.qualify(0, "step('a')", '--packages', '.')
+
+        self.assertEqual(['a'] * 4, self.read())
+
+    def test_a_change_to_the_sources_stops_the_run(self) -> None:
+        self.assertIn('the checkout changed during a', self.qualify(1, "step('a', 'touch source')"))
+
+    def test_a_hidden_tool_fails_only_the_step_that_needs_it(self) -> None:
+        self.assertIn('a: FAILED: missing mgrp-hidden-tool', self.qualify(1, "step('a', needs=['hidden']), step('b')"))
+        self.assertEqual(['b'], self.read())
+
+    def test_a_missing_tool_is_installed_by_default(self) -> None:
+        self.qualify(1, "step('a', needs=['tool'])", '--no-install')
+        self.qualify(0, "step('a', needs=['tool'])")
+
+    def test_a_failed_build_runs_once_and_fails_what_depends_on_it(self) -> None:
+        rows = "build := step('build', 'false'), step('a', after=[build]), Group('g', lambda: [step('g/b')], [build]), step('c')"
+
+        self.assertIn('a: FAILED: build did not pass', self.qualify(1, rows))
+        self.assertEqual(['build', 'c'], self.read())
+        self.qualify(1, rows, 'g', 'c')
+
+    def test_a_selection_runs_only_its_steps_and_their_builds(self) -> None:
+        rows = "step('a'), Group('g', lambda: [step('g/b'), step('g/bb')], [step('build', is_resumable=False)])"
+
+        self.assertIn('selected steps', self.qualify(0, rows, 'g/b'))
+        self.qualify(0, rows, 'g/b', '--again')
+        self.assertEqual(['build', 'g/b'] * 2, self.read())
+        self.assertIn("there is no step 'g/typo'", self.qualify(1, rows, 'a', 'g/typo'))
+
+    def test_a_step_that_hangs_times_out(self) -> None:
+        self.assertIn('a: FAILED: timed out', self.qualify(1, "step('a', 'exec tail -f /dev/null', minutes=0.001)"))
+
+    def test_a_daemon_does_not_outlive_its_step(self) -> None:
+        self.qualify(0, "step('a', 'setsid tail -f /dev/null & echo $! > pid')")
+        self.assertFalse(Path('/proc', *self.read('pid')).exists())
+
+    def test_a_step_does_not_inherit_a_cluster_or_a_shorter_duration(self) -> None:
+        self.environment.update(CEPH_CONF='ceph.conf', MGRP_STRESS_SECONDS='1')
+        self.qualify(0, "step('a', 'test $MGRP_TESTS$CEPH_CONF$MGRP_STRESS_SECONDS = full')")
+
+    def test_a_second_run_in_the_same_checkout_is_refused(self) -> None:
+        (self.folder / 'artifacts/qualify').mkdir(parents=True)
+        with (self.folder / 'artifacts/qualify/lock').open('w') as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertIn('another run', self.qualify(1, "step('a')"))
+
+    def test_an_xunit_step_passes_only_if_its_tests_ran(self) -> None:
+        files = {'good': trx(PASSED), 'empty': trx(), 'skip': trx(PASSED, skipped('A.Skips', 'needs root')), 'cut': ''}
+        for name, text in files.items():
+            (self.folder / name).write_text(text)
+
+        output = self.qualify(1, ', '.join(f"step('{name}', 'cp {name} $1', is_xunit=True)" for name in files))
+
+        self.assertIn('empty: FAILED: no test ran', output)
+        self.assertIn('skip: FAILED: a skip is not declared', output)
+        self.assertIn('1 passed, 3 failed', output)

@@ -1,0 +1,62 @@
+"""The table of steps is consistent with the repository."""
+import os
+import shutil
+import unittest
+from pathlib import Path
+
+from qualification import ROOT, dotnet_steps, suite_steps, table
+from qualification.context import Context
+from qualification.needs import NEEDS
+from qualification.step import Group, Selection, Step
+
+
+@unittest.skipUnless(shutil.which('git'), 'needs git')
+class TableTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.steps = []
+        for row in table.rows(Context(ROOT, 'revision', Path('/results'), 1)):
+            if not isinstance(row, Group):
+                cls.steps.append(row)
+            else:
+                cls.steps += row.after or row.expand()
+
+    def test_step_names_are_unique(self) -> None:
+        names = [step.name for step in self.steps]
+        self.assertCountEqual(set(names), names)
+
+    def test_every_need_is_defined(self) -> None:
+        lists = [dotnet_steps.INTEROP_NEEDS, *dotnet_steps.BY_METHOD.values(), *(step.needs for step in self.steps)]
+        self.assertEqual(set(), set().union(*lists) - set(NEEDS))
+
+    def test_the_script_of_every_step_is_executable(self) -> None:
+        programs = {step.command[0] for step in self.steps}
+        self.assertEqual([], [name for name in programs if '/' in name and not os.access(ROOT / name, os.X_OK)])
+
+    def test_the_classes_and_suites_with_special_rules_exist(self) -> None:
+        classes = {path.stem for path in ROOT.glob('tests/*.Tests/**/*.cs')}
+        folders = {folder for folder, _ in suite_steps.find_suites()}
+
+        self.assertEqual(set(), {*dotnet_steps.BY_METHOD, dotnet_steps.SUITE_WRAPPER.split('.')[-1]} - classes)
+        self.assertEqual(set(), {*suite_steps.BY_CLASS, *suite_steps.NEEDS, *suite_steps.STANDALONE} - folders)
+
+    def test_the_slow_disk_incidents_are_a_step_that_needs_clang(self) -> None:
+        step, = filter(Selection(['python/plugins/diagnose/test_slow/SlowTests']).includes, self.steps)
+        self.assertIn('clang', step.needs)
+
+    def test_each_step_is_in_exactly_one_shard(self) -> None:
+        shared = [step for number in (1, 2, 3) for step in Selection(shard=(number, 3)).share_of(self.steps)]
+        self.assertCountEqual(self.steps, shared)
+
+    def test_each_method_of_a_project_is_in_exactly_one_step(self) -> None:
+        full = ['P.Tests.Dir.Long.a', 'P.Tests.MigrationTests.b']
+        others = ['P.Tests.Quick.c', 'P.Tests.Dir.Long.d', 'P.Tests.MigrationTests.e']
+
+        steps = dotnet_steps.divide(Step('P', [], 1), full + others, full)
+
+        self.assertEqual({
+            'P/other': f'-class- P.Tests.Dir.Long -class- P.Tests.MigrationTests -class- {dotnet_steps.SUITE_WRAPPER}',
+            'P/Dir/Long': '-class P.Tests.Dir.Long',
+            'P/MigrationTests/b': '-method P.Tests.MigrationTests.b',
+            'P/MigrationTests/e': '-method P.Tests.MigrationTests.e',
+        }, {step.name: ' '.join(step.command) for step in steps})
