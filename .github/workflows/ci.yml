@@ -9,56 +9,70 @@ on:
 permissions:
   contents: read
 
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+# The image is Debian 12, whose Ceph packages are 16.2, with git.
 jobs:
-  test:
+  lint:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    container:
-      # .ci/run needs root on Debian 12, whose Ceph packages are 16.2. It mounts /proc in chroots for the newer releases.
-      image: debian:12
-      options: --privileged --init
+    timeout-minutes: 20
+    container: buildpack-deps:bookworm-scm
     steps:
-      - name: Install the base tools
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - run: .ci/lint
+      - name: Check the workflows
         run: |
-          apt-get update -q
-          apt-get install -y -q --no-install-recommends ca-certificates curl git jq libicu72 procps python3 sudo
+          micromamba create -y -p /tmp/actionlint --override-channels -c conda-forge actionlint
+          /tmp/actionlint/bin/actionlint
+
+  # The README's test command, as an unprivileged user without Ceph.
+  quick:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 10.0.x
-      - uses: actions/setup-node@v4
+      - uses: actions/cache@v4
         with:
-          node-version: 20
-      - name: Build, lint and test
-        run: |
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          .ci/run
-      - name: Upload the test results
-        if: failure()
+          path: ~/.nuget/packages
+          key: nuget-${{ hashFiles('Directory.Packages.props', 'global.json') }}
+      - run: env -u CI dotnet test
+
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [interop, other]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: buildpack-deps:bookworm-scm
+      # The tests mount file systems, and some need a /tmp that is not an overlay.
+      options: --privileged --init --volume /tmp
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - uses: ./.github/actions/ceph
+      - run: .ci/run ${{ matrix.part }}
+      - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-results
+          name: test-results-${{ matrix.part }}
           path: artifacts/results
 
   native:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     container:
-      image: debian:12
+      image: buildpack-deps:bookworm-scm
       options: --privileged --init
     steps:
-      - name: Install the base tools and the C toolchain
-        run: |
-          apt-get update -q
-          apt-get install -y -q --no-install-recommends binutils ca-certificates clang curl git libicu72 python3 zlib1g-dev
       - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
-        with:
-          dotnet-version: 10.0.x
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-      - name: Publish and test the native executables
-        run: |
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          .ci/native
+      - uses: ./.github/actions/setup
+      - run: apt-get install -y -q --no-install-recommends binutils clang zlib1g-dev
+      - run: .ci/native
