@@ -1,0 +1,74 @@
+"""Runs daemons as child processes, so that a signal never reaches a reused PID and every exit is seen."""
+
+import signal
+import subprocess
+from pathlib import Path
+
+from .waiting import Failure
+
+
+class Daemons:
+    """Daemons are named as in `osd.1`. Every method accepts a daemon in any state, so any part of a history is valid."""
+
+    def __init__(self, folder: Path, environment: dict[str, str]) -> None:
+        self._folder = folder
+        self._environment = environment
+        self._running: dict[str, subprocess.Popen[bytes]] = {}
+
+    def start(self, name: str) -> None:
+        """Starts or thaws a daemon, and does not wait for it to join the cluster."""
+        if name in self._running:
+            self._running[name].send_signal(signal.SIGCONT)
+            return
+        kind, identifier = name.split(".")
+        command = [f"ceph-{kind}", "-f", "-i", identifier]
+        if kind != "mon":
+            command += ["-k", str(self._folder / name / "keyring")]
+        with open(self._folder / f"{name}.out", "ab") as output:
+            self._running[name] = subprocess.Popen(
+                command, env=self._environment, cwd=self._folder, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+        # The guard of real-cluster.sh reads it if this process is killed.
+        (self._folder / f"{name}.child.pid").write_text(str(self._running[name].pid))
+
+    def freeze(self, name: str) -> None:
+        if name in self._running:
+            self._running[name].send_signal(signal.SIGSTOP)
+
+    def kill(self, name: str) -> None:
+        self._end(name, signal.SIGKILL)
+
+    def stop(self, name: str) -> None:
+        """Requests an orderly shutdown. Like systemd, it kills a daemon that takes too long."""
+        self._end(name, signal.SIGTERM)
+
+    def check(self) -> None:
+        for name, process in self._running.items():
+            if process.poll() is not None:
+                raise self._crash(name, process.returncode)
+
+    def close(self) -> None:
+        for process in self._running.values():
+            process.kill()
+        for process in self._running.values():
+            process.wait()
+        self._running.clear()
+
+    def _end(self, name: str, first_signal: signal.Signals) -> None:
+        self.check()
+        if not (process := self._running.get(name)):
+            return
+        process.send_signal(first_signal)
+        process.send_signal(signal.SIGCONT)
+        try:
+            process.wait(15)
+        except subprocess.TimeoutExpired:
+            process.kill()
+            process.wait()
+        del self._running[name]
+        if process.returncode in (-signal.SIGABRT, -signal.SIGSEGV):
+            raise self._crash(name, process.returncode)
+
+    def _crash(self, name: str, status: int) -> Failure:
+        lines = (self._folder / f"{name}.out").read_text(errors="replace").splitlines()
+        assertions = [line for line in lines if "FAILED ceph_assert" in line or "ceph_abort_msg" in line]
+        return Failure("\n".join([f"{name} crashed with status {status}", *(assertions[:1] or lines[-20:])]))
