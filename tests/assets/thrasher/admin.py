@@ -2,6 +2,7 @@
 
 import json
 import shlex
+from functools import partial
 from typing import Any
 
 import ceph_argparse
@@ -29,7 +30,7 @@ class Admin:
     def send(self, arguments: dict[str, Any], data: bytes = b"") -> bytes:
         call = self._connection.mgr_command if "target" in arguments else self._connection.mon_command
         request = json.dumps({key: value for key, value in arguments.items() if key != "target"})
-        code, output, message = bounded(request, lambda: call(request, data))
+        code, output, message = bounded(request, partial(call, request, data))
         if code:
             raise Refused(f"{arguments['prefix']} returned {code}: {message}")
         return bytes(output)

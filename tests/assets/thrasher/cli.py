@@ -20,7 +20,7 @@ from .waiting import Failure
 
 def _parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="thrash", description=__doc__)
-    parser.add_argument("--release", type=int, choices=(16, 20), default=16, help="release of the OSDs and clients (default: 16)")
+    parser.add_argument("--release", type=int, choices=release.NAMES, default=16, help="release of the OSDs and clients (default: 16)")
     parser.add_argument("--daemons", choices=("mgrp", "ceph"), default="mgrp", help="monitors and managers (default: mgrp)")
     parser.add_argument("--seed", type=int, default=1, help="selects the history (default: 1)")
     parser.add_argument("--seconds", type=float, help="start no action after this time (default: 60, without --lines or --replay)")

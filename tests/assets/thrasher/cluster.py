@@ -132,6 +132,7 @@ class Cluster:
             self.daemons.start(monitor)
         self.admin = Admin(self.connect())
         self.set_commit_delay()
+        self.admin.run(f"osd require-osd-release {release.NAMES[release.current()]} --yes-i-really-mean-it")
         for manager in self.topology.managers:
             self.create_key(manager, "mon 'allow profile mgr' osd 'allow *' mds 'allow *'")
             self.daemons.start(manager)

@@ -6,7 +6,8 @@ from .cluster import Cluster
 from .waiting import Failure
 
 PROGRAM = "ceph_test_rados"
-_LIMITS = "--max-seconds 30 --max-ops 100000 --objects 8 --max-in-flight 2 --size 16384 --min-stride-size 1024 --max-stride-size 4096"
+# The strides must differ when rounded up to a stripe of 8 KiB, or the program divides by zero.
+_LIMITS = "--max-seconds 30 --max-ops 100000 --objects 8 --max-in-flight 2 --size 49152 --min-stride-size 4096 --max-stride-size 16384"
 _WEIGHTS = {"read": 100, "append": 50, "delete": 20, "snap_create": 5, "snap_remove": 5, "rollback": 10, "setattr": 10, "copy_from": 10}
 # The program has no rate limit, and would use all CPUs.
 _DELAY = "--ms_inject_delay_type osd --ms_inject_delay_probability 1 --ms_inject_delay_max 0.2 --admin_socket="

@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 HELPERS = Path(__file__).resolve().parents[1] / "ceph"
+NAMES = {16: "pacific", 20: "tentacle"}
 _MARKER = "THRASHER_RELEASE"
 _HOST_RELEASE = 16
 
