@@ -74,7 +74,7 @@ internal static class StatusText
     private static IEnumerable<KeyValuePair<string, Service>> Others(ServiceMap map) =>
         map.Services.Where(static pair => !CephDaemons.Contains(pair.Key));
 
-    private static string Summary(Service service)
+    public static string Summary(Service service)
     {
         if (service.Summary.Length > 0)
         {
@@ -86,8 +86,8 @@ internal static class StatusText
             return "no daemons active";
         }
 
-        var kind = service.Daemons.Values.Select(static daemon => daemon.Metadata.GetValueOrDefault("daemon_type")).FirstOrDefault()
-            ?? "daemon";
+        var kind = service.Daemons.Values.Select(static daemon => daemon.Metadata.GetValueOrDefault("daemon_type"))
+            .LastOrDefault(static type => type is not null) ?? "daemon";
         var hosts = Distinct(service, "hostname");
         var zones = Distinct(service, "zone_id");
         var groups = string.Join(", ", new[] { (hosts, "hosts"), (zones, "zones") }.Where(static group => group.Item1 > 0)
