@@ -66,6 +66,8 @@ public static class MonitorKeys
 
     // File systems.
     public static readonly OptionKey<TimeSpan> MdsBeaconGrace = Runtime.Seconds("mds_beacon_grace");
+    public static readonly OptionKey<TimeSpan> MdsBeaconInterval = Runtime.Seconds("mds_beacon_interval");
+    public static readonly OptionKey<TimeSpan> MdsMonitorDownGrace = Runtime.Seconds("mds_beacon_mon_down_grace");
     public static readonly OptionKey<TimeSpan> MdsBlocklistTime = Runtime.Seconds("mon_mds_blocklist_interval", 3600, TenYears);
 
     // A new cluster.

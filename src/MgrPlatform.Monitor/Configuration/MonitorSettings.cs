@@ -45,6 +45,8 @@ public static class MonitorSettings
     private static FsMapOptions Apply(FsMapOptions options, ConfigSnapshot config) => options with
     {
         BeaconGrace = config.GetOr(MonitorKeys.MdsBeaconGrace, options.BeaconGrace),
+        BeaconInterval = config.GetOr(MonitorKeys.MdsBeaconInterval, options.BeaconInterval),
+        MonitorDownGrace = config.GetOr(MonitorKeys.MdsMonitorDownGrace, options.MonitorDownGrace),
         BlocklistTime = config.GetOr(MonitorKeys.MdsBlocklistTime, options.BlocklistTime),
     };
 

@@ -8,7 +8,8 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 /// <summary>Ceph's own OSDs and metadata servers of 16.2.15 on three of our monitors: they keep data, die, come back.</summary>
 public sealed class StorageOnOurMonitorsTests
 {
-    private static readonly string[] Settings = ["osd_crush_chooseleaf_type=0", "osd_pool_default_size=2", "mds_beacon_grace=8"];
+    private static readonly string[] Settings =
+        ["osd_crush_chooseleaf_type=0", "osd_pool_default_size=2", "mds_beacon_grace=8", "mds_beacon_mon_down_grace=8"];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

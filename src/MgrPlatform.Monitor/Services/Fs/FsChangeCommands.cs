@@ -1,31 +1,29 @@
 using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
 /// <summary>The commands that create, change and remove file systems, and that fail MDS daemons.</summary>
-internal sealed class FsChangeCommands(FsMapService service)
+internal sealed class FsChangeCommands(FsWriter writer)
 {
     private const int PgCountMin = 15;
     private const int AutoscaleBias = 18;
     private const int RecoveryPriority = 3;
 
-    public static IReadOnlyList<MonitorCommand> Of(FsMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(FsWriter writer)
     {
-        var commands = new FsChangeCommands(service);
+        var commands = new FsChangeCommands(writer);
         return new CommandHandlers()
             .Write("fs new", commands.New)
             .Write("fs rm", commands.Remove)
             .Write("fs fail", commands.FailFilesystem)
             .Write("fs reset", commands.Reset)
-            .Write("fs rename", call => FsRenameCommands.Rename(service, call))
-            .Write("fs swap", call => FsRenameCommands.Swap(service, call))
+            .Write("fs rename", call => FsRenameCommands.Rename(writer, call))
+            .Write("fs swap", call => FsRenameCommands.Swap(writer, call))
             .Write("fs set", commands.Set)
             .Write("fs flag set", commands.SetFlag)
             .Write("fs add_data_pool", commands.AddDataPool)
@@ -39,11 +37,11 @@ internal sealed class FsChangeCommands(FsMapService service)
             .Commands;
     }
 
-    private PendingFsMap Pending => service.Pending;
+    private PendingFsMap Pending => writer.Pending;
 
     private CommandOutcome New(CommandCall call)
     {
-        if (!service.Osds.IsWriteable)
+        if (!writer.CanChangeOsdMap)
         {
             return CommandOutcome.Retry; // The pools must be tagged in the same proposal.
         }
@@ -57,14 +55,12 @@ internal sealed class FsChangeCommands(FsMapService service)
                 (FindPool(metadataName), FindPool(dataName)) != (known.MetadataPool, known.DataPools[0]),
                 Errno.Invalid,
                 $"filesystem already exists with name '{name}', and other pools");
-            return service.Map.Filesystems.Any(filesystem => filesystem.MdsMap.FsName == name)
-                ? CommandOutcome.Reply(CommandResult.FromStatus($"filesystem '{name}' already exists"))
-                : CommandOutcome.AfterCommit(CommandResult.FromStatus($"filesystem '{name}' already exists"));
+            return CommandOutcome.Reply(CommandResult.FromStatus($"filesystem '{name}' already exists"));
         }
 
         var metadata = FindPool(metadataName);
         var data = FindPool(dataName);
-        if (!call.Arguments.Flag("force") && HasObjects(metadata))
+        if (!call.Arguments.Flag("force") && writer.HasObjects(metadata))
         {
             throw new CommandException(
                 Errno.Invalid, $"pool '{metadataName}' already contains some objects. Use an empty pool instead.");
@@ -83,10 +79,10 @@ internal sealed class FsChangeCommands(FsMapService service)
         Refuse.If(metadata == data, Errno.Invalid, "data and metadata pools must not be the same");
         var id = WantedId(call);
         var settings = InitialSettings(call, name);
-        FsPools.Tag(service.Osds, metadata, "metadata", name);
-        FsPools.Tag(service.Osds, data, "data", name);
+        FsPools.Tag(writer, metadata, "metadata", name);
+        FsPools.Tag(writer, data, "data", name);
         TuneMetadata(metadata);
-        var created = Pending.Create(name, metadata, data, service.Options, id);
+        var created = Pending.Create(name, metadata, data, writer.Options, id);
         settings.ForEach(change => Pending.ChangeFilesystem(created.Id, change));
         StandbyChoice.Apply(Pending); // As in Ceph, an available standby gets rank 0 in the same epoch.
         return CommandOutcome.AfterCommit($"{BulkHint(data, dataName)}new fs with metadata pool {metadata} and data pool {data}");
@@ -131,23 +127,16 @@ internal sealed class FsChangeCommands(FsMapService service)
     }
 
     private (Func<MdsMap, MdsMap> Change, string Status) ReadSetting(CommandCall call, MdsMap map, string variable, string value) =>
-        FsSettings.Read(map, variable, value, call.Arguments.Flag("yes_i_really_really_mean_it"), service.Context.Version.Release);
+        FsSettings.Read(map, variable, value, call.Arguments.Flag("yes_i_really_really_mean_it"), writer.Release);
 
-    private long FindPool(string name) => service.Osds.Pending.FindPool(name)
+    private long FindPool(string name) => writer.PendingOsdMap.FindPool(name)
         ?? (long.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-            && service.Osds.Pending.FindPool(id) is not null
+            && writer.PendingOsdMap.FindPool(id) is not null
             ? id
             : throw new CommandException(Errno.NotFound, $"pool '{name}' does not exist"));
 
     private void CheckPool(long id, string name, FsPools.Use use, CommandCall call) =>
-        FsPools.Check(id, name, service.Osds.Pending, use, call.Arguments.Flag("force"));
-
-    // This relies on the manager's last PG digest, so it can be out of date.
-    private bool HasObjects(long pool)
-    {
-        var digest = service.Context.Services.OfType<MgrStatService>().FirstOrDefault()?.Digest;
-        return digest?.Pools.GetValueOrDefault((int)pool)?.Stats[ObjectStat.Objects] > 0;
-    }
+        FsPools.Check(id, name, writer.PendingOsdMap, use, call.Arguments.Flag("force"));
 
     private string? UserOf(long pool) => Pending.Map.Filesystems
         .FirstOrDefault(filesystem => filesystem.MdsMap.MetadataPool == pool || filesystem.MdsMap.DataPools.Contains(pool))?.MdsMap.FsName;
@@ -155,7 +144,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     // As in Ceph, a metadata pool is recovered first, and gets more PGs than its small size would warrant.
     private void TuneMetadata(long id)
     {
-        var osds = service.Osds.Pending;
+        var osds = writer.PendingOsdMap;
         var pool = osds.NewPools[id];
         pool = PoolSetCommands.With(pool, RecoveryPriority, PoolOption.Of(5L));
         pool = PoolSetCommands.With(pool, PgCountMin, PoolOption.Of(16L));
@@ -164,7 +153,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     private string BulkHint(long id, string name)
     {
-        var pool = service.Osds.Pending.FindPool(id)!;
+        var pool = writer.PendingOsdMap.FindPool(id)!;
         return pool.AutoscaleMode == PgAutoscaleMode.On && (pool.Flags & PoolFlags.Bulk) == 0
             ? $"  Pool '{name}' (id '{id}') has pg autoscale mode 'on' but is not marked as bulk.\n  Consider setting the flag by running\n"
                 + $"    # ceph osd pool set {name} bulk true\n"
@@ -195,7 +184,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
         foreach (var gid in filesystem.MdsMap.Daemons.Keys.ToList())
         {
-            service.Fail(gid);
+            writer.Fail(gid);
         }
 
         Pending.Remove(filesystem.Id);
@@ -204,7 +193,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     private CommandOutcome FailFilesystem(CommandCall call)
     {
-        if (!service.Osds.IsWriteable)
+        if (!writer.CanChangeOsdMap)
         {
             return CommandOutcome.Retry;
         }
@@ -213,7 +202,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         Pending.ChangeFilesystem(filesystem.Id, static map => map with { Flags = map.Flags | MdsMapFlags.NotJoinable });
         foreach (var gid in filesystem.MdsMap.Daemons.Keys.ToList())
         {
-            service.Fail(gid);
+            writer.Fail(gid);
         }
 
         return CommandOutcome.AfterCommit(
@@ -264,7 +253,7 @@ internal sealed class FsChangeCommands(FsMapService service)
             // Standby-replay daemons restart as ordinary standbys.
             foreach (var follower in filesystem.MdsMap.Daemons.Values.Where(static info => info.State == MdsState.StandbyReplay).ToList())
             {
-                service.Fail(follower.Gid);
+                writer.Fail(follower.Gid);
             }
         }
 
@@ -286,7 +275,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     private CommandOutcome AddDataPool(CommandCall call)
     {
-        if (!service.Osds.IsWriteable)
+        if (!writer.CanChangeOsdMap)
         {
             return CommandOutcome.Retry;
         }
@@ -305,7 +294,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         CheckPool(pool, name, FsPools.Use.Data, call);
-        FsPools.Tag(service.Osds, pool, "data", filesystem.MdsMap.FsName);
+        FsPools.Tag(writer, pool, "data", filesystem.MdsMap.FsName);
         Pending.ChangeFilesystem(filesystem.Id, map => map with { DataPools = [.. map.DataPools, pool] });
         return CommandOutcome.AfterCommit($"{BulkHint(pool, name)}added data pool {pool} to fsmap");
     }
@@ -338,7 +327,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     private CommandOutcome FailDaemon(CommandCall call)
     {
-        if (!service.Osds.IsWriteable)
+        if (!writer.CanChangeOsdMap)
         {
             return CommandOutcome.Retry;
         }
@@ -352,7 +341,7 @@ internal sealed class FsChangeCommands(FsMapService service)
                 + $"MDS named '{who}' does not exist, is not up or you lack the permission to see."));
         }
 
-        service.Fail(info.Gid);
+        writer.Fail(info.Gid);
         return CommandOutcome.AfterCommit($"failed mds gid {info.Gid}");
     }
 

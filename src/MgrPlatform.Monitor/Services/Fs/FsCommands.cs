@@ -269,16 +269,18 @@ internal sealed class FsCommands(FsMapService service)
         }
 
         var names = call.Arguments.Strings("ids");
-        var standbys = map.Standbys.Values.Count(info => !names.Contains(info.Name));
+        var stopping = names.Select(name => PendingFsMap.Resolve(map, name)?.Gid).OfType<ulong>().ToHashSet();
+        bool CanTakeOver(MdsInfo info) => !stopping.Contains(info.Gid) && StandbyChoice.IsAvailable(info);
+        var standbys = map.Standbys.Values.Count(CanTakeOver);
         var active = map.Filesystems.Select(static filesystem => filesystem.MdsMap).Sum(mds => mds.Up.Count(rank =>
-            names.Contains(mds.Daemons[rank.Value].Name) && !HasFollower(mds, rank.Key, names)));
+            stopping.Contains(rank.Value) && !Followers(mds, rank.Key).Any(CanTakeOver)));
         return active == 0 || active <= standbys
             ? CommandResult.FromStatus("should be safe to stop " + string.Join(',', names.Select(static name => "mds." + name)))
             : CommandResult.Failure(Errno.Busy, "insufficient standby daemons to stop active gids");
     }
 
-    private static bool HasFollower(MdsMap map, int rank, IReadOnlyList<string> stopping) => map.Daemons.Values.Any(
-        info => info.Rank == rank && info.State == MdsState.StandbyReplay && !stopping.Contains(info.Name));
+    private static IEnumerable<MdsInfo> Followers(MdsMap map, int rank) =>
+        map.Daemons.Values.Where(info => info.Rank == rank && info.State == MdsState.StandbyReplay);
 
     private FsMap Map(CommandCall call) => FsSubscriptions.VisibleTo(call.Session, service.Map);
 

@@ -7,15 +7,15 @@ using MgrPlatform.Wire.Maps.Fs;
 namespace MgrPlatform.Monitor.Services.Fs;
 
 /// <summary>The commands for the features that a file system requires of MDS daemons and clients, and for its mirroring peers.</summary>
-internal sealed class FsFeatureCommands(FsMapService service)
+internal sealed class FsFeatureCommands(FsWriter writer)
 {
     private const int Bits = 64;
 
-    private PendingFsMap Pending => service.Pending;
+    private PendingFsMap Pending => writer.Pending;
 
-    public static IReadOnlyList<MonitorCommand> Of(FsMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(FsWriter writer)
     {
-        var commands = new FsFeatureCommands(service);
+        var commands = new FsFeatureCommands(writer);
         return new CommandHandlers()
             .Write("fs compat", commands.ChangeCompat)
             .Write("mds compat rm_compat", call => commands.ChangeDefault("rm_compat", call))

@@ -59,6 +59,33 @@ internal static class FsHealth
         }
     }
 
+    /// <summary>
+    /// The reverse of <see cref="Check"/>: returns each daemon's metrics from the checks that were committed with the map. Every
+    /// release of mgrp stores these checks, and so does a store that was converted from ceph-mon.
+    /// </summary>
+    public static SortedDictionary<ulong, IReadOnlyList<MdsHealthMetric>> RestoreMetrics(
+        FsMap map, IReadOnlyDictionary<string, HealthCheck> checks) =>
+        new(PendingFsMap.All(map).ToDictionary(static info => info.Gid, IReadOnlyList<MdsHealthMetric> (info) => MetricsOf(info, checks)));
+
+    private static List<MdsHealthMetric> MetricsOf(MdsInfo info, IReadOnlyDictionary<string, HealthCheck> checks)
+    {
+        var prefix = DetailPrefix(info);
+        List<MdsHealthMetric> metrics = [];
+        foreach (var (type, (code, _)) in Metrics)
+        {
+            if (checks.TryGetValue(code, out var check))
+            {
+                metrics.AddRange(check.Detail
+                    .Where(line => line.StartsWith(prefix, StringComparison.Ordinal))
+                    .Select(line => new MdsHealthMetric(type, check.Severity, line[prefix.Length..], MdsHealthMetric.NoMetadata)));
+            }
+        }
+
+        return metrics;
+    }
+
+    private static string DetailPrefix(MdsInfo info) => $"mds.{info.Name}(mds.{info.Rank}): ";
+
     // Damaged ranks and daemons that report damage share the code MDS_DAMAGE. They are merged, so that neither hides the other.
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckDamage(
         FsMap map, IReadOnlyList<KeyValuePair<string, HealthCheck>> reported)
@@ -132,7 +159,7 @@ internal static class FsHealth
                 code,
                 group.Min(static each => each.Metric.Severity),
                 summary.Replace("{0}", group.Count().ToString(System.Globalization.CultureInfo.InvariantCulture), StringComparison.Ordinal),
-                [.. group.Select(static each => $"mds.{each.Info!.Name}(mds.{each.Info.Rank}): {each.Metric.Message}")]);
+                [.. group.Select(static each => DetailPrefix(each.Info!) + each.Metric.Message)]);
         }
     }
 

@@ -42,9 +42,9 @@ internal static class FsPools
     }
 
     /// <summary>Records the file system's name in a pool's application metadata, to which OSD capabilities refer.</summary>
-    public static void Tag(OsdMapService service, long id, string key, string name)
+    public static void Tag(FsWriter writer, long id, string key, string name)
     {
-        var osds = service.Pending;
+        var osds = writer.PendingOsdMap;
         var pool = osds.FindPool(id)!;
         var applications = new SortedDictionary<string, OrderedDictionary<string, string>>(
             pool.Applications.ToDictionary(), StringComparer.Ordinal);
@@ -54,7 +54,7 @@ internal static class FsPools
         metadata[key] = name;
         applications[Application] = new OrderedDictionary<string, string>(metadata);
         osds.NewPools[id] = pool with { Applications = applications };
-        service.Propose(immediately: true); // Both maps change in one proposal.
+        writer.ProposeOsdMap();
     }
 
     public static bool CanOverwrite(PgPool pool) => pool.Type != PoolType.Erasure || (pool.Flags & PoolFlags.EcOverwrites) != 0;

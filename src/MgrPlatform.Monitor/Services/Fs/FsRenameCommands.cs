@@ -8,24 +8,24 @@ namespace MgrPlatform.Monitor.Services.Fs;
 /// <summary><c>fs rename</c> and <c>fs swap</c>. The pools' tags change in the same proposal as the names.</summary>
 internal static class FsRenameCommands
 {
-    public static CommandOutcome Rename(FsMapService service, CommandCall call)
+    public static CommandOutcome Rename(FsWriter writer, CommandCall call)
     {
-        var release = service.Context.Version.Release;
+        var release = writer.Release;
         ReleaseRequirement.Check(release, Release.Quincy, "'fs rename'");
-        if (!service.Osds.IsWriteable)
+        if (!writer.CanChangeOsdMap)
         {
             return CommandOutcome.Retry;
         }
 
         var name = call.Arguments.String("fs_name");
         var newName = call.Arguments.String("new_fs_name");
-        var isTaken = service.Pending.Find(newName) is not null;
-        if (isTaken && service.Pending.Find(name) is null)
+        var isTaken = writer.Pending.Find(newName) is not null;
+        if (isTaken && writer.Pending.Find(name) is null)
         {
             return CommandOutcome.AfterCommit($"file system '{name}' does not exist, but '{newName}' does; assuming that it was renamed");
         }
 
-        var filesystem = FsChangeCommands.Find(service.Pending, call);
+        var filesystem = FsChangeCommands.Find(writer.Pending, call);
         Refuse.If(isTaken, Errno.Invalid, $"a file system named '{newName}' already exists");
         Refuse.If(
             newName.Length == 0 || !newName.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'),
@@ -33,20 +33,20 @@ internal static class FsRenameCommands
             $"'{newName}' is not a valid file system name; use letters, digits, '-', '_' and '.'");
         // Releases before Squid can rename a file system while it is online.
         CheckRenamable(filesystem, call, mustBeOffline: release >= Release.Squid);
-        SetName(service, filesystem, newName);
+        SetName(writer, filesystem, newName);
         return CommandOutcome.AfterCommit($"renamed file system '{name}' to '{newName}'; authorize its clients for the new name");
     }
 
-    public static CommandOutcome Swap(FsMapService service, CommandCall call)
+    public static CommandOutcome Swap(FsWriter writer, CommandCall call)
     {
-        ReleaseRequirement.Check(service.Context.Version.Release, Release.Reef, "'fs swap'");
-        if (!service.Osds.IsWriteable)
+        ReleaseRequirement.Check(writer.Release, Release.Reef, "'fs swap'");
+        if (!writer.CanChangeOsdMap)
         {
             return CommandOutcome.Retry;
         }
 
-        var first = FsChangeCommands.Find(service.Pending, call, "fs1_name");
-        var second = FsChangeCommands.Find(service.Pending, call, "fs2_name");
+        var first = FsChangeCommands.Find(writer.Pending, call, "fs1_name");
+        var second = FsChangeCommands.Find(writer.Pending, call, "fs2_name");
         var firstName = first.MdsMap.FsName;
         var secondName = second.MdsMap.FsName;
         var ids = (call.Arguments.Integer("fs1_id"), call.Arguments.Integer("fs2_id"));
@@ -60,11 +60,11 @@ internal static class FsRenameCommands
         Refuse.If(ids != (first.Id, second.Id), Errno.Invalid, $"wrong ID: '{firstName}' has {first.Id}, and '{secondName}' {second.Id}");
         CheckRenamable(first, call, mustBeOffline: true);
         CheckRenamable(second, call, mustBeOffline: true);
-        SetName(service, first, secondName);
-        SetName(service, second, firstName);
+        SetName(writer, first, secondName);
+        SetName(writer, second, firstName);
         if (swapsIds)
         {
-            SwapIds(service.Pending, first.Id, second.Id);
+            SwapIds(writer.Pending, first.Id, second.Id);
         }
 
         return CommandOutcome.AfterCommit($"swapped the {(swapsIds ? "names and IDs" : "names")} of '{firstName}' and '{secondName}'");
@@ -89,7 +89,7 @@ internal static class FsRenameCommands
         }
     }
 
-    private static void SetName(FsMapService service, Filesystem filesystem, string name)
+    private static void SetName(FsWriter writer, Filesystem filesystem, string name)
     {
         foreach (var pool in filesystem.MdsMap.DataPools)
         {
@@ -97,14 +97,14 @@ internal static class FsRenameCommands
         }
 
         Tag(filesystem.MdsMap.MetadataPool, "metadata");
-        service.Pending.ChangeFilesystem(filesystem.Id, map => map with { FsName = name });
+        writer.Pending.ChangeFilesystem(filesystem.Id, map => map with { FsName = name });
 
         // A file system from an old cluster can list a pool that was deleted.
         void Tag(long pool, string key)
         {
-            if (service.Osds.Pending.FindPool(pool) is not null)
+            if (writer.PendingOsdMap.FindPool(pool) is not null)
             {
-                FsPools.Tag(service.Osds, pool, key, name);
+                FsPools.Tag(writer, pool, key, name);
             }
         }
     }

@@ -13,6 +13,9 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
 {
     private const int Standby = -1;
 
+    private readonly int[] _unsettled =
+        [.. current.Filesystems.Where(static each => !StandbyChoice.IsSettled(each.MdsMap)).Select(static each => each.Id)];
+
     /// <summary>The map with the changes so far. It already has the next epoch.</summary>
     public FsMap Map { get; private set; } = current with { Epoch = current.Epoch + 1 };
 
@@ -20,6 +23,9 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
     public bool IsChanged { get; private set; }
 
     public uint Epoch => Map.Epoch;
+
+    /// <summary>Whether a rank of the file system was starting, stopping or recovering before this epoch's changes.</summary>
+    public bool BeganUnsettled(int id) => _unsettled.Contains(id);
 
     public Filesystem? Find(string name) => Map.Filesystems.FirstOrDefault(filesystem => filesystem.MdsMap.FsName == name);
 

@@ -76,7 +76,9 @@ internal static class StandbyChoice
 
     private static bool IsRecovering(MdsState state) => state is >= MdsState.Replay and <= MdsState.ClientReplay;
 
-    private static bool IsAvailable(MdsInfo info) => info.LaggySince.IsZero && (info.Flags & Frozen) == 0;
+    public static bool IsFrozen(MdsInfo info) => (info.Flags & Frozen) != 0;
+
+    public static bool IsAvailable(MdsInfo info) => info.LaggySince.IsZero && !IsFrozen(info);
 
     // An MDS that lacks a feature of the file system would damage it. An MDS with extra features would add them and lock out the
     // other daemons, so it may join only if the file system can be upgraded.
@@ -105,7 +107,9 @@ internal static class StandbyChoice
     private static bool Resize(PendingFsMap map, int id)
     {
         var mds = map.Find(id)!.MdsMap;
-        if (!IsSettled(mds))
+
+        // The daemons must see a map in which all ranks are active before a rank is added or stopped.
+        if (!IsSettled(mds) || map.BeganUnsettled(id))
         {
             return false;
         }
@@ -158,10 +162,10 @@ internal static class StandbyChoice
         return null;
     }
 
-    private static bool IsJoinable(PendingFsMap map, int id) => !map.Find(id)!.MdsMap.Flags.HasFlag(MdsMapFlags.NotJoinable);
+    public static bool IsJoinable(PendingFsMap map, int id) => !map.Find(id)!.MdsMap.Flags.HasFlag(MdsMapFlags.NotJoinable);
 
     // While a rank is starting, stopping or recovering, its journal may move. No follower is assigned then, and no other rank is
     // started or stopped.
-    private static bool IsSettled(MdsMap map) => !IsDegraded(map)
+    public static bool IsSettled(MdsMap map) => !IsDegraded(map)
         && !map.Daemons.Values.Any(static info => info.State is MdsState.Creating or MdsState.Starting or MdsState.Stopping);
 }
