@@ -139,7 +139,8 @@ internal static class AuthCommands
                 throw new CommandException(Errno.Invalid, $"entity {name} exists but key does not match");
             }
 
-            if (Mismatch(existing, caps) is { } service)
+            // Unlike the get-or-create commands, this one also rejects caps for a service that was not requested.
+            if ((Mismatch(existing, caps) ?? existing.Caps.Keys.Except(caps.Keys).FirstOrDefault()) is { } service)
             {
                 throw new CommandException(Errno.Invalid, $"entity {name} exists but cap {service} does not match");
             }
@@ -164,7 +165,7 @@ internal static class AuthCommands
         var caps = Caps(call, null);
         if (auth.FindPending(name) is { } existing)
         {
-            if (caps.Count > 0 && Mismatch(existing, caps) is { } service)
+            if (Mismatch(existing, caps) is { } service)
             {
                 throw new CommandException(Errno.Invalid, $"key for {name} exists but cap {service} does not match");
             }
@@ -274,12 +275,13 @@ internal static class AuthCommands
 
     private static void CheckType(AuthService auth, CephxKey key)
     {
-        if (!auth.Keys.AllowedTypes.Contains(key.Type))
+        if (!auth.MayCreate(key.Type))
         {
             throw new CommandException(Errno.Invalid, $"creating key with insecure key type (\"{key.Type.ToName()}\") not allowed");
         }
     }
 
+    /// <summary>Returns the first requested service for which the entity has other caps or none.</summary>
     private static string? Mismatch(EntityAuth existing, IReadOnlyDictionary<string, string> caps)
     {
         foreach (var (service, text) in caps)
@@ -290,7 +292,7 @@ internal static class AuthCommands
             }
         }
 
-        return existing.Caps.Keys.FirstOrDefault(service => !caps.ContainsKey(service));
+        return null;
     }
 
     /// <summary>Parses the command's <c>caps</c> argument, which is a list of pairs of a service and its caps.</summary>

@@ -10,6 +10,7 @@ using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
+using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Auth;
 using MgrPlatform.Wire.Messages.Quorum;
@@ -50,11 +51,13 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
     internal EntityAuth? FindPending(EntityName name) =>
         _pendingEntities.TryGetValue(name, out var pending) ? pending : Keys.Entities.GetValueOrDefault(name);
 
+    internal bool MayCreate(KeyType type) => AllowedCiphers(PendingMonMap).Contains(type);
+
     /// <summary>Creates a key of the given type, or by default of the monmap's preferred type.</summary>
     internal CephxKey NewKey(KeyType? type = null)
     {
-        var wanted = type ?? (KeyType)Monitor.MonMap.AuthPreferredCipher;
-        if (!Keys.AllowedTypes.Contains(wanted))
+        var wanted = type ?? (KeyType)PendingMonMap.AuthPreferredCipher;
+        if (!MayCreate(wanted))
         {
             throw new CommandException(Errno.Invalid, $"creating key with insecure key type (\"{wanted.ToName()}\") not allowed");
         }
@@ -77,9 +80,9 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         return key.Created > old.Created ? key : key with { Created = old.Created with { Seconds = old.Created.Seconds + 1 } };
     }
 
-    /// <summary>The names of the existing file systems.</summary>
+    /// <summary>The names of the file systems after the pending changes.</summary>
     internal IReadOnlyCollection<string> Filesystems =>
-        [.. Monitor.Service<FsMapService>().Map.Filesystems.Select(static filesystem => filesystem.MdsMap.FsName)];
+        [.. Monitor.Service<FsMapService>().PendingOrMap.Filesystems.Select(static filesystem => filesystem.MdsMap.FsName)];
 
     internal void Set(EntityName name, EntityAuth auth)
     {
@@ -285,7 +288,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
             rotating[service] = keys;
         }
 
-        return AuthHealth.Check(Monitor.Service<MonmapService>().PendingOrMap, entities.ToImmutable(), rotating.ToImmutable())
+        return AuthHealth.Check(PendingMonMap, entities.ToImmutable(), rotating.ToImmutable())
             .Concat(AuthHealth.CheckCaps(entities));
     }
 
@@ -294,7 +297,10 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
     /// </summary>
     internal void OnPolicyChanged() => Propose();
 
-    private KeyType ServiceCipher => (KeyType)Monitor.MonMap.AuthServiceCipher;
+    // A change of the monmap is committed no later than this service's, so new keys must already follow its cipher settings.
+    private MonMap PendingMonMap => Monitor.Service<MonmapService>().PendingOrMap;
+
+    private KeyType ServiceCipher => (KeyType)PendingMonMap.AuthServiceCipher;
 
     private IEnumerable<(string Key, byte[]? Value)> ReadAllEntities() =>
         Store.Read(EntitiesPrefix).Select(static entry => (entry.Key, (byte[]?)entry.Value));
@@ -326,16 +332,16 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         Volatile.Write(ref _keys, new KeyServer(
             entities,
             rotating,
-            [.. AllowedCiphers()],
+            [.. AllowedCiphers(Monitor.MonMap)],
             Monitor.Options.AuthTicketLifetime,
             Monitor.Options.ServiceTicketLifetime,
             _globalIds));
 
     // The emergency option lets an operator authenticate with a key type that the monmap no longer allows.
-    private IEnumerable<KeyType> AllowedCiphers()
+    private IEnumerable<KeyType> AllowedCiphers(MonMap map)
     {
         var names = Monitor.Config.Get(MonitorKeys.EmergencyCiphers).Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
-        var allowed = Monitor.MonMap.AuthAllowedCiphers.Select(static cipher => (KeyType)cipher);
+        var allowed = map.AuthAllowedCiphers.Select(static cipher => (KeyType)cipher);
         allowed = names.Contains("aes") ? allowed.Append(KeyType.Aes) : allowed;
         return (names.Contains("aes256k") ? allowed.Append(KeyType.Aes256k) : allowed).Distinct();
     }

@@ -52,7 +52,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
     internal MonitorContext Context => Monitor;
 
     /// <summary>
-    /// The pending map on the leader, and otherwise the committed map. It is for health checks that are committed together with it.
+    /// The pending map on the leader, and otherwise the committed map. It is for other services that commit together with it.
     /// </summary>
     internal MonMap PendingOrMap => Monitor.IsLeader && _pending.Epoch >= Map.Epoch && _pending.Fsid == Map.Fsid ? _pending : Map;
 
