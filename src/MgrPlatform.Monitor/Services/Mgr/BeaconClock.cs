@@ -32,6 +32,8 @@ internal sealed class BeaconClock
         }
     }
 
+    public bool HasSession(ulong gid) => _open.ContainsKey(gid);
+
     /// <summary>Returns the time since the last beacon. For an unknown manager, the time starts now.</summary>
     public TimeSpan Since(ulong gid, TimeSpan now)
     {

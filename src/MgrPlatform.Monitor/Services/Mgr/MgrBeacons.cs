@@ -71,12 +71,7 @@ internal static class MgrBeacons
     public static MgrMap WithoutStandby(MgrMap map, ulong gid) => !map.Standbys.ContainsKey(gid) ? map
         : map with { Standbys = Sorted(map.Standbys.Where(standby => standby.Key != gid)) };
 
-    /// <summary>Activates the standby with the lowest gid.</summary>
-    public static MgrMap Promote(MgrMap map, UTime now)
-    {
-        var next = map.Standbys.Values.MinBy(static standby => standby.Gid);
-        return next is null ? map : Activate(WithoutStandby(map, next.Gid), next, now);
-    }
+    public static MgrMap Promote(MgrMap map, MgrStandby next, UTime now) => Activate(WithoutStandby(map, next.Gid), next, now);
 
     private static MgrMap Activate(MgrMap map, MgrStandby standby, UTime now) => map with
     {

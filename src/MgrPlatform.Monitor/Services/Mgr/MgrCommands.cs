@@ -7,16 +7,16 @@ namespace MgrPlatform.Monitor.Services.Mgr;
 /// <summary>The <c>mgr …</c> commands.</summary>
 internal static class MgrCommands
 {
-    public static IReadOnlyList<MonitorCommand> Of(MgrService mgr) => new CommandHandlers()
+    public static IReadOnlyList<MonitorCommand> Of(MgrService mgr, MgrWriter writer) => new CommandHandlers()
         .Read("mgr stat", call => Stat(mgr, call))
         .Read("mgr dump", call => Dump(mgr, call))
-        .Write("mgr fail", call => Fail(mgr, call))
-        .Write("mgr set", call => Set(mgr, call))
+        .Write("mgr fail", call => Fail(writer, call))
+        .Write("mgr set", call => Set(writer, call))
         .Read("mgr module ls", call => MgrModuleCommands.List(mgr, call))
         .Read("mgr services", call => Services(mgr, call))
-        .Write("mgr module enable", call => MgrModuleCommands.Enable(mgr, call))
-        .Write("mgr module disable", call => MgrModuleCommands.Disable(mgr, call))
-        .Write("mgr module force disable", call => MgrModuleCommands.ForceDisable(mgr, call))
+        .Write("mgr module enable", call => MgrModuleCommands.Enable(writer, call))
+        .Write("mgr module disable", call => MgrModuleCommands.Disable(writer, call))
+        .Write("mgr module force disable", call => MgrModuleCommands.ForceDisable(writer, call))
         .Read("mgr metadata", call => Metadata(mgr, call))
         .Read("mgr count-metadata", call => DaemonMetadata.Count(call, mgr, call.Arguments.String("property")))
         .Read("mgr versions", call => DaemonMetadata.Count(call, mgr, DaemonMetadata.Version))
@@ -42,7 +42,7 @@ internal static class MgrCommands
         return call.Json(json => map.Dump(json, mgr.Context.Release), prettyByDefault: true);
     }
 
-    private static CommandOutcome Fail(MgrService mgr, CommandCall call)
+    private static CommandOutcome Fail(MgrWriter mgr, CommandCall call)
     {
         var who = call.Arguments.String("who", "");
         if (who.Length == 0 && mgr.Pending.ActiveGid == 0)
@@ -58,7 +58,7 @@ internal static class MgrCommands
         };
     }
 
-    private static CommandOutcome Set(MgrService mgr, CommandCall call)
+    private static CommandOutcome Set(MgrWriter mgr, CommandCall call)
     {
         var variable = call.Arguments.String("var");
         Refuse.If(variable != "down", Errno.Invalid, $"unknown variable '{variable}'; only 'down' can be set");

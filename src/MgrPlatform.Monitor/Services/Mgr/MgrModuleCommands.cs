@@ -30,11 +30,11 @@ internal static class MgrModuleCommands
         },
         prettyByDefault: true);
 
-    public static CommandOutcome Enable(MgrService mgr, CommandCall call)
+    public static CommandOutcome Enable(MgrWriter mgr, CommandCall call)
     {
         var name = call.Arguments.String("module");
         var force = call.Arguments.Flag("force");
-        if (mgr.Pending.ForceDisabledModules.Contains(name) || mgr.Map.ForceDisabledModules.Contains(name))
+        if (mgr.Pending.ForceDisabledModules.Contains(name))
         {
             mgr.Change(mgr.Pending with { ForceDisabledModules = [.. mgr.Pending.ForceDisabledModules.Where(other => other != name)] });
             return CommandOutcome.AfterCommit(CommandResult.Done);
@@ -67,7 +67,7 @@ internal static class MgrModuleCommands
         return CommandOutcome.AfterCommit(CommandResult.Done);
     }
 
-    public static CommandOutcome Disable(MgrService mgr, CommandCall call)
+    public static CommandOutcome Disable(MgrWriter mgr, CommandCall call)
     {
         var name = call.Arguments.String("module");
         if (AlwaysOnModules.Current.Contains(name))
@@ -84,10 +84,10 @@ internal static class MgrModuleCommands
         return CommandOutcome.AfterCommit(CommandResult.Done);
     }
 
-    public static CommandOutcome ForceDisable(MgrService mgr, CommandCall call)
+    public static CommandOutcome ForceDisable(MgrWriter mgr, CommandCall call)
     {
         var name = call.Arguments.String("module");
-        ReleaseRequirement.Check(mgr.Context.Version.Release, ReleaseTraits.ForceDisabledModules, "'mgr module force disable'");
+        ReleaseRequirement.Check(mgr.Release, ReleaseTraits.ForceDisabledModules, "'mgr module force disable'");
         Refuse.If(!AlwaysOnModules.Current.Contains(name), Errno.Invalid, $"'{name}' is not an always-on module; use 'mgr module disable'");
         if (mgr.Pending.ForceDisabledModules.Contains(name))
         {

@@ -26,8 +26,6 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private const string CommandsPrefix = "mgr_command_descs";
     private const string CommandsKey = "";
 
-    private static readonly TimeSpan BeaconPeriod = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan FailoverRetryInterval = TimeSpan.FromMilliseconds(100);
     private static readonly Codec<OrderedDictionary<string, string>> MetadataCodec = Codecs.Map(Codecs.String, Codecs.String);
     private static readonly Codec<MonCommand[]> CommandsCodec = Codecs.List(Codecs.Of<MonCommand>());
 
@@ -36,20 +34,15 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private static readonly IReadOnlyList<MonCommand> DefaultCommands =
         [.. CommandCatalog.Manager.Declarations.Select(static command => command.ToManagerCommand())];
 
-    private readonly BeaconClock _beacons = new();
-    private readonly SortedDictionary<string, IReadOnlyDictionary<string, string>?> _pendingMetadata = new(StringComparer.Ordinal);
-    private MgrMap _pending = new();
-    private IReadOnlyList<MonCommand>? _pendingCommands;
     private TimeSpan _nextDigest;
     private TimeSpan? _inactiveSince;
-    private TimeSpan? _checkActiveAt; // The deadline for the active manager to reconnect after it lost its session.
 
     public MgrMap Map { get; private set; } = new();
 
     /// <summary>The active manager's commands. They have the manager flag (8), so that clients send them to the manager.</summary>
     public IReadOnlyList<MonCommand> ManagerCommands { get; private set; } = DefaultCommands;
 
-    public override IReadOnlyList<MonitorCommand> Commands => [.. MgrCommands.Of(this), .. MgrSessions.Of(this)];
+    public override IReadOnlyList<MonitorCommand> Commands => [.. MgrCommands.Of(this, Writer), .. Sessions.Commands];
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.MgrBeacon];
 
@@ -63,9 +56,11 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
 
     internal MonitorContext Context => Monitor;
 
-    internal MgrMap Pending => _pending;
+    internal override TimeSpan? WakeAt => IsWriteable ? Writer.CheckActiveAt : null;
 
-    internal override TimeSpan? WakeAt => IsWriteable ? _checkActiveAt : null;
+    private MgrWriter Writer => field ??= new MgrWriter(Monitor, this, Metadata);
+
+    private MgrSessions Sessions => field ??= new MgrSessions(Monitor, Writer);
 
     public override bool Offers(string subscription) => subscription is "mgrmap" or "mgrdigest";
 
@@ -105,83 +100,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     public override UpdateOutcome Prepare(MonitorOperation operation)
     {
         Monitor.NoReply(operation);
-        var beacon = (MMgrBeacon)operation.Message;
-        _beacons.MarkSeen(beacon.Gid, Monitor.Elapsed);
-        var before = _pending;
-        var after = MgrBeacons.Apply(_pending, beacon, Monitor.Now, out var verdict);
-        if (verdict.Restarted is { } restarted)
-        {
-            if (!TryEndTerm(before, out var epoch))
-            {
-                // The OSD map is not writeable, so the old instance cannot be blocklisted. The next beacon tries again.
-                return UpdateOutcome.Done;
-            }
-
-            after = after with { LastFailureOsdEpoch = epoch };
-            Monitor.Log(LogLevel.Information, $"Active manager daemon {restarted} restarted");
-        }
-
-        _pending = after;
-
-        if (verdict.Activated)
-        {
-            Monitor.Log(LogLevel.Information, $"Activating manager daemon {beacon.Name}");
-        }
-        else if (verdict.StandbyRestarted)
-        {
-            Monitor.Log(LogLevel.Debug, $"Standby manager daemon {beacon.Name} restarted");
-        }
-        else if (verdict.StandbyStarted)
-        {
-            Monitor.Log(LogLevel.Debug, $"Standby manager daemon {beacon.Name} started");
-        }
-
-        if (verdict.BecameAvailable)
-        {
-            Monitor.Log(LogLevel.Information, $"Manager daemon {beacon.Name} is now available");
-        }
-
-        if (verdict.TakesCommands)
-        {
-            Take([.. beacon.Commands.Select(static command => command with { Flags = command.Flags | MonCommandFlags.Manager })]);
-        }
-
-        TakeMetadata(beacon, verdict.TakesCommands);
-        return ReferenceEquals(before, _pending) && _pendingMetadata.Count == 0 && _pendingCommands is null
-            ? UpdateOutcome.Done
-            : UpdateOutcome.AfterCommit();
-    }
-
-    /// <summary>
-    /// Removes a manager from the map, on the leader. Returns false if no manager has this name or gid, and null if the caller must
-    /// retry because the OSD map is not writeable.
-    /// </summary>
-    internal bool? Fail(string who)
-    {
-        var gid = who switch
-        {
-            "" => _pending.ActiveGid,
-            _ when ulong.TryParse(who, out var number) => number,
-            _ when who == _pending.ActiveName => _pending.ActiveGid,
-            _ => _pending.Standbys.Values.FirstOrDefault(standby => standby.Name == who)?.Gid ?? 0,
-        };
-        if (gid == 0)
-        {
-            return false;
-        }
-
-        if (gid == _pending.ActiveGid)
-        {
-            return DropActive() ? true : null;
-        }
-
-        if (!_pending.Standbys.TryGetValue(gid, out var dropped))
-        {
-            return false;
-        }
-
-        DropStandby(dropped);
-        return true;
+        return Writer.Apply((MMgrBeacon)operation.Message);
     }
 
     /// <summary>
@@ -190,7 +109,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     /// </summary>
     internal CommandOutcome? Fence(ManagerTerm term)
     {
-        if (ManagerTerm.Of(_pending) == term)
+        if (ManagerTerm.Of(Writer.Pending) == term)
         {
             return null;
         }
@@ -198,40 +117,26 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         return ManagerTerm.Of(Map) == term ? CommandOutcome.Retry : CommandOutcome.Reply(ManagerTerm.Ended);
     }
 
-    internal void Change(MgrMap map)
-    {
-        _pending = map;
-        Propose();
-    }
+    public override void OnSessionEnd(MonitorSession session) => Sessions.Report(session, isOpen: false);
 
-    internal void SessionChanged(ulong gid, bool isOpen)
-    {
-        _beacons.SessionChanged(gid, isOpen, Monitor.Elapsed);
-        if (!isOpen && gid == _pending.ActiveGid)
-        {
-            _checkActiveAt = Monitor.Elapsed + Monitor.Options.ManagerReturnGrace;
-        }
-    }
-
-    public override void OnSessionEnd(MonitorSession session) => MgrSessions.Report(this, session, isOpen: false);
-
-    public override void OnSessionStart(MonitorSession session) => MgrSessions.Report(this, session, isOpen: true);
+    public override void OnSessionStart(MonitorSession session) => Sessions.Report(session, isOpen: true);
 
     public override void OnActive()
     {
         _nextDigest = TimeSpan.Zero;
-        _inactiveSince = null;
+        _inactiveSince = Monitor.Elapsed - MgrHealth.KnownInactivity(Map, HealthChecks, Monitor.Options);
         if (Monitor.IsLeader)
         {
-            // Restart the timeouts, because beacons may have been lost during the election.
-            _beacons.Restart(Monitor.Elapsed);
+            Writer.RestartTimeouts(); // Beacons may have been lost during the election.
         }
+
+        Sessions.ReportAll();
     }
 
     public override void OnRestart()
     {
-        _beacons.Forget();
-        _checkActiveAt = null;
+        Writer.ForgetManagers();
+        Sessions.Forget();
     }
 
     public override void Tick()
@@ -247,33 +152,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             return;
         }
 
-        if (AlwaysOnModules.NeedUpdate(_pending, Metadata))
-        {
-            Change(_pending with { AlwaysOnModules = AlwaysOnModules.ByRelease });
-        }
-
-        _checkActiveAt = _checkActiveAt <= Monitor.Elapsed ? null : _checkActiveAt;
-        _beacons.Tick(Monitor.Elapsed, Monitor.Options.ManagerBeaconGrace - BeaconPeriod);
-        foreach (var standby in _pending.Standbys.Values.ToList())
-        {
-            if (_beacons.Since(standby.Gid, Monitor.Elapsed) > Monitor.Options.ManagerBeaconGrace)
-            {
-                Monitor.Log(
-                    LogLevel.Information,
-                    $"Manager daemon {standby.Name} is unresponsive. No beacon for {Seconds(standby.Gid)} seconds; dropping standby");
-                DropStandby(standby);
-            }
-        }
-
-        if (_pending.ActiveGid != 0)
-        {
-            CheckActive();
-        }
-        else if (_pending.Standbys.Count > 0)
-        {
-            Promote();
-        }
-
+        Writer.Tick();
         ProposeIfHealthChanged();
     }
 
@@ -287,24 +166,23 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
 
     protected override void PostRefresh() => Monitor.UpdateSubscribers(this, static what => what == "mgrmap");
 
-    protected override void CreatePending()
-    {
-        _pending = Map;
-        _pendingMetadata.Clear();
-        _pendingCommands = null;
-    }
+    protected override void CreatePending() => Writer.Begin(Map, ManagerCommands);
 
-    protected override void CreateInitial() => _pending = new MgrMap
+    protected override void CreateInitial() => Writer.Change(new MgrMap
     {
         Modules = Monitor.Config.Get(MonitorKeys.InitialModules),
         AlwaysOnModules = AlwaysOnModules.ByRelease,
-    };
+    });
 
     protected override void EncodePending(MonitorTransaction transaction)
     {
-        _pending = _pending with { Epoch = (uint)LastCommitted + 1 };
-        PutVersion(transaction, WireWriter.Encode(_pending));
-        foreach (var (name, metadata) in _pendingMetadata)
+        PutVersion(transaction, WireWriter.Encode(Writer.Pending with { Epoch = (uint)LastCommitted + 1 }));
+        if (Map.ActiveGid != 0 && Writer.Pending.ActiveGid != Map.ActiveGid)
+        {
+            _nextDigest = TimeSpan.Zero; // The next manager should not have to wait for it.
+        }
+
+        foreach (var (name, metadata) in Writer.MetadataChanges)
         {
             if (metadata is null)
             {
@@ -317,7 +195,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             transaction.Put(MetadataPrefix, name, writer.ToArray());
         }
 
-        if (_pendingCommands is { } commands)
+        if (Writer.NewCommands is { } commands)
         {
             var writer = new WireWriter();
             CommandsCodec.Write(writer, [.. commands]);
@@ -329,7 +207,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         LastCommitted > Monitor.Options.MapVersionsKept ? LastCommitted - Monitor.Options.MapVersionsKept : 0;
 
     protected override IEnumerable<KeyValuePair<string, HealthCheck>> CheckHealth() =>
-        MgrHealth.Check(_pending, HasOsds(), InactiveFor(), Age(), Monitor.Options);
+        MgrHealth.Check(Writer.Pending, HasOsds(), InactiveFor(), Age(), Monitor.Options);
 
     private bool HasOsds() => Monitor.Services.OfType<OsdMapService>().FirstOrDefault()?.Map is { } map
         && Enumerable.Range(0, map.Client.MaxOsd).Any(map.Exists);
@@ -339,23 +217,9 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private TimeSpan Age() =>
         Monitor.MonMap.Created.IsZero ? TimeSpan.MaxValue : Monitor.Now.ToTimeSpan() - Monitor.MonMap.Created.ToTimeSpan();
 
-    private void CheckActive()
-    {
-        var gid = _pending.ActiveGid;
-        if (_beacons.Since(gid, Monitor.Elapsed) > Monitor.Options.ManagerBeaconGrace)
-        {
-            DropActive($"Manager daemon {_pending.ActiveName} is unresponsive, replacing it with standby daemon {NextName()}");
-        }
-        else if (_beacons.LostFor(gid, Monitor.Elapsed) >= Monitor.Options.ManagerReturnGrace && _pending.Standbys.Count > 0
-            && !DropActive($"Manager daemon {_pending.ActiveName} has closed its session, replacing it with standby daemon {NextName()}"))
-        {
-            _checkActiveAt = Monitor.Elapsed + FailoverRetryInterval;
-        }
-    }
-
     private void ProposeIfHealthChanged()
     {
-        if (_pending.ActiveGid != 0 && _pending.Available)
+        if (Writer.Pending.ActiveGid != 0 && Writer.Pending.Available)
         {
             _inactiveSince = null;
         }
@@ -369,110 +233,6 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             || checks.Any(check => !HealthChecks.TryGetValue(check.Key, out var known) || known.Severity != check.Value.Severity))
         {
             Propose();
-        }
-    }
-
-    /// <summary>
-    /// Removes the active manager and promotes a standby. Returns false if the OSD map is not writeable, because the blocklist
-    /// entry must be committed together with the failover.
-    /// </summary>
-    private bool DropActive(string reason = "")
-    {
-        if (!TryEndTerm(_pending, out var epoch))
-        {
-            return false;
-        }
-
-        if (reason.Length > 0)
-        {
-            Monitor.Log(LogLevel.Information, reason);
-        }
-
-        _beacons.Forget(_pending.ActiveGid);
-        _pendingMetadata[_pending.ActiveName] = null;
-        _pending = MgrBeacons.WithoutActive(_pending, Monitor.Now) with { LastFailureOsdEpoch = epoch };
-        Promote();
-        Propose(immediately: true);
-        _nextDigest = TimeSpan.Zero;
-        return true;
-    }
-
-    private bool TryEndTerm(MgrMap dropped, out uint epoch)
-    {
-        // A change that was accepted from this manager must not be committed after its successor is activated.
-        foreach (var service in Monitor.PaxosServices.Where(static service => service is { IsPaced: true, ProposeAt: not null }))
-        {
-            service.Propose(immediately: true);
-        }
-
-        epoch = dropped.LastFailureOsdEpoch;
-        var addresses =
-            dropped.ActiveAddresses.Addresses.Count > 0 ? [dropped.ActiveAddresses, .. dropped.ClientAddresses] : dropped.ClientAddresses;
-        if (addresses.Count == 0 || Monitor.Blocklist is not { } blocklist)
-        {
-            return true;
-        }
-
-        if (blocklist(addresses, Monitor.Config.Get(MonitorKeys.ManagerBlocklistTime)) is not { } known)
-        {
-            return false;
-        }
-
-        epoch = known;
-        return true;
-    }
-
-    private void DropStandby(MgrStandby standby)
-    {
-        _beacons.Forget(standby.Gid);
-        _pendingMetadata[standby.Name] = null;
-        _pending = MgrBeacons.WithoutStandby(_pending, standby.Gid);
-        Propose(immediately: true);
-    }
-
-    private void Promote()
-    {
-        if (_pending.Standbys.Count == 0 || MgrBeacons.IsDown(_pending))
-        {
-            return;
-        }
-
-        _pending = MgrBeacons.Promote(_pending, Monitor.Now);
-        _beacons.MarkSeen(_pending.ActiveGid, Monitor.Elapsed);
-        Monitor.Log(LogLevel.Information, $"Activating manager daemon {_pending.ActiveName}");
-        Propose(immediately: true);
-    }
-
-    private string NextName() =>
-        _pending.Standbys.Count == 0 ? "(none)" : _pending.Standbys.OrderBy(static standby => standby.Key).First().Value.Name;
-
-    private string Seconds(ulong gid) =>
-        ((long)_beacons.Since(gid, Monitor.Elapsed).TotalSeconds).ToString(System.Globalization.CultureInfo.InvariantCulture);
-
-    private void Take(IReadOnlyList<MonCommand> commands)
-    {
-        // A manager resends a changed table in case a beacon was lost, so ignore a repeat.
-        if (!commands.SequenceEqual(_pendingCommands ?? ManagerCommands))
-        {
-            _pendingCommands = commands;
-        }
-    }
-
-    private void TakeMetadata(MMgrBeacon beacon, bool tookCommands)
-    {
-        var known = _pendingMetadata.GetValueOrDefault(beacon.Name) ?? Metadata(beacon.Name);
-        var metadata = new Dictionary<string, string>(beacon.Metadata);
-
-        // The manager reads this key back to confirm that its command table was stored, so it changes only together with the table.
-        const string Key = CommandDescriptions.VersionKey;
-        if (!tookCommands && metadata.Remove(Key) && known.TryGetValue(Key, out var version))
-        {
-            metadata[Key] = version;
-        }
-
-        if (metadata.Count > 0 && (known.Count != metadata.Count || metadata.Any(pair => known.GetValueOrDefault(pair.Key) != pair.Value)))
-        {
-            _pendingMetadata[beacon.Name] = metadata;
         }
     }
 

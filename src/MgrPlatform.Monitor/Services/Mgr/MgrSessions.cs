@@ -11,44 +11,62 @@ namespace MgrPlatform.Monitor.Services.Mgr;
 /// Notifies the leader at once when a manager's session opens or closes at any monitor. Peons do this with an internal command that
 /// is hidden from clients.
 /// </summary>
-internal static class MgrSessions
+internal sealed class MgrSessions(MonitorContext monitor, MgrWriter writer)
 {
     /// <summary>The prefix of the internal command.</summary>
     public const string Prefix = "mgr session";
 
-    public static IReadOnlyList<MonitorCommand> Of(MgrService mgr) =>
-        new CommandHandlers().Write(Prefix, call => Take(mgr, call)).Commands;
+    private readonly HashSet<long> _reported = []; // The open connections that the current leader has been notified of.
 
-    public static void Report(MgrService mgr, MonitorSession session, bool isOpen)
+    public IReadOnlyList<MonitorCommand> Commands => new CommandHandlers().Write(Prefix, Take).Commands;
+
+    public void Forget() => _reported.Clear();
+
+    /// <summary>
+    /// Called after an election. If the leader did not count the older sessions, the end of one would look like the end of the last.
+    /// </summary>
+    public void ReportAll()
     {
-        // The clients of a manager's modules authenticate under its name too, but with other global IDs.
+        foreach (var session in monitor.Sessions)
+        {
+            Report(session, isOpen: true);
+        }
+    }
+
+    public void Report(MonitorSession session, bool isOpen)
+    {
         var gid = session.GlobalId;
-        var isListed = gid == mgr.Map.ActiveGid || mgr.Map.Standbys.ContainsKey(gid) || isOpen;
-        if (session.Type != EntityType.Manager || gid == 0 || !isListed || !mgr.Context.IsInQuorum)
+        if (session.Type != EntityType.Manager || gid == 0 || !monitor.IsInQuorum)
         {
             return;
         }
 
-        if (mgr.Context.IsLeader)
+        var isChange = isOpen ? _reported.Add(session.Connection) : _reported.Remove(session.Connection);
+        if (!isChange)
         {
-            mgr.SessionChanged(gid, isOpen);
+            return;
         }
-        else if (mgr.Context.LeaderName is { } leader)
+
+        if (monitor.IsLeader)
+        {
+            writer.SessionChanged(gid, isOpen);
+        }
+        else if (monitor.LeaderName is { } leader)
         {
             var command = string.Create(
                 CultureInfo.InvariantCulture, $$"""{"prefix":"{{Prefix}}","gid":{{gid}},"open":{{(isOpen ? "true" : "false")}}}""");
-            mgr.Context.SendToMonitor(leader, new MMonCommand(0, mgr.Context.Fsid, [command]));
+            monitor.SendToMonitor(leader, new MMonCommand(0, monitor.Fsid, [command]));
         }
     }
 
-    private static CommandOutcome Take(MgrService mgr, CommandCall call)
+    private CommandOutcome Take(CommandCall call)
     {
         if (call.Session.Type != EntityType.Monitor)
         {
             throw new CommandException(Errno.AccessDenied, "access denied");
         }
 
-        mgr.SessionChanged((ulong)call.Arguments.Integer("gid"), call.Arguments.Flag("open"));
+        writer.SessionChanged((ulong)call.Arguments.Integer("gid"), call.Arguments.Flag("open"));
         return CommandOutcome.Reply(CommandResult.Done);
     }
 }
