@@ -26,6 +26,16 @@ public sealed class VersionCheckTests
             ["2 running an older version, 16.2.9: osd.0 osd.2", "1 running an older version, 0.3.0: mon.1"], check.Find()!.Detail);
     }
 
+    [Theory]
+    [InlineData(Old, true)]
+    [InlineData(New, false)]
+    public void A_new_leader_keeps_the_check_while_an_old_version_runs(string version, bool stays)
+    {
+        var leader = new LoneLeader(monitor => [new Daemons(monitor, "osd", [Metadata(version), Metadata(New)])]);
+
+        Assert.Equal(stays, new VersionCheck(leader.Context).Find(isRaised: true) is not null);
+    }
+
     private static Dictionary<string, string> Metadata(string ceph, string? mgrp = null) =>
         mgrp is null ? new() { ["ceph_version"] = ceph } : new() { ["ceph_version"] = ceph, ["mgrp_version"] = mgrp };
 

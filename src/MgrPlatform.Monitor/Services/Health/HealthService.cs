@@ -190,7 +190,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     }
 
     private SortedDictionary<string, HealthCheck> OwnChecks() =>
-        MonitorChecks.Of(Monitor, _members, Monitor.Service<TimeCheck.TimeCheckService>(), _versions);
+        MonitorChecks.Of(Monitor, _members, Monitor.Service<TimeCheck.TimeCheckService>(), _versions, _leaderChecks);
 
     private void LogChanges()
     {

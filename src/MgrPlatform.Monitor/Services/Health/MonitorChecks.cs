@@ -7,8 +7,21 @@ namespace MgrPlatform.Monitor.Services.Health;
 /// <summary>The health checks of the monitors themselves, mostly with Ceph's codes and messages.</summary>
 internal static class MonitorChecks
 {
+    private const string ClockSkew = "MON_CLOCK_SKEW";
+    private const string OldVersion = "DAEMON_OLD_VERSION";
+
+    private static readonly string[] FromMemberReports = ["MON_DISK_CRIT", "MON_DISK_LOW", "MON_DISK_BIG", "MON_DISK_SLOW", "SLOW_OPS"];
+
+    /// <param name="committed">
+    /// The current checks. After an election, each stays until the reports that it depends on have arrived. Clearing it even briefly
+    /// would remove its mute.
+    /// </param>
     public static SortedDictionary<string, HealthCheck> Of(
-        MonitorContext monitor, IReadOnlyDictionary<string, MemberReport> members, TimeCheckService clocks, VersionCheck versions)
+        MonitorContext monitor,
+        IReadOnlyDictionary<string, MemberReport> members,
+        TimeCheckService clocks,
+        VersionCheck versions,
+        IReadOnlyDictionary<string, HealthCheck> committed)
     {
         var checks = new SortedDictionary<string, HealthCheck>(StringComparer.Ordinal);
         AddMissing(monitor, checks);
@@ -19,9 +32,9 @@ internal static class MonitorChecks
             checks["SLOW_OPS"] = slow;
         }
 
-        if (versions.Find() is { } old)
+        if (versions.Find(isRaised: committed.ContainsKey(OldVersion)) is { } old)
         {
-            checks["DAEMON_OLD_VERSION"] = old;
+            checks[OldVersion] = old;
         }
 
         if (monitor.Options.Osds.DownOutInterval == TimeSpan.MaxValue)
@@ -29,6 +42,16 @@ internal static class MonitorChecks
             checks["OSD_NO_DOWN_OUT_INTERVAL"] = new HealthCheck(
                 HealthSeverity.Warning, $"mon {monitor.Name} has mon_osd_down_out_interval set to 0",
                 ["a failed OSD is never marked out, so its data is not recovered elsewhere (as with noout)"], 1);
+        }
+
+        var awaitsReports = members.Count < monitor.Quorum.Count;
+        var awaitsClocks = monitor.Quorum.Any(rank => rank != monitor.Rank && !clocks.Skews.ContainsKey(rank));
+        foreach (var (code, check) in committed)
+        {
+            if ((awaitsReports && FromMemberReports.Contains(code)) || (awaitsClocks && code == ClockSkew))
+            {
+                checks[code] = check;
+            }
         }
 
         return checks;
@@ -95,7 +118,7 @@ internal static class MonitorChecks
             return;
         }
 
-        checks["MON_CLOCK_SKEW"] = new HealthCheck(
+        checks[ClockSkew] = new HealthCheck(
             HealthSeverity.Warning,
             "clock skew detected on " + string.Join(", ", skewed.Select(member => "mon." + monitor.MonMap.Ranks[member.Key])),
             [

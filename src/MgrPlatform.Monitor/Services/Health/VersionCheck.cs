@@ -16,19 +16,27 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
 
     private TimeSpan _checkedAt;
     private TimeSpan? _since;
+    private double _waitedBefore; // The seconds for which an earlier leader has seen old versions.
     private List<string> _old = [];
 
-    public HealthCheck? Find()
+    /// <param name="isRaised">Whether the check is committed. A new leader then does not wait for the delay again.</param>
+    public HealthCheck? Find(bool isRaised = false)
     {
         var delay = monitor.Config.Get(MonitorKeys.OlderVersionDelay).TotalSeconds;
-        if ((monitor.Elapsed - _checkedAt).TotalSeconds >= Math.Min(delay, Interval.TotalSeconds))
+        var isInherited = isRaised && _since is null;
+        if (_since is null)
+        {
+            _waitedBefore = isInherited ? delay : 0;
+        }
+
+        if (isInherited || (monitor.Elapsed - _checkedAt).TotalSeconds >= Math.Min(delay, Interval.TotalSeconds))
         {
             _checkedAt = monitor.Elapsed;
             _old = [.. monitor.PaxosServices.SelectMany(Behind)];
             _since = _old.Count == 0 ? null : _since ?? _checkedAt;
         }
 
-        return (monitor.Elapsed - _since)?.TotalSeconds >= delay
+        return (monitor.Elapsed - _since)?.TotalSeconds + _waitedBefore >= delay
             ? new HealthCheck(HealthSeverity.Warning, "There are daemons running an older version of ceph", _old, _old.Count)
             : null;
     }
