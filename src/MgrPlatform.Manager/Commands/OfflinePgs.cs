@@ -95,7 +95,7 @@ internal sealed class OfflinePgs
             {
                 isHit = true;
             }
-            else if (osd != NoOsd)
+            else if (osd != NoOsd && map.OsdMap.IsUp(osd)) // The report can be older than the OSD's failure.
             {
                 _left.Add(osd);
             }

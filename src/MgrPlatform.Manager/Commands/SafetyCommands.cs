@@ -8,8 +8,16 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>Checks whether OSDs are safe to stop or destroy, and forwards their removal to the monitors.</summary>
 internal static class SafetyCommands
 {
+    // Without a map, no OSD seems to exist or to have PGs.
+    private static BuiltInReply NoMapYet => BuiltInReply.Refuse(Errno.TryAgain, "the manager has no PG map yet; try again");
+
     public static BuiltInReply OkToStop(CommandCall call, BuiltInContext context)
     {
+        if (context.Map == PgMapSnapshot.Empty)
+        {
+            return NoMapYet;
+        }
+
         if (OsdIds.ParseList(call.Arguments.Strings("ids"), context.Map.OsdMap, out var complaint) is not { } osds)
         {
             return BuiltInReply.Refuse(Errno.Invalid, complaint);
@@ -37,6 +45,11 @@ internal static class SafetyCommands
 
     public static BuiltInReply SafeToDestroy(CommandCall call, BuiltInContext context)
     {
+        if (context.Map == PgMapSnapshot.Empty)
+        {
+            return NoMapYet;
+        }
+
         if (OsdIds.ParseList(call.Arguments.Strings("ids"), context.Map.OsdMap, out var complaint) is not { } osds)
         {
             return BuiltInReply.Refuse(Errno.Invalid, complaint);
@@ -68,6 +81,11 @@ internal static class SafetyCommands
     /// </summary>
     public static BuiltInReply Remove(CommandCall call, BuiltInContext context)
     {
+        if (context.Map == PgMapSnapshot.Empty)
+        {
+            return NoMapYet;
+        }
+
         if (call.Arguments.Find("id") is not { } text)
         {
             return BuiltInReply.Refuse(Errno.Invalid, "must specify OSD id");
@@ -107,7 +125,7 @@ internal static class SafetyCommands
             return verdict;
         }
 
-        var clean = map.PgsByState.Where(static pair => pair.Key.Has(PgStateSet.ActiveClean)).Sum(static pair => pair.Value);
+        var clean = map.PgsByState.Where(static pair => pair.Key.IsKnownClean()).Sum(static pair => pair.Value);
         foreach (var osd in osds)
         {
             var count = map.PgsByOsd.TryGetValue(osd, out var found) ? found : default;
@@ -120,7 +138,7 @@ internal static class SafetyCommands
             {
                 verdict.MissingStats.Add(osd);
             }
-            else if (map.OsdMap.Exists(osd) && clean < map.PgCount && map.Osds[osd].PgCount > 0)
+            else if (map.OsdMap.Exists(osd) && clean < map.PgCount && map.PgsOnOutOsds.GetValueOrDefault(osd, map.Osds[osd].PgCount) > 0)
             {
                 verdict.StoredPgs.Add(osd);
             }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MgrPlatform.Manager.Pg.Accounting;
 using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Osd;
@@ -26,6 +27,7 @@ public sealed class PgMap
     private readonly PgReportReader _reader = new();
 
     private OsdTable<OsdStat> _osds = new();
+    private ImmutableDictionary<int, long> _pgsOnOutOsds = ImmutableDictionary<int, long>.Empty;
     private bool _isCurrentFinal; // Nothing has arrived since the last step, and its rates were zero.
     private OsdMap? _osdMap;
     private UTime _stamp;
@@ -154,9 +156,11 @@ public sealed class PgMap
         if (!map.IsIn(osd))
         {
             _osds.Set(osd, OsdStat.Zero with { Sequence = stat.Sequence });
+            _pgsOnOutOsds = _pgsOnOutOsds.SetItem(osd, stat.PgCount);
             return;
         }
 
+        _pgsOnOutOsds = _pgsOnOutOsds.Remove(osd);
         if (_osds.Find(osd) is { } known)
         {
             stat.Share(known);
@@ -269,6 +273,7 @@ public sealed class PgMap
             if (!map.Exists(osd))
             {
                 _osds.Set(osd, null);
+                _pgsOnOutOsds = _pgsOnOutOsds.Remove(osd);
                 foreach (var (_, pool) in _pools)
                 {
                     pool.SetStatfs(osd, null);
@@ -279,6 +284,7 @@ public sealed class PgMap
                 if (stat.Statfs.Total != 0)
                 {
                     _osds.Set(osd, OsdStat.Zero);
+                    _pgsOnOutOsds = _pgsOnOutOsds.SetItem(osd, stat.PgCount);
                 }
             }
             else if (!map.IsUp(osd) && stat.OpQueueAgeHistogram.Count > 0)
@@ -389,6 +395,7 @@ public sealed class PgMap
         UnknownPgCount = _tally.Unknown,
         PgsByState = _tally.ByState(),
         PgsByOsd = _tally.ByOsd(),
+        PgsOnOutOsds = _pgsOnOutOsds,
         BlockedBy = _tally.BlockedBy(),
         Delta = _delta.ToStat(),
         DeltaDuration = UTime.FromNanoseconds(_delta.Nanoseconds),

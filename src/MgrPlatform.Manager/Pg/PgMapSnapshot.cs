@@ -66,6 +66,9 @@ public sealed class PgMapSnapshot
     /// <summary>The statistics that the OSDs reported, by OSD ID.</summary>
     public IReadOnlyDictionary<int, OsdStat> Osds { get; }
 
+    /// <summary>How many PGs each OSD that is out last reported to store. As in Ceph, its entry in <see cref="Osds"/> is zero.</summary>
+    internal IReadOnlyDictionary<int, long> PgsOnOutOsds { get; init; } = ReadOnlyDictionary<int, long>.Empty;
+
     public int PgCount { get; init; }
 
     public int ActivePgCount { get; init; }

@@ -82,7 +82,8 @@ public sealed class PgNumberPlan
     private void Split(long id, PgPool pool, string name)
     {
         var states = _map.PoolOf(id)?.ByState;
-        var isActive = states is { Count: > 0 } && states.Keys.All(static state => (state & (PgState.Active | PgState.Peered)) != 0);
+        var isActive = states is { Count: > 0 }
+            && states.Keys.All(static state => (state & (PgState.Active | PgState.Peered)) != 0 && !state.Has(PgState.Stale));
         var gap = (long)pool.PgCount - pool.PgpCount;
         if (!isActive || gap >= _options.MaxChange)
         {
@@ -111,8 +112,8 @@ public sealed class PgNumberPlan
         }
 
         return canMerge
-            && _map.Find(source) is { } from && from.State.Has(PgStateSet.ActiveClean)
-            && _map.Find(target) is { } to && to.State.Has(PgStateSet.ActiveClean)
+            && _map.Find(source) is { } from && from.State.IsKnownClean()
+            && _map.Find(target) is { } to && to.State.IsKnownClean()
             && from.Acting.SequenceEqual(to.Acting);
     }
 
