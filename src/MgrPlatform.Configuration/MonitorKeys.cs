@@ -78,6 +78,10 @@ public static class MonitorKeys
     public static readonly OptionKey<string> MinCompatClient = Creation.Text("mon_osd_initial_require_min_compat_client");
     public static readonly OptionKey<string[]> InitialModules = Creation.Add("mgr_initial_modules", SortedNames);
 
+    // Trimming, for all services.
+    public static readonly OptionKey<ulong> TrimMin = Runtime.Whole<ulong>("paxos_service_trim_min", 0, int.MaxValue);
+    public static readonly OptionKey<ulong> TrimMax = Runtime.Whole<ulong>("paxos_service_trim_max", 0, int.MaxValue);
+
     // The OSD map.
     public static readonly OptionKey<TimeSpan> ProposeInterval = Runtime.Seconds("paxos_propose_interval", 0, 60);
     public static readonly OptionKey<TimeSpan> ProposeMinWait = Runtime.Seconds("paxos_min_wait", 0, 60);

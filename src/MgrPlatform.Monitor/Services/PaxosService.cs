@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
@@ -27,8 +28,9 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     private const string FirstCommittedKey = "first_committed";
     private const string LastCommittedKey = "last_committed";
     private const string HealthPrefix = "health";
-    private const ulong MinTrimCount = 250;
-    private const ulong MaxTrimCount = 500;
+
+    // Bounds the transaction if paxos_service_trim_max is 0, which means no limit in Ceph.
+    private const ulong MaxTrimCount = 10_000;
 
     private static readonly IReadOnlyDictionary<string, HealthCheck> Healthy = new SortedDictionary<string, HealthCheck>();
     private TimeSpan? _changedAt;
@@ -294,12 +296,13 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     private void EncodeTrim(MonitorTransaction transaction)
     {
         var keepFrom = Math.Min(TrimTo(), LastCommitted);
-        if (FirstCommitted == 0 || keepFrom < FirstCommitted + MinTrimCount)
+        if (FirstCommitted == 0 || keepFrom < FirstCommitted + Math.Max(1, Monitor.Config.Get(MonitorKeys.TrimMin)))
         {
             return;
         }
 
-        var end = Math.Min(keepFrom, FirstCommitted + MaxTrimCount);
+        var count = Monitor.Config.Get(MonitorKeys.TrimMax) is > 0 and < MaxTrimCount and var configured ? configured : MaxTrimCount;
+        var end = Math.Min(keepFrom, FirstCommitted + count);
         for (var version = FirstCommitted; version < end; version++)
         {
             Trim(transaction, version);

@@ -192,7 +192,7 @@ public sealed class CephCompatibilityTests
         Assert.NotNull(report["commit"]);
         Assert.Equal(1, (int)report["auth"]!["first_committed"]!);
         Assert.True((int)report["paxos"]!["last_committed"]! > (int)report["paxos"]!["first_committed"]!);
-        Assert.Equal((int)report["osdmap"]!["epoch"]!, (int)report["osdmap_clean_epochs"]!["min_last_epoch_clean"]!);
+        Assert.Equal(0, (int)report["osdmap_clean_epochs"]!["min_last_epoch_clean"]!); // No OSD has reported the PGs.
     }
 
     [Fact]

@@ -14,7 +14,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
 {
     private readonly OsdFailures _failures = new(() => service.Options);
     private readonly Dictionary<int, TimeSpan> _downSince = [];
-    private readonly Dictionary<int, OsdBeaconSeen> _beacons = [];
+    private readonly Dictionary<int, TimeSpan> _lastBeacon = [];
     private readonly WaitingReporters _reporters = new();
     private TimeSpan? _lastTick;
 
@@ -28,9 +28,9 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
 
     public void ForgetDownOsds()
     {
-        foreach (var osd in _beacons.Keys.Where(osd => !Map.IsUp(osd)).ToList())
+        foreach (var osd in _lastBeacon.Keys.Where(osd => !Map.IsUp(osd)).ToList())
         {
-            _beacons.Remove(osd);
+            _lastBeacon.Remove(osd);
         }
 
         foreach (var osd in _failures.Suspects.Where(osd => !Map.IsUp(osd)).ToList())
@@ -50,7 +50,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         }
 
         _downSince.Clear();
-        _beacons.Clear(); // After an election, every OSD gets the full beacon timeout again.
+        _lastBeacon.Clear(); // After an election, every OSD gets the full beacon timeout again.
     }
 
     /// <returns>Whether the pending map has changed.</returns>
@@ -67,7 +67,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         var timeout = Options.ReportTimeout;
         if (silence > timeout / 2)
         {
-            _beacons.Clear();
+            _lastBeacon.Clear();
         }
 
         var changed = MarkFailed();
@@ -76,77 +76,13 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return changed;
     }
 
-    public void OnBoot(int osd, uint cleanThrough)
+    public void OnBoot(int osd)
     {
         _failures.Forget(osd);
-        _beacons[osd] = new OsdBeaconSeen(Monitor.Elapsed, cleanThrough);
+        _lastBeacon[osd] = Monitor.Elapsed;
     }
 
-    /// <summary>
-    /// Returns the oldest epoch that must not be trimmed, at most <paramref name="keepFrom"/>. Peering needs every epoch since a
-    /// PG was last clean. Returns 0 while the last clean epoch of any up OSD is unknown.
-    /// </summary>
-    public ulong OldestNeeded(ulong keepFrom)
-    {
-        for (var osd = 0; osd < Map.Client.MaxOsd; osd++)
-        {
-            if (!Map.Exists(osd))
-            {
-                continue;
-            }
-
-            if (Map.IsUp(osd) && !_beacons.ContainsKey(osd))
-            {
-                return 0;
-            }
-
-            if (_beacons.TryGetValue(osd, out var beacon))
-            {
-                keepFrom = Math.Min(keepFrom, beacon.LastEpochClean);
-            }
-        }
-
-        return keepFrom;
-    }
-
-    public CleanEpochs CleanEpochs()
-    {
-        SortedDictionary<long, uint> byPool = [];
-        SortedDictionary<int, ulong> byOsd = [];
-        foreach (var (osd, beacon) in _beacons)
-        {
-            byOsd[osd] = beacon.MapEpoch;
-            foreach (var pool in beacon.Pools.Where(Map.Client.Pools.ContainsKey))
-            {
-                byPool[pool] = Math.Min(beacon.LastEpochClean, byPool.GetValueOrDefault(pool, uint.MaxValue));
-            }
-        }
-
-        return new CleanEpochs(OldestNeeded(Map.Epoch), byPool, byOsd);
-    }
-
-    // Records a beacon. Returns false if it also needs a map change, which PrepareBeacon then makes.
-    public bool RecordBeacon(MonitorOperation operation, MOSDBeacon beacon)
-    {
-        if (operation.Session.Osd is not { } osd || !Map.IsUp(osd))
-        {
-            Monitor.NoReply(operation);
-            return true;
-        }
-
-        _beacons[osd] = new OsdBeaconSeen(Monitor.Elapsed, beacon.MinLastEpochClean)
-        {
-            MapEpoch = beacon.PaxosVersion,
-            Pools = [.. beacon.Pgs.Select(static pg => pg.Pool).Distinct()],
-        };
-        if (Map.Daemons.ExtraInfos[osd].LastPurgedSnapsScrub < beacon.LastPurgedSnapsScrub)
-        {
-            return false;
-        }
-
-        Monitor.NoReply(operation);
-        return true;
-    }
+    public void OnBeacon(int osd) => _lastBeacon[osd] = Monitor.Elapsed;
 
     public UpdateOutcome PrepareBeacon(MonitorOperation operation, MOSDBeacon beacon)
     {
@@ -245,15 +181,15 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
                 continue;
             }
 
-            if (!_beacons.TryGetValue(osd, out var beacon))
+            if (!_lastBeacon.TryGetValue(osd, out var lastBeacon))
             {
-                _beacons[osd] = new OsdBeaconSeen(Monitor.Elapsed, 0);
+                _lastBeacon[osd] = Monitor.Elapsed;
             }
-            else if (Monitor.Elapsed - beacon.At > timeout && Pending.IsUp(osd) && TryMarkDown(osd, ref counts))
+            else if (Monitor.Elapsed - lastBeacon > timeout && Pending.IsUp(osd) && TryMarkDown(osd, ref counts))
             {
                 Monitor.Log(
                     LogLevel.Information,
-                    $"osd.{osd} marked down after no beacon for {(Monitor.Elapsed - beacon.At).TotalSeconds:F0} seconds");
+                    $"osd.{osd} marked down after no beacon for {(Monitor.Elapsed - lastBeacon).TotalSeconds:F0} seconds");
                 any = true;
             }
         }
@@ -338,12 +274,5 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         Pending.MarkDown(osd);
         counts = counts.Value with { Up = counts.Value.Up - 1 };
         return true;
-    }
-
-    private sealed record OsdBeaconSeen(TimeSpan At, uint LastEpochClean)
-    {
-        public ulong MapEpoch { get; init; }
-
-        public IReadOnlyList<long> Pools { get; init; } = [];
     }
 }

@@ -35,6 +35,7 @@ public sealed class OsdMapService : PaxosService
     private readonly MapMaintenance _maintenance;
     private readonly PurgedSnaps _purgedSnaps;
     private readonly OsdMetadataStore _metadata;
+    private readonly TrimFloor _trimFloor = new();
     private readonly EpochPace _pace = new();
     private readonly OsdMapEncoder _encoder = new();
     private PendingOsdMap? _pending;
@@ -164,7 +165,7 @@ public sealed class OsdMapService : PaxosService
         switch (operation.Message)
         {
             case MOSDBeacon beacon when Monitor.IsLeader:
-                return _liveness.RecordBeacon(operation, beacon);
+                return RecordBeacon(operation, beacon);
             case MOSDBoot boot when _requests.PreprocessBoot(operation, boot):
                 return true;
             case MOSDAlive alive when operation.Session.Osd is { } osd && Map.IsUp(osd)
@@ -258,7 +259,7 @@ public sealed class OsdMapService : PaxosService
 
     internal override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> SnapshotDaemonMetadata() => _metadata.All();
 
-    internal CleanEpochs CleanEpochs() => _liveness.CleanEpochs();
+    internal CleanEpochs CleanEpochs() => _trimFloor.Describe(Map);
 
     internal void SetMetadata(int osd, IReadOnlyDictionary<string, string> metadata) => _metadata.Set(osd, metadata);
 
@@ -307,6 +308,7 @@ public sealed class OsdMapService : PaxosService
 
         _metadata.OnCommitted(ChangedKeys(OsdMetadataStore.Prefix));
         Monitor.Release = (Release)Math.Max((int)Release.Pacific, (int)Map.Daemons.RequireOsdRelease);
+        _trimFloor.OnNewMap(Map);
         _pgs.Load();
         BlocklistExtensions.Load();
         _liveness.ForgetDownOsds();
@@ -364,7 +366,24 @@ public sealed class OsdMapService : PaxosService
     protected override ulong TrimTo()
     {
         var kept = Options.Config.Get(MonitorKeys.OsdMapEpochsKept);
-        return LastCommitted <= kept || _pgs.IsCreating ? 0 : _liveness.OldestNeeded(LastCommitted - kept);
+        return LastCommitted <= kept || _pgs.IsCreating ? 0 : Math.Min(LastCommitted - kept, _trimFloor.OldestNeeded(Map));
+    }
+
+    /// <returns>False if the beacon also needs a map change.</returns>
+    private bool RecordBeacon(MonitorOperation operation, MOSDBeacon beacon)
+    {
+        if (operation.Session.Osd is { } osd && Map.IsUp(osd))
+        {
+            _liveness.OnBeacon(osd);
+            _trimFloor.Record(Map, osd, beacon);
+            if (Map.Daemons.ExtraInfos[osd].LastPurgedSnapsScrub < beacon.LastPurgedSnapsScrub)
+            {
+                return false;
+            }
+        }
+
+        Monitor.NoReply(operation);
+        return true;
     }
 
     /// <summary>

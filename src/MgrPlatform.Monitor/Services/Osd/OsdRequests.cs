@@ -93,7 +93,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
 
         OsdBoot.Apply(Pending, boot, operation.Session.Addresses, Options, Monitor.Now);
         service.SetMetadata(osd, boot.Metadata);
-        liveness.OnBoot(osd, boot.Superblock.CleanThru);
+        liveness.OnBoot(osd);
         Monitor.Log(LogLevel.Information, $"osd.{osd} {operation.Session.Addresses} boot");
         return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, boot.Superblock.CurrentEpoch + 1));
     }
