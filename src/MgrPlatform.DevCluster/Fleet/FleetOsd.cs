@@ -6,6 +6,7 @@ using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -184,7 +185,7 @@ internal sealed partial class FleetOsd : ISimulatedOsd
                 Send(new MOSDMarkMeDown(down.Epoch, map.Client.Fsid, Id, Addresses, down.Epoch, RequestAck: true, DownAndDead: true));
                 break;
             case OsdEffect.Beacon beacon:
-                Send(new MOSDBeacon(beacon.Epoch, [], beacon.Epoch, UTime.Zero, BeaconSeconds));
+                Send(Beacon(beacon.Epoch));
                 break;
             case OsdEffect.Created created:
                 Send(new MOSDPGCreated(created.Epoch, created.Pg));
@@ -206,6 +207,15 @@ internal sealed partial class FleetOsd : ISimulatedOsd
         {
             LogExit(_fleet.Logger, Id, reason);
         }
+    }
+
+    // The monitors trim no maps until the primary of every PG has reported when it was last clean.
+    private MOSDBeacon Beacon(uint epoch)
+    {
+        var pgs = _fleet.Report(Id, withPgs: true).PgStats;
+        var unclean = pgs.Values.Where(static pg => !pg.State.HasFlag(PgState.Clean));
+        var lastClean = unclean.Select(static pg => pg.LastEpochClean).Append(epoch).Min();
+        return new MOSDBeacon(epoch, [.. pgs.Keys], lastClean, UTime.Zero, BeaconSeconds);
     }
 
     private MOSDBoot Boot(OsdMap map) => new()

@@ -128,7 +128,7 @@ public abstract class OsdFleet : IAsyncDisposable
     private protected abstract int[] Update(OsdMap map, TimeSpan now, bool isTick);
 
     /// <summary>The changes of the OSD map that the primaries need.</summary>
-    private protected virtual IEnumerable<Message> FindMapRequests() => [];
+    private protected virtual IEnumerable<(int Primary, Message Request)> FindMapRequests() => [];
 
     /// <summary>Follows the monitors and starts the loop.</summary>
     private protected async Task ConnectAsync(CancellationToken cancellationToken)
@@ -222,17 +222,14 @@ public abstract class OsdFleet : IAsyncDisposable
         }
     }
 
-    /// <summary>The monitors accept these requests from any OSD that is up, so one sends them for all primaries.</summary>
     private void RequestMapChanges()
     {
-        if (_osds.Values.FirstOrDefault(static osd => osd is { IsUp: true, Link.Monitor.IsReady: true }) is not { } sender)
+        foreach (var (primary, request) in FindMapRequests())
         {
-            return;
-        }
-
-        foreach (var request in FindMapRequests())
-        {
-            sender.Send(request);
+            if (_osds.GetValueOrDefault(primary) is { IsUp: true, Link.Monitor.IsReady: true } sender)
+            {
+                sender.Send(request);
+            }
         }
     }
 }

@@ -167,19 +167,7 @@ public sealed partial class ReplicaFleet : OsdFleet
         return changed;
     }
 
-    private protected override IEnumerable<Message> FindMapRequests()
-    {
-        var epoch = _model.Map.Epoch;
-        if (_model.FindPgTempChanges() is { Count: > 0 } changes)
-        {
-            yield return new MOSDPGTemp(epoch, epoch, changes, Forced: false);
-        }
-
-        foreach (var (source, isReady) in _model.FindMergeReports())
-        {
-            yield return new MOSDPGReadyToMerge(epoch, source, default, default, epoch, epoch, isReady);
-        }
-    }
+    private protected override IEnumerable<(int Primary, Message Request)> FindMapRequests() => _model.FindMapRequests();
 
     private static UTime TimeOf(RecordedDaemonOptions options) => UTime.From(options.TestClock?.Invoke() ?? options.Time.GetUtcNow());
 

@@ -3,7 +3,9 @@ using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.DevCluster.Model;
@@ -229,6 +231,24 @@ internal sealed class ClusterModel
         }
 
         return changes;
+    }
+
+    /// <summary>The requests to the monitors, each with its sender: the OSD that the map makes the PG's primary.</summary>
+    public IEnumerable<(int Primary, Message Request)> FindMapRequests()
+    {
+        var epoch = Map.Epoch;
+        PgMapper? mapper = null;
+        int PrimaryOf(PgId pg) => (mapper ??= new PgMapper(Map)).Map(pg).ActingPrimary;
+
+        foreach (var changes in FindPgTempChanges().GroupBy(change => PrimaryOf(change.Key)))
+        {
+            yield return (changes.Key, new MOSDPGTemp(epoch, epoch, changes.ToDictionary(), Forced: false));
+        }
+
+        foreach (var (source, isReady) in FindMergeReports())
+        {
+            yield return (PrimaryOf(source), new MOSDPGReadyToMerge(epoch, source, default, default, epoch, epoch, isReady));
+        }
     }
 
     /// <summary>The last statistics of the OSDs that are down, and of the PGs that have no primary to report them.</summary>

@@ -112,15 +112,9 @@ internal sealed class SimulatedCluster
     public void Report()
     {
         Publish();
-        var epoch = Monitor.Map.Epoch;
-        if (Model.FindPgTempChanges() is { Count: > 0 } changes)
+        foreach (var (primary, request) in Model.FindMapRequests().Where(request => Monitor.Map.IsUp(request.Primary)))
         {
-            Monitor.SendAsOsd(new MOSDPGTemp(epoch, epoch, changes, Forced: false));
-        }
-
-        foreach (var (source, isReady) in Model.FindMergeReports())
-        {
-            Monitor.SendAsOsd(new MOSDPGReadyToMerge(epoch, source, default, default, epoch, epoch, isReady));
+            Monitor.SendAsOsd(request, primary);
         }
 
         Publish();
