@@ -134,6 +134,8 @@ public static class MonitorKeys
     public static readonly OptionKey<double> LaggyWeight = Runtime.Real("mon_osd_laggy_weight", 0, 1);
     public static readonly OptionKey<uint> LaggyMaxSeconds = Runtime.Whole<uint>("mon_osd_laggy_max_interval");
     public static readonly OptionKey<TimeSpan> DownOutInterval = Runtime.Seconds("mon_osd_down_out_interval");
+    public static readonly OptionKey<bool> AdjustsDownOutInterval = Runtime.Flag("mon_osd_adjust_down_out_interval");
+    public static readonly OptionKey<TimeSpan> DestroyedOutInterval = Runtime.Seconds("mon_osd_destroyed_out_interval");
     public static readonly OptionKey<string> DownOutSubtreeLimit = Runtime.Text("mon_osd_down_out_subtree_limit");
     public static readonly OptionKey<double> MinInRatio = Runtime.Real("mon_osd_min_in_ratio");
     public static readonly OptionKey<bool> MarksAnyIn = Runtime.Flag("mon_osd_auto_mark_in");

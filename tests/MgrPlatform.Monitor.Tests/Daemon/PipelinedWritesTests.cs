@@ -21,6 +21,7 @@ public sealed class PipelinedWritesTests
     private const string Uuid = "11111111-2222-3333-4444-555555555555";
     private const string Confirm = "--yes-i-really-mean-it";
     private const string RemovePool = "osd pool rm p p --yes-i-really-really-mean-it";
+    private const string AddRack = "osd crush add-bucket r rack";
     private const string SetOption = "config set osd osd_max_backfills";
     private const string OtherOption = "config set osd osd_max_scrubs 2";
 
@@ -47,6 +48,12 @@ public sealed class PipelinedWritesTests
     [InlineData("", $"osd set noout; osd new {Uuid}; osd purge-actual 3 {Confirm}")]
     [InlineData("", $"osd set noout; osd down 2; osd lost 2 {Confirm}")]
     [InlineData("", $"config-key set x 1; osd new {Uuid}; osd out 3")]
+    [InlineData("", "osd set noout; osd out 1; osd reweight 1 0.5")]
+    [InlineData("osd reweight 1 0.3; osd out 1", "osd set noout; osd reweight 1 0.5; osd reweight 1 0; osd in 1")]
+    [InlineData("osd down 2", "osd set noout; osd out 2; osd rm 2")]
+    [InlineData("", "osd set noout; osd down 2; osd out 2")]
+    [InlineData($"{AddRack}; osd set-group noout r", $"osd set noout; osd crush rm r; {AddRack}")]
+    [InlineData(AddRack, "osd set noout; osd set-group noout r; osd crush rm r")]
     public void Osds(string setup, string commands) => Compare(setup, commands);
 
     [Theory]
@@ -62,6 +69,7 @@ public sealed class PipelinedWritesTests
     [InlineData("osd pg-upmap 1.0 0 1; osd pg-upmap 1.0 1 0; osd rm-pg-upmap 1.0; osd rm-pg-upmap 1.1; osd pg-upmap 1.1 2 1")]
     [InlineData("osd pg-upmap 1.0 2 1; osd pg-upmap 1.0 0 0; osd pg-upmap 1.1 2 1; osd rm-pg-upmap 1.1; osd pg-upmap 1.1 0 0")]
     [InlineData("osd pg-upmap-items 1.0 0 2; osd pg-upmap-items 1.0 1 2; osd pg-upmap-items 1.0 2 0; osd rm-pg-upmap-items 1.0")]
+    [InlineData("osd pg-upmap 1.0 2 1; osd pg-upmap 1.1 2 0; osd crush rm osd.2; osd out 2")]
     public void Upmaps_of_one_PG_share_an_epoch(string commands)
     {
         var setup = $"osd set-require-min-compat-client luminous {Confirm}; osd crush rule create-simple r default osd; "
@@ -105,10 +113,11 @@ public sealed class PipelinedWritesTests
     {
         var osds = Prepare("osd pool create p 8");
         osds.Admin.Start("osd set noout");
+        var primary = osds.Osds[osds.Service.Mapper.Map(new PgId(1, 0)).ActingPrimary];
         foreach (var acting in (int[][])[[1, 0], []])
         {
             var wanted = new Dictionary<PgId, int[]> { [new PgId(1, 0)] = acting };
-            osds.Osds[0].Send(new MOSDPGTemp(osds.Map.Epoch, osds.Map.Epoch, wanted, Forced: false), transaction: 0);
+            primary.Send(new MOSDPGTemp(osds.Map.Epoch, osds.Map.Epoch, wanted, Forced: false), transaction: 0);
         }
 
         osds.Rest();
@@ -257,10 +266,11 @@ public sealed class PipelinedWritesTests
             .. leader.Service<AuthService>().Keys.Entities.Keys.Select(static name => $"{name}"),
             .. leader.Service<FsMapService>().Map.Filesystems.Select(static fs => $"fs {fs.MdsMap.FsName} {fs.MdsMap.MaxMds}"),
             .. from osd in Enumerable.Range(0, map.Client.MaxOsd)
-               where map.Exists(osd)
                let info = map.Daemons.Infos[osd]
-               select $"osd.{osd} {map.StateOf(osd)} {map.WeightOf(osd)} {map.PrimaryAffinityOf(osd)} {map.Daemons.Uuids[osd]} "
-                   + $"lost={info.LostAt > info.UpFrom}",
+               let extra = map.Daemons.ExtraInfos[osd]
+               select $"osd.{osd} {map.StateOf(osd)} {map.Client.OsdWeights[osd]} {map.PrimaryAffinityOf(osd)} {map.Daemons.Uuids[osd]} "
+                   + $"lost={info.LostAt > info.UpFrom} old_weight={extra.OldWeight} was_down={!extra.DownStamp.IsZero}",
+            .. map.Daemons.CrushNodeFlags.Select(static flags => $"flags {flags}"),
             .. map.Client.Pools.Select(pool => $"pool {pool.Key} {map.Client.PoolNames[pool.Key]} {pool.Value.PgCountTarget}"),
             .. map.Client.PgTemp.Keys.Select(static pg => $"pg_temp {pg}"),
             .. map.Client.PgUpmap.Select(static upmap => $"upmap {upmap.Key} {string.Join(',', upmap.Value)}"),

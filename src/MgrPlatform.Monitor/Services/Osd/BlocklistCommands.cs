@@ -12,15 +12,15 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// Commands that blocklist clients. Callers rely on them to mount a blocklisted node's volumes elsewhere, so an entry that would match no
 /// client is rejected.
 /// </summary>
-internal sealed class BlocklistCommands(OsdMapService service)
+internal sealed class BlocklistCommands(OsdMapWriter writer)
 {
     private const double MaxExpiry = 100d * 365 * 24 * 3600;
     private const int MaxIPv4Prefix = 32;
     private const int MaxIPv6Prefix = 128;
 
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new BlocklistCommands(service);
+        var handlers = new BlocklistCommands(writer);
         return new CommandHandlers()
             .Write("osd blocklist", call => handlers.Change(call, "blocklistop"))
             .Write("osd blacklist", call => handlers.Change(call, "blacklistop"))
@@ -29,7 +29,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
             .Commands;
     }
 
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
     private CommandOutcome Change(CommandCall call, string operationName)
     {
@@ -49,6 +49,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
             address = address with { Type = EntityAddressType.Any }; // OSDs look up a client's address without its protocol.
         }
 
+        var list = isRange ? Pending.RangeBlocklist : Pending.Blocklist;
         if (call.Arguments.String(operationName) == "add")
         {
             if (isRange)
@@ -63,14 +64,12 @@ internal sealed class BlocklistCommands(OsdMapService service)
                     + $"To block one client, include its port: {address.ToAddressAndNonce()}");
             }
 
-            return isRange
-                ? Add(call, address, Pending.NewRangeBlocklist, Pending.OldRangeBlocklist, Pending.Current.Daemons.RangeBlocklist)
-                : Add(call, address, Pending.NewBlocklist, Pending.OldBlocklist, Pending.Current.Daemons.Blocklist);
+            return Add(call, address, list);
         }
 
-        return isRange
-            ? Remove(address, Pending.NewRangeBlocklist, Pending.OldRangeBlocklist, Pending.Current.Daemons.RangeBlocklist)
-            : Remove(address, Pending.NewBlocklist, Pending.OldBlocklist, Pending.Current.Daemons.Blocklist);
+        return list.Remove(address)
+            ? CommandOutcome.AfterCommit($"un-blocklisting {address}")
+            : CommandOutcome.Reply(CommandResult.FromStatus($"{address} isn't blocklisted"));
     }
 
     private static bool IsRange(CommandCall call) => call.Arguments.Find("range") switch
@@ -116,67 +115,27 @@ internal sealed class BlocklistCommands(OsdMapService service)
         }
     }
 
-    private CommandOutcome Add(
-        CommandCall call,
-        EntityAddress address,
-        SortedDictionary<EntityAddress, UTime> added,
-        SortedSet<EntityAddress> removed,
-        IReadOnlyDictionary<EntityAddress, UTime> current)
+    private CommandOutcome Add(CommandCall call, EntityAddress address, PendingBlocklist list)
     {
-        var seconds = call.Arguments.FindReal("expire") ?? service.Options.BlocklistExpiry.TotalSeconds;
+        var seconds = call.Arguments.FindReal("expire") ?? writer.Options.BlocklistExpiry.TotalSeconds;
         if (seconds is < 0 or > MaxExpiry)
         {
             throw new CommandException(Errno.Invalid, "bad or missing field 'expire'");
         }
 
-        var until = UTime.From(service.Context.Now.ToDateTimeOffset() + TimeSpan.FromSeconds(seconds));
-        var wasRemoved = removed.Remove(address);
-        if (!wasRemoved && FindExpiry(address, added, current) is { } known && known >= until)
+        var until = UTime.From(writer.Context.Now.ToDateTimeOffset() + TimeSpan.FromSeconds(seconds));
+        if (list.Block(address, until, writer.BlocklistExtensions) is { } known)
         {
-            // The caller that requested the longer expiry still relies on it. Use "rm" to unblock the client.
             return CommandOutcome.Reply(CommandResult.FromStatus($"{address} is already blocklisted until {known}"));
         }
 
-        added[address] = until;
         return CommandOutcome.AfterCommit($"blocklisting {address} until {until} ({NumberFormat.Number(seconds)} sec)");
-    }
-
-    private UTime? FindExpiry(
-        EntityAddress address, SortedDictionary<EntityAddress, UTime> added, IReadOnlyDictionary<EntityAddress, UTime> current)
-    {
-        if (added.TryGetValue(address, out var pending))
-        {
-            return pending;
-        }
-
-        return current.TryGetValue(address, out var inMap) ? service.BlocklistExtensions.ExpiryOf(address, inMap) : null;
-    }
-
-    private static CommandOutcome Remove(
-        EntityAddress address,
-        SortedDictionary<EntityAddress, UTime> added,
-        SortedSet<EntityAddress> removed,
-        IReadOnlyDictionary<EntityAddress, UTime> current)
-    {
-        var isNew = added.Remove(address);
-        if (current.ContainsKey(address))
-        {
-            removed.Add(address);
-        }
-        else if (!isNew)
-        {
-            return CommandOutcome.Reply(CommandResult.FromStatus($"{address} isn't blocklisted"));
-        }
-
-        return CommandOutcome.AfterCommit($"un-blocklisting {address}");
     }
 
     private CommandOutcome Clear(CommandCall call)
     {
-        Pending.NewBlocklist.Clear();
-        Pending.NewRangeBlocklist.Clear();
-        Pending.OldBlocklist.UnionWith(Pending.Current.Daemons.Blocklist.Keys);
-        Pending.OldRangeBlocklist.UnionWith(Pending.Current.Daemons.RangeBlocklist.Keys);
+        Pending.Blocklist.Clear();
+        Pending.RangeBlocklist.Clear();
         return CommandOutcome.AfterCommit(" removed all blocklist entries");
     }
 }

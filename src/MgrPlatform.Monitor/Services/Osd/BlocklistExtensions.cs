@@ -34,12 +34,11 @@ internal sealed class BlocklistExtensions(IMonitorStore store, string prefix)
     /// Stores the extensions in the transaction. A pending entry whose address is already in the committed map is removed from
     /// the incremental and becomes an extension.
     /// </summary>
-    public void Encode(MonitorTransaction transaction, PendingOsdMap pending)
+    public void Encode(MonitorTransaction transaction, OsdMapDaemonPart daemons, PendingOsdMap pending)
     {
         var next = new SortedDictionary<EntityAddress, (UTime InMap, UTime Extended)>(EntityAddressOrder.Instance);
-        var daemons = pending.Current.Daemons;
-        Collect(daemons.Blocklist, pending.NewBlocklist, pending.OldBlocklist);
-        Collect(daemons.RangeBlocklist, pending.NewRangeBlocklist, pending.OldRangeBlocklist);
+        Collect(daemons.Blocklist, pending.Blocklist.Added, pending.Blocklist.Removed);
+        Collect(daemons.RangeBlocklist, pending.RangeBlocklist.Added, pending.RangeBlocklist.Removed);
         if (!next.SequenceEqual(_committed))
         {
             var writer = new WireWriter();

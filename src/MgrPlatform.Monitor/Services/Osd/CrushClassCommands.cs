@@ -10,10 +10,10 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal static class CrushClassCommands
 {
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service) => new CommandHandlers()
-        .Write("osd crush class create", call => Edit(service.Pending, call, Create))
-        .Write("osd crush class rm", call => Edit(service.Pending, call, Remove))
-        .Write("osd crush class rename", call => Edit(service.Pending, call, Rename))
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer) => new CommandHandlers()
+        .Write("osd crush class create", call => Edit(writer.Pending, call, Create))
+        .Write("osd crush class rm", call => Edit(writer.Pending, call, Remove))
+        .Write("osd crush class rename", call => Edit(writer.Pending, call, Rename))
         .Commands;
 
     private static CommandOutcome Edit(PendingOsdMap map, CommandCall call, Func<PendingOsdMap, CrushEditor, CommandArguments, string> edit)

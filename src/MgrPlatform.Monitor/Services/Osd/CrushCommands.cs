@@ -7,28 +7,20 @@ using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Crush;
-using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>The commands that show and edit the CRUSH tree: the locations, weights and classes of devices and buckets.</summary>
-internal sealed class CrushCommands(OsdMapService service)
+/// <summary>The commands that edit the CRUSH tree: the locations, weights and classes of devices and buckets.</summary>
+internal sealed class CrushCommands(OsdMapWriter writer)
 {
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer, OsdStartupCommands startup)
     {
-        var handlers = new CrushCommands(service);
+        var handlers = new CrushCommands(writer);
         return new CommandHandlers()
-            .Read("osd crush dump", call => call.Json(json => handlers.Map.Dump(json, service.Context.Release), prettyByDefault: true))
-            .Read("osd crush tree", handlers.Tree)
-            .Read("osd crush ls", handlers.List)
-            .Read("osd crush class ls", handlers.ListClasses)
-            .Read("osd crush class ls-osd", handlers.ListClassOsds)
-            .Read("osd crush get-device-class", call => call.IsPlain ? handlers.NameClasses(call) : handlers.GetClasses(call))
-            .Read("osd crush weight-set ls", handlers.ListWeightSets)
-            .Write("osd crush create-or-move", handlers.CreateOrMove, call => OsdStartupCommands.CheckLocation(service.Map, call))
+            .Write("osd crush create-or-move", handlers.CreateOrMove, startup.CheckLocation)
             .Write("osd crush set", handlers.SetItemOrMap)
             .Write("osd crush add", call => handlers.Set(call, "add"))
-            .Write("osd crush set-device-class", handlers.SetClass, call => OsdStartupCommands.CheckClass(service.Map, call))
+            .Write("osd crush set-device-class", handlers.SetClass, startup.CheckClass)
             .Write("osd crush rm-device-class", handlers.RemoveClass)
             .Write("osd crush add-bucket", handlers.AddBucket)
             .Write("osd crush move", handlers.Move)
@@ -45,97 +37,7 @@ internal sealed class CrushCommands(OsdMapService service)
             .Commands;
     }
 
-    private CrushMap Map => service.Map.Client.Crush ?? new CrushMap();
-
-    private PendingOsdMap Pending => service.Pending;
-
-    private CommandResult Tree(CommandCall call)
-    {
-        var hasShadows = call.Arguments.Flag("show_shadow") || call.Arguments.Has("shadow"); // Ceph 16.2 names the argument "shadow".
-        var tree = new OsdTree(service.Map, []) { IsCrushOnly = true, HasShadows = hasShadows };
-        return call.IsPlain ? CommandResult.Success(tree.ToText()) : call.Json(json => tree.Write(json));
-    }
-
-    private CommandResult List(CommandCall call)
-    {
-        var node = call.Arguments.String("node");
-        var id = Map.FindItem(node) ?? throw new CommandException(Errno.NotFound, $"node '{node}' does not exist");
-        var names = (Map.BucketOf(id)?.Items ?? [id]).Select(item => Map.ItemNames.GetValueOrDefault(item, "")).ToArray();
-        return Strings(call, names);
-    }
-
-    private CommandResult ListClasses(CommandCall call) => call.Json(
-        json =>
-        {
-            json.WriteStartArray();
-            foreach (var name in Map.ClassNames.Values)
-            {
-                json.WriteStringValue(name);
-            }
-
-            json.WriteEndArray();
-        },
-        prettyByDefault: true);
-
-    private CommandResult ListClassOsds(CommandCall call)
-    {
-        var className = call.Arguments.String("class");
-        var osds = Map.ItemClasses.Keys.Where(id => id >= 0 && Map.ClassOf(id) == className).ToArray();
-        return call.IsPlain
-            ? CommandResult.Success(string.Concat(osds.Select(static osd => $"{osd}\n")))
-            : call.Json(json =>
-            {
-                json.WriteStartArray();
-                foreach (var osd in osds)
-                {
-                    json.WriteNumberValue(osd);
-                }
-
-                json.WriteEndArray();
-            });
-    }
-
-    private CommandResult GetClasses(CommandCall call) => call.Json(json =>
-    {
-        json.WriteStartArray();
-        foreach (var osd in OsdArguments.Ids(call.Arguments.Strings("ids")))
-        {
-            json.WriteStartObject();
-            json.WriteNumber("osd", osd);
-            json.WriteString("device_class", Map.ClassOf(osd) ?? "");
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    });
-
-    private CommandResult NameClasses(CommandCall call)
-    {
-        var osds = OsdArguments.Ids(call.Arguments.Strings("ids"));
-        return Strings(call, [.. osds.Select(osd => $"{(osds.Count > 1 ? $"osd.{osd} " : "")}{Map.ClassOf(osd)}")]);
-    }
-
-    private CommandResult ListWeightSets(CommandCall call)
-    {
-        var names = Map.ChooseArgs.Keys.Select(id => id == CrushMap.CompatChooseArgs ? "(compat)" : PoolName(id)).ToArray();
-        return Strings(call, names);
-    }
-
-    private string PoolName(long id) =>
-        service.Map.Client.PoolNames.TryGetValue(id, out var name) ? name : id.ToString(CultureInfo.InvariantCulture);
-
-    private static CommandResult Strings(CommandCall call, IReadOnlyList<string> values) => call.IsPlain
-        ? CommandResult.Success(string.Concat(values.Select(static value => value + "\n")))
-        : call.Json(json =>
-        {
-            json.WriteStartArray();
-            foreach (var value in values)
-            {
-                json.WriteStringValue(value);
-            }
-
-            json.WriteEndArray();
-        });
+    private PendingOsdMap Pending => writer.Pending;
 
     private CommandOutcome CreateOrMove(CommandCall call)
     {
@@ -417,7 +319,7 @@ internal sealed class CrushCommands(OsdMapService service)
             return CommandOutcome.Retry; // The new map would overwrite the pending CRUSH changes.
         }
 
-        var current = service.Map.Client.CrushVersion;
+        var current = Pending.CrushVersion;
         CrushMap map;
         try
         {
@@ -434,7 +336,7 @@ internal sealed class CrushCommands(OsdMapService service)
 
         if (priorVersion is { } prior && prior != current)
         {
-            return prior == current - 1 && WireWriter.Encode(map).AsSpan().SequenceEqual(WireWriter.Encode(Map))
+            return prior == current - 1 && WireWriter.Encode(map).AsSpan().SequenceEqual(WireWriter.Encode(Pending.Crush))
                 ? CommandOutcome.Reply(Version(current)) // The client is retrying the change that was committed last.
                 : throw new CommandException(
                     Errno.PermissionDenied,
@@ -463,7 +365,7 @@ internal sealed class CrushCommands(OsdMapService service)
 
     private CommandOutcome Changed(CrushEditor editor, string status)
     {
-        Pending.NewCrush = editor.Build(service.Context.Config.Get(MonitorKeys.UpdatesWeightSets));
+        Pending.NewCrush = editor.Build(writer.Context.Config.Get(MonitorKeys.UpdatesWeightSets));
         return CommandOutcome.AfterCommit(CommandResult.FromStatus(status));
     }
 

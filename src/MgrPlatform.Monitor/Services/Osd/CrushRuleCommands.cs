@@ -1,4 +1,3 @@
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
@@ -8,23 +7,13 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>The commands for CRUSH rules, CRUSH tunables and erasure code profiles.</summary>
-internal sealed class CrushRuleCommands(OsdMapService service)
+/// <summary>The commands that change CRUSH rules, CRUSH tunables and erasure code profiles.</summary>
+internal sealed class CrushRuleCommands(OsdMapWriter writer)
 {
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new CrushRuleCommands(service);
+        var handlers = new CrushRuleCommands(writer);
         return new CommandHandlers()
-            .Read("osd crush rule ls", call => handlers.List(call, static _ => true))
-            .Read("osd crush rule list", call => handlers.List(call, static _ => true))
-            .Read("osd crush rule ls-by-class", handlers.ListByClass)
-            .Read("osd crush rule dump", handlers.Dump)
-            .Read(
-                "osd crush show-tunables",
-                call => call.Json(json => handlers.Map.DumpTunablesAlone(json, service.Context.Release), prettyByDefault: true))
-            .Read("osd crush get-tunable", handlers.GetTunable)
-            .Read("osd erasure-code-profile ls", handlers.ListProfiles)
-            .Read("osd erasure-code-profile get", handlers.GetProfile)
             .Write("osd crush tunables", handlers.SetTunables)
             .Write("osd crush set-tunable", handlers.SetStrawVersion)
             .Write("osd crush set-all-straw-buckets-to-straw2", _ => handlers.UseStraw2())
@@ -38,47 +27,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             .Commands;
     }
 
-    private CrushMap Map => service.Map.Client.Crush ?? new CrushMap();
-
-    private PendingOsdMap Pending => service.Pending;
-
-    private CommandResult List(CommandCall call, Func<CrushRule, bool> wanted)
-    {
-        var names =
-            Map.RuleNames.Where(pair => Map.Rules[pair.Key] is { } rule && wanted(rule)).Select(static pair => pair.Value).ToArray();
-        return call.IsPlain ? CommandResult.Success(string.Concat(names.Select(static name => name + "\n"))) : Strings(call, names);
-    }
-
-    private CommandResult ListByClass(CommandCall call)
-    {
-        var suffix = "~" + call.Arguments.String("class");
-        return List(call, rule => rule.Steps.Any(step => step.Operation == CrushOperation.Take
-            && Map.ItemNames.GetValueOrDefault(step.First, "").EndsWith(suffix, StringComparison.Ordinal)));
-    }
-
-    private CommandResult Dump(CommandCall call)
-    {
-        if (call.Arguments.Find("name") is not { Length: > 0 } name)
-        {
-            return call.Json(json => Map.DumpRulesAlone(json, service.Context.Release), prettyByDefault: true);
-        }
-
-        var id = Map.FindRule(name) ?? throw new CommandException(Errno.NotFound, $"unknown crush rule '{name}'");
-        return call.Json(json => Map.DumpRule(json, id, service.Context.Release), prettyByDefault: true);
-    }
-
-    private CommandResult GetTunable(CommandCall call)
-    {
-        var value = Map.Tunables.StrawCalcVersion;
-        return call.IsPlain
-            ? CommandResult.Success($"{value}\n")
-            : call.Json(json =>
-            {
-                json.WriteStartObject();
-                json.WriteNumber("straw_calc_version", value);
-                json.WriteEndObject();
-            });
-    }
+    private PendingOsdMap Pending => writer.Pending;
 
     private CommandOutcome SetTunables(CommandCall call)
     {
@@ -139,7 +88,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         var name = call.Arguments.String("name");
         var profileName = call.Arguments.Find("profile") is { Length: > 0 } given ? given : ErasureCodeProfile.Default;
-        var profile = PoolCreation.FindProfile(Pending, profileName, service.Options);
+        var profile = PoolCreation.FindProfile(Pending, profileName, writer.Options);
         if (Pending.Crush.FindRule(name) is not null)
         {
             return Exists(name);
@@ -202,41 +151,13 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         return CommandOutcome.AfterCommit("");
     }
 
-    private CommandResult ListProfiles(CommandCall call)
-    {
-        var names = service.Map.Client.ErasureCodeProfiles.Keys.ToArray();
-        return call.IsPlain ? CommandResult.Success(string.Concat(names.Select(static name => name + "\n"))) : Strings(call, names);
-    }
-
-    private CommandResult GetProfile(CommandCall call)
-    {
-        var name = call.Arguments.String("name");
-        if (!service.Map.Client.ErasureCodeProfiles.TryGetValue(name, out var profile))
-        {
-            throw new CommandException(Errno.NotFound, $"unknown erasure code profile '{name}'");
-        }
-
-        return call.IsPlain
-            ? CommandResult.Success(string.Concat(profile.Select(static pair => $"{pair.Key}={pair.Value}\n")))
-            : call.Json(json =>
-            {
-                json.WriteStartObject();
-                foreach (var (key, value) in profile)
-                {
-                    json.WriteString(key, value);
-                }
-
-                json.WriteEndObject();
-            });
-    }
-
     private CommandOutcome SetProfile(CommandCall call)
     {
         var (name, isForced) = (call.Arguments.String("name"), call.Arguments.Flag("force"));
 
         // The flag arrives as a profile key if the client got its command table from an older monitor.
         var pairs = call.Arguments.Strings("profile").Where(static word => word != "--yes-i-really-mean-it").ToList();
-        var typed = ErasureCodeProfile.Parse(pairs, service.Options);
+        var typed = ErasureCodeProfile.Parse(pairs, writer.Options);
         if (typed.TryGetValue("crush-failure-domain", out var domain) && Pending.Crush.FindType(domain) is null)
         {
             throw new CommandException(
@@ -310,23 +231,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             throw new CommandException(Errno.Busy, $"{string.Join(',', users)} pool(s) are using the erasure code profile '{name}'");
         }
 
-        Pending.NewProfiles.Remove(name);
-        if (Pending.Current.Client.ErasureCodeProfiles.ContainsKey(name))
-        {
-            Pending.OldProfiles.Add(name);
-        }
-
+        Pending.RemoveProfile(name);
         return CommandOutcome.AfterCommit("");
     }
-
-    private static CommandResult Strings(CommandCall call, IReadOnlyList<string> values) => call.Json(json =>
-    {
-        json.WriteStartArray();
-        foreach (var value in values)
-        {
-            json.WriteStringValue(value);
-        }
-
-        json.WriteEndArray();
-    });
 }

@@ -1,5 +1,4 @@
-using System.Collections.ObjectModel;
-using System.Globalization;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Sessions;
@@ -10,30 +9,28 @@ using MgrPlatform.Wire.Messages.Osd;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>Detects failed OSDs from missing beacons and from their peers' failure reports. Marks them down, and later out.</summary>
-internal sealed class FailureDetector(OsdMapService service, MapDistributor maps)
+internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
 {
-    private readonly OsdFailures _failures = new(() => service.Options);
+    private readonly OsdFailures _failures = new(() => writer.Options);
     private readonly Dictionary<int, TimeSpan> _downSince = [];
     private readonly Dictionary<int, TimeSpan> _lastBeacon = [];
     private readonly WaitingReporters _reporters = new();
     private TimeSpan? _lastTick;
 
-    private MonitorContext Monitor => service.Context;
+    private MonitorContext Monitor => writer.Context;
 
-    private OsdMap Map => service.Map;
+    private PendingOsdMap Pending => writer.Pending;
 
-    private PendingOsdMap Pending => service.Pending;
+    private OsdMapOptions Options => writer.Options;
 
-    private OsdMapOptions Options => service.Options;
-
-    public void ForgetDownOsds()
+    public void ForgetDownOsds(OsdMap committed)
     {
-        foreach (var osd in _lastBeacon.Keys.Where(osd => !Map.IsUp(osd)).ToList())
+        foreach (var osd in _lastBeacon.Keys.Where(osd => !committed.IsUp(osd)).ToList())
         {
             _lastBeacon.Remove(osd);
         }
 
-        foreach (var osd in _failures.Suspects.Where(osd => !Map.IsUp(osd)).ToList())
+        foreach (var osd in _failures.Suspects.Where(osd => !committed.IsUp(osd)).ToList())
         {
             _failures.Forget(osd);
         }
@@ -59,7 +56,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         // A monitor that was stalled must not mark OSDs down for the beacons that it missed.
         var silence = Monitor.Elapsed - (_lastTick ?? Monitor.Elapsed);
         _lastTick = Monitor.Elapsed;
-        if (!service.IsWriteable || service.LastCommitted == 0)
+        if (!writer.IsWriteable)
         {
             return false;
         }
@@ -79,6 +76,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
     public void OnBoot(int osd)
     {
         _failures.Forget(osd);
+        _downSince.Remove(osd);
         _lastBeacon[osd] = Monitor.Elapsed;
     }
 
@@ -96,21 +94,9 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return UpdateOutcome.AfterCommit();
     }
 
-    public UpdateOutcome PrepareFailure(MonitorOperation operation, MOSDFailure failure)
+    public UpdateOutcome PrepareFailure(MonitorOperation operation, int reporter, MOSDFailure failure)
     {
         var target = failure.Target;
-        if (operation.Session.Osd is not { } reporter || !Map.IsUp(reporter))
-        {
-            return Monitor.Ignore(operation);
-        }
-
-        if (!Map.IsUp(target) || !Map.Client.ClientAddresses[target].Equals(failure.TargetAddresses)
-            || Map.Daemons.Infos[target].UpFrom > failure.Epoch)
-        {
-            maps.ReplyMaps(operation, failure.Epoch + 1); // The reporter's map is outdated: the target is down or has restarted.
-            return UpdateOutcome.Done;
-        }
-
         if (!failure.Flags.HasFlag(OsdFailureFlags.Failed))
         {
             _failures.Withdraw(target, reporter);
@@ -146,9 +132,9 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, failure.Epoch + 1));
     }
 
-    public void ReplyToReporters()
+    public void ReplyToReporters(OsdMap committed)
     {
-        foreach (var operation in _reporters.Take(target => !Map.IsUp(target)))
+        foreach (var operation in _reporters.Take(target => !committed.IsUp(target)))
         {
             maps.ReplyMaps(operation, ((MOSDFailure)operation.Message).Epoch + 1);
         }
@@ -156,7 +142,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
 
     private bool MarkFailed()
     {
-        _failures.ForgetReporters(Map.IsUp);
+        _failures.ForgetReporters(Pending.IsUp);
         var any = false;
         OsdCounts? counts = null;
         foreach (var osd in _failures.Suspects.ToList())
@@ -174,9 +160,9 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
     {
         var any = false;
         OsdCounts? counts = null;
-        for (var osd = 0; osd < Map.Client.MaxOsd; osd++)
+        for (var osd = 0; osd < Pending.MaxOsd; osd++)
         {
-            if (!Map.IsUp(osd))
+            if (!Pending.IsUp(osd))
             {
                 continue;
             }
@@ -185,7 +171,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
             {
                 _lastBeacon[osd] = Monitor.Elapsed;
             }
-            else if (Monitor.Elapsed - lastBeacon > timeout && Pending.IsUp(osd) && TryMarkDown(osd, ref counts))
+            else if (Monitor.Elapsed - lastBeacon > timeout && TryMarkDown(osd, ref counts))
             {
                 Monitor.Log(
                     LogLevel.Information,
@@ -202,9 +188,9 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         var any = false;
         OsdCounts? counts = null;
         var subtrees = new SortedDictionary<int, bool>();
-        for (var osd = 0; osd < Map.Client.MaxOsd; osd++)
+        for (var osd = 0; osd < Pending.MaxOsd; osd++)
         {
-            if (!Map.Exists(osd) || Map.IsUp(osd) || !Pending.IsIn(osd))
+            if (Pending.IsUp(osd) || !Pending.IsIn(osd))
             {
                 _downSince.Remove(osd);
                 continue;
@@ -218,8 +204,8 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
             }
 
             // An OSD that has never been up is not marked out.
-            if (Monitor.Elapsed - since >= Options.DownOutInterval
-                && !Map.StateOf(osd).HasFlag(OsdState.New)
+            if (IsDueOut(osd, Monitor.Elapsed - since)
+                && !Pending.StateOf(osd).HasFlag(OsdState.New)
                 && !Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut)
                 && (counts ??= Pending.CountOsds()).HasInRatio(Options.MinInRatio))
             {
@@ -234,11 +220,24 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return any;
     }
 
+    private bool IsDueOut(int osd, TimeSpan downFor)
+    {
+        if (Pending.StateOf(osd).HasFlag(OsdState.Destroyed))
+        {
+            var interval = Options.Config.Get(MonitorKeys.DestroyedOutInterval);
+            return interval > TimeSpan.Zero && downFor >= interval;
+        }
+
+        // An OSD that has often returned by itself gets longer before its data is moved.
+        var extra = Options.Config.Get(MonitorKeys.AdjustsDownOutInterval) ? OsdFailures.LaggySeconds(Pending, osd, downFor, Options) : 0;
+        return downFor - TimeSpan.FromSeconds(extra) >= Options.DownOutInterval;
+    }
+
     // Whether all OSDs are down below the nearest ancestor whose type is mon_osd_down_out_subtree_limit or higher.
     private bool IsSubtreeDown(int osd, SortedDictionary<int, bool> known)
     {
         var crush = Pending.Crush;
-        if (crush.FindType(Options.DownOutSubtreeLimit) is not { } limit
+        if (crush.FindType(Options.DownOutSubtreeLimit) is not (> 0 and var limit)
             || crush.AncestorsOf(osd).FirstOrDefault(bucket => bucket.Type >= limit) is not { } subtree)
         {
             return false;

@@ -1,21 +1,15 @@
-using System.Collections.ObjectModel;
-using System.Globalization;
-using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mon;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>Periodic changes to the OSD map: expires blocklist entries, enforces pool quotas and removes invalid upmaps.</summary>
-internal sealed class MapMaintenance(OsdMapService service)
+internal sealed class MapMaintenance(OsdMapWriter writer)
 {
     private bool _areUpmapsChecked;
 
-    private MonitorContext Monitor => service.Context;
+    private MonitorContext Monitor => writer.Context;
 
-    private OsdMap Map => service.Map;
-
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
     public void OnRestart() => _areUpmapsChecked = false;
 
@@ -25,29 +19,24 @@ internal sealed class MapMaintenance(OsdMapService service)
     {
         var isFirst = !_areUpmapsChecked;
         _areUpmapsChecked = true;
-        return isFirst && Pending.DropWrongUpmaps(all: true);
+        return isFirst && Pending.Upmaps.DropWrongUpmaps(all: true);
     }
 
-    public bool ExpireBlocklist()
-    {
-        var addresses = Expired(Map.Daemons.Blocklist, Pending.NewBlocklist);
-        var ranges = Expired(Map.Daemons.RangeBlocklist, Pending.NewRangeBlocklist);
-        Pending.OldBlocklist.UnionWith(addresses);
-        Pending.OldRangeBlocklist.UnionWith(ranges);
-        return addresses.Count > 0 || ranges.Count > 0;
-    }
+    public bool ExpireBlocklist() =>
+        Pending.Blocklist.Expire(Monitor.Now, writer.BlocklistExtensions)
+        | Pending.RangeBlocklist.Expire(Monitor.Now, writer.BlocklistExtensions);
 
     // Sets or clears each pool's full_quota flag. PoolFullness then derives the full flag, which makes clients pause their
     // writes.
     public bool EnforceQuotas()
     {
-        if (service.Digest() is not { } digest)
+        if (writer.Digest() is not { } digest)
         {
             return false;
         }
 
         var any = false;
-        foreach (var (id, name) in Map.Client.PoolNames)
+        foreach (var (id, name) in Pending.PoolNames())
         {
             if (Pending.FindPool(id) is not { } pool || !digest.Pools.TryGetValue((int)id, out var contents))
             {
@@ -75,13 +64,4 @@ internal sealed class MapMaintenance(OsdMapService service)
 
         return any;
     }
-
-    // Skips entries that the pending epoch renews, because a removal in the same epoch would override the renewal.
-    private List<EntityAddress> Expired(
-        IReadOnlyDictionary<EntityAddress, UTime> entries, SortedDictionary<EntityAddress, UTime> renewed) =>
-    [
-        .. from entry in entries
-           where service.BlocklistExtensions.ExpiryOf(entry.Key, entry.Value) < Monitor.Now && !renewed.ContainsKey(entry.Key)
-           select entry.Key,
-    ];
 }

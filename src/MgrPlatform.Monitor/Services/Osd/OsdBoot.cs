@@ -38,16 +38,16 @@ internal static class OsdBoot
     {
         var osd = boot.Superblock.WhoAmI;
         var before = map.StateOf(osd);
+        ApplyHistory(map, boot.Superblock);
         map.NewUpClient[osd] = clientAddresses;
         map.NewUpCluster[osd] = boot.ClusterAddresses;
         map.NewHeartbeatBackUp[osd] = boot.HeartbeatBackAddresses;
         map.NewHeartbeatFrontUp[osd] = boot.HeartbeatFrontAddresses;
-        if (map.Current.Daemons.Uuids[osd] != boot.Superblock.OsdFsid)
+        if (map.UuidOf(osd) != boot.Superblock.OsdFsid)
         {
             map.NewUuid[osd] = boot.Superblock.OsdFsid;
         }
 
-        ApplyHistory(map, boot.Superblock);
         map.NewExtraInfo[osd] = Lagginess(map.ExtraInfoOf(osd), boot, options, now) with { Features = boot.Features };
         var isMarkedIn = (before.HasFlag(OsdState.AutoOut) && options.Config.Get(MonitorKeys.MarksAutoOutIn))
             || (before.HasFlag(OsdState.New) && options.Config.Get(MonitorKeys.MarksNewIn))
@@ -64,7 +64,7 @@ internal static class OsdBoot
         var info = map.InfoOf(osd);
         if (superblock.NewestMap == 0 && info.UpFrom > info.LostAt)
         {
-            map.NewLost[osd] = map.Current.Epoch; // An empty disk reuses this ID, so the previous data is lost.
+            map.NewLost[osd] = map.Epoch - 1; // An empty disk reuses this ID, so the previous data is lost.
         }
 
         // The last clean interval runs from the OSD's last mount until its clean shutdown.

@@ -1,4 +1,3 @@
-using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
@@ -10,13 +9,13 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>The commands that change cluster-wide settings of the OSD map (flags, ratios, releases) and temporary mappings.</summary>
-internal sealed class OsdChangeCommands(OsdMapService service)
+internal sealed class OsdChangeCommands(OsdMapWriter writer)
 {
     private const string Unset = "unset";
 
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new OsdChangeCommands(service);
+        var handlers = new OsdChangeCommands(writer);
         var commands = new CommandHandlers()
             .Write("osd set", call => handlers.SetFlag(call.Arguments.String("key"), true))
             .Write("osd unset", call => handlers.SetFlag(call.Arguments.String("key"), false))
@@ -30,16 +29,16 @@ internal sealed class OsdChangeCommands(OsdMapService service)
                 "osd set-backfillfull-ratio",
                 call => handlers.SetRatio(call, "set-backfillfull-ratio", static (map, ratio) => map.NewBackfillFullRatio = ratio))
             .Write("osd setmaxosd", handlers.SetMaxOsd)
-            .Write("osd require-osd-release", call => OsdReleases.Require(service, call))
+            .Write("osd require-osd-release", call => OsdReleases.Require(writer, call))
             .Write("osd set-require-min-compat-client", handlers.RequireMinCompatClient)
             .Write("osd pg-temp", handlers.PgTemp)
             .Write("osd primary-temp", call => handlers.PrimaryTemp(call, call.Arguments.Osd()))
             .Write("osd rm-primary-temp", call => handlers.PrimaryTemp(call, -1))
             .Commands;
-        return [.. commands, .. BlocklistCommands.Of(service), .. UpmapCommands.Of(service), .. PgRepairCommands.Of(service)];
+        return [.. commands, .. BlocklistCommands.Of(writer), .. UpmapCommands.Of(writer), .. PgRepairCommands.Of(writer)];
     }
 
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
     private CommandOutcome SetFlag(string key, bool isSet)
     {
@@ -82,7 +81,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
     private CommandOutcome SetMaxOsd(CommandCall call)
     {
         var count = call.Arguments.Integer("newmax");
-        var limit = service.Context.Config.Get(MonitorKeys.MaxOsds);
+        var limit = writer.Context.Config.Get(MonitorKeys.MaxOsds);
         if (count < 0 || count > limit)
         {
             throw new CommandException(34, $"'newmax' must be greater than 0 and less than or equal to {limit} (adjust mon_max_osd)");
@@ -122,7 +121,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
 
         // Older clients ignore pg_upmap_primary, so they would send requests to the wrong primary and hang. This check is
         // incomplete: it sees only this monitor's sessions, and 17.2 clients have the same features as 18.2 clients.
-        var old = service.Context.Sessions.Count(session => session.Type == EntityType.Client
+        var old = writer.Context.Sessions.Count(session => session.Type == EntityType.Client
             && session.GlobalId != call.Session.GlobalId && !session.Features.HasFlag(Features.ServerQuincy));
         Refuse.If(
             release >= Release.Reef && old > 0 && !call.Arguments.Flag("yes_i_really_mean_it"),

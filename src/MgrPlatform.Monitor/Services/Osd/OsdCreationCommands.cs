@@ -10,24 +10,24 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// The commands that create an OSD: they allocate an ID for its UUID, and store its keys and device class. Provisioning tools
 /// retry these commands, so the same UUID always gets the same ID.
 /// </summary>
-internal sealed class OsdCreationCommands(OsdMapService service)
+internal sealed class OsdCreationCommands(OsdMapWriter writer)
 {
     private const uint FullWeight = 0x10000;
 
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new OsdCreationCommands(service);
+        var handlers = new OsdCreationCommands(writer);
         return new CommandHandlers()
             .Write("osd new", call => handlers.New(call, OsdSecrets.Read(call.Input)))
             .Write("osd create", call => handlers.New(call, OsdSecrets.Read(default)))
             .Commands;
     }
 
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
     private CommandOutcome New(CommandCall call, OsdSecrets secrets)
     {
-        if (service.Keys?.IsWriteable == false)
+        if (writer.Keys?.IsWriteable == false)
         {
             return CommandOutcome.Retry; // The keys and the map must change in the same proposal.
         }
@@ -39,13 +39,13 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         }
 
         int? wanted = call.Arguments.Has("id") ? call.Arguments.Osd() : null;
-        var limit = service.Context.Config.Get(MonitorKeys.MaxOsds); // The map's per-OSD arrays grow to the highest ID.
+        var limit = writer.Context.Config.Get(MonitorKeys.MaxOsds); // The map's per-OSD arrays grow to the highest ID.
         if (wanted < 0 || wanted >= limit)
         {
             throw new CommandException(Errno.Invalid, $"invalid osd id {wanted}: it must be from 0 to {limit - 1}");
         }
 
-        if (uuid != Guid.Empty && FindOsd(uuid) is { } known)
+        if (uuid != Guid.Empty && Pending.FindOsd(uuid) is { } known)
         {
             return ReplyForExisting(call, known, wanted, uuid, secrets);
         }
@@ -61,17 +61,17 @@ internal sealed class OsdCreationCommands(OsdMapService service)
             throw new CommandException(IdInUseErrno(call), $"osd.{id} is already in use: destroy it first");
         }
 
-        _ = service.Keys?.Has(id, uuid, secrets);
+        _ = writer.Keys?.Has(id, uuid, secrets);
         SetClass(id, secrets.DeviceClass);
         if (id >= Pending.MaxOsd)
         {
             Pending.NewMaxOsd = id + 1;
         }
 
-        service.Keys?.Make(id, uuid, secrets);
+        writer.Keys?.Make(id, uuid, secrets);
         if (secrets.Cephx is not null)
         {
-            service.Propose(immediately: true); // The keys are proposed immediately, and the map must go with them.
+            writer.ProposeImmediately(); // The keys are proposed immediately, and the map must go with them.
         }
 
         if (!Pending.Exists(id))
@@ -100,7 +100,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
             throw new CommandException(Errno.Exists, $"uuid {uuid} already in use for different id {osd}");
         }
 
-        if (service.Keys?.Has(osd, uuid, secrets) == false)
+        if (writer.Keys?.Has(osd, uuid, secrets) == false)
         {
             throw new CommandException(
                 Errno.Exists,
@@ -124,21 +124,6 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         {
             Pending.NewCrush = editor.Build();
         }
-    }
-
-    private int? FindOsd(Guid uuid)
-    {
-        var committed = Pending.Current.Daemons.Uuids;
-        for (var osd = 0; osd < committed.Count; osd++)
-        {
-            if (committed[osd] == uuid && !Pending.NewUuid.ContainsKey(osd) && Pending.Exists(osd))
-            {
-                return osd;
-            }
-        }
-
-        return Pending.NewUuid.Where(pair => pair.Value == uuid && Pending.Exists(pair.Key)).Select(static pair => (int?)pair.Key)
-            .FirstOrDefault();
     }
 
     private int FirstFree()

@@ -88,15 +88,16 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
             return options.HeartbeatGrace;
         }
 
-        var decay = Math.Exp(failedFor.TotalSeconds * Math.Log(0.5) / options.LaggyHalfLife.TotalSeconds);
-        var own = decay * Lagginess(map, target);
-        var peers = decay * reporters.Average(reporter => Lagginess(map, reporter));
+        var own = LaggySeconds(map, target, failedFor, options);
+        var peers = reporters.Average(reporter => LaggySeconds(map, reporter, failedFor, options));
         return options.HeartbeatGrace + TimeSpan.FromSeconds(own + peers);
     }
 
-    private static double Lagginess(PendingOsdMap map, int osd)
+    /// <summary>The time that an OSD's laggy history adds to a timeout. It decays while the OSD stays away.</summary>
+    public static double LaggySeconds(PendingOsdMap map, int osd, TimeSpan awayFor, OsdMapOptions options)
     {
         var info = map.ExtraInfoOf(osd);
-        return info.LaggyInterval * (double)info.LaggyShare();
+        var decay = Math.Pow(0.5, awayFor / options.LaggyHalfLife);
+        return decay * info.LaggyInterval * info.LaggyShare();
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
@@ -11,16 +10,16 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>The commands that change individual OSDs: their state, weights and flags, and their removal.</summary>
-internal sealed class OsdLifecycleCommands(OsdMapService service)
+internal sealed class OsdLifecycleCommands(OsdMapWriter writer)
 {
     private const int UnitWeight = 0x10000;
 
     private static readonly (string Name, OsdState Bit)[] GroupFlags =
         [("noup", OsdState.NoUp), ("nodown", OsdState.NoDown), ("noin", OsdState.NoIn), ("noout", OsdState.NoOut)];
 
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new OsdLifecycleCommands(service);
+        var handlers = new OsdLifecycleCommands(writer);
         var commands = new CommandHandlers()
             .Write("osd out", handlers.Out)
             .Write("osd in", handlers.In)
@@ -42,13 +41,13 @@ internal sealed class OsdLifecycleCommands(OsdMapService service)
                 .Write($"osd rm-{name}", call => handlers.Mark(call.Arguments.Strings("ids"), bit, false));
         }
 
-        return [.. OsdCreationCommands.Of(service), .. commands.Commands];
+        return [.. OsdCreationCommands.Of(writer), .. commands.Commands];
     }
 
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
     // The keys and the map must change in the same proposal.
-    private bool CanChangeKeys => service.Keys?.IsWriteable ?? true;
+    private bool CanChangeKeys => writer.Keys?.IsWriteable ?? true;
 
     private CommandOutcome Out(CommandCall call) => ForEach(call, osd => Pending.IsIn(osd), osd =>
     {
@@ -59,7 +58,7 @@ internal sealed class OsdLifecycleCommands(OsdMapService service)
 
         Pending.MarkOut(osd, automatically: false);
         var state = Pending.IsUp(osd) ? "while it was still marked up" : "after it was down";
-        service.Context.Log(LogLevel.Information, $"Client {call.Session.Name} marked osd.{osd} out, {state}");
+        writer.Context.Log(LogLevel.Information, $"Client {call.Session.Name} marked osd.{osd} out, {state}");
         return $"marked out osd.{osd}. ";
     });
 
@@ -136,7 +135,7 @@ internal sealed class OsdLifecycleCommands(OsdMapService service)
     private CommandOutcome ForEach(CommandCall call, Func<int, bool> isSelectedByAll, Func<int, string> change)
     {
         var osds = Named(call, isSelectedByAll);
-        if (call.Arguments.Prefix is "osd down" or "osd stop" && osds.Any(Pending.NewUpClient.ContainsKey))
+        if (call.Arguments.Prefix is "osd down" or "osd stop" && osds.Any(Pending.Boots))
         {
             return CommandOutcome.Retry; // An incremental applies a boot last, so the boot would undo this change.
         }
@@ -226,7 +225,7 @@ internal sealed class OsdLifecycleCommands(OsdMapService service)
             throw new CommandException(Errno.Busy, $"osd.{osd} is not down");
         }
 
-        Pending.NewLost[osd] = Pending.Current.IsUp(osd) ? Pending.Epoch : Math.Max(Pending.InfoOf(osd).DownAt, 1);
+        Pending.NewLost[osd] = Math.Max(Pending.InfoOf(osd).DownAt, 1);
         return CommandOutcome.AfterCommit($"marked osd lost in epoch {Pending.NewLost[osd]}");
     }
 
@@ -251,7 +250,7 @@ internal sealed class OsdLifecycleCommands(OsdMapService service)
             RemoveKeys(osd);
             Pending.SetBits(osd, OsdState.Destroyed, isSet: true);
             Pending.NewUuid[osd] = Guid.Empty;
-            service.RemoveMetadata(osd);
+            writer.Metadata.Remove(osd);
         }
 
         return CommandOutcome.AfterCommit($"destroyed osd.{osd}");
@@ -305,28 +304,14 @@ internal sealed class OsdLifecycleCommands(OsdMapService service)
 
     private void RemoveKeys(int osd)
     {
-        service.Keys?.Remove(osd, Pending.UuidOf(osd));
-        service.Propose(immediately: true); // The keys are proposed immediately, and the map must go with them.
+        writer.Keys?.Remove(osd, Pending.UuidOf(osd));
+        writer.ProposeImmediately(); // The keys are proposed immediately, and the map must go with them.
     }
 
     private void Forget(int osd)
     {
-        Pending.NewUpClient.Remove(osd);
-        Pending.NewUuid.Remove(osd);
-        Pending.NewExtraInfo.Remove(osd);
-        Pending.NewWeight.Remove(osd);
-        Pending.NewPrimaryAffinity.Remove(osd);
-        Pending.NewLost.Remove(osd);
-        if (Pending.Current.Exists(osd))
-        {
-            Pending.NewState[osd] = (uint)OsdState.Exists; // Removing an OSD clears all its other state.
-        }
-        else
-        {
-            Pending.NewState.Remove(osd);
-        }
-
-        service.RemoveMetadata(osd);
+        Pending.RemoveOsd(osd);
+        writer.Metadata.Remove(osd);
     }
 
     private CommandOutcome SetGroupFlags(CommandCall call, bool isSet)
@@ -368,29 +353,18 @@ internal sealed class OsdLifecycleCommands(OsdMapService service)
 
     private void SetFlagsOn(string who, Dictionary<string, int> buckets, OsdState bits, bool isSet)
     {
-        var crush = Pending.Crush;
-        if (buckets.TryGetValue(who, out var item))
+        if (buckets.TryGetValue(who, out var bucket))
         {
-            var old = Pending.NewCrushNodeFlags.TryGetValue(item, out var pending)
-                ? pending
-                : Pending.Current.Daemons.CrushNodeFlags.GetValueOrDefault(item);
-            Pending.NewCrushNodeFlags[item] = isSet ? old | (uint)bits : old & ~(uint)bits;
-            return;
+            Pending.BucketFlags.Set(bucket, bits, isSet);
         }
-
-        foreach (var (classId, name) in crush.ClassNames)
+        else if (Pending.Crush.FindClass(who) is { } classId)
         {
-            if (name == who)
-            {
-                var old = Pending.NewDeviceClassFlags.TryGetValue(classId, out var pending)
-                    ? pending
-                    : Pending.Current.Daemons.DeviceClassFlags.GetValueOrDefault(classId);
-                Pending.NewDeviceClassFlags[classId] = isSet ? old | (uint)bits : old & ~(uint)bits;
-                return;
-            }
+            Pending.ClassFlags.Set(classId, bits, isSet);
         }
-
-        Pending.SetBits(OsdArguments.Id(who), bits, isSet);
+        else
+        {
+            Pending.SetBits(OsdArguments.Id(who), bits, isSet);
+        }
     }
 
     private int Existing(CommandCall call)

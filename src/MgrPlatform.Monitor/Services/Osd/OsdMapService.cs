@@ -30,6 +30,9 @@ public sealed class OsdMapService : PaxosService
     private readonly StrayOsds _strays;
     private readonly FailureDetector _liveness;
     private readonly OsdRequests _requests;
+    private readonly OsdMapWriter _writer;
+    private readonly OsdMessageFilter _filter;
+    private readonly PgCreationOrders _orders;
     private readonly PgLifecycle _pgs;
     private readonly PoolOperations _pools;
     private readonly MapMaintenance _maintenance;
@@ -46,17 +49,19 @@ public sealed class OsdMapService : PaxosService
     public OsdMapService(MonitorContext monitor)
         : base(monitor, "osdmap")
     {
-        _maps = new MapDistributor(this);
-        _strays = new StrayOsds(this, _maps);
-        _liveness = new FailureDetector(this, _maps);
-        _requests = new OsdRequests(this, _maps, _liveness, _strays);
-        _pgs = new PgLifecycle(this, _maps);
-        _pools = new PoolOperations(this);
-        _maintenance = new MapMaintenance(this);
         _metadata = new OsdMetadataStore(monitor.Store);
         _purgedSnaps = new PurgedSnaps(monitor.Store, Name);
         BlocklistExtensions = new BlocklistExtensions(monitor.Store, Name);
-        Snapshots = new SnapshotLifecycle(this, _purgedSnaps);
+        _maps = new MapDistributor(this);
+        _strays = new StrayOsds(this, _maps);
+        _orders = new PgCreationOrders(this);
+        _writer = new OsdMapWriter(this, _metadata, _purgedSnaps);
+        _liveness = new FailureDetector(_writer, _maps);
+        _requests = new OsdRequests(_writer, _maps, _liveness, _strays);
+        _pgs = new PgLifecycle(_writer, _maps);
+        _pools = new PoolOperations(_writer, ReplyAgain);
+        _maintenance = new MapMaintenance(_writer);
+        _filter = new OsdMessageFilter(this, _maps, _liveness, _trimFloor);
     }
 
     /// <summary>The committed map. Its epoch is 0 before the first commit.</summary>
@@ -67,11 +72,9 @@ public sealed class OsdMapService : PaxosService
 
     public override IReadOnlyList<MonitorCommand> Commands =>
     [
-        .. OsdCommands.Of(this), .. OsdChangeCommands.Of(this), .. OsdLifecycleCommands.Of(this),
-        .. PoolCommands.Of(this), .. PoolSetCommands.Of(this),
-        .. CrushCommands.Of(this), .. CrushRuleCommands.Of(this),
-        .. CrushClassCommands.Of(this), .. WeightSetCommands.Of(this), .. Tiers.TierCommands.Of(this), .. OsdReportCommands.Of(this),
-        .. OsdMetadataCommands.Of(this),
+        .. OsdCommands.Of(this), .. OsdReportCommands.Of(this), .. OsdMetadataCommands.Of(this),
+        .. PoolShowCommands.Of(this), .. PoolGetCommand.Of(this), .. CrushShowCommands.Of(this), .. CrushRuleShowCommands.Of(this),
+        .. WriteCommands().Select(AfterUpmapCleanup),
     ];
 
     public override IReadOnlyList<MessageType> Messages =>
@@ -94,13 +97,11 @@ public sealed class OsdMapService : PaxosService
     /// <summary>The changes for the next epoch. Available only on the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
     internal PendingOsdMap Pending => _pending ?? throw new InvalidOperationException("the OSD map has no pending changes here");
 
-    internal PgCreations PendingCreations => _pgs.PendingCreations;
+    internal PgCreations PendingCreations { get; private set; } = new();
 
     internal MonitorContext Context => Monitor;
 
     internal override bool IsPaced => true;
-
-    internal SnapshotLifecycle Snapshots { get; }
 
     internal BlocklistExtensions BlocklistExtensions { get; }
 
@@ -113,13 +114,7 @@ public sealed class OsdMapService : PaxosService
     /// <summary>The store of the OSDs' keys; null if this monitor has none.</summary>
     internal IOsdKeys? Keys { get; set; }
 
-    internal bool AllowsPoolDelete => Options.AllowPoolDelete;
-
-    internal bool AllowsPoolSizeOne => Options.AllowPoolSizeOne;
-
     internal PgMapDigest? Digest() => DigestSource();
-
-    internal bool IsUsedByFilesystem(long pool) => FilesystemUses?.Invoke(pool) == true;
 
     /// <summary>Repeats the reply to a pool operation of librados.</summary>
     public override void ReplyAgain(MonitorOperation operation, CommandResult reply) => Monitor.Reply(
@@ -136,7 +131,7 @@ public sealed class OsdMapService : PaxosService
 
         if (subscription.What == CreationSubscription)
         {
-            _pgs.UpdateCreations(session, subscription);
+            _orders.UpdateCreations(session, subscription);
             return;
         }
 
@@ -164,38 +159,33 @@ public sealed class OsdMapService : PaxosService
 
         switch (operation.Message)
         {
-            case MOSDBeacon beacon when Monitor.IsLeader:
-                return RecordBeacon(operation, beacon);
-            case MOSDBoot boot when _requests.PreprocessBoot(operation, boot):
-                return true;
-            case MOSDAlive alive when operation.Session.Osd is { } osd && Map.IsUp(osd)
-                && Map.Daemons.Infos[osd].UpThru >= alive.Want:
-                _maps.ReplyMaps(operation, alive.PaxosVersion + 1);
-                return true;
             case MMonGetOSDMap wanted:
                 _maps.ReplyWanted(operation, wanted);
                 return true;
             case MMonGetPurgedSnaps wanted:
-                Snapshots.ReplyPurgedSnaps(operation, wanted);
+                ReplyPurgedSnaps(operation, wanted);
                 return true;
             default:
-                return false;
+                return _filter.TryReply(operation);
         }
     }
 
     public override UpdateOutcome Prepare(MonitorOperation operation) => operation.Message switch
     {
+        // The filter drops these once the sender is down in the committed map.
+        MOSDAlive or MOSDPGTemp or MOSDPGReadyToMerge when operation.Session.Osd is { } osd && Pending.GoesDown(osd) =>
+            UpdateOutcome.Retry,
         MOSDBoot boot => _requests.PrepareBoot(operation, boot),
         MOSDBeacon beacon => _liveness.PrepareBeacon(operation, beacon),
-        MOSDAlive alive => _requests.PrepareAlive(operation, alive),
+        MOSDAlive alive when operation.Session.Osd is { } osd => _requests.PrepareAlive(operation, osd, alive),
         MOSDMarkMeDown down => _requests.PrepareMarkMeDown(operation, down),
         MOSDMarkMeDead dead => _requests.PrepareMarkMeDead(operation, dead),
-        MOSDFailure failure => _liveness.PrepareFailure(operation, failure),
+        MOSDFailure failure when operation.Session.Osd is { } osd => _liveness.PrepareFailure(operation, osd, failure),
         MOSDFull full => _requests.PrepareFull(operation, full),
         MOSDPGTemp temporary => _requests.PreparePgTemp(operation, temporary),
         MOSDPGCreated created => _pgs.PrepareCreated(operation, created),
         MOSDPGReadyToMerge pg => _pgs.PrepareReadyToMerge(operation, pg),
-        MRemoveSnaps removed => Snapshots.PrepareRemoveSnaps(operation, removed),
+        MRemoveSnaps removed => _writer.Snapshots.PrepareRemoveSnaps(operation, removed),
         MPoolOp change => _pools.PreparePoolOperation(operation, change),
         _ => Monitor.Ignore(operation),
     };
@@ -210,14 +200,14 @@ public sealed class OsdMapService : PaxosService
     public override void Tick()
     {
         var changes = _liveness.Tick();
-        if (!IsWriteable || LastCommitted == 0)
+        if (!_writer.IsWriteable)
         {
             return;
         }
 
-        changes |= _maintenance.ExpireBlocklist() | _maintenance.CheckUpmapsOnce() | Snapshots.ForgetPurgedSnaps()
+        changes |= _maintenance.ExpireBlocklist() | _maintenance.CheckUpmapsOnce() | _writer.Snapshots.ForgetPurgedSnaps()
             | _maintenance.EnforceQuotas();
-        if (changes || _pgs.IsQueueStalled)
+        if (changes || _orders.IsQueueStalled)
         {
             Propose();
         }
@@ -233,9 +223,7 @@ public sealed class OsdMapService : PaxosService
         foreach (var address in addresses.SelectMany(static vector => vector.Addresses))
         {
             // OSDs look addresses up with the type "any", so an entry of another type would never match.
-            var any = address with { Type = EntityAddressType.Any };
-            Pending.NewBlocklist[any] = until;
-            Pending.OldBlocklist.Remove(any);
+            Pending.Blocklist.Block(address with { Type = EntityAddressType.Any }, until, BlocklistExtensions);
         }
 
         Propose(immediately: true);
@@ -254,16 +242,9 @@ public sealed class OsdMapService : PaxosService
             ? StoreReading.Decode(Name, $"full_{epoch}", bytes, static (ref reader) => reader.Read<OsdMap>())
             : null;
 
-    /// <summary>The release that an OSD runs, including boots that are not committed yet.</summary>
-    internal Release? ReleaseOf(int osd) => _metadata.ReleaseOf(osd);
-
     internal override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> SnapshotDaemonMetadata() => _metadata.All();
 
     internal CleanEpochs CleanEpochs() => _trimFloor.Describe(Map);
-
-    internal void SetMetadata(int osd, IReadOnlyDictionary<string, string> metadata) => _metadata.Set(osd, metadata);
-
-    internal void RemoveMetadata(int osd) => _metadata.Remove(osd);
 
     protected override TimeSpan DueAfter(TimeSpan firstChange) =>
         _pace.Due(firstChange, Map.Client.MaxOsd, Monitor.HasBacklog(), Monitor.Options);
@@ -309,24 +290,24 @@ public sealed class OsdMapService : PaxosService
         _metadata.OnCommitted(ChangedKeys(OsdMetadataStore.Prefix));
         Monitor.Release = (Release)Math.Max((int)Release.Pacific, (int)Map.Daemons.RequireOsdRelease);
         _trimFloor.OnNewMap(Map);
-        _pgs.Load();
+        _orders.Load();
         BlocklistExtensions.Load();
-        _liveness.ForgetDownOsds();
+        _liveness.ForgetDownOsds(Map);
     }
 
     protected override void PostRefresh()
     {
-        _pgs.UpdateCreationHistories();
-        Monitor.UpdateSubscribers(this, what => what == MapSubscription || _pgs.IsCreating);
+        _orders.UpdateCreationHistories();
+        Monitor.UpdateSubscribers(this, what => what == MapSubscription || _orders.IsCreating);
         _strays.NotifyDownOsds();
-        _liveness.ReplyToReporters();
+        _liveness.ReplyToReporters(Map);
         _maps.ShareWithSome();
     }
 
     protected override void CreatePending()
     {
         _pending = new PendingOsdMap(Map);
-        _pgs.CreatePending();
+        PendingCreations = _orders.CreatePending();
         _metadata.CreatePending();
         _pace.BeginEpoch();
     }
@@ -341,14 +322,14 @@ public sealed class OsdMapService : PaxosService
 
         _pgs.FinishCreations();
         PoolFullness.Apply(Pending);
-        BlocklistExtensions.Encode(transaction, Pending);
+        BlocklistExtensions.Encode(transaction, Map.Daemons, Pending);
         var features = OsdReleases.Encoding(Pending.OsdRelease);
         (var incremental, _proposed, var full) = Pending.Build(Monitor.Now, features, _encoder);
         PutVersion(transaction, WireWriter.Encode(incremental, features));
         PutFull(transaction, full);
         _proposedBytes = full;
         _purgedSnaps.Add(transaction, Pending);
-        _pgs.Encode(transaction);
+        _orders.Encode(transaction, PendingCreations);
         _metadata.Encode(transaction);
     }
 
@@ -360,30 +341,41 @@ public sealed class OsdMapService : PaxosService
         }
 
         return OsdHealth.Check(map).Concat(ErasureCodeHealth.Check(map)).Concat(SettingsHealth.Check(map, Monitor.Config))
-            .Concat(OsdReleases.Check(this));
+            .Concat(OsdReleases.Check(_writer));
     }
 
     protected override ulong TrimTo()
     {
         var kept = Options.Config.Get(MonitorKeys.OsdMapEpochsKept);
-        return LastCommitted <= kept || _pgs.IsCreating ? 0 : Math.Min(LastCommitted - kept, _trimFloor.OldestNeeded(Map));
+        return LastCommitted <= kept || _orders.IsCreating ? 0 : Math.Min(LastCommitted - kept, _trimFloor.OldestNeeded(Map));
     }
 
-    /// <returns>False if the beacon also needs a map change.</returns>
-    private bool RecordBeacon(MonitorOperation operation, MOSDBeacon beacon)
-    {
-        if (operation.Session.Osd is { } osd && Map.IsUp(osd))
-        {
-            _liveness.OnBeacon(osd);
-            _trimFloor.Record(Map, osd, beacon);
-            if (Map.Daemons.ExtraInfos[osd].LastPurgedSnapsScrub < beacon.LastPurgedSnapsScrub)
-            {
-                return false;
-            }
-        }
+    private IEnumerable<MonitorCommand> WriteCommands() =>
+    [
+        .. OsdChangeCommands.Of(_writer), .. OsdLifecycleCommands.Of(_writer),
+        .. PoolCommands.Of(_writer), .. PoolSetCommands.Of(_writer), .. Tiers.TierCommands.Of(_writer),
+        .. CrushCommands.Of(_writer, new OsdStartupCommands(this)), .. CrushRuleCommands.Of(_writer),
+        .. CrushClassCommands.Of(_writer), .. WeightSetCommands.Of(_writer),
+    ];
 
-        Monitor.NoReply(operation);
-        return true;
+    private MonitorCommand AfterUpmapCleanup(MonitorCommand command) => command with
+    {
+        WriteHandler = call =>
+        {
+            Pending.Upmaps.BeforeCommand();
+            return command.WriteHandler!(call);
+        },
+    };
+
+    /// <summary>
+    /// Replies to an OSD that has missed trimmed epochs. It cannot boot until it knows which snapshots were purged in them.
+    /// </summary>
+    private void ReplyPurgedSnaps(MonitorOperation operation, MMonGetPurgedSnaps wanted)
+    {
+        // The OSD asks for one epoch more than it has. It resumes booting only if the reply does not go beyond its newest map.
+        var (last, purged) = _purgedSnaps.Between(wanted.First, (uint)Math.Min(wanted.Last, LastCommitted));
+        var known = Math.Max(wanted.First, 1) - 1;
+        Monitor.Reply(operation, new MMonGetPurgedSnapsReply(LastCommitted, wanted.First, Math.Max(last, known), purged));
     }
 
     /// <summary>

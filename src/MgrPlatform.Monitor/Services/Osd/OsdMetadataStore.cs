@@ -28,6 +28,9 @@ internal sealed class OsdMetadataStore(IMonitorStore store)
     /// <summary>The committed metadata; null if the OSD never booted.</summary>
     public IReadOnlyDictionary<string, string>? Find(int osd) => store.Get(Prefix, Key(osd)) is { } bytes ? Decode(Key(osd), bytes) : null;
 
+    /// <summary>The metadata that the OSD has in the next epoch.</summary>
+    public IReadOnlyDictionary<string, string>? FindPending(int osd) => _pending.TryGetValue(osd, out var pending) ? pending : Find(osd);
+
     /// <summary>Returns an OSD's release, including pending metadata, or null if it is unknown.</summary>
     public Release? ReleaseOf(int osd)
     {

@@ -2,7 +2,6 @@ using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Wire.Encoding;
-using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Primitives;
 
@@ -30,19 +29,20 @@ internal static class OsdReleases
         | (release >= Release.Reef ? Features.ServerReef : Features.None)
         | (release >= Release.Tentacle ? Features.ServerTentacle : Features.None);
 
-    public static CommandOutcome Require(OsdMapService service, CommandCall call)
+    public static CommandOutcome Require(OsdMapWriter writer, CommandCall call)
     {
-        var (name, pending) = (call.Arguments.String("release"), service.Pending);
+        var (name, pending) = (call.Arguments.String("release"), writer.Pending);
         var release = Find(name);
         Refuse.If(release is null or < Release.Luminous, Errno.Invalid, $"unrecognized release {name}");
         Refuse.If(release < pending.OsdRelease, Errno.PermissionDenied, "require_osd_release cannot be lowered once it has been set");
         if (release > pending.OsdRelease)
         {
-            QuorumFormat.Require(service.Context, $"require_osd_release {name}");
+            QuorumFormat.Require(writer.Context, $"require_osd_release {name}");
             if (!call.Arguments.Flag("yes_i_really_mean_it"))
             {
                 var up = Up(pending).ToList();
-                var old = string.Join(", ", up.Where(osd => service.ReleaseOf(osd) < release).Take(10).Select(static osd => $"osd.{osd}"));
+                var older = up.Where(osd => writer.Metadata.ReleaseOf(osd) < release);
+                var old = string.Join(", ", older.Take(10).Select(static osd => $"osd.{osd}"));
 
                 // cephadm looks for "no OSDs are up" in this error.
                 Refuse.If(
@@ -57,11 +57,11 @@ internal static class OsdReleases
         return CommandOutcome.AfterCommit("");
     }
 
-    public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMapService service)
+    public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMapWriter writer)
     {
         // This is cheap: All stops at the first OSD that is not newer than the required release, which is usually the very first.
-        var releases = Up(service.Pending).Select(service.ReleaseOf);
-        if (releases.All(release => release > service.Pending.OsdRelease) && releases.Min()?.ToName() is { } name)
+        var releases = Up(writer.Pending).Select(writer.Metadata.ReleaseOf);
+        if (releases.All(release => release > writer.Pending.OsdRelease) && releases.Min()?.ToName() is { } name)
         {
             var summary = $"all OSDs are running {name} or later but require_osd_release < {name}";
             yield return OsdHealth.Warning(

@@ -1,138 +1,71 @@
-using System.Collections.ObjectModel;
-using System.Globalization;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Osd;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
 /// Handles the map changes that OSDs request for themselves: boot, <c>up_thru</c>, mark-me-down, mark-me-dead, fullness and
-/// <c>pg_temp</c>.
+/// <c>pg_temp</c>. The messages have passed <see cref="OsdMessageFilter"/>.
 /// </summary>
-internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, FailureDetector liveness, StrayOsds strays)
+internal sealed class OsdRequests(OsdMapWriter writer, MapDistributor maps, FailureDetector liveness, StrayOsds strays)
 {
-    private MonitorContext Monitor => service.Context;
+    private MonitorContext Monitor => writer.Context;
 
-    private OsdMap Map => service.Map;
+    private PendingOsdMap Pending => writer.Pending;
 
-    private PendingOsdMap Pending => service.Pending;
-
-    private OsdMapOptions Options => service.Options;
-
-    // Handles a boot message that needs no commit, because it is a duplicate or must be rejected. Returns false for any other.
-    public bool PreprocessBoot(MonitorOperation operation, MOSDBoot boot)
-    {
-        var osd = boot.Superblock.WhoAmI;
-        if (operation.Session.Osd != osd || boot.Superblock.ClusterFsid != Monitor.Fsid)
-        {
-            Monitor.NoReply(operation);
-            return true;
-        }
-
-        if (osd >= Map.Client.MaxOsd || !Map.Exists(osd))
-        {
-            Monitor.Log(
-                LogLevel.Warning,
-                $"osd.{osd} {operation.Session.Addresses} cannot boot because it is not in the OSD map: "
-                + $"create it with 'ceph osd new {boot.Superblock.OsdFsid} {osd}'");
-            Monitor.NoReply(operation);
-            return true;
-        }
-
-        if (OsdBoot.FindFault(Map, boot.Features, OsdReleases.Of(boot.Metadata)) is { } fault)
-        {
-            Monitor.Log(LogLevel.Warning, $"disallowing boot of osd.{osd} {operation.Session.Addresses} because {fault}");
-            Monitor.NoReply(operation);
-            return true;
-        }
-
-        // Only send maps if another disk has this ID, or if this process is already up or has been up since it sent the message.
-        // The address identifies the process: a restarted OSD has a new one, and may boot before it has seen the epoch in which
-        // its previous process was marked up.
-        var known = Map.Daemons.Uuids[osd];
-        var isSameStart = Map.Client.ClientAddresses[osd].Equals(operation.Session.Addresses);
-        if ((known != Guid.Empty && known != boot.Superblock.OsdFsid)
-            || (isSameStart && Map.Daemons.Infos[osd].UpFrom > boot.PaxosVersion)
-            || (isSameStart && Map.IsUp(osd) && Map.Daemons.ClusterAddresses[osd].Equals(boot.ClusterAddresses)))
-        {
-            maps.ReplyMaps(operation, boot.Superblock.CurrentEpoch + 1);
-            return true;
-        }
-
-        return false;
-    }
+    private OsdMapOptions Options => writer.Options;
 
     public UpdateOutcome PrepareBoot(MonitorOperation operation, MOSDBoot boot)
     {
         var osd = boot.Superblock.WhoAmI;
-        if (Pending.Forbids(osd, OsdMapFlags.NoUp, OsdState.NoUp))
+        if (MayRejectBoot(osd))
         {
-            return maps.ReplyUnchanged(operation, boot.Superblock.CurrentEpoch); // The OSD boots again when noup is cleared.
+            return UpdateOutcome.Retry;
         }
 
-        if (Map.IsUp(osd))
+        if (Pending.IsUp(osd) || Pending.GoesDown(osd))
         {
             // The OSD must be down for at least one epoch between two boots.
             Pending.MarkDown(osd);
             return UpdateOutcome.Retry;
         }
 
-        if (Pending.NewUpClient.ContainsKey(osd))
-        {
-            return UpdateOutcome.Retry; // A duplicate in the same epoch gets its reply after the first boot is committed.
-        }
-
-        if (Pending.Removes(osd))
-        {
-            return UpdateOutcome.Retry; // Booting would bring the OSD back. It is rejected once the removal is committed.
-        }
-
         OsdBoot.Apply(Pending, boot, operation.Session.Addresses, Options, Monitor.Now);
-        service.SetMetadata(osd, boot.Metadata);
+        writer.Metadata.Set(osd, boot.Metadata);
         liveness.OnBoot(osd);
         Monitor.Log(LogLevel.Information, $"osd.{osd} {operation.Session.Addresses} boot");
         return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, boot.Superblock.CurrentEpoch + 1));
     }
 
-    public UpdateOutcome PrepareAlive(MonitorOperation operation, MOSDAlive alive)
+    public UpdateOutcome PrepareAlive(MonitorOperation operation, int osd, MOSDAlive alive)
     {
-        if (operation.Session.Osd is not { } osd || !Pending.IsUp(osd))
-        {
-            return Monitor.Ignore(operation);
-        }
-
-        // Raise up_thru to the OSD's newest epoch, so that it need not ask again right away.
-        Pending.NewUpThru[osd] = Math.Max(alive.Want, (uint)Math.Min(alive.PaxosVersion, Map.Epoch));
+        // Raise up_thru to the OSD's newest epoch, so that it need not ask again right away. It must never fall, because peering
+        // uses it to find the intervals that may have accepted writes.
+        var wanted = (uint)Math.Min(Math.Max(alive.Want, alive.PaxosVersion), Pending.Epoch - 1);
+        Pending.NewUpThru[osd] = Math.Max(wanted, Pending.InfoOf(osd).UpThru);
         return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, alive.PaxosVersion + 1));
+    }
+
+    public static void Acknowledge(MonitorContext monitor, MonitorOperation operation, MOSDMarkMeDown down)
+    {
+        if (down.RequestAck)
+        {
+            monitor.Reply(operation, down);
+        }
+        else
+        {
+            monitor.NoReply(operation);
+        }
     }
 
     public UpdateOutcome PrepareMarkMeDown(MonitorOperation operation, MOSDMarkMeDown down)
     {
-        void Acknowledge()
+        if (Pending.Removes(down.Target) || Pending.Forbids(down.Target, OsdMapFlags.NoDown, OsdState.NoDown))
         {
-            if (down.RequestAck)
-            {
-                Monitor.Reply(operation, down);
-            }
-            else
-            {
-                Monitor.NoReply(operation);
-            }
-        }
-
-        if (!IsSelf(operation, down.Target) || down.Fsid != Monitor.Fsid)
-        {
-            return Monitor.Ignore(operation);
-        }
-
-        if (!Map.IsUp(down.Target) || !Map.Client.ClientAddresses[down.Target].Equals(down.Addresses)
-            || Pending.Forbids(down.Target, OsdMapFlags.NoDown, OsdState.NoDown))
-        {
-            Acknowledge(); // The map will not change, so the OSD has no commit to wait for.
+            Acknowledge(Monitor, operation, down); // The map will not change, so the OSD has no commit to wait for.
             return UpdateOutcome.Done;
         }
 
@@ -144,12 +77,12 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             Pending.NewExtraInfo[down.Target] = Pending.ExtraInfoOf(down.Target) with { DeadEpoch = down.Epoch };
         }
 
-        return UpdateOutcome.AfterCommit(Acknowledge);
+        return UpdateOutcome.AfterCommit(() => Acknowledge(Monitor, operation, down));
     }
 
     public UpdateOutcome PrepareMarkMeDead(MonitorOperation operation, MOSDMarkMeDead dead)
     {
-        if (!IsSelf(operation, dead.Target) || !Pending.Exists(dead.Target))
+        if (operation.Session.Osd != dead.Target || !Pending.Exists(dead.Target))
         {
             return Monitor.Ignore(operation);
         }
@@ -183,16 +116,6 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
 
     public UpdateOutcome PreparePgTemp(MonitorOperation operation, MOSDPGTemp temporary)
     {
-        if (operation.Session.Osd is not { } osd || !Map.IsUp(osd))
-        {
-            return Monitor.Ignore(operation);
-        }
-
-        if (Map.Daemons.Infos[osd].UpFrom > temporary.Epoch)
-        {
-            return maps.ReplyUnchanged(operation, temporary.Epoch); // The request predates the OSD's latest boot.
-        }
-
         foreach (var (pg, osds) in temporary.Pgs)
         {
             if (Pending.FindPool(pg.Pool) is not { } pool || pg.Seed >= pool.PgCount)
@@ -200,23 +123,27 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
                 continue; // The pool was removed, or the PG was merged, after the request was sent.
             }
 
-            var current = Pending.NewPgTemp.GetValueOrDefault(pg) ?? Map.Client.PgTemp.GetValueOrDefault(pg) ?? [];
             var wanted = pool.ToPgTemp(osds);
-            if (temporary.Forced || !current.SequenceEqual(wanted))
+            if (temporary.Forced || !Pending.Temporary.Of(pg).SequenceEqual(wanted))
             {
                 Pending.NewPgTemp[pg] = wanted;
             }
 
-            if (osds.Length == 0 && Map.Client.PrimaryTemp.ContainsKey(pg))
-            {
-                Pending.NewPrimaryTemp[pg] = -1;
-            }
+            Pending.Temporary.DropPrimary(pg); // It would override the primary that peering has chosen.
         }
 
-        return Pending.NewPgTemp.Count > 0
+        // A request that was skipped for a pending change waits too, so that it is retried if an election discards that change.
+        return Pending.NewPgTemp.Count + Pending.NewPrimaryTemp.Count + Pending.NewPools.Count + Pending.OldPools.Count > 0
             ? UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, temporary.Epoch + 1))
             : maps.ReplyUnchanged(operation, temporary.Epoch);
     }
 
-    private static bool IsSelf(MonitorOperation operation, int osd) => operation.Session.Osd == osd;
+    // Whether this epoch changes something by which the filter rejects a boot. The boot is then checked again after the commit.
+    private bool MayRejectBoot(int osd) =>
+        Pending.Boots(osd)
+        || Pending.Removes(osd)
+        || Pending.NewUuid.ContainsKey(osd)
+        || Pending.NewRequireOsdRelease is not null
+        || Pending.RangeBlocklist.Added.Count > 0
+        || Pending.Forbids(osd, OsdMapFlags.NoUp, OsdState.NoUp);
 }

@@ -1,4 +1,5 @@
 using MgrPlatform.Monitor.Services.Osd.Crush;
+using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -7,30 +8,23 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal static class OsdRestrictions
 {
     /// <summary>Returns the OSD's own state bits, combined with the flags of its ancestors and its device class.</summary>
-    public static OsdState FlagsOf(this OsdMap map, int osd)
-    {
-        var flags = map.StateOf(osd);
-        if (map.Client.Crush is not { } crush)
-        {
-            return flags;
-        }
+    public static OsdState FlagsOf(this OsdMap map, int osd) => map.Client.Crush is { } crush
+        ? map.StateOf(osd) | InheritedFlags(crush, map.Daemons.CrushNodeFlags, map.Daemons.DeviceClassFlags, osd)
+        : map.StateOf(osd);
 
-        if (map.Daemons.CrushNodeFlags.Count > 0)
+    public static OsdState InheritedFlags(
+        CrushMap crush, IReadOnlyDictionary<int, uint> ofNodes, IReadOnlyDictionary<int, uint> ofClasses, int osd)
+    {
+        var flags = crush.ItemClasses.TryGetValue(osd, out var classId) ? ofClasses.GetValueOrDefault(classId) : 0;
+        if (ofNodes.Count > 0)
         {
-            flags |= Node(map, osd);
+            flags |= ofNodes.GetValueOrDefault(osd);
             foreach (var bucket in crush.AncestorsOf(osd))
             {
-                flags |= Node(map, bucket.Id);
+                flags |= ofNodes.GetValueOrDefault(bucket.Id);
             }
         }
 
-        if (crush.ItemClasses.TryGetValue(osd, out var classId) && map.Daemons.DeviceClassFlags.TryGetValue(classId, out var ofClass))
-        {
-            flags |= (OsdState)ofClass;
-        }
-
-        return flags;
+        return (OsdState)flags;
     }
-
-    private static OsdState Node(OsdMap map, int id) => (OsdState)(map.Daemons.CrushNodeFlags.TryGetValue(id, out var flags) ? flags : 0);
 }

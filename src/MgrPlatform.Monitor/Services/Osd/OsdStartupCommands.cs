@@ -3,19 +3,19 @@ using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
-using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
 /// Recognizes when the two CRUSH commands that an OSD sends at each start would change nothing. Any monitor can then reply from its
-/// committed map, without the leader and without waiting for an epoch. Pure.
+/// committed map, without the leader and without waiting for an epoch.
 /// </summary>
-internal static class OsdStartupCommands
+internal sealed class OsdStartupCommands(OsdMapService service)
 {
     /// <summary>The result of <c>osd crush create-or-move</c> if the OSD is at that location already.</summary>
-    public static CommandResult? CheckLocation(OsdMap map, CommandCall call)
+    public CommandResult? CheckLocation(CommandCall call)
     {
+        var map = service.Map;
         var osd = call.Arguments.Osd();
         return map.Exists(osd) && map.Client.Crush?.IsAt(osd, call.Arguments.Location()) == true
             ? CommandResult.FromStatus($"create-or-move updated {DescribeMove(call)}")
@@ -23,8 +23,9 @@ internal static class OsdStartupCommands
     }
 
     /// <summary>The result of <c>osd crush set-device-class</c> if it names one OSD, which has that class already.</summary>
-    public static CommandResult? CheckClass(OsdMap map, CommandCall call)
+    public CommandResult? CheckClass(CommandCall call)
     {
+        var map = service.Map;
         var name = call.Arguments.String("class");
         if (call.Arguments.Strings("ids") is not [var id] || !OsdArguments.TryId(id, out var osd) || !map.Exists(osd))
         {

@@ -8,17 +8,30 @@ namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
 /// The changes that will form the next epoch of an OSD map. Queries such as <see cref="IsUp"/> return the state of the next epoch, so that
-/// the changes within one epoch do not contradict each other. This class does no I/O.
+/// the changes within one epoch do not contradict each other. The committed map is private for the same reason.
 /// </summary>
-internal sealed partial class PendingOsdMap(OsdMap current)
+internal sealed class PendingOsdMap(OsdMap current)
 {
     private const int FullWeight = 0x10000;
 
     private OsdCounts? _committedCounts;
 
-    public OsdMap Current { get; } = current;
+    public uint Epoch => current.Epoch + 1;
 
-    public uint Epoch => Current.Epoch + 1;
+    /// <summary>Where PGs are mapped in the next epoch, without building that epoch.</summary>
+    public PendingPlacement Placement => field ??= new PendingPlacement(this, current);
+
+    public UpmapCleanup Upmaps => field ??= new UpmapCleanup(this, current.Client);
+
+    public TemporaryMappings Temporary => field ??= new TemporaryMappings(this, current.Client);
+
+    public PendingBlocklist Blocklist { get; } = new(current.Daemons.Blocklist);
+
+    public PendingBlocklist RangeBlocklist { get; } = new(current.Daemons.RangeBlocklist);
+
+    public PendingGroupFlags BucketFlags { get; } = new(current.Daemons.CrushNodeFlags);
+
+    public PendingGroupFlags ClassFlags { get; } = new(current.Daemons.DeviceClassFlags);
 
     public SortedDictionary<int, uint> NewState { get; } = [];
 
@@ -43,14 +56,6 @@ internal sealed partial class PendingOsdMap(OsdMap current)
     public SortedDictionary<int, Guid> NewUuid { get; } = [];
 
     public SortedDictionary<int, OsdExtraInfo> NewExtraInfo { get; } = [];
-
-    public SortedDictionary<EntityAddress, UTime> NewBlocklist { get; } = new(EntityAddressOrder.Instance);
-
-    public SortedSet<EntityAddress> OldBlocklist { get; } = new(EntityAddressOrder.Instance);
-
-    public SortedDictionary<EntityAddress, UTime> NewRangeBlocklist { get; } = new(EntityAddressOrder.Instance);
-
-    public SortedSet<EntityAddress> OldRangeBlocklist { get; } = new(EntityAddressOrder.Instance);
 
     public SortedDictionary<long, PgPool> NewPools { get; } = [];
 
@@ -78,10 +83,6 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public SortedSet<string> OldProfiles { get; } = new(Utf8Order.Instance);
 
-    public SortedDictionary<int, uint> NewCrushNodeFlags { get; } = [];
-
-    public SortedDictionary<int, uint> NewDeviceClassFlags { get; } = [];
-
     /// <summary>Snapshots that OSDs must trim. An OSD aborts if a snapshot is removed a second time.</summary>
     public SortedDictionary<long, SnapInterval[]> NewRemovedSnaps { get; } = [];
 
@@ -107,20 +108,40 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public Release? NewRequireOsdRelease { get; set; }
 
-    public CrushMap? NewCrush { get; set; }
+    public CrushMap? NewCrush
+    {
+        get;
+        set
+        {
+            field = value;
 
-    public OsdMapFlags Flags => NewFlags ?? Current.Client.Flags;
+            // The next bucket or class can reuse the ID of a removed one, even in this epoch, and must not inherit its flags.
+            BucketFlags.KeepOnly(Crush.ItemNames);
+            ClassFlags.KeepOnly(Crush.ClassNames);
+        }
+    }
 
-    public Release OsdRelease => NewRequireOsdRelease ?? Current.Daemons.RequireOsdRelease;
+    public OsdMapFlags Flags => NewFlags ?? current.Client.Flags;
 
-    public int MaxOsd => NewMaxOsd ?? Current.Client.MaxOsd;
+    public Release OsdRelease => NewRequireOsdRelease ?? current.Daemons.RequireOsdRelease;
 
-    public CrushMap Crush => NewCrush ?? Current.Client.Crush ?? new CrushMap();
+    public int MaxOsd => NewMaxOsd ?? current.Client.MaxOsd;
+
+    public CrushMap Crush => NewCrush ?? current.Client.Crush ?? new CrushMap();
+
+    public int CrushVersion => current.Client.CrushVersion + (NewCrush is null ? 0 : 1);
+
+    public long PoolMax => NewPoolMax ?? current.Client.PoolMax;
+
+    public Release RequireMinCompatClient => NewRequireMinCompatClient ?? current.Daemons.RequireMinCompatClient;
+
+    /// <summary>The snapshots that earlier epochs have queued for trimming. Only these can be marked as purged.</summary>
+    public IReadOnlyDictionary<long, SnapInterval[]> QueuedSnaps => current.Daemons.RemovedSnapsQueue;
 
     /// <summary>An OSD's state in the next epoch.</summary>
     public OsdState StateOf(int osd)
     {
-        var state = Weighted(Current.StateOf(osd), NewWeight.GetValueOrDefault(osd));
+        var state = Weighted(current.StateOf(osd), NewWeight.GetValueOrDefault(osd));
         if (NewState.TryGetValue(osd, out var flipped))
         {
             state = state.HasFlag(OsdState.Exists) && ((OsdState)flipped).HasFlag(OsdState.Exists)
@@ -128,26 +149,26 @@ internal sealed partial class PendingOsdMap(OsdMap current)
                 : state ^ (OsdState)flipped;
         }
 
-        return NewUpClient.ContainsKey(osd) ? state | OsdState.Exists | OsdState.Up : state;
+        return Boots(osd) ? (state | OsdState.Exists | OsdState.Up) & ~OsdState.Stop : state;
     }
 
     public bool Exists(int osd) => StateOf(osd).HasFlag(OsdState.Exists);
 
     public bool IsUp(int osd) => StateOf(osd).HasFlag(OsdState.Exists | OsdState.Up);
 
-    public uint WeightOf(int osd) => NewWeight.TryGetValue(osd, out var weight) ? weight : Current.WeightOf(osd);
+    public uint WeightOf(int osd) => NewWeight.TryGetValue(osd, out var weight) ? weight : current.WeightOf(osd);
 
     public bool IsIn(int osd) => Exists(osd) && WeightOf(osd) > 0;
 
     /// <summary>Counts the OSDs of the next epoch. After the first call it visits only those that have changed.</summary>
     public OsdCounts CountOsds()
     {
-        var (existing, up, inside) = _committedCounts ??= OsdCounts.Of(Current);
+        var (existing, up, inside) = _committedCounts ??= OsdCounts.Of(current);
         foreach (var osd in NewState.Keys.Union(NewWeight.Keys).Union(NewUpClient.Keys))
         {
-            existing += Difference(Current.Exists(osd), Exists(osd));
-            up += Difference(Current.IsUp(osd), IsUp(osd));
-            inside += Difference(Current.IsIn(osd), IsIn(osd));
+            existing += Difference(current.Exists(osd), Exists(osd));
+            up += Difference(current.IsUp(osd), IsUp(osd));
+            inside += Difference(current.IsIn(osd), IsIn(osd));
         }
 
         return new OsdCounts(existing, up, inside);
@@ -156,19 +177,68 @@ internal sealed partial class PendingOsdMap(OsdMap current)
     }
 
     /// <summary>Whether a flag such as <see cref="OsdMapFlags.NoUp"/> is set for the cluster or for this OSD.</summary>
-    public bool Forbids(int osd, OsdMapFlags everywhere, OsdState here) => Flags.HasFlag(everywhere) || Current.FlagsOf(osd).HasFlag(here);
+    public bool Forbids(int osd, OsdMapFlags everywhere, OsdState here) => Flags.HasFlag(everywhere)
+        || (StateOf(osd) | OsdRestrictions.InheritedFlags(Crush, BucketFlags.Values, ClassFlags.Values, osd)).HasFlag(here);
 
     public OsdExtraInfo ExtraInfoOf(int osd) =>
         NewExtraInfo.TryGetValue(osd, out var info) ? info
-        : osd < Current.Daemons.ExtraInfos.Count ? Current.Daemons.ExtraInfos[osd]
+        : osd < current.Daemons.ExtraInfos.Count ? current.Daemons.ExtraInfos[osd]
         : OsdExtraInfo.None;
 
-    public OsdInfo InfoOf(int osd) => osd < Current.Daemons.Infos.Count ? Current.Daemons.Infos[osd] : default;
+    public OsdInfo InfoOf(int osd)
+    {
+        var info = current.Daemons.Infos.ElementAtOrDefault(osd);
+        var (begin, end) = NewLastCleanInterval.GetValueOrDefault(osd, (info.LastCleanBegin, info.LastCleanEnd));
+        return info with
+        {
+            UpFrom = Boots(osd) ? Epoch : info.UpFrom,
+            UpThru = NewUpThru.GetValueOrDefault(osd, info.UpThru),
+            DownAt = GoesDown(osd) ? Epoch : info.DownAt,
+            LostAt = NewLost.GetValueOrDefault(osd, info.LostAt),
+            LastCleanBegin = begin,
+            LastCleanEnd = end,
+        };
+    }
 
-    public Guid UuidOf(int osd) => NewUuid.TryGetValue(osd, out var uuid) ? uuid : Current.Daemons.Uuids.ElementAtOrDefault(osd);
+    public bool Boots(int osd) => NewUpClient.ContainsKey(osd);
+
+    public bool GoesDown(int osd) => current.IsUp(osd) && !IsUp(osd);
+
+    public Guid UuidOf(int osd) => NewUuid.TryGetValue(osd, out var uuid) ? uuid : current.Daemons.Uuids.ElementAtOrDefault(osd);
+
+    public int? FindOsd(Guid uuid)
+    {
+        var committed = current.Daemons.Uuids;
+        for (var osd = 0; osd < committed.Count; osd++)
+        {
+            if (committed[osd] == uuid && !NewUuid.ContainsKey(osd) && Exists(osd))
+            {
+                return osd;
+            }
+        }
+
+        return NewUuid.Where(pair => pair.Value == uuid && Exists(pair.Key)).Select(static pair => (int?)pair.Key).FirstOrDefault();
+    }
 
     /// <summary>Whether the next epoch removes this OSD. The same epoch cannot create it again.</summary>
-    public bool Removes(int osd) => Current.Exists(osd) && !Exists(osd);
+    public bool Removes(int osd) => current.Exists(osd) && !Exists(osd);
+
+    /// <summary>Removes an OSD that is down. Its reweight stays, because CRUSH uses it for as long as the OSD is in a bucket.</summary>
+    public void RemoveOsd(int osd)
+    {
+        NewUuid.Remove(osd);
+        NewExtraInfo.Remove(osd);
+        NewPrimaryAffinity.Remove(osd);
+        NewLost.Remove(osd);
+        NewUpThru.Remove(osd);
+        NewState.Remove(osd);
+        if (Exists(osd))
+        {
+            NewState[osd] = (uint)OsdState.Exists; // Flipping this bit clears all other state.
+        }
+
+        Upmaps.OnOsdChanged();
+    }
 
     /// <summary>Marks down an OSD that is up in the committed map. Repeating the call has no effect.</summary>
     public void MarkDown(int osd) => NewState[osd] = NewState.GetValueOrDefault(osd) | (uint)OsdState.Up;
@@ -185,8 +255,14 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         const OsdState Affected = OsdState.Exists | OsdState.AutoOut | OsdState.New;
         var wanted = Weighted(StateOf(osd), weight);
         NewWeight[osd] = weight;
-        var unadjusted = Weighted(Current.StateOf(osd), weight) ^ (OsdState)NewState.GetValueOrDefault(osd);
+        var unadjusted = Weighted(current.StateOf(osd), weight) ^ (OsdState)NewState.GetValueOrDefault(osd);
         Flip(osd, (unadjusted ^ wanted) & Affected);
+        if (weight > 0 && ExtraInfoOf(osd) is { OldWeight: > 0 } info)
+        {
+            NewExtraInfo[osd] = info with { OldWeight = 0 };
+        }
+
+        Upmaps.OnOsdChanged();
     }
 
     /// <summary>Marks an OSD out and records its previous reweight.</summary>
@@ -212,7 +288,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
     public PgPool? FindPool(long id) =>
         OldPools.Contains(id) ? null
         : NewPools.TryGetValue(id, out var pool) ? pool
-        : Current.Client.Pools.GetValueOrDefault(id);
+        : current.Client.Pools.GetValueOrDefault(id);
 
     /// <summary>The ID of the pool with this name; null if there is none.</summary>
     public long? FindPool(string name)
@@ -230,7 +306,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public IReadOnlyDictionary<long, string> PoolNames()
     {
-        var names = new SortedDictionary<long, string>(Current.Client.PoolNames.ToDictionary());
+        var names = new SortedDictionary<long, string>(current.Client.PoolNames.ToDictionary());
         foreach (var (id, name) in NewPoolNames)
         {
             names[id] = name;
@@ -244,18 +320,44 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         return names;
     }
 
+    /// <summary>Whether this epoch creates the pool. The same epoch cannot remove it.</summary>
+    public bool Creates(long pool) => NewPools.ContainsKey(pool) && !current.Client.Pools.ContainsKey(pool);
+
+    /// <summary>
+    /// Whether this epoch takes a name away from a pool. The same epoch cannot give it to another: Ceph may add the new entry to its
+    /// index of names before it erases the old one, and its clients then cannot open the pool.
+    /// </summary>
+    public bool Releases(string poolName) => current.Client.PoolNames.Values.Contains(poolName) && FindPool(poolName) is null;
+
+    public void RemovePool(long id)
+    {
+        NewPools.Remove(id);
+        NewPoolNames.Remove(id);
+        OldPools.Add(id);
+    }
+
     public OrderedDictionary<string, string>? FindProfile(string name) =>
         OldProfiles.Contains(name) ? null
         : NewProfiles.TryGetValue(name, out var profile) ? profile
-        : Current.Client.ErasureCodeProfiles.GetValueOrDefault(name);
+        : current.Client.ErasureCodeProfiles.GetValueOrDefault(name);
+
+    public void RemoveProfile(string name)
+    {
+        NewProfiles.Remove(name);
+        if (current.Client.ErasureCodeProfiles.ContainsKey(name))
+        {
+            OldProfiles.Add(name);
+        }
+    }
 
     /// <summary>Builds the incremental, the map that results from applying it, and the encoding of that map.</summary>
     /// <param name="features">The features to encode for. The checksum depends on them.</param>
     public (OsdMapIncremental Incremental, OsdMap Next, byte[] Encoded) Build(UTime now, Features features, OsdMapEncoder encoder)
     {
-        EnforceInvariants();
-        var draft = new OsdMapIncremental(BuildClient(now), BuildDaemons(features), 0, 0);
-        var next = OsdMapUpdate.Apply(Current, draft);
+        var builder = new IncrementalBuilder(this, current);
+        builder.AddConsequences(now);
+        var draft = builder.Build(now, features);
+        var next = OsdMapUpdate.Apply(current, draft);
         var encoded = encoder.Encode(next, features).ToArray();
         var crc = OsdMap.CrcOf(encoded);
         return (draft with { FullCrc = crc }, next with { Crc = crc }, encoded);
@@ -263,40 +365,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     /// <summary>Builds the map of the next epoch without finishing the pending changes.</summary>
     public OsdMap Preview() =>
-        OsdMapUpdate.Apply(Current, new OsdMapIncremental(BuildClient(UTime.Zero), BuildDaemons(Features.None), 0, 0));
-
-    private OsdIncrementalClientPart BuildClient(UTime now) => new()
-    {
-        StructVersion = OsdRelease >= Release.Reef ? OsdIncrementalClientPart.ReefVersion : OsdIncrementalClientPart.PacificVersion,
-        Fsid = Current.Client.Fsid,
-        Epoch = Epoch,
-        Modified = now,
-        NewPoolMax = NewPoolMax ?? OsdIncrementalClientPart.Unchanged,
-        NewFlags = NewFlags is { } flags && flags != Current.Client.Flags ? (int)flags : OsdIncrementalClientPart.Unchanged,
-        Crush = NewCrush,
-        NewMaxOsd = NewMaxOsd ?? OsdIncrementalClientPart.Unchanged,
-        NewPools = BuildPools(),
-        NewPoolNames = NewPoolNames,
-        OldPools = [.. OldPools],
-        NewUpClient = NewUpClient,
-        NewState = NewState,
-        NewWeight = NewWeight,
-        NewPgTemp = NewPgTemp,
-        NewPrimaryTemp = NewPrimaryTemp,
-        NewPrimaryAffinity = NewPrimaryAffinity,
-        NewErasureCodeProfiles = NewProfiles,
-        OldErasureCodeProfiles = [.. OldProfiles],
-        NewPgUpmap = NewPgUpmap,
-        OldPgUpmap = [.. OldPgUpmap],
-        NewPgUpmapItems = NewPgUpmapItems,
-        OldPgUpmapItems = [.. OldPgUpmapItems],
-        NewPgUpmapPrimaries = NewPgUpmapPrimaries,
-        OldPgUpmapPrimaries = [.. OldPgUpmapPrimaries],
-        NewRemovedSnaps = NewRemovedSnaps,
-        NewPurgedSnaps = NewPurgedSnaps,
-        NewLastUpChange = NewUpClient.Count > 0 || NewState.Any(pair => GoesUpOrDown(pair.Key, pair.Value)) ? now : UTime.Zero,
-        NewLastInChange = NewWeight.Any(pair => (pair.Value > 0) != (Current.WeightOf(pair.Key) > 0)) ? now : UTime.Zero,
-    };
+        OsdMapUpdate.Apply(current, new IncrementalBuilder(this, current).Build(UTime.Zero, Features.None));
 
     /// <summary>Whether the next epoch changes this OSD's state, weight or address.</summary>
     public bool Changes(int osd) => NewState.ContainsKey(osd) || NewWeight.ContainsKey(osd) || NewUpClient.ContainsKey(osd);
@@ -317,55 +386,4 @@ internal sealed partial class PendingOsdMap(OsdMap current)
             NewState[osd] = flipped;
         }
     }
-
-    // An OSD that is purged while it is up goes down as well.
-    private bool GoesUpOrDown(int osd, uint bits) =>
-        Current.IsUp(osd) && ((OsdState)bits & (OsdState.Up | OsdState.Exists)) != OsdState.None;
-
-    private SortedDictionary<long, PgPool> BuildPools()
-    {
-        var pools = new SortedDictionary<long, PgPool>();
-        foreach (var (id, pool) in NewPools)
-        {
-            pools[id] = pool with { LastChange = Epoch };
-        }
-
-        // OSDs encode all pools with the same version when they verify a map's checksum.
-        foreach (var id in OsdRelease >= Release.Tentacle ? PoolNames().Keys : [])
-        {
-            if ((pools.GetValueOrDefault(id) ?? FindPool(id)) is { StructVersion: < PgPool.TentacleVersion } older)
-            {
-                pools[id] = older with { StructVersion = PgPool.TentacleVersion };
-            }
-        }
-
-        return pools;
-    }
-
-    private OsdIncrementalDaemonPart BuildDaemons(Features features) => new()
-    {
-        StructVersion = NewRangeBlocklist.Count > 0 || OldRangeBlocklist.Count > 0
-            ? OsdIncrementalDaemonPart.RangeBlocklistVersion
-            : OsdIncrementalDaemonPart.PacificVersion,
-        NewHeartbeatBackUp = NewHeartbeatBackUp,
-        NewUpThru = NewUpThru,
-        NewLastCleanInterval = NewLastCleanInterval,
-        NewLost = NewLost,
-        NewBlocklist = NewBlocklist,
-        OldBlocklist = [.. OldBlocklist],
-        NewRangeBlocklist = NewRangeBlocklist,
-        OldRangeBlocklist = [.. OldRangeBlocklist],
-        NewUpCluster = NewUpCluster,
-        NewUuid = NewUuid,
-        NewExtraInfo = NewExtraInfo,
-        NewHeartbeatFrontUp = NewHeartbeatFrontUp,
-        EncodeFeatures = features,
-        NewFullRatio = NewFullRatio ?? -1,
-        NewNearFullRatio = NewNearFullRatio ?? -1,
-        NewBackfillFullRatio = NewBackfillFullRatio ?? -1,
-        NewRequireMinCompatClient = NewRequireMinCompatClient ?? OsdIncrementalDaemonPart.UnchangedRelease,
-        NewRequireOsdRelease = NewRequireOsdRelease ?? OsdIncrementalDaemonPart.UnchangedRelease,
-        NewCrushNodeFlags = NewCrushNodeFlags,
-        NewDeviceClassFlags = NewDeviceClassFlags,
-    };
 }

@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// The parts of the next epoch that decide where PGs are mapped, read through the pending changes. Unlike
 /// <see cref="PendingOsdMap.Preview"/> it copies nothing, so its cost does not grow with the cluster or with the batch.
 /// </summary>
-internal sealed class PendingPlacement(PendingOsdMap pending)
+internal sealed class PendingPlacement(PendingOsdMap pending, OsdMap committed)
 {
     private CrushMap? _edited;
     private CrushMap? _counted;
@@ -17,7 +17,7 @@ internal sealed class PendingPlacement(PendingOsdMap pending)
     /// <summary>Only for <see cref="PgMapper"/> and <see cref="UpmapCheck"/>: all other parts are those of the committed map.</summary>
     public OsdMap View()
     {
-        var current = pending.Current.Client;
+        var current = committed.Client;
         var client = current with
         {
             Crush = Crush(),
@@ -32,11 +32,11 @@ internal sealed class PendingPlacement(PendingOsdMap pending)
             PgTemp = Patch(current.PgTemp, pending.NewPgTemp, pg => pending.NewPgTemp.GetValueOrDefault(pg) is []),
             PrimaryTemp = Patch(current.PrimaryTemp, pending.NewPrimaryTemp, pg => pending.NewPrimaryTemp.GetValueOrDefault(pg) == -1),
         };
-        return pending.Current with { Client = client };
+        return committed with { Client = client };
     }
 
     private uint PrimaryAffinityOf(int osd) =>
-        pending.NewPrimaryAffinity.TryGetValue(osd, out var affinity) ? affinity : pending.Current.PrimaryAffinityOf(osd);
+        pending.NewPrimaryAffinity.TryGetValue(osd, out var affinity) ? affinity : committed.PrimaryAffinityOf(osd);
 
     // The same instance for every command of a batch, because the compiled map is cached by instance.
     private CrushMap? Crush()
@@ -47,7 +47,7 @@ internal sealed class PendingPlacement(PendingOsdMap pending)
             _counted = _edited?.CountDevices();
         }
 
-        return _counted ?? pending.Current.Client.Crush;
+        return _counted ?? committed.Client.Crush;
     }
 
     private static Patched<TKey, TValue> Patch<TKey, TValue>(

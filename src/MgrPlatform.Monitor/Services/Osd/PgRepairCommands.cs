@@ -10,9 +10,9 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>The commands for a stuck or lost PG: <c>pg repeer</c> and <c>osd force-create-pg</c>.</summary>
 internal static class PgRepairCommands
 {
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service) => new CommandHandlers()
-        .Write("pg repeer", call => Repeer(service.Pending, service.Pending.Pg(call.Arguments)))
-        .Write("osd force-create-pg", call => Create(service, call))
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer) => new CommandHandlers()
+        .Write("pg repeer", call => Repeer(writer.Pending, writer.Pending.Pg(call.Arguments)))
+        .Write("osd force-create-pg", call => Create(writer, call))
         .Commands;
 
     /// <summary>
@@ -46,22 +46,22 @@ internal static class PgRepairCommands
         return [primary, .. Enumerable.Range(0, map.MaxOsd).Where(osd => osd != primary && map.IsUp(osd)).Take(1)];
     }
 
-    private static CommandOutcome Create(OsdMapService service, CommandCall call)
+    private static CommandOutcome Create(OsdMapWriter writer, CommandCall call)
     {
-        var map = service.Pending;
+        var map = writer.Pending;
         var pg = map.Pg(call.Arguments);
         Refuse.If(
             !call.Arguments.Flag("yes_i_really_mean_it"),
             Errno.PermissionDenied,
             $"This recreates PG {pg} empty and permanently discards all its objects. If no copy is left, pass --yes-i-really-mean-it");
-        if (service.PendingCreations.Contains(pg))
+        if (writer.PendingCreations.Contains(pg))
         {
             return CommandOutcome.AfterCommit($"pg {pg} already creating");
         }
 
         var pool = map.FindPool(pg.Pool)!;
         map.NewPools[pg.Pool] = pool with { Flags = pool.Flags | PoolFlags.Creating };
-        service.PendingCreations.Order(pg.Pool, pg.Seed, pg.Seed + 1, new PgCreation(map.Epoch, service.Context.Now));
+        writer.PendingCreations.Order(pg.Pool, pg.Seed, pg.Seed + 1, new PgCreation(map.Epoch, writer.Context.Now));
         return CommandOutcome.AfterCommit($"pg {pg} now creating, ok");
     }
 }

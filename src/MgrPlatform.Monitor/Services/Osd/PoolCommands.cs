@@ -1,26 +1,18 @@
-using System.Text;
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Maps.Pg;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>The commands that create, rename, remove and list pools, and manage their quotas, applications and snapshots.</summary>
-internal sealed class PoolCommands(OsdMapService service)
+/// <summary>The commands that create, rename and remove pools, and change their quotas, applications and snapshots.</summary>
+internal sealed class PoolCommands(OsdMapWriter writer)
 {
     private const int MaxApplicationNameLength = 128;
 
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new PoolCommands(service);
+        var handlers = new PoolCommands(writer);
         return new CommandHandlers()
-            .Read("osd pool ls", handlers.List)
-            .Read("osd pool get-quota", handlers.GetQuota)
-            .Read("osd pool application get", handlers.GetApplication)
             .Write("osd pool create", handlers.Create)
             .Write("osd pool rm", handlers.Remove)
             .Write("osd pool delete", handlers.Remove)
@@ -32,60 +24,17 @@ internal sealed class PoolCommands(OsdMapService service)
             .Write("osd pool application rm", handlers.RemoveApplication)
             .Write("osd pool mksnap", handlers.MakeSnap)
             .Write("osd pool rmsnap", handlers.RemoveSnap)
-            .Write("osd pool force-remove-snap", call => service.Snapshots.ForceRemove(call.Arguments))
+            .Write("osd pool force-remove-snap", call => writer.Snapshots.ForceRemove(call.Arguments))
             .Commands;
     }
 
-    private PendingOsdMap Pending => service.Pending;
-
-    private CommandResult List(CommandCall call)
-    {
-        var map = service.Map;
-        var detail = call.Arguments.Find("detail") == "detail";
-        if (!call.IsPlain)
-        {
-            return call.Json(json =>
-            {
-                json.WriteStartArray();
-                foreach (var (id, name) in map.Client.PoolNames)
-                {
-                    if (detail)
-                    {
-                        map.Client.Pools[id].Dump(json, id, name, service.Context.Release, "pool_id");
-                    }
-                    else
-                    {
-                        json.WriteStringValue(name);
-                    }
-                }
-
-                json.WriteEndArray();
-            });
-        }
-
-        if (!detail)
-        {
-            return CommandResult.Success(string.Concat(map.Client.PoolNames.Values.Select(static name => name + "\n")));
-        }
-
-        var text = new StringBuilder();
-        foreach (var id in map.Client.Pools.Keys)
-        {
-            text.Append(PoolLine.Of(map, id)).Append('\n');
-            foreach (var line in PoolLine.Snapshots(map.Client.Pools[id]))
-            {
-                text.Append(line).Append('\n');
-            }
-        }
-
-        return CommandResult.Success(text.Append('\n').ToString());
-    }
+    private PendingOsdMap Pending => writer.Pending;
 
     private CommandOutcome Create(CommandCall call)
     {
         var arguments = call.Arguments;
         var name = arguments.String("pool");
-        var request = PoolCreation.CreateRequest.Read(arguments, service.Options);
+        var request = PoolCreation.CreateRequest.Read(arguments, writer.Options);
         if (Pending.FindPool(name) is { } existing)
         {
             if ((Pending.FindPool(existing)!.Type == PoolType.Erasure) != request.IsErasure)
@@ -94,12 +43,16 @@ internal sealed class PoolCommands(OsdMapService service)
                 throw new CommandException(Errno.Invalid, $"pool '{name}' cannot change to type {type}; choose another name");
             }
 
-            var status = CommandResult.FromStatus($"pool '{name}' already exists");
-            return service.Map.Client.Pools.ContainsKey(existing) ? CommandOutcome.Reply(status) : CommandOutcome.AfterCommit(status);
+            return CommandOutcome.Reply(CommandResult.FromStatus($"pool '{name}' already exists"));
         }
 
-        var id = PoolCreation.Create(Pending, service.PendingCreations, request, service.Options, service.Context.Now);
-        PoolFlagSettings.SetDefaults(service, id);
+        if (Pending.Releases(name))
+        {
+            return CommandOutcome.Retry;
+        }
+
+        var id = PoolCreation.Create(Pending, writer.PendingCreations, request, writer.Options, writer.Context.Now);
+        PoolFlagSettings.SetDefaults(writer, id);
         ApplyOptions(arguments, id);
         return CommandOutcome.AfterCommit($"pool '{name}' created");
     }
@@ -147,27 +100,15 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         CheckRemovable(name, id);
-        if (!service.Map.Client.Pools.ContainsKey(id))
-        {
-            return CommandOutcome.Retry; // The pool exists only in the pending map. It must be committed before it can be deleted.
-        }
-
-        if (!call.Arguments.Flag("yes_i_really_really_mean_it_not_faking") && FakePoolDeletion.TryRename(service, id))
-        {
-            return CommandOutcome.AfterCommit($"pool '{name}' removed");
-        }
-
-        Pending.NewPools.Remove(id);
-        Pending.NewPoolNames.Remove(id);
-        service.PendingCreations.Forget(id);
-        Pending.OldPools.Add(id);
-        return CommandOutcome.AfterCommit($"pool '{name}' removed");
+        return PoolDeletion.TryDelete(writer, id, mayFake: !call.Arguments.Flag("yes_i_really_really_mean_it_not_faking"))
+            ? CommandOutcome.AfterCommit($"pool '{name}' removed")
+            : CommandOutcome.Retry;
     }
 
     private void CheckRemovable(string name, long id)
     {
         var pool = Pending.FindPool(id)!;
-        if (service.IsUsedByFilesystem(id))
+        if (writer.IsUsedByFilesystem(id))
         {
             throw new CommandException(Errno.Busy, $"pool '{name}' is in use by CephFS");
         }
@@ -180,7 +121,7 @@ internal sealed class PoolCommands(OsdMapService service)
                 : $"pool '{name}' has tiers {string.Join(' ', pool.Tiers.Select(tier => names.GetValueOrDefault((long)tier)))}");
         }
 
-        if (!service.AllowsPoolDelete)
+        if (!writer.Options.AllowPoolDelete)
         {
             throw new CommandException(
                 Errno.PermissionDenied,
@@ -212,6 +153,11 @@ internal sealed class PoolCommands(OsdMapService service)
             throw new CommandException(Errno.Exists, $"pool '{to}' already exists");
         }
 
+        if (Pending.Releases(to))
+        {
+            return CommandOutcome.Retry;
+        }
+
         PoolCreation.CheckName(to);
         Pending.NewPoolNames[source.Value] = to;
         return CommandOutcome.AfterCommit($"pool '{from}' renamed to '{to}'");
@@ -226,34 +172,6 @@ internal sealed class PoolCommands(OsdMapService service)
         var value = OsdArguments.Size(call.Arguments.String("val"), binary: isBytes);
         Pending.NewPools[id] = isBytes ? pool with { QuotaMaxBytes = (ulong)value } : pool with { QuotaMaxObjects = (ulong)value };
         return CommandOutcome.AfterCommit($"set-quota {field} = {value} for pool {name}");
-    }
-
-    private CommandResult GetQuota(CommandCall call)
-    {
-        var name = call.Arguments.String("pool");
-        var (id, pool) = service.Map.Pool(name);
-        var sum = service.Digest()?.Pools.GetValueOrDefault((int)id)?.Stats;
-        var (objects, bytes) = (sum?[ObjectStat.Objects] ?? 0, sum?[ObjectStat.Bytes] ?? 0);
-        if (call.IsPlain)
-        {
-            var maxObjects = pool.QuotaMaxObjects == 0
-                ? "N/A"
-                : $"{Sizes.Count(pool.QuotaMaxObjects)} objects  (current num objects: {objects} objects)";
-            var maxBytes = pool.QuotaMaxBytes == 0 ? "N/A" : $"{Sizes.Bytes(pool.QuotaMaxBytes)}  (current num bytes: {bytes} bytes)";
-            return CommandResult.Success($"quotas for pool '{name}':\n  max objects: {maxObjects}\n  max bytes  : {maxBytes}\n");
-        }
-
-        return call.Json(json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("pool_name", name);
-            json.WriteNumber("pool_id", id);
-            json.WriteNumber("quota_max_objects", pool.QuotaMaxObjects);
-            json.WriteNumber("current_num_objects", objects);
-            json.WriteNumber("quota_max_bytes", pool.QuotaMaxBytes);
-            json.WriteNumber("current_num_bytes", bytes);
-            json.WriteEndObject();
-        });
     }
 
     private CommandOutcome EnableApplication(CommandCall call)
@@ -341,50 +259,11 @@ internal sealed class PoolCommands(OsdMapService service)
         return CommandOutcome.AfterCommit($"removed application '{application}' key '{key}' on pool '{poolName}'");
     }
 
-    private CommandResult GetApplication(CommandCall call)
-    {
-        if (call.Arguments.Find("pool") is not { } poolName)
-        {
-            return call.Json(
-                json =>
-                {
-                    json.WriteStartObject();
-                    foreach (var (id, name) in service.Map.Client.PoolNames)
-                    {
-                        Write(json, name, service.Map.Client.Pools[id]);
-                    }
-
-                    json.WriteEndObject();
-                },
-                prettyByDefault: true);
-        }
-
-        var (_, pool) = service.Map.Pool(poolName);
-        if (call.Arguments.Find("app") is not { } application)
-        {
-            return call.Json(json => Write(json, null, pool), prettyByDefault: true);
-        }
-
-        if (!pool.Applications.TryGetValue(application, out var metadata))
-        {
-            throw new CommandException(Errno.NotFound, $"pool '{poolName}' has no application '{application}'");
-        }
-
-        if (call.Arguments.Find("key") is not { } key)
-        {
-            return call.Json(json => WriteTexts(json, null, metadata), prettyByDefault: true);
-        }
-
-        return metadata.TryGetValue(key, out var value)
-            ? CommandResult.Success(value + "\n")
-            : throw new CommandException(Errno.NotFound, $"application '{application}' on pool '{poolName}' does not have key '{key}'");
-    }
-
     private CommandOutcome MakeSnap(CommandCall call)
     {
         var (poolName, snap) = (call.Arguments.String("pool"), call.Arguments.String("snap"));
         var (id, pool) = Pending.Pool(poolName);
-        service.Snapshots.CheckNotUsedByFilesystem(id);
+        writer.Snapshots.CheckNotUsedByFilesystem(id);
         if (pool.Snaps.Values.Any(known => known.Name == snap))
         {
             return CommandOutcome.Reply(CommandResult.FromStatus($"pool {poolName} snap {snap} already exists"));
@@ -395,7 +274,7 @@ internal sealed class PoolCommands(OsdMapService service)
             throw new CommandException(Errno.Invalid, $"pool {poolName} is in unmanaged snaps mode");
         }
 
-        Pending.NewPools[id] = PoolSnapshots.Add(pool, snap, Pending.Epoch, service.Context.Now);
+        Pending.NewPools[id] = PoolSnapshots.Add(pool, snap, Pending.Epoch, writer.Context.Now);
         return CommandOutcome.AfterCommit($"created pool {poolName} snap {snap}");
     }
 
@@ -441,43 +320,5 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         return new OrderedDictionary<string, string>(sorted);
-    }
-
-    private static void Write(Utf8JsonWriter json, string? name, PgPool pool)
-    {
-        if (name is null)
-        {
-            json.WriteStartObject();
-        }
-        else
-        {
-            json.WriteStartObject(name);
-        }
-
-        foreach (var (application, metadata) in pool.Applications)
-        {
-            WriteTexts(json, application, metadata);
-        }
-
-        json.WriteEndObject();
-    }
-
-    private static void WriteTexts(Utf8JsonWriter json, string? name, IReadOnlyDictionary<string, string> texts)
-    {
-        if (name is null)
-        {
-            json.WriteStartObject();
-        }
-        else
-        {
-            json.WriteStartObject(name);
-        }
-
-        foreach (var (key, value) in texts)
-        {
-            json.WriteString(key, value);
-        }
-
-        json.WriteEndObject();
     }
 }

@@ -124,7 +124,7 @@ internal static class PoolCreation
 
         // A large pool starts with fewer PGs. The manager then splits them until the pool reaches its target.
         var initialCount = options.MaxInitialPgs > 0 ? Math.Min(pgCount, options.MaxInitialPgs) : pgCount;
-        var id = Math.Max(map.NewPoolMax ?? 0, map.Current.Client.PoolMax) + 1;
+        var id = map.PoolMax + 1;
         map.NewPoolMax = id;
         map.NewPoolNames[id] = request.Name;
         map.NewPools[id] = new PgPool

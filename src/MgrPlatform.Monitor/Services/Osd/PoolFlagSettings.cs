@@ -25,9 +25,9 @@ internal static class PoolFlagSettings
         ["allow_ec_optimizations"] = PoolFlags.EcOptimizations,
     };
 
-    public static PgPool Set(OsdMapService service, long id, string name, bool isOn, bool isConfirmed)
+    public static PgPool Set(OsdMapWriter writer, long id, string name, bool isOn, bool isConfirmed)
     {
-        var pool = service.Pending.FindPool(id)!;
+        var pool = writer.Pending.FindPool(id)!;
         switch (name)
         {
             case "allow_ec_overwrites":
@@ -35,13 +35,13 @@ internal static class PoolFlagSettings
 
                 // Objects that have already been overwritten would become unreadable.
                 Refuse.If(!isOn, Errno.Invalid, "ec overwrites cannot be disabled once enabled");
-                RequireBlueStore(service, pool);
+                RequireBlueStore(writer, pool);
                 break;
             case "allow_ec_optimizations" when isOn != ((pool.Flags & PoolFlags.EcOptimizations) != 0):
                 Refuse.If(!isOn, Errno.Invalid, "allow_ec_optimizations cannot be disabled once enabled");
-                return WhyNotOptimized(service.Pending, pool) is { } why
+                return WhyNotOptimized(writer.Pending, pool) is { } why
                     ? throw new CommandException(Errno.Invalid, $"allow_ec_optimizations needs {why}")
-                    : Optimize(service.Pending, id);
+                    : Optimize(writer.Pending, id);
             case "hashpspool" when !isConfirmed:
                 throw new CommandException(
                     Errno.PermissionDenied,
@@ -55,12 +55,12 @@ internal static class PoolFlagSettings
     /// <summary>
     /// Applies the <c>osd_pool_default_flag_*</c> options to a new pool, except for flags that the pool does not support.
     /// </summary>
-    public static void SetDefaults(OsdMapService service, long id)
+    public static void SetDefaults(OsdMapWriter writer, long id)
     {
-        var map = service.Pending;
+        var map = writer.Pending;
         foreach (var name in ((string[])["nodelete", "nopgchange", "nosizechange", "bulk"]).Where(IsDefault))
         {
-            map.NewPools[id] = Set(service, id, name, isOn: true, isConfirmed: false);
+            map.NewPools[id] = Set(writer, id, name, isOn: true, isConfirmed: false);
         }
 
         if (map.OsdRelease >= Release.Tentacle && IsDefault("ec_optimizations") && WhyNotOptimized(map, map.NewPools[id]) is null)
@@ -68,14 +68,14 @@ internal static class PoolFlagSettings
             map.NewPools[id] = Optimize(map, id);
         }
 
-        bool IsDefault(string name) => service.Context.Config.Find($"osd_pool_default_flag_{name}") == "true";
+        bool IsDefault(string name) => writer.Context.Config.Find($"osd_pool_default_flag_{name}") == "true";
     }
 
     // An overwritten shard has no checksum of its own, so only BlueStore's checksums can detect corruption.
-    private static void RequireBlueStore(OsdMapService service, PgPool pool) => Refuse.If(
-        !service.Context.Config.Get(MonitorKeys.SkipsBlueStoreCheck)
-        && PoolFullness.DevicesOf(service.Pending.Crush, pool)
-            .Any(osd => service.FindMetadata(osd)?.GetValueOrDefault("osd_objectstore") is not (null or "bluestore")),
+    private static void RequireBlueStore(OsdMapWriter writer, PgPool pool) => Refuse.If(
+        !writer.Context.Config.Get(MonitorKeys.SkipsBlueStoreCheck)
+        && PoolFullness.DevicesOf(writer.Pending.Crush, pool)
+            .Any(osd => writer.Metadata.FindPending(osd)?.GetValueOrDefault("osd_objectstore") is not (null or "bluestore")),
         Errno.Invalid,
         "pool must only be stored on bluestore for scrubbing to work; see 'ceph osd count-metadata osd_objectstore'");
 

@@ -16,8 +16,7 @@ internal static class PoolFullness
 
     public static void Apply(PendingOsdMap map)
     {
-        var anyIsFull = Enumerable.Range(0, map.MaxOsd).Any(osd => (map.Current.StateOf(osd) & Fullness) != 0)
-            || map.NewState.Values.Any(static bits => ((OsdState)bits & Fullness) != 0);
+        var anyIsFull = Enumerable.Range(0, map.MaxOsd).Any(osd => (map.StateOf(osd) & Fullness) != 0);
         Dictionary<int, OsdState> byRule = [];
         foreach (var id in map.PoolNames().Keys)
         {

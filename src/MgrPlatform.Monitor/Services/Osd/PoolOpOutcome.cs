@@ -7,8 +7,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal static class PoolOpOutcome
 {
     // librados resends a request that got no reply, so a request that has already taken effect must succeed.
-    public static CommandOutcome NoChange(bool isCommitted) =>
-        isCommitted ? CommandOutcome.Reply(new CommandResult(0, default, "")) : Changed([]);
+    public static readonly CommandOutcome NoChange = CommandOutcome.Reply(new CommandResult(0, default, ""));
 
     public static CommandOutcome Changed(byte[] reply) => CommandOutcome.AfterCommit(new CommandResult(0, reply, ""));
 }

@@ -1,5 +1,3 @@
-using System.Collections.ObjectModel;
-using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
@@ -12,7 +10,7 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>Handles <see cref="MPoolOp"/>, with which librados creates and deletes pools and snapshots.</summary>
-internal sealed class PoolOperations(OsdMapService service)
+internal sealed class PoolOperations(OsdMapWriter writer, Action<MonitorOperation, CommandResult> reply)
 {
     private const uint CreatePool = 1;
     private const uint DeletePool = 2;
@@ -21,20 +19,18 @@ internal sealed class PoolOperations(OsdMapService service)
     private const uint CreateSelfManagedSnap = 0x21;
     private const uint DeleteSelfManagedSnap = 0x22;
 
-    private MonitorContext Monitor => service.Context;
+    private MonitorContext Monitor => writer.Context;
 
-    private OsdMap Map => service.Map;
+    private PendingOsdMap Pending => writer.Pending;
 
-    private PendingOsdMap Pending => service.Pending;
-
-    private OsdMapOptions Options => service.Options;
+    private OsdMapOptions Options => writer.Options;
 
     public UpdateOutcome PreparePoolOperation(MonitorOperation operation, MPoolOp change)
     {
         if (!May(operation.Session, change))
         {
             // The result is not recorded for retries, because a client without write permission must not cause commits.
-            service.ReplyAgain(operation, CommandResult.Failure(Errno.PermissionDenied, ""));
+            reply(operation, CommandResult.Failure(Errno.PermissionDenied, ""));
             return UpdateOutcome.Done;
         }
 
@@ -51,9 +47,9 @@ internal sealed class PoolOperations(OsdMapService service)
         switch (outcome)
         {
             case CommandOutcome.Now now:
-                return UpdateOutcome.Unchanged(() => service.ReplyAgain(operation, now.Result), now.Result);
+                return UpdateOutcome.Unchanged(() => reply(operation, now.Result), now.Result);
             case CommandOutcome.Later later:
-                return UpdateOutcome.AfterCommit(() => service.ReplyAgain(operation, later.Result), later.Result);
+                return UpdateOutcome.AfterCommit(() => reply(operation, later.Result), later.Result);
             default:
                 return UpdateOutcome.Retry;
         }
@@ -68,13 +64,13 @@ internal sealed class PoolOperations(OsdMapService service)
             return session.May("osd", CapPermissions.Write);
         }
 
-        var pool = Map.Client.PoolNames.GetValueOrDefault(change.Pool);
+        var pool = Pending.PoolNames().GetValueOrDefault(change.Pool);
         var request = new CapRequest(
             session.Name, "osd", "osd pool op unmanaged-snap", CapPermissions.Write, session.Socket.EndPoint?.Address)
         {
             Arguments = new Dictionary<string, string> { ["poolname"] = pool ?? "" },
         };
-        return session.Caps.Allow(request) || OsdCaps.MayWrite(service.Keys?.CapsOf(session.Name) ?? "", pool, Monitor.Release);
+        return session.Caps.Allow(request) || OsdCaps.MayWrite(writer.Keys?.CapsOf(session.Name) ?? "", pool, Monitor.Release);
     }
 
     private CommandOutcome Apply(MPoolOp change)
@@ -92,26 +88,31 @@ internal sealed class PoolOperations(OsdMapService service)
         if (Pending.FindPool(change.Pool) is not { } pool)
         {
             return change.Operation == DeletePool
-                ? PoolOpOutcome.NoChange(!Map.Client.Pools.ContainsKey(change.Pool))
+                ? PoolOpOutcome.NoChange
                 : throw new CommandException(Errno.NotFound, "");
         }
 
         return change.Operation switch
         {
             DeletePool => Delete(change.Pool, pool),
-            CreateSnap => service.Snapshots.AddSnapshot(change, pool),
-            DeleteSnap => service.Snapshots.RemoveSnapshot(change, pool),
-            CreateSelfManagedSnap => service.Snapshots.AddSelfManagedSnapshot(change.Pool, pool),
-            DeleteSelfManagedSnap => service.Snapshots.RemoveSelfManagedSnapshot(change, pool),
+            CreateSnap => writer.Snapshots.AddSnapshot(change, pool),
+            DeleteSnap => writer.Snapshots.RemoveSnapshot(change, pool),
+            CreateSelfManagedSnap => writer.Snapshots.AddSelfManagedSnapshot(change.Pool, pool),
+            DeleteSelfManagedSnap => writer.Snapshots.RemoveSelfManagedSnapshot(change, pool),
             _ => throw new CommandException(Errno.NotSupported, ""),
         };
     }
 
     private CommandOutcome Create(MPoolOp change)
     {
-        if (Pending.FindPool(change.Name) is { } existing)
+        if (Pending.FindPool(change.Name) is not null)
         {
-            return PoolOpOutcome.NoChange(Map.Client.PoolNames.GetValueOrDefault(existing) == change.Name);
+            return PoolOpOutcome.NoChange;
+        }
+
+        if (Pending.Releases(change.Name))
+        {
+            return CommandOutcome.Retry;
         }
 
         var createRequest = new PoolCreation.CreateRequest(change.Name)
@@ -119,36 +120,22 @@ internal sealed class PoolOperations(OsdMapService service)
             Rule = change.CrushRule < 0 ? null
                 : Pending.Crush.RuleNames.GetValueOrDefault(change.CrushRule) ?? throw new CommandException(Errno.NotFound, ""),
         };
-        PoolFlagSettings.SetDefaults(service, PoolCreation.Create(Pending, service.PendingCreations, createRequest, Options, Monitor.Now));
+        PoolFlagSettings.SetDefaults(writer, PoolCreation.Create(Pending, writer.PendingCreations, createRequest, Options, Monitor.Now));
         return PoolOpOutcome.Changed([]);
     }
 
     private CommandOutcome Delete(long id, PgPool pool)
     {
-        if (service.IsUsedByFilesystem(id) || pool.TierOf >= 0 || pool.Tiers.Count > 0)
+        if (writer.IsUsedByFilesystem(id) || pool.TierOf >= 0 || pool.Tiers.Count > 0)
         {
             throw new CommandException(Errno.Busy, "");
         }
 
-        if (!service.AllowsPoolDelete || (pool.Flags & PoolFlags.NoDelete) != 0)
+        if (!writer.Options.AllowPoolDelete || (pool.Flags & PoolFlags.NoDelete) != 0)
         {
             throw new CommandException(Errno.PermissionDenied, "");
         }
 
-        if (!Map.Client.Pools.ContainsKey(id))
-        {
-            return CommandOutcome.Retry; // The pool exists only in the pending map. It must be committed before it can be deleted.
-        }
-
-        if (FakePoolDeletion.TryRename(service, id))
-        {
-            return PoolOpOutcome.Changed([]);
-        }
-
-        Pending.NewPools.Remove(id);
-        Pending.NewPoolNames.Remove(id);
-        Pending.OldPools.Add(id);
-        service.PendingCreations.Forget(id);
-        return PoolOpOutcome.Changed([]);
+        return PoolDeletion.TryDelete(writer, id, mayFake: true) ? PoolOpOutcome.Changed([]) : CommandOutcome.Retry;
     }
 }

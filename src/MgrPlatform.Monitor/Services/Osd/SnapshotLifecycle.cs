@@ -1,5 +1,3 @@
-using System.Collections.ObjectModel;
-using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
@@ -17,7 +15,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// Handles the creation and removal of snapshots. A removed snapshot stays in the map's queue until all OSDs have trimmed it. It
 /// then moves to <see cref="PurgedSnaps"/>, for OSDs that were down and for clients that remove it again.
 /// </summary>
-internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purgedSnaps)
+internal sealed class SnapshotLifecycle(OsdMapWriter writer, PurgedSnaps purgedSnaps)
 {
     private const string RemoveSnapshots = "osd pool rmsnap";
 
@@ -25,11 +23,9 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
     // epoch.
     private const int MaxPurgedIntervalsPerEpoch = 100;
 
-    private MonitorContext Monitor => service.Context;
+    private MonitorContext Monitor => writer.Context;
 
-    private OsdMap Map => service.Map;
-
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
     public CommandOutcome AddSnapshot(MPoolOp change, PgPool pool)
     {
@@ -40,7 +36,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
         if (pool.Snaps.Values.Any(snap => snap.Name == change.Name))
         {
-            return PoolOpOutcome.NoChange(HasSnapshot(change.Pool, change.Name));
+            return PoolOpOutcome.NoChange;
         }
 
         CheckNotUsedByFilesystem(change.Pool);
@@ -58,7 +54,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
         return (pool.Flags & PoolFlags.SelfManagedSnaps) != 0
             ? throw new CommandException(Errno.Invalid, "")
-            : PoolOpOutcome.NoChange(!HasSnapshot(change.Pool, change.Name));
+            : PoolOpOutcome.NoChange;
     }
 
     public CommandOutcome AddSelfManagedSnapshot(long id, PgPool pool)
@@ -70,9 +66,9 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         }
 
         CheckNotUsedByFilesystem(id);
-        var writer = new WireWriter(capacity: sizeof(ulong));
-        writer.WriteUInt64(PoolSnapshots.AddSelfManaged(Pending, id, pool));
-        return PoolOpOutcome.Changed(writer.ToArray());
+        var reply = new WireWriter(capacity: sizeof(ulong));
+        reply.WriteUInt64(PoolSnapshots.AddSelfManaged(Pending, id, pool));
+        return PoolOpOutcome.Changed(reply.ToArray());
     }
 
     public CommandOutcome RemoveSelfManagedSnapshot(MPoolOp change, PgPool pool)
@@ -83,14 +79,9 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             throw new CommandException(Errno.Invalid, "");
         }
 
-        if (IsRemoved(change.Pool, change.SnapId))
+        if (IsRemoved(change.Pool, change.SnapId) || IsBeingRemoved(change.Pool, change.SnapId))
         {
-            return PoolOpOutcome.NoChange(isCommitted: true);
-        }
-
-        if (IsBeingRemoved(change.Pool, change.SnapId))
-        {
-            return PoolOpOutcome.NoChange(isCommitted: false);
+            return PoolOpOutcome.NoChange;
         }
 
         if ((pool.Flags & PoolFlags.SelfManagedSnaps) == 0)
@@ -103,7 +94,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             throw new CommandException(Errno.NotFound, ""); // This ID has not been allocated, and a future snapshot may get it.
         }
 
-        PoolSnapshots.RemoveSelfManaged(Pending, change.Pool, pool, change.SnapId, service.IsUsedByFilesystem(change.Pool));
+        PoolSnapshots.RemoveSelfManaged(Pending, change.Pool, pool, change.SnapId, writer.IsUsedByFilesystem(change.Pool));
         return PoolOpOutcome.Changed([]);
     }
 
@@ -139,23 +130,12 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
     // also stop keeping clones for CephFS snapshots.
     public void CheckNotUsedByFilesystem(long pool)
     {
-        if (service.IsUsedByFilesystem(pool))
+        if (writer.IsUsedByFilesystem(pool))
         {
             throw new CommandException(
                 Errno.NotSupported,
                 "the pool belongs to a file system; create a CephFS snapshot instead: mkdir DIRECTORY/.snap/NAME");
         }
-    }
-
-    /// <summary>
-    /// Replies to an OSD that has missed trimmed epochs. It cannot boot until it knows which snapshots were purged in them.
-    /// </summary>
-    public void ReplyPurgedSnaps(MonitorOperation operation, MMonGetPurgedSnaps wanted)
-    {
-        // The OSD asks for one epoch more than it has. It resumes booting only if the reply does not go beyond its newest map.
-        var (last, purged) = purgedSnaps.Between(wanted.First, (uint)Math.Min(wanted.Last, service.LastCommitted));
-        var known = Math.Max(wanted.First, 1) - 1;
-        Monitor.Reply(operation, new MMonGetPurgedSnapsReply(service.LastCommitted, wanted.First, Math.Max(last, known), purged));
     }
 
     public UpdateOutcome PrepareRemoveSnaps(MonitorOperation operation, MRemoveSnaps removed)
@@ -183,7 +163,8 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         }
 
         // The MDS resends the request until it is acknowledged.
-        void Acknowledge() => Monitor.Reply(operation, new MRemoveSnaps(service.LastCommitted, removed.Snaps));
+        var epoch = isPending ? Pending.Epoch : Pending.Epoch - 1;
+        void Acknowledge() => Monitor.Reply(operation, new MRemoveSnaps(epoch, removed.Snaps));
         if (isPending)
         {
             return UpdateOutcome.AfterCommit(Acknowledge);
@@ -205,11 +186,11 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             return any;
         }
 
-        var reported = service.Digest()?.PurgedSnaps;
+        var reported = writer.Digest()?.PurgedSnaps;
         var left = MaxPurgedIntervalsPerEpoch;
-        foreach (var (pool, queue) in Map.Daemons.RemovedSnapsQueue)
+        foreach (var (pool, queue) in Pending.QueuedSnaps)
         {
-            var purged = !Map.Client.Pools.ContainsKey(pool) ? queue // A deleted pool has no PGs that could report anything.
+            var purged = Pending.FindPool(pool) is null ? queue // A deleted pool has no PGs that could report anything.
                 : SnapIntervals.Intersect(queue, reported?.GetValueOrDefault(pool) ?? []);
             if (purged.Length > 0 && left > 0)
             {
@@ -236,22 +217,19 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             .. Pending.SpentSnaps.GetValueOrDefault(id, []),
             .. pool.Snaps.Keys.Select(static snap => new SnapInterval(snap, 1)),
         ];
-        var queued = Map.Daemons.RemovedSnapsQueue.GetValueOrDefault(id, []);
+        var queued = Pending.QueuedSnaps.GetValueOrDefault(id, []);
         return SnapIntervals.Subtract([new SnapInterval(start, end - start)], SnapIntervals.Union(queued, skipped));
     }
 
-    private bool HasSnapshot(long pool, string name) =>
-        Map.Client.Pools.TryGetValue(pool, out var committed) && committed.Snaps.Values.Any(snap => snap.Name == name);
-
     private bool IsRemoved(long pool, ulong snap) =>
-        SnapIntervals.Contains(Map.Daemons.RemovedSnapsQueue.GetValueOrDefault(pool, []), snap) || purgedSnaps.Contains(pool, snap);
+        SnapIntervals.Contains(Pending.QueuedSnaps.GetValueOrDefault(pool, []), snap) || purgedSnaps.Contains(pool, snap);
 
     private bool IsBeingRemoved(long pool, ulong snap) => SnapIntervals.Contains(Pending.NewRemovedSnaps.GetValueOrDefault(pool, []), snap);
 
     private bool RepairPools()
     {
         var any = false;
-        foreach (var id in Map.Client.Pools.Keys)
+        foreach (var (id, name) in Pending.PoolNames())
         {
             if (Pending.FindPool(id) is { } pool && Repaired(id, pool) is { } repaired)
             {
@@ -261,7 +239,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
                 {
                     Monitor.Log(
                         LogLevel.Warning,
-                        $"pool '{Map.Client.PoolNames[id]}' had pool snapshots before it had self-managed snapshots, which left "
+                        $"pool '{name}' had pool snapshots before it had self-managed snapshots, which left "
                         + "those empty: check the contents of a snapshot older than this message before you roll back to it");
                 }
             }
@@ -271,7 +249,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
     }
 
     private PgPool? Repaired(long id, PgPool pool) =>
-        PoolSnapshots.Repair(pool, Map.Daemons.RemovedSnapsQueue.GetValueOrDefault(id, []), service.IsUsedByFilesystem(id)) is { } repaired
+        PoolSnapshots.Repair(pool, Pending.QueuedSnaps.GetValueOrDefault(id, []), writer.IsUsedByFilesystem(id)) is { } repaired
             ? repaired with { SnapEpoch = Pending.Epoch }
             : null;
 }

@@ -1,32 +1,60 @@
+using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>Removes the upmaps that the next epoch makes invalid. It checks only the PGs that the epoch's changes can affect.</summary>
-internal static class UpmapCleanup
+internal sealed class UpmapCleanup(PendingOsdMap pending, OsdMapClientPart current)
 {
     // One batch takes a few milliseconds. Several batches run in parallel, so that the monitor's loop does not stall.
     private const int BatchSize = 2048;
+
+    private readonly Dictionary<long, PgPool> _checkedPools = [];
+    private CrushMap? _checkedCrush;
+    private bool _hasOsdChanged;
+
+    public void OnOsdChanged() => _hasOsdChanged = true;
+
+    /// <summary>
+    /// Removes the upmaps that the changes so far have made invalid, as their own epoch would. The next command could hide the fault:
+    /// an upmap to an OSD outside the CRUSH tree is no longer checked once that OSD is out. A batch of upmaps causes no work here.
+    /// </summary>
+    public void BeforeCommand()
+    {
+        var hasChanged = _hasOsdChanged || !ReferenceEquals(_checkedCrush, pending.NewCrush);
+        _hasOsdChanged = false;
+        _checkedCrush = pending.NewCrush;
+        foreach (var (id, pool) in pending.NewPools)
+        {
+            var old = _checkedPools.GetValueOrDefault(id) ?? current.Pools.GetValueOrDefault(id, pool);
+            hasChanged |= !HaveSamePlacement(old, pool);
+            _checkedPools[id] = pool;
+        }
+
+        if (hasChanged)
+        {
+            DropWrongUpmaps();
+            DropWrongPrimaries();
+        }
+    }
 
     /// <summary>Removes upmaps that break their pool's rule, name an OSD that is out or gone, or have no effect.</summary>
     /// <param name="all">
     /// Also checks the upmaps that this epoch does not affect, because an older release may have left invalid ones.
     /// </param>
     /// <returns>Whether anything changed.</returns>
-    public static bool DropWrongUpmaps(this PendingOsdMap pending, bool all = false)
+    public bool DropWrongUpmaps(bool all = false)
     {
-        var current = pending.Current.Client;
-        var pgs = Affected(pending, current.PgUpmap.Keys.Concat(current.PgUpmapItems.Keys), all);
+        var pgs = Affected(current.PgUpmap.Keys.Concat(current.PgUpmapItems.Keys), all);
         pgs.UnionWith(pending.NewPgUpmap.Keys);
         pgs.UnionWith(pending.NewPgUpmapItems.Keys);
         var changed = false;
-        foreach (var (pg, verdict) in Judge(pending, [.. pgs]))
+        foreach (var (pg, verdict) in Judge([.. pgs]))
         {
             if (verdict.Fault is not null)
             {
-                Drop(pending.NewPgUpmap, pending.OldPgUpmap, current.PgUpmap, pg);
-                Drop(pending.NewPgUpmapItems, pending.OldPgUpmapItems, current.PgUpmapItems, pg);
+                DropUpmaps(pg);
                 changed = true;
             }
             else if (verdict.UsefulItems is { } items)
@@ -40,13 +68,9 @@ internal static class UpmapCleanup
     }
 
     /// <summary>Removes each <c>pg_upmap_primary</c> whose OSD no longer holds the PG.</summary>
-    public static void DropWrongPrimaries(this PendingOsdMap pending)
+    public void DropWrongPrimaries()
     {
-        var current = pending.Current.Client.PgUpmapPrimaries;
-        var pgs = Affected(pending, current.Keys, all: false);
-        var remapped = pending.NewPgUpmap.Keys.Concat(pending.OldPgUpmap)
-            .Concat(pending.NewPgUpmapItems.Keys).Concat(pending.OldPgUpmapItems);
-        pgs.UnionWith(remapped.Where(current.ContainsKey));
+        var pgs = MayMove(current.PgUpmapPrimaries);
         pgs.UnionWith(pending.NewPgUpmapPrimaries.Keys);
         if (pgs.Count == 0)
         {
@@ -59,15 +83,37 @@ internal static class UpmapCleanup
         {
             if (next.Client.PgUpmapPrimaries.TryGetValue(pg, out var primary) && !check.IsMappedTo(pg, primary))
             {
-                pending.DropPrimary(pg);
+                DropPrimary(pg);
             }
         }
     }
 
-    public static void DropPrimary(this PendingOsdMap pending, PgId pg) =>
-        Drop(pending.NewPgUpmapPrimaries, pending.OldPgUpmapPrimaries, pending.Current.Client.PgUpmapPrimaries, pg);
+    public void DropPrimary(PgId pg) =>
+        Drop(pending.NewPgUpmapPrimaries, pending.OldPgUpmapPrimaries, current.PgUpmapPrimaries, pg);
 
-    private static IEnumerable<(PgId Pg, UpmapVerdict Verdict)> Judge(PendingOsdMap pending, PgId[] pgs)
+    public void DropAllPrimaries()
+    {
+        pending.NewPgUpmapPrimaries.Clear();
+        pending.OldPgUpmapPrimaries.UnionWith(current.PgUpmapPrimaries.Keys);
+    }
+
+    /// <summary>Selects the PGs whose mapping by CRUSH or by an upmap the pending epoch may change.</summary>
+    public HashSet<PgId> MayMove<T>(IReadOnlyDictionary<PgId, T> entries)
+    {
+        var pgs = Affected(entries.Keys, all: false);
+        var remapped = pending.NewPgUpmap.Keys.Concat(pending.OldPgUpmap)
+            .Concat(pending.NewPgUpmapItems.Keys).Concat(pending.OldPgUpmapItems);
+        pgs.UnionWith(remapped.Where(entries.ContainsKey));
+        return pgs;
+    }
+
+    private void DropUpmaps(PgId pg)
+    {
+        Drop(pending.NewPgUpmap, pending.OldPgUpmap, current.PgUpmap, pg);
+        Drop(pending.NewPgUpmapItems, pending.OldPgUpmapItems, current.PgUpmapItems, pg);
+    }
+
+    private IEnumerable<(PgId Pg, UpmapVerdict Verdict)> Judge(PgId[] pgs)
     {
         if (pgs.Length == 0)
         {
@@ -90,7 +136,7 @@ internal static class UpmapCleanup
     }
 
     /// <summary>Selects the PGs whose CRUSH mapping, or whose OSDs' weights, the pending epoch may change.</summary>
-    private static HashSet<PgId> Affected(PendingOsdMap pending, IEnumerable<PgId> pgs, bool all)
+    private HashSet<PgId> Affected(IEnumerable<PgId> pgs, bool all)
     {
         if (all || pending.NewCrush is not null || pending.NewWeight.Count > 0
             || pending.NewState.Values.Any(static bits => ((OsdState)bits).HasFlag(OsdState.Exists)))
@@ -101,7 +147,7 @@ internal static class UpmapCleanup
         HashSet<long> pools = [.. pending.OldPools];
         foreach (var (id, pool) in pending.NewPools)
         {
-            if (!pending.Current.Client.Pools.TryGetValue(id, out var old) || !HaveSamePlacement(old, pool))
+            if (!current.Pools.TryGetValue(id, out var old) || !HaveSamePlacement(old, pool))
             {
                 pools.Add(id);
             }

@@ -1,6 +1,5 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -10,13 +9,13 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// The <c>pg-upmap</c> commands, which override the CRUSH mapping of single PGs. An upmap that the cleanup would remove at once,
 /// for example because it breaks the pool's rule, is rejected with the reason.
 /// </summary>
-internal sealed class UpmapCommands(OsdMapService service)
+internal sealed class UpmapCommands(OsdMapWriter writer)
 {
     private const string NoValidPairs = "no valid upmap items(pairs) is specified";
 
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new UpmapCommands(service);
+        var handlers = new UpmapCommands(writer);
         return new CommandHandlers()
             .Write("osd pg-upmap", handlers.Set)
             .Write("osd rm-pg-upmap", handlers.Remove)
@@ -28,7 +27,7 @@ internal sealed class UpmapCommands(OsdMapService service)
             .Commands;
     }
 
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
     private CommandOutcome Set(CommandCall call)
     {
@@ -137,14 +136,13 @@ internal sealed class UpmapCommands(OsdMapService service)
     private CommandOutcome RemovePrimary(CommandCall call)
     {
         var pg = Pending.Pg(call.Arguments);
-        Pending.DropPrimary(pg);
+        Pending.Upmaps.DropPrimary(pg);
         return CommandOutcome.AfterCommit($"clear {pg} pg_upmap_primary mapping");
     }
 
     private CommandOutcome RemovePrimaries()
     {
-        Pending.NewPgUpmapPrimaries.Clear();
-        Pending.OldPgUpmapPrimaries.UnionWith(Pending.Current.Client.PgUpmapPrimaries.Keys);
+        Pending.Upmaps.DropAllPrimaries();
         return CommandOutcome.AfterCommit("cleared all pg_upmap_primary mappings");
     }
 
@@ -176,7 +174,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         return fault;
     }
 
-    private string? FindFault(PgId pg) => service.AcceptsInvalidUpmaps ? null : new UpmapCheck(Pending.Placement.View()).Judge(pg).Fault;
+    private string? FindFault(PgId pg) => writer.AcceptsInvalidUpmaps ? null : new UpmapCheck(Pending.Placement.View()).Judge(pg).Fault;
 
     private static CommandException Refused(PgId pg, IEnumerable<int> osds, string warnings, string fault) => new(
         Errno.Invalid,
@@ -187,7 +185,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private (PgId Pg, PgPool Pool) RequirePg(CommandCall call, Release needed = Release.Luminous)
     {
-        var min = Pending.NewRequireMinCompatClient ?? Pending.Current.Daemons.RequireMinCompatClient;
+        var min = Pending.RequireMinCompatClient;
         if (min < needed)
         {
             throw new CommandException(

@@ -12,17 +12,16 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// The <c>osd crush weight-set</c> commands. The "compat" set applies to all pools, and the balancer's <c>crush-compat</c> mode
 /// uses it.
 /// </summary>
-internal sealed class WeightSetCommands(OsdMapService service)
+internal sealed class WeightSetCommands(OsdMapWriter writer)
 {
     private const string CommandPrefix = "osd crush weight-set";
 
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new WeightSetCommands(service);
+        var handlers = new WeightSetCommands(writer);
         return new CommandHandlers()
-            .Read($"{CommandPrefix} dump", call => call.Json(service.Map.Client.Crush!.DumpChooseArgs, prettyByDefault: true))
             .Write($"{CommandPrefix} create", handlers.CreateForPool)
             .Write($"{CommandPrefix} create-compat", _ => handlers.Create(CrushMap.CompatChooseArgs, 1, "compat weight-set"))
             .Write($"{CommandPrefix} rm", call => handlers.Remove(handlers.PoolOf(call).Id))
@@ -41,7 +40,7 @@ internal sealed class WeightSetCommands(OsdMapService service)
     private CommandOutcome CreateForPool(CommandCall call)
     {
         Refuse.If(
-            (Pending.NewRequireMinCompatClient ?? Pending.Current.Daemons.RequireMinCompatClient) < Release.Luminous,
+            Pending.RequireMinCompatClient < Release.Luminous,
             Errno.PermissionDenied,
             "older clients do not support per-pool weight-sets: first run 'ceph osd set-require-min-compat-client luminous'");
         var (id, pool) = PoolOf(call);

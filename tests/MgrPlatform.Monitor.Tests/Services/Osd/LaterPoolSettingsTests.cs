@@ -6,6 +6,7 @@ using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
 
@@ -62,6 +63,7 @@ public sealed class LaterPoolSettingsTests
     public void A_pg_temp_is_stored_as_typed_and_an_old_client_fetches_it_with_the_shards()
     {
         _admin.TypeAll(Upgrade, "osd pool set coded allow_ec_optimizations true", "osd create", "osd create", "osd create", "osd create");
+        Service.Pending.NewUpClient[0] = EntityAddressVector.Empty; // An entry whose OSDs are all down would be removed.
         _admin.Type("osd pg-temp 2.0 0 1 2 3");
 
         _admin.Run("osd getmap");

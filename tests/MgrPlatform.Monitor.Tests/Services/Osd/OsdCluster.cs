@@ -5,6 +5,7 @@ using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
 
@@ -34,11 +35,11 @@ internal sealed class OsdCluster
 
     public static Guid Uuid(int osd) => new(osd + 1, 0, 0, [0, 0, 0, 0, 0, 0, 0, 1]);
 
-    public IReadOnlyList<Message> Boot(int osd, uint nonce = 1)
+    public IReadOnlyList<Message> Boot(int osd, uint nonce = 1, bool commit = true)
     {
         var session = Leader.Connect($"osd.{osd}", $"v2:127.0.0.1:{6800 + osd}/{nonce}");
         _sessions[osd] = session;
-        return Leader.Send(session, new MOSDBoot
+        return Leader.Send(session, commit, new MOSDBoot
         {
             PaxosVersion = Map.Epoch,
             Superblock = new OsdSuperblock
@@ -60,6 +61,9 @@ internal sealed class OsdCluster
         Leader.Send(
             _sessions[reporter],
             new MOSDFailure(Map.Epoch, LoneLeader.Fsid, target, Map.Client.ClientAddresses[target], Map.Epoch, flags, seconds));
+
+    public void RequestPgTemp(int sender, PgId pg, int[] acting) => Leader.Send(
+        _sessions[sender], new MOSDPGTemp(Map.Epoch, Map.Epoch, new SortedDictionary<PgId, int[]> { [pg] = acting }, Forced: false));
 
     public IReadOnlyList<int> Up => [.. Enumerable.Range(0, Map.Client.MaxOsd).Where(Map.IsUp)];
 

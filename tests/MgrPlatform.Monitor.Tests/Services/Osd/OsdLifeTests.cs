@@ -236,12 +236,11 @@ public sealed class OsdLifeTests
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 4));
         var group = new PgId(1, 2);
 
-        cluster.Leader.Send(
-            cluster.SessionOf(0), new MOSDPGTemp(0, cluster.Map.Epoch, new SortedDictionary<PgId, int[]> { [group] = [1, 0] }, false));
-        Assert.Equal([1, 0], cluster.Service.Mapper.Map(group).Acting);
+        var up = cluster.Service.Mapper.Map(group).Up;
+        cluster.RequestPgTemp(up[0], group, [up[1], up[0]]);
+        Assert.Equal([up[1], up[0]], cluster.Service.Mapper.Map(group).Acting);
 
-        cluster.Leader.Send(
-            cluster.SessionOf(0), new MOSDPGTemp(0, cluster.Map.Epoch, new SortedDictionary<PgId, int[]> { [group] = [] }, false));
+        cluster.RequestPgTemp(up[1], group, []);
         Assert.Empty(cluster.Map.Client.PgTemp);
     }
 

@@ -106,8 +106,8 @@ public sealed class UpmapTests
             0));
 
         var pending = new PendingOsdMap(faulty);
-        Assert.False(pending.DropWrongUpmaps());
-        Assert.True(pending.DropWrongUpmaps(all: true));
+        Assert.False(pending.Upmaps.DropWrongUpmaps());
+        Assert.True(pending.Upmaps.DropWrongUpmaps(all: true));
         Assert.Empty(pending.Build(UTime.Zero, Features.Default, new()).Next.Client.PgUpmapItems);
     }
 

@@ -49,12 +49,12 @@ public sealed class UpmapWorkTests
         var pending = new PendingOsdMap(map with { Client = map.Client with { PgUpmapItems = items } });
         pending.NewPools[1] = map.Client.Pools[1] with { SnapSequence = 9 };
         var before = Allocations.OfThisThread();
-        Assert.False(pending.DropWrongUpmaps());
+        Assert.False(pending.Upmaps.DropWrongUpmaps());
         Assert.InRange(Allocations.OfThisThread() - before, 0, Pgs); // A snapshot moves nothing, so no PG is looked at.
 
         pending.MarkOut(0, automatically: false);
 
-        Assert.True(pending.DropWrongUpmaps());
+        Assert.True(pending.Upmaps.DropWrongUpmaps());
         var left = pending.Preview().Client.PgUpmapItems;
         Assert.DoesNotContain(left.Values, static pairs => pairs[0].To == 0 || pairs[0].From == 0);
         var unaffected = items.Where(pair => pair.Value[0].To != 0 && !mapper.Map(pair.Key).Up.Contains(0)).ToList();

@@ -11,15 +11,15 @@ namespace MgrPlatform.Monitor.Services.Osd.Tiers;
 /// The <c>osd tier</c> commands, which make one pool the cache tier of a base pool. A tier that is also the overlay receives the
 /// clients' requests for the base pool.
 /// </summary>
-internal sealed class TierCommands(OsdMapService service)
+internal sealed class TierCommands(OsdMapWriter writer)
 {
     private const string IsNow = "is now (or already was)";
 
-    private PendingOsdMap Pending => service.Pending;
+    private PendingOsdMap Pending => writer.Pending;
 
-    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapWriter writer)
     {
-        var handlers = new TierCommands(service);
+        var handlers = new TierCommands(writer);
         return new CommandHandlers()
             .Write("osd tier add", handlers.Add)
             .Write("osd tier add-cache", handlers.AddCache)
@@ -59,7 +59,7 @@ internal sealed class TierCommands(OsdMapService service)
 
         CheckJoin(basePool, tier, isForced: false);
         CheckNoOtherOverlay(basePool, tier);
-        var config = service.Context.Config;
+        var config = writer.Context.Config;
         var cache = TierSettings.WithDefaults(tier.Pool, config) with
         {
             CacheMode = (byte)ModeOf(config.Get(MonitorKeys.CacheMode)),
@@ -74,7 +74,7 @@ internal sealed class TierCommands(OsdMapService service)
     {
         const string OneLevel = "multiple tiers are not yet supported.";
         Refuse.If(basePool.Id == tier.Id, Errno.Invalid, $"pool {tier} cannot be a tier of itself");
-        Refuse.If(service.IsUsedByFilesystem(tier.Id), Errno.Busy, $"pool {tier} is in use by CephFS");
+        Refuse.If(writer.IsUsedByFilesystem(tier.Id), Errno.Busy, $"pool {tier} is in use by CephFS");
         Refuse.If(
             basePool.Pool.TierOf >= 0, Errno.Invalid, $"pool {basePool} is already a tier of {NameOf(basePool.Pool.TierOf)}, {OneLevel}");
         Refuse.If(tier.Pool.Tiers.Count > 0, Errno.Invalid, $"pool {tier} has tiers already; {OneLevel}");
@@ -104,7 +104,7 @@ internal sealed class TierCommands(OsdMapService service)
         if (tier.Pool.TierOf == basePool.Id)
         {
             Refuse.If(
-                service.IsUsedByFilesystem(basePool.Id) && tier.Mode == CacheMode.WriteBack,
+                writer.IsUsedByFilesystem(basePool.Id) && tier.Mode == CacheMode.WriteBack,
                 Errno.Busy,
                 $"pool {basePool} is in use by CephFS, and this tier is still in use as a writeback cache: change its mode, and flush it");
             Refuse.If(
@@ -177,7 +177,7 @@ internal sealed class TierCommands(OsdMapService service)
         $"pool {basePool} has overlay {NameOf(basePool.Pool.ReadTier)}; please remove-overlay first");
 
     private void CheckFilesystemAllowsRemoval(NamedPool basePool) => Refuse.If(
-        service.IsUsedByFilesystem(basePool.Id) && !FsPools.CanOverwrite(basePool.Pool),
+        writer.IsUsedByFilesystem(basePool.Id) && !FsPools.CanOverwrite(basePool.Pool),
         Errno.Busy,
         $"pool {basePool} does not allow EC overwrites and is in use by CephFS via its tier");
 
@@ -192,7 +192,7 @@ internal sealed class TierCommands(OsdMapService service)
         Pending.NewPools[tier] = WithForcedResend(tier);
     }
 
-    private bool HasAny(NamedPool pool, ObjectStat what) => service.Digest()?.Pools.GetValueOrDefault((int)pool.Id)?.Stats[what] > 0;
+    private bool HasAny(NamedPool pool, ObjectStat what) => writer.Digest()?.Pools.GetValueOrDefault((int)pool.Id)?.Stats[what] > 0;
 
     private string NameOf(long id) => $"'{Pending.PoolNames().GetValueOrDefault(id)}'";
 
