@@ -15,6 +15,12 @@ public sealed class DaemonSession(DaemonPeer peer)
 
     internal DaemonRecord? Record { get; set; }
 
+    /// <summary>
+    /// Whether the daemon has announced its shutdown. Its timer can still send a report. If that closed the connection, the daemon would
+    /// reconnect and register again.
+    /// </summary>
+    internal bool IsClosed { get; set; }
+
     /// <summary>The counters that the daemon has declared. Reset for every connection.</summary>
     internal CounterLayout Layout { get; set; } = CounterLayout.Empty;
 }

@@ -91,6 +91,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
             return new ReportOutcome($"{session.Peer.Name} registered more than {ServicesPerName} services");
         }
 
+        session.IsClosed = false;
         DaemonRecord record;
         lock (_ownership)
         {
@@ -125,6 +126,11 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <exception cref="WireFormatException">Its values do not match what it declared.</exception>
     public ReportOutcome Report(DaemonSession session, MMgrReport report, double now)
     {
+        if (session.IsClosed)
+        {
+            return default;
+        }
+
         if (Refuse(session, report.ServiceName, report.DaemonName) is { } refusal)
         {
             return new ReportOutcome(refusal);
@@ -152,6 +158,11 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <summary>A daemon's metadata changed.</summary>
     public ReportOutcome Update(DaemonSession session, MMgrUpdate update, double now)
     {
+        if (session.IsClosed)
+        {
+            return default;
+        }
+
         if (Refuse(session, update.ServiceName, update.DaemonName) is { } refusal)
         {
             return new ReportOutcome(refusal);
@@ -183,6 +194,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         }
 
         var key = session.Record!.Key;
+        session.IsClosed = true;
         if (Release(session, isForgotten: session.IsService) && session.IsService)
         {
             services.Remove(key);

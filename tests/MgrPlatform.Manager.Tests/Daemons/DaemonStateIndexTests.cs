@@ -206,6 +206,19 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
+    public void A_report_after_the_shutdown_message_is_ignored_and_keeps_the_connection_open()
+    {
+        var session = Reports.Session(EntityType.Client, "rgw.a", gid: 99);
+        _index.Open(session, Reports.OpenService("gw", "rgw"), now: 2);
+        _index.Close(session, new MMgrClose("gw", "rgw"));
+
+        var outcome = _index.Report(session, Reports.Report("gw", [], []) with { ServiceName = "rgw" }, now: 3);
+
+        Assert.Equal(default, outcome);
+        Assert.Empty(_index.Daemons);
+    }
+
+    [Fact]
     public void Who_has_one_key_registers_many_services_but_not_without_end_and_keeps_nobody_else_out()
     {
         const int Limit = 1000;
