@@ -45,6 +45,9 @@ with rados.Rados(conffile='') as cluster:
     assert kept == {f'n/{number}': f'{number}' for number in range(count)}
 END
 writer=$!
+# Each store must have data of the old release before it is upgraded.
+soon says 'quorum 0,1,2' ceph mon stat
+soon written $(($(wc -l < acknowledged) + 10))
 
 turn "$mgrp" a
 turn "$mgrp" b
