@@ -9,7 +9,6 @@ from .step import Group, Step
 # These projects start neither mgrp nor Ceph, so they do not wait for the packages.
 STANDALONE = ('Architecture', 'Consensus', 'Simulation')
 NEEDS = ('dotnet', 'node', 'full', 'ceph18', 'ceph20')
-INTEROP_NEEDS = (*NEEDS, 'ceph-test16', 'ceph-test20')
 MINUTES = 60
 
 # Each test of these classes runs a long script, so each method is a step. The values are their additional needs.
@@ -37,8 +36,6 @@ def group(context: Context, project: str, unpack: Step) -> Group:
     whole = Step(f'tests/{name}', [*program, '-reporter', 'verbose'], MINUTES, NEEDS, [unpack], is_xunit=True)
     if name in STANDALONE:
         whole = replace(whole, needs=['dotnet'], after=[])
-    elif name == 'Interop':
-        whole = replace(whole, needs=INTEROP_NEEDS)
 
     def list_methods(*filters: str) -> list[str]:
         return json.loads(subprocess.check_output([*program, '-list', 'methods/json', *filters], env=context.environment(), timeout=600))

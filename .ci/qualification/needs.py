@@ -10,6 +10,7 @@ from . import ROOT
 TOOLS = ROOT / 'artifacts/tools'
 CEPH18 = Path(os.environ.get('MGRP_CEPH_ROOTS', '/tmp'), 'ceph18').absolute()
 CEPH20 = CEPH18.with_name('ceph20')
+CHROOT_SCRIPT = f'{ROOT}/tests/assets/ceph/other-release.sh'
 APT_INSTALL = ('apt-get', '-o', 'DPkg::Lock::Timeout=300', 'install', '-y', '-q', '--no-install-recommends')
 PYTHON = '/usr/lib/python3/dist-packages'
 
@@ -36,7 +37,7 @@ def debian(probes_by_package: dict[str, str]) -> list[Need]:
 
 
 def chroot(suite: str, root: Path) -> list[Need]:
-    setup = (f'{ROOT}/tests/assets/ceph/other-release.sh', 'setup', suite, str(root))
+    setup = (CHROOT_SCRIPT, 'setup', suite, str(root))
     # After a reboot or a restore from a cache, the files exist but /proc is not mounted.
     return [Need((f'{root}/usr/bin/ceph-mds', f'{root}/proc/self'), commands=(setup,))]
 
@@ -117,8 +118,7 @@ NEEDS: dict[str, list[Need]] = {
     'ceph16': CEPH16,
     'ceph18': chroot('trixie', CEPH18),
     'ceph20': chroot('forky', CEPH20),
-    'ceph-test16': debian({'ceph-test': 'ceph_test_rados'}),
-    'ceph-test20': in_chroot(CEPH20, 'ceph-test', 'ceph_test_rados'),
+    'ceph-test': [Need((f'{CEPH20}/usr/bin/ceph_test_rados',), commands=((CHROOT_SCRIPT, 'tests', str(CEPH20)),))],
     'kubelet': [Need(('kubelet',), commands=(INSTALL_KUBELET,))],
     'qemu-arm64': debian({'qemu-system-arm': 'qemu-system-aarch64', 'cpio': 'cpio', 'e2fsprogs': 'mke2fs'}),
     'kernel': [

@@ -85,6 +85,6 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
 def thrashers(context: Context, unpack: Step) -> list[Step]:
     command = ['tests/assets/thrasher/thrash', '--daemons', 'mgrp', '--seed', str(context.seed), '--seconds', str(THRASH_SECONDS)]
     return [
-        Step('thrasher/16', [*command, '--release', '16'], 60, ['ceph16', 'ceph-test16'], [unpack]),
-        Step('thrasher/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'ceph-test20'], [unpack]),
+        Step('thrasher/16', [*command, '--release', '16'], 60, ['ceph16'], [unpack]),
+        Step('thrasher/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'ceph-test'], [unpack]),
     ]

@@ -34,7 +34,7 @@ def names(caller: PurePath, code: str, script: PurePath) -> bool:
 
 def find_unnamed(callers: dict[str, str], scripts: dict[str, str]) -> list[str]:
     unnamed = {PurePath(name): text for name, text in scripts.items()}
-    pending = [(PurePath(name), text) for name, text in callers.items() if re.search(r'assets|\.(sh|py)"', text)]
+    pending = [(PurePath(name), text) for name, text in callers.items()]
     while pending:
         caller, text = pending.pop()
         code = COMMENT.sub('', text)

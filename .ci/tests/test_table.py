@@ -26,7 +26,7 @@ class TableTests(unittest.TestCase):
         self.assertCountEqual(set(names), names)
 
     def test_every_need_is_defined(self) -> None:
-        lists = [dotnet_steps.INTEROP_NEEDS, *dotnet_steps.BY_METHOD.values(), *(step.needs for step in self.steps)]
+        lists = [dotnet_steps.NEEDS, *dotnet_steps.BY_METHOD.values(), *(step.needs for step in self.steps)]
         self.assertEqual(set(), set().union(*lists) - set(NEEDS))
 
     def test_the_script_of_every_step_is_executable(self) -> None:
