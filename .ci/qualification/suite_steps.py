@@ -19,6 +19,7 @@ BY_CLASS = {
 NEEDS = {'plugin-sdk/python/tests': ['node', 'full', 'ceph18', 'ceph20']}
 # These suites do not start mgrp, so they do not wait for the packages.
 STANDALONE = ('.ci/tests', 'plugins/fsstatus/tests', 'plugins/webhook/test')
+BUILD_TYPESCRIPT = Step('build/typescript', ['plugin-sdk/javascript/vendor/build.sh'], 10, ['node'], is_resumable=False)
 
 
 def find_suites() -> list[tuple[str, str]]:
@@ -32,7 +33,10 @@ def rows(context: Context, unpack: Step) -> list[Row]:
     for folder, language in find_suites():
         name = f'{language}/{PurePath(folder).parent}'
         needs = BY_CLASS.get(folder) or NEEDS.get(folder) or (['node'] if language == 'javascript' else [])
-        whole = Step(name, ['.ci/suite', language, folder], MINUTES, needs, [] if folder in STANDALONE else [unpack])
+        after = [] if folder in STANDALONE else [unpack]
+        if language == 'javascript':
+            after.append(BUILD_TYPESCRIPT)
+        whole = Step(name, ['.ci/suite', language, folder], MINUTES, needs, after)
         result.append(Group(name, partial(divide, context, whole)) if folder in BY_CLASS else whole)
     return result
 
