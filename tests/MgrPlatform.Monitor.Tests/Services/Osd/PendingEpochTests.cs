@@ -77,6 +77,17 @@ public sealed class PendingEpochTests
         Assert.False(_cluster.Map.IsIn(1));
     }
 
+    [Fact]
+    public void No_OSD_is_marked_out_once_fewer_than_mon_osd_min_in_ratio_are_in()
+    {
+        Leader.Command("osd down", ("ids", new[] { "2", "3" }));
+        MarkDown();
+
+        Leader.Pass(DownOutInterval);
+
+        Assert.Equal([0, 3], _cluster.In);
+    }
+
     [Theory]
     [InlineData("0", true)]
     [InlineData("30", false)]
