@@ -74,7 +74,7 @@ public sealed class OsdMapService : PaxosService
     [
         .. OsdCommands.Of(this), .. OsdReportCommands.Of(this), .. OsdMetadataCommands.Of(this),
         .. PoolShowCommands.Of(this), .. PoolGetCommand.Of(this), .. CrushShowCommands.Of(this), .. CrushRuleShowCommands.Of(this),
-        .. WriteCommands().Select(AfterUpmapCleanup),
+        .. WriteCommands().Select(AfterConsequences),
     ];
 
     public override IReadOnlyList<MessageType> Messages =>
@@ -358,14 +358,27 @@ public sealed class OsdMapService : PaxosService
         .. CrushClassCommands.Of(_writer), .. WeightSetCommands.Of(_writer),
     ];
 
-    private MonitorCommand AfterUpmapCleanup(MonitorCommand command) => command with
+    private MonitorCommand AfterConsequences(MonitorCommand command) => command with
     {
         WriteHandler = call =>
         {
             Pending.Upmaps.BeforeCommand();
-            return command.WriteHandler!(call);
+            return MustWaitForTiers(command.Prefix) ? CommandOutcome.Retry : command.WriteHandler!(call);
         },
     };
+
+    // A cache tier gets its base pool's snapshots, and their removals, only when the epoch is written.
+    private bool MustWaitForTiers(string prefix)
+    {
+        var isTierCommand = prefix.StartsWith("osd tier", StringComparison.Ordinal);
+        if (isTierCommand && Pending.NewRemovedSnaps.Count > 0)
+        {
+            return true;
+        }
+
+        return (isTierCommand || prefix.StartsWith("osd pool", StringComparison.Ordinal))
+            && Pending.NewPools.Values.Any(static pool => pool.TierOf >= 0 || pool.Tiers.Count > 0);
+    }
 
     /// <summary>
     /// Replies to an OSD that has missed trimmed epochs. It cannot boot until it knows which snapshots were purged in them.

@@ -52,7 +52,7 @@ internal sealed class UpmapCleanup(PendingOsdMap pending, OsdMapClientPart curre
         var changed = false;
         foreach (var (pg, verdict) in Judge([.. pgs]))
         {
-            if (verdict.Fault is not null)
+            if (verdict.Fault is not null || NamesRemovedOsd(pg))
             {
                 DropUpmaps(pg);
                 changed = true;
@@ -105,6 +105,13 @@ internal sealed class UpmapCleanup(PendingOsdMap pending, OsdMapClientPart curre
             .Concat(pending.NewPgUpmapItems.Keys).Concat(pending.OldPgUpmapItems);
         pgs.UnionWith(remapped.Where(entries.ContainsKey));
         return pgs;
+    }
+
+    // UpmapCheck ignores a pg_upmap while one of its OSDs is out. It would take effect again when a new OSD reuses the ID.
+    private bool NamesRemovedOsd(PgId pg)
+    {
+        var osds = pending.NewPgUpmap.GetValueOrDefault(pg) ?? current.PgUpmap.GetValueOrDefault(pg);
+        return osds is not null && !pending.OldPgUpmap.Contains(pg) && osds.Any(osd => osd != CrushMapper.NoDevice && !pending.Exists(osd));
     }
 
     private void DropUpmaps(PgId pg)
