@@ -6,6 +6,7 @@ using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Simulation.Clients;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Seeded;
 
@@ -13,7 +14,7 @@ namespace MgrPlatform.Monitor.Tests.Seeded;
 /// Sets, gets and removes a few keys, one after the other. When its connection breaks, or no answer comes, it goes to another monitor,
 /// keeps its global id and asks again under the same number; seldom it gives an operation up, and its outcome stays unknown.
 /// </summary>
-internal sealed class SeededClient(SeededCluster cluster, int number)
+internal sealed class SeededClient(SeededCluster cluster, int number) : ISeededPeer
 {
     private const int KeyNotFound = -2;
     private static readonly string[] Keys = ["alpha", "beta", "gamma"];
@@ -26,6 +27,8 @@ internal sealed class SeededClient(SeededCluster cluster, int number)
     private int _attempt;
     private HistoryEntry? _current;
     private string _command = "";
+
+    public EntityName Name { get; } = new(EntityType.Client, "admin");
 
     public ulong GlobalId { get; } = 5000 + (ulong)number;
 
@@ -78,15 +81,8 @@ internal sealed class SeededClient(SeededCluster cluster, int number)
 
     private void Leave(SeededMonitor monitor)
     {
-        var (id, life) = (_connection, monitor.Life);
         _monitor = null;
-        cluster.Events.After(cluster.Between(0.1, cluster.Chance(0.2) ? 3000 : 3), () =>
-        {
-            if (monitor.Life == life && monitor.Clients.Remove(id))
-            {
-                cluster.Give(monitor, new MonitorInput.ClientClosed(id), life);
-            }
-        });
+        cluster.Disconnect(monitor, _connection);
     }
 
     private void Next()

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
@@ -16,24 +17,23 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Tests.Seeded;
 
 /// <summary>
-/// Whole cores of three monitors and their clients in virtual time, from a seed: messages take their time, in order on each connection and
+/// Whole cores of monitors and their clients in virtual time, from a seed: messages take their time, in order on each connection and
 /// in any order between them; connections break and each end hears of it when it does; members are killed, stand still and are cut off. A
 /// member that is killed keeps what it wrote, as a process does (what a power failure loses, the simulator of the quorum shows).
 /// </summary>
 internal sealed class SeededCluster
 {
-    private const int Members = 3;
-
     private readonly Dictionary<(string From, string To), Way> _ways = [];
     private readonly MonitorOptions _options;
     private long _connections;
+    private ulong _globalIds = 6000;
 
-    public SeededCluster(int seed, MonitorOptions options)
+    public SeededCluster(int seed, MonitorOptions options, int members = 3)
     {
         Random = new Random(seed);
         _options = options;
         var map = MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes256k, Wall);
-        for (var i = 0; i < Members; i++)
+        for (var i = 0; i < members; i++)
         {
             map = MonitorMkfs.Add(map, ((char)('a' + i)).ToString(), TestCluster.Address(i), Wall);
         }
@@ -52,7 +52,21 @@ internal sealed class SeededCluster
         Monitors.ForEach(Start);
     }
 
+    /// <summary>Starts new monitors on copies of another cluster's stores, at that cluster's time.</summary>
+    public SeededCluster(int seed, MonitorOptions options, SeededCluster original)
+    {
+        Random = new Random(seed);
+        _options = options;
+        _globalIds = original._globalIds;
+        Events.Next(original.Events.Now);
+        Monitors.AddRange(original.Monitors.Select(static monitor => monitor.Copy()));
+        Monitors.ForEach(Start);
+    }
+
     public EventLine Events { get; } = new();
+
+    /// <summary>Called with the leader's store after each step of a leader.</summary>
+    public Action<IMonitorStore>? AfterLeaderStep { get; set; }
 
     public Random Random { get; }
 
@@ -80,6 +94,10 @@ internal sealed class SeededCluster
 
     public long NewConnection() => ++_connections;
 
+    public ulong NewGlobalId() => ++_globalIds;
+
+    public T Pick<T>(IReadOnlyList<T> items) => items[Random.Next(items.Count)];
+
     public TimeSpan Between(double min, double max) => TimeSpan.FromMilliseconds(min + (Random.NextDouble() * (max - min)));
 
     public bool Chance(double chance) => Random.NextDouble() < chance;
@@ -91,6 +109,32 @@ internal sealed class SeededCluster
         {
         }
     }
+
+    /// <exception cref="ViolationException">The condition is still false after two virtual minutes.</exception>
+    public void RunUntil(Func<bool> condition, string expected)
+    {
+        var end = Events.Now + TimeSpan.FromMinutes(2);
+        while (!condition())
+        {
+            if (!Events.Next(end))
+            {
+                throw new ViolationException($"timed out waiting for {expected}");
+            }
+        }
+    }
+
+    public void RunUntilFullQuorum() => RunUntil(
+        () => Monitors.TrueForAll(monitor => monitor.StillUntil <= Events.Now
+            && monitor.Life?.Context is { IsReadable: true, MonMap.Epoch: > 0 } context
+            && context.Quorum.Count == Monitors.Count),
+        "a quorum of all monitors");
+
+    /// <summary>Runs an action again and again, after a random number of milliseconds.</summary>
+    public void Repeat(double min, double max, Action action) => Events.After(Between(min, max), () =>
+    {
+        action();
+        Repeat(min, max, action);
+    });
 
     public void Start(SeededMonitor monitor)
     {
@@ -124,7 +168,14 @@ internal sealed class SeededCluster
         }
     }
 
-    public void StandStill(SeededMonitor monitor, TimeSpan time) => monitor.StillUntil = Events.Now + time;
+    public void StandStill(SeededMonitor monitor, TimeSpan time)
+    {
+        // Moving the end of a pause would reorder the messages that wait for it.
+        if (monitor.StillUntil < Events.Now)
+        {
+            monitor.StillUntil = Events.Now + time;
+        }
+    }
 
     public void Block(SeededMonitor from, SeededMonitor to) => WayOf(from, to).Blocks++;
 
@@ -170,21 +221,38 @@ internal sealed class SeededCluster
             Execute(monitor, life, effect);
         }
 
+        if (life.Context.IsLeader)
+        {
+            AfterLeaderStep?.Invoke(monitor.Store);
+        }
+
         PlanWake(monitor, life);
     }
 
-    /// <summary>A client has logged in.</summary>
-    public void Accept(SeededMonitor monitor, long id, SeededClient client)
+    public static EntityAddressVector AddressOf(ulong globalId) =>
+        new([new EntityAddress(EntityAddressType.Msgr2, (uint)globalId, new IPEndPoint(IPAddress.Loopback, 6800))]);
+
+    /// <summary>A client or daemon has authenticated.</summary>
+    public void Accept(SeededMonitor monitor, long id, ISeededPeer client)
     {
         monitor.Clients[id] = client;
-        var address = new EntityAddressVector([
-            new EntityAddress(EntityAddressType.Any, (uint)id, new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 0)),
-        ]);
-        Give(monitor, new MonitorInput.ClientReady(
-            id,
-            new PeerEntity(EntityType.Client, address, Features.Default, -1, ConnectionMode.Secure, new AuthenticatedPeer(
-                new EntityName(EntityType.Client, "admin"), client.GlobalId, AllowAll: false, "allow *")),
-            address.Legacy));
+        var address = AddressOf(client.GlobalId);
+        var identity = new AuthenticatedPeer(client.Name, client.GlobalId, AllowAll: false, "allow *");
+        var peer = new PeerEntity(client.Name.Type, address, Features.Default, -1, ConnectionMode.Secure, identity);
+        Give(monitor, new MonitorInput.ClientReady(id, peer, address.Legacy));
+    }
+
+    /// <summary>A client closes its connection. The monitor may notice that late.</summary>
+    public void Disconnect(SeededMonitor monitor, long id)
+    {
+        var life = monitor.Life;
+        Events.After(Between(0.1, Chance(0.2) ? 3000 : 3), () =>
+        {
+            if (monitor.Life == life && monitor.Clients.Remove(id))
+            {
+                Give(monitor, new MonitorInput.ClientClosed(id), life);
+            }
+        });
     }
 
     private static Message Copy(Message message, Features features) => MessageCodec.Decode(

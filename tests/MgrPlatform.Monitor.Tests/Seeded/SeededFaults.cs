@@ -1,20 +1,20 @@
 namespace MgrPlatform.Monitor.Tests.Seeded;
 
 /// <summary>Injects a fault every few seconds and repairs it shortly afterwards.</summary>
-internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<SeededClient> clients)
+internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<ISeededPeer> clients)
 {
     private readonly List<Action> _mends = [];
     private bool _isOver;
 
     public int Count { get; private set; }
 
-    public void Start() => cluster.Events.After(cluster.Between(200, 4000), () =>
+    public void Start(double maxMilliseconds = 4000) => cluster.Events.After(cluster.Between(200, maxMilliseconds), () =>
     {
         if (!_isOver)
         {
             Inflict();
             Count++;
-            Start();
+            Start(maxMilliseconds);
         }
     });
 
@@ -29,7 +29,7 @@ internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<SeededCl
         cluster.Monitors.ForEach(cluster.Start);
     }
 
-    private void Inflict()
+    public void Inflict()
     {
         var victim = cluster.Chance(0.5) && cluster.Leader is { } leader
             ? leader

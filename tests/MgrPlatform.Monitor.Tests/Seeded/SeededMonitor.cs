@@ -25,5 +25,22 @@ internal sealed class SeededMonitor(string name, EntityAddressVector addresses, 
     /// <summary>For when a look at its timers is planned.</summary>
     public TimeSpan? Wake { get; set; }
 
-    public Dictionary<long, SeededClient> Clients { get; } = [];
+    public Dictionary<long, ISeededPeer> Clients { get; } = [];
+
+    /// <summary>Returns a stopped monitor with a copy of the store.</summary>
+    public SeededMonitor Copy()
+    {
+        var contents = new MonitorTransaction();
+        foreach (var prefix in Store.Prefixes())
+        {
+            foreach (var (key, value) in Store.Read(prefix))
+            {
+                contents.Put(prefix, key, value);
+            }
+        }
+
+        var copy = new MemoryMonitorStore();
+        copy.Apply(contents);
+        return new SeededMonitor(Name, Addresses, copy);
+    }
 }

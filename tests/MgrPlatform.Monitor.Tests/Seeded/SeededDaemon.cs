@@ -1,0 +1,74 @@
+using MgrPlatform.Monitor.Services.Fs;
+using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.Wire.Messages.Fs;
+using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Tests.Seeded;
+
+/// <summary>A manager or an MDS that sends beacons, and restarts when the monitors have blocklisted it.</summary>
+internal sealed class SeededDaemon(SeededCluster cluster, CommitChecker commits, EntityType type, string id)
+{
+    private SeededSession? _process;
+    private ulong _sequence;
+
+    public string Name => $"{new EntityName(type, id)}";
+
+    public bool IsInMap => _process is { GlobalId: var gid }
+        && (FindMds(gid) is not null || commits.Managers.ActiveGid == gid || commits.Managers.Standbys.ContainsKey(gid));
+
+    public void Start() => _process ??= new SeededSession(cluster, type, id);
+
+    public void Stop()
+    {
+        _process?.Break();
+        _process = null;
+    }
+
+    public void Tick()
+    {
+        if (_process is not null && MapInvariants.IsBlocklisted(commits.Map, _process.Addresses))
+        {
+            Stop();
+            Start();
+        }
+
+        _process?.Send(type == EntityType.Mds ? MdsBeacon(_process.GlobalId) : ManagerBeacon(_process));
+    }
+
+    private MdsInfo? FindMds(ulong gid) => MapInvariants.DaemonsOf(commits.Filesystems).FirstOrDefault(mds => mds.Gid == gid);
+
+    private MMDSBeacon MdsBeacon(ulong gid) => new()
+    {
+        PaxosVersion = commits.Filesystems.Epoch,
+        Fsid = TestCluster.Fsid,
+        GlobalId = gid,
+        Name = id,
+        Sequence = ++_sequence,
+        Compat = MdsCompat.Default,
+        Features = (ulong)Features.Default,
+        State = FindMds(gid)?.State switch
+        {
+            null => MdsState.Boot,
+            MdsState.Replay => MdsState.Reconnect,
+            MdsState.Reconnect => MdsState.Rejoin,
+            MdsState.Creating or MdsState.Starting or MdsState.Rejoin => MdsState.Active,
+            MdsState.Stopping => MdsState.Stopped,
+            { } unchanged => unchanged,
+        },
+    };
+
+    private MMgrBeacon ManagerBeacon(SeededSession process) => new()
+    {
+        Fsid = TestCluster.Fsid,
+        Name = id,
+        Gid = process.GlobalId,
+        Available = commits.Managers.ActiveGid == process.GlobalId,
+        ServerAddresses = process.Addresses,
+        Features = Features.Default,
+        ClientAddresses = [process.Addresses],
+        ClientNames = ["volumes"],
+    };
+}
