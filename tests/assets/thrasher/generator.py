@@ -8,7 +8,7 @@ from .topology import Topology
 
 History = Iterator[str]
 
-# mgrp's monitors trim no fewer than 250 maps at once.
+# Enough for a trim even with the default paxos_service_trim_min of 250, which mgrp before 0.6.0 always used.
 _LONG_BURST = 290
 _MAX_OPEN_FAULTS = 3
 
