@@ -200,7 +200,7 @@ public sealed class HostileModuleTests
         string language, string mode, Func<TestModuleHost, string, Task> attack, TimeProvider? time = null)
     {
         var evil = $"evil_{language}";
-        var built = language == "net" ? await EvilNet.Value : null;
+        var built = language == "net" ? await BuiltGreeter.BuildAsync("evil_net", "v1") : null;
         string? folder = null;
         await using (var test = await TestModuleHost.StartAsync(
             (plugins, backend) =>
@@ -258,8 +258,6 @@ public sealed class HostileModuleTests
 
         Assert.Equal(0, MarkedBelow(folder));
     }
-
-    private static readonly Lazy<Task<string>> EvilNet = new(() => BuiltGreeter.BuildAsync("evil_net", "v1"));
 
     private static Task NamedAsync(TestModuleHost test, string code, string module, string reason) =>
         test.Backend.UntilAsync(

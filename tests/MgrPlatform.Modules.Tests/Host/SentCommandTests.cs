@@ -8,8 +8,6 @@ namespace MgrPlatform.Modules.Tests.Host;
 /// <summary>Commands to and from a real module on each runtime.</summary>
 public sealed class SentCommandTests
 {
-    private static readonly Lazy<Task<string>> Built = new(() => BuiltGreeter.BuildAsync("asker_net", "v1"));
-
     /// <summary>A module and its isolation; null leaves the manifest as it is.</summary>
     public static IEnumerable<TheoryDataRow<string, string?>> Runtimes =>
     [
@@ -86,7 +84,7 @@ public sealed class SentCommandTests
 
     private static async Task<TestModuleHost> StartAsync(string module, string? isolation)
     {
-        var built = module == "asker_net" ? await Built.Value : null;
+        var built = module == "asker_net" ? await BuiltGreeter.BuildAsync("asker_net", "v1") : null;
         var test = await TestModuleHost.StartAsync((plugins, backend) =>
         {
             if (built is null)
