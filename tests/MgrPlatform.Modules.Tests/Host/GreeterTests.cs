@@ -7,20 +7,12 @@ namespace MgrPlatform.Modules.Tests.Host;
 /// <summary>The same small module in each language, in a real host with real children.</summary>
 public sealed class GreeterTests
 {
-    // Each start and each change of a .NET greeter is a build. CI has those of FirstPluginTests for the changes.
-    public static IEnumerable<TheoryDataRow<string, string>> Changed =>
-    [
-        new("greeter_py", "greet py"),
-        new("greeter_js", "greet js"),
-        new TheoryDataRow<string, string>("greeter_net", "greet net").WithTrait("matrix", "full"),
-        new TheoryDataRow<string, string>("greeter_inhost", "greet inhost").WithTrait("matrix", "full"),
-    ];
-
+    // Each start and each change of a .NET greeter is a build, so the quick tier has only one of them.
     [Theory]
     [InlineData("greeter_py", "greet py")]
     [InlineData("greeter_js", "greet js")]
-    [InlineData("greeter_net", "greet net")]
-    [InlineData("greeter_inhost", "greet inhost")]
+    [InlineData("greeter_net", "greet net", Traits = ["tier", "slow"])]
+    [InlineData("greeter_inhost", "greet inhost", Traits = ["tier", "slow"])]
     public async Task A_module_answers_reads_the_cluster_and_is_notified(string module, string prefix)
     {
         await using var test = await StartAsync(module);
@@ -34,7 +26,10 @@ public sealed class GreeterTests
     }
 
     [Theory]
-    [MemberData(nameof(Changed))]
+    [InlineData("greeter_py", "greet py")]
+    [InlineData("greeter_js", "greet js")]
+    [InlineData("greeter_net", "greet net")]
+    [InlineData("greeter_inhost", "greet inhost", Traits = ["matrix", "full"])]
     public async Task A_saved_change_answers_soon(string module, string prefix)
     {
         await using var test = await StartAsync(module);
@@ -45,7 +40,10 @@ public sealed class GreeterTests
     }
 
     [Theory]
-    [MemberData(nameof(Changed))]
+    [InlineData("greeter_py", "greet py")]
+    [InlineData("greeter_js", "greet js")]
+    [InlineData("greeter_net", "greet net", Traits = ["matrix", "full"])]
+    [InlineData("greeter_inhost", "greet inhost", Traits = ["matrix", "full"])]
     public async Task A_broken_change_leaves_the_old_code_answering_and_names_file_and_line(string module, string prefix)
     {
         await using var test = await StartAsync(module);

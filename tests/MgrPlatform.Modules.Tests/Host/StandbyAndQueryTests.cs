@@ -15,7 +15,7 @@ public sealed class StandbyAndQueryTests
     [Theory]
     [InlineData("deputy_py")]
     [InlineData("deputy_js")]
-    [InlineData("deputy_net")]
+    [InlineData("deputy_net", Traits = ["tier", "slow"])]
     public async Task A_standbys_run_gives_way_to_one_that_asks_the_osds_whose_query_ends_with_it(string module)
     {
         var queries = new OneQuery();
