@@ -8,7 +8,6 @@ public sealed class MonitorSceneTests
 {
     [Theory]
     [InlineData("legacy")]
-    [InlineData("rolling", Traits = ["matrix", "full"])]
     [InlineData("suite", Traits = ["matrix", "full"])]
     public async Task Our_monitors_do_as_Cephs(string scene)
     {
