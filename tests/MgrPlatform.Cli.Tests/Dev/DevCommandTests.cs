@@ -64,7 +64,7 @@ public sealed class DevCommandTests : IAsyncDisposable
         Assert.Equal(1, second.ExitCode);
         Assert.Contains("a cluster is already running in", second.Error, StringComparison.Ordinal);
 
-        Assert.Equal(0, (await ToolRun.RunAsync(_folder, "kill", "-INT", $"{_dev!.Id}")).ExitCode);
+        Assert.Equal(0, (await ToolRun.RunAsync(_folder, "sh", "-c", $"kill -INT {_dev!.Id}")).ExitCode);
         await _dev.WaitForExitAsync(TestContext.Current.CancellationToken).WaitAsync(Limit, TestContext.Current.CancellationToken);
         Assert.Equal(0, _dev.ExitCode);
         Assert.False(File.Exists(Path.Combine(_folder, ".mgrp", "mgr.x.asok")));

@@ -1,4 +1,5 @@
 using MgrPlatform.Cli.Packages;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 
@@ -23,6 +24,7 @@ public sealed class IgnoreFileTests
     [InlineData("*\n!*/\n!*.py\n")]
     public async Task The_same_files_are_left_out_as_git_leaves_out(string patterns)
     {
+        Require.Program("git");
         using var plugin = new PluginFolder("python");
         plugin.Write(IgnoreFile.Name, patterns);
         Array.ForEach(Files, file => plugin.Write(file));

@@ -1,3 +1,5 @@
+using MgrPlatform.TestKit;
+
 namespace MgrPlatform.Cli.Tests.Packages;
 
 /// <summary>The trees that each installer leaves. Each library exports its name, its version and what its dependencies export.</summary>
@@ -8,6 +10,7 @@ public sealed class NodeLibrariesTests : IDisposable
     [Fact]
     public async Task A_pnpm_tree_loads_without_its_links_and_keeps_both_versions_of_a_library()
     {
+        Require.Program("node");
         _plugin.Write("package.json", """{"dependencies": {"a": "1", "@s/b": "1"}, "devDependencies": {"tsc": "1"}}""");
         foreach (var (name, version, needs) in ((string, int, string[])[])[
             ("a", 1, ["c"]), ("@s/b", 1, ["c"]), ("c", 1, ["d"]), ("c", 2, ["d"]), ("d", 1, []), ("tsc", 1, ["d"])])

@@ -18,8 +18,7 @@ public sealed class ExecutablePluginTests
     [Fact]
     public async Task The_example_answers_is_replaced_live_and_is_held_to_its_manifest()
     {
-        Assert.SkipUnless(
-            File.Exists("/usr/include/jansson.h") || Environment.GetEnvironmentVariable("CI") == "true", "needs cc and libjansson-dev");
+        Require.Runtime("c");
         await using var test = await StartAsync(Block("json"));
         test.Backend.Documents.Replace("osd_map", static () => """{"osds": [{}, {}], "features": 18446744073709551615}"""u8.ToArray());
 

@@ -35,6 +35,7 @@ public sealed class RuntimeTests
     [Fact]
     public async Task Without_node_a_module_runs_on_jint_and_finds_there_what_it_finds_on_node()
     {
+        Require.Program("node");
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         await using var server = builder.Build();
@@ -113,10 +114,11 @@ public sealed class RuntimeTests
     [Fact]
     public async Task A_dotnet_module_with_a_native_library_that_has_used_the_serializer_is_unloaded_in_the_host_and_in_the_group()
     {
+        Require.Program("cc");
         var built = await BuiltGreeter.BuildAsync("native_net", "v1");
         var compiled = await ToolRun.RunAsync(
             new ProcessStartInfo("sh", ["-c", $"echo 'int seven(void) {{ return 7; }}' | cc -shared -xc - -o {built}/libseven.so"]), Token);
-        Assert.SkipWhen(compiled.ExitCode == 127 && Environment.GetEnvironmentVariable("CI") is null, "there is no C compiler");
+        Assert.True(compiled.ExitCode == 0, compiled.Everything);
         foreach (var isolation in (string[])["host", "shared"])
         {
             await using var test = await TestModuleHost.StartAsync((plugins, backend) =>

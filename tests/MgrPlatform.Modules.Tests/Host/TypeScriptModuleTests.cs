@@ -1,3 +1,4 @@
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
@@ -52,6 +53,7 @@ public sealed class TypeScriptModuleTests
 
     private static async Task<TestModuleHost> StartAsync(string runtime)
     {
+        Require.TypeScript();
         var test = await TestModuleHost.StartAsync((plugins, backend) =>
         {
             void Write(string file, string text) => TestModuleHost.WriteFile(plugins, "typed", file, text);

@@ -37,6 +37,7 @@ public sealed class WebhookTransportTests
     [InlineData("jint")]
     public async Task Proxies_custom_headers_and_a_custom_CA_work(string engine)
     {
+        Require.Runtime(engine);
         using X509Certificate2 ca = NewCa("ours"), otherCa = NewCa("other"), certificate = Issue(ca);
         await using var server = await StartReceiversAsync(certificate);
         var (http, https) = (server.Urls.First(), server.Urls.Last());

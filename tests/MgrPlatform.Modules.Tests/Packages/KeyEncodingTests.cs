@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Packages;
@@ -25,6 +26,7 @@ public sealed class KeyEncodingTests : IDisposable
             openssl pkey -in key.pem -pubout -out key.pub
             openssl pkey -in key.pem -pubout -outform DER -out key.der
             """;
+        Require.Program("openssl");
         using var openssl = Process.Start(new ProcessStartInfo("sh", ["-ec", script]) { WorkingDirectory = _folder })!;
         await openssl.WaitForExitAsync(TestContext.Current.CancellationToken);
         var expected = Convert.ToHexStringLower(SHA256.HashData(Read("key.der")))[..32];

@@ -13,7 +13,6 @@ namespace MgrPlatform.Modules.Tests.Sandbox;
 /// <summary>A module host with one sandboxed module, which performs the operations that a test names.</summary>
 internal sealed class ProbeHost(TestModuleHost test, string name) : IAsyncDisposable
 {
-    private static readonly Lazy<Task<string>> BuiltDotNet = new(static () => BuiltGreeter.BuildAsync("probe_net", "v1"));
     private static readonly Lazy<Task<string>> BuiltC = new(CompileAsync);
 
     public TestModuleHost Test => test;
@@ -33,9 +32,10 @@ internal sealed class ProbeHost(TestModuleHost test, string name) : IAsyncDispos
     public static async Task<ProbeHost> CreateAsync(
         string runtime, int? abi = null, Action<JsonObject>? change = null, Action<string, MemoryBackend>? prepare = null)
     {
+        Require.Runtime(runtime);
         RequireAbi(abi ?? 1);
         var name = runtime switch { "node" or "jint" => "probe_js", "dotnet" => "probe_net", "c" => "probe_c", _ => "probe_py" };
-        var built = runtime switch { "dotnet" => await BuiltDotNet.Value, "c" => await BuiltC.Value, _ => null };
+        var built = runtime switch { "dotnet" => await BuiltGreeter.BuildAsync(name, "v1"), "c" => await BuiltC.Value, _ => null };
         var test = await TestModuleHost.StartAsync(
             (plugins, backend) =>
             {
@@ -125,8 +125,6 @@ internal sealed class ProbeHost(TestModuleHost test, string name) : IAsyncDispos
 
     private static async Task<string> CompileAsync()
     {
-        Assert.SkipUnless(
-            File.Exists("/usr/include/jansson.h") || Environment.GetEnvironmentVariable("CI") == "true", "needs cc and libjansson-dev");
         var output = Directory.CreateTempSubdirectory("mgrp-build-").FullName;
         var source = RepositoryFolder.File("tests/assets/modules/probe_c/probe.c");
         var compiler = new ProcessStartInfo("cc", ["-o", $"{output}/probe", source, "-ljansson"]);

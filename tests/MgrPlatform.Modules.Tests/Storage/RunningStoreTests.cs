@@ -162,6 +162,7 @@ public sealed class RunningStoreTests
 
     private static Task<TestModuleHost> StartAsync(string runtime, Action<MemoryBackend>? prepare = null, ILoggerFactory? loggers = null)
     {
+        Require.Runtime(runtime);
         var (file, source, fields) = runtime switch
         {
             "python" => ("module.py", Python, """ "language": "python", "sandbox": {"files": {"read": ["option:file"]}} """),

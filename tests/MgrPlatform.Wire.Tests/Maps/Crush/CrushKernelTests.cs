@@ -9,7 +9,7 @@ namespace MgrPlatform.Wire.Tests.Maps.Crush;
 /// <summary>Compares the C kernel of the NativeAOT executable with the managed hash.</summary>
 public sealed class CrushKernelTests : IDisposable
 {
-    private const string Compiler = "/usr/bin/cc";
+    private const string Compiler = "cc";
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("mgrp-crush-");
 
@@ -20,7 +20,8 @@ public sealed class CrushKernelTests : IDisposable
     [Fact]
     public void The_AVX2_kernel_computes_the_same_hashes_and_picks_the_same_items()
     {
-        Assert.SkipUnless(Avx2.IsSupported && File.Exists(Compiler), "needs a CPU with AVX2 and a C compiler");
+        Require.Program(Compiler);
+        Assert.SkipUnless(Avx2.IsSupported, "needs a CPU with AVX2 and a C compiler");
         var kernel = CompileKernel();
         var random = new Random(67);
         float[] scratch = [];
