@@ -67,7 +67,7 @@ public sealed class CephStyleModuleTests
 
     private static async Task<TestCluster> StartAsync(string module)
     {
-        var cluster = await TestCluster.StartAsync(prepare: plugins => TestModules.Copy(module, plugins));
+        var cluster = await TestCluster.StartBareAsync(plugins => TestModules.Copy(module, plugins));
         await cluster.EnableAsync(module);
         var info = await cluster.JsonAsync($"module info {module}");
         Assert.StartsWith("unrestricted", info["capabilities"]!.ToString(), StringComparison.Ordinal);

@@ -76,7 +76,7 @@ public sealed class ModuleListTests
     [Fact]
     public async Task A_module_that_ended_is_shown_with_its_restart_and_its_error()
     {
-        await using var cluster = await TestCluster.StartAsync(prepare: plugins => TestModules.Copy("greeter_py", plugins));
+        await using var cluster = await TestCluster.StartBareAsync(plugins => TestModules.Copy("greeter_py", plugins));
         await cluster.EnableAsync("greeter_py");
         var first = cluster.Module("greeter_py").ProcessId!.Value;
 

@@ -37,7 +37,7 @@ public sealed class OperatorMessageTests
     [Fact]
     public async Task A_module_that_cannot_be_loaded_is_in_health_and_in_the_status()
     {
-        await using var cluster = await TestCluster.StartAsync(prepare: plugins =>
+        await using var cluster = await TestCluster.StartBareAsync(plugins =>
             TestModuleHost.WriteFile(plugins, "faulty", "module.py", "import nowhere_to_be_found\n"));
         await cluster.AskAsync("mgr module enable faulty --force");
         await cluster.UntilAsync("faulty", status => status.State is ModuleState.Failed or ModuleState.Unsupported, "refused");
@@ -56,7 +56,7 @@ public sealed class OperatorMessageTests
     [Fact]
     public async Task An_option_reaches_a_module_in_each_language_while_it_runs()
     {
-        await using var cluster = await TestCluster.StartAsync(prepare: plugins =>
+        await using var cluster = await TestCluster.StartBareAsync(plugins =>
         {
             foreach (var module in new[] { "greeter_py", "greeter_js", "greeter_net" })
             {
