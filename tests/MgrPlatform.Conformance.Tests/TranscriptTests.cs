@@ -9,13 +9,17 @@ public sealed class TranscriptTests
 {
     private static readonly string[] Main = ["calls-that-read", "documents", "load-error", "opening"];
 
-    /// <summary>Each SDK plays all of them in CI; its other runtimes, which have the same runner, play the main ones.</summary>
+    /// <summary>
+    /// Each SDK plays the main transcripts in the quick tier, and all of them in CI. Its other runtimes have the same runner, so they
+    /// play them one tier later.
+    /// </summary>
     public static IEnumerable<TheoryDataRow<string, string>> Conversations(bool inGate) =>
         from name in Transcript.Names
         let languages = Transcript.Load(name).Languages
         from sdk in SdkUnderTest.All.Concat(SdkUnderTest.Others)
         where (languages.IsEmpty || languages.Contains(sdk.Language)) && inGate == (SdkUnderTest.All.Contains(sdk) || Main.Contains(name))
-        select new TheoryDataRow<string, string>(sdk.Name, name);
+        let row = new TheoryDataRow<string, string>(sdk.Name, name)
+        select SdkUnderTest.All.Contains(sdk) && Main.Contains(name) ? row : row.WithTrait("tier", "slow");
 
     [Theory]
     [Trait("matrix", "full")]

@@ -7,6 +7,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     private const int Seeds = 200;
 
     [Fact]
+    [Trait("tier", "slow")]
     public void Two_hundred_seeds_keep_every_promise_and_pass_every_failpoint()
     {
         var options = new SimulationOptions { Duration = TimeSpan.FromMinutes(2), FaultInterval = TimeSpan.FromSeconds(5) };

@@ -23,6 +23,7 @@ public sealed class DevCommandTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task It_says_READY_and_what_to_try_refuses_a_second_one_and_ends_at_an_interrupt()
     {
         var printed = await StartAsync();

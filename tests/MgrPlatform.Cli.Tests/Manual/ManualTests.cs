@@ -11,8 +11,8 @@ public sealed class ManualTests
 
     [Theory]
     [InlineData("python")]
-    [InlineData("javascript")]
-    [InlineData("dotnet")]
+    [InlineData("javascript", Traits = ["matrix", "full"])]
+    [InlineData("dotnet", Traits = ["matrix", "full"])]
     public Task The_commands_of_a_guide_print_what_it_shows(string guide) =>
         FollowAsync($"docs/module-authors/{guide}.md", isInstalled: true);
 

@@ -61,6 +61,7 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_syntax_error_is_told_with_file_and_line()
     {
         await File.AppendAllTextAsync(Path.Combine(_folder, "module.py"), "def broken(:\n", TestContext.Current.CancellationToken);
@@ -99,6 +100,7 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_serve_that_fails_at_once_is_a_mistake()
     {
         await File.AppendAllTextAsync(
@@ -138,6 +140,7 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_new_plugin_is_sandboxed_and_a_denied_operation_names_the_line_to_add()
     {
         var (manifest, token) = (Path.Combine(_folder, "plugin.json"), TestContext.Current.CancellationToken);
@@ -185,6 +188,7 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task What_a_module_asks_of_the_host_while_it_starts_is_answered()
     {
         await File.WriteAllTextAsync(
@@ -218,6 +222,7 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_plugin_with_host_isolation_is_checked()
     {
         Directory.Delete(_folder, recursive: true);

@@ -44,6 +44,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_thousand_sessions_that_say_nothing_cost_little()
     {
         var count = int.TryParse(Environment.GetEnvironmentVariable("MGRP_IDLE"), CultureInfo.InvariantCulture, out var set) ? set : 1000;

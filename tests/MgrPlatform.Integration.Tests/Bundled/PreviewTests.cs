@@ -22,6 +22,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_preview_changes_nothing_and_is_the_same_after_a_failover()
     {
         await using var cluster = await TestCluster.StartAsync(

@@ -55,6 +55,7 @@ public sealed class RestTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_disabled_module_listens_no_more_and_its_service_is_gone()
     {
         await using var cluster = await TestCluster.StartAsync();

@@ -7,6 +7,7 @@ namespace MgrPlatform.Integration.Tests.Bundled;
 public sealed class WebhookTests
 {
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_change_of_health_is_posted()
     {
         await using var listener = await PostListener.StartAsync();
@@ -28,6 +29,7 @@ public sealed class WebhookTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_test_post_tells_the_status_and_survives_a_reload()
     {
         await using var listener = await PostListener.StartAsync();

@@ -26,6 +26,7 @@ public sealed class CephsOwnModulesTests
     }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Iostat_answers()
     {
         await using var cluster = await StartAsync("iostat");
@@ -102,6 +103,7 @@ public sealed class CephsOwnModulesTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Twenty_five_of_them_run_and_one_says_why_not()
     {
         await using var cluster = await StartAsync();

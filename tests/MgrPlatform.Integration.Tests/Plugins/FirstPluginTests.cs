@@ -10,7 +10,7 @@ public sealed class FirstPluginTests
 
     [Theory]
     [InlineData("python", "module.py")]
-    [InlineData("javascript", "index.mjs")]
+    [InlineData("javascript", "index.mjs", Traits = ["matrix", "full"])]
     [InlineData("dotnet", "HelloModule.cs", Traits = ["matrix", "full"])]
     public async Task A_new_plugin_answers_a_saved_change_answers_and_a_broken_one_is_told(string language, string file)
     {

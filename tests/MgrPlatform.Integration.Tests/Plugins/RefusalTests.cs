@@ -95,6 +95,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Unknown_words_answer_EINVAL_with_the_nearest_match()
     {
         (string Words, string Expected)[] mistakes =
@@ -163,7 +164,7 @@ public sealed class RefusalTests
 
     [Theory]
     [InlineData("greeter_py")]
-    [InlineData("greeter_py/module.py")]
+    [InlineData("greeter_py/module.py", Traits = ["matrix", "full"])]
     public async Task A_plugin_that_somebody_else_can_write_is_refused_and_says_so(string open)
     {
         await using var cluster = await TestCluster.StartBareAsync(plugins =>

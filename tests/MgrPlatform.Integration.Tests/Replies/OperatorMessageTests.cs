@@ -54,6 +54,7 @@ public sealed class OperatorMessageTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task An_option_reaches_a_module_in_each_language_while_it_runs()
     {
         await using var cluster = await TestCluster.StartBareAsync(plugins =>

@@ -29,6 +29,7 @@ public sealed class RecordedTextTests
     }
 
     [Theory]
+    [Trait("matrix", "full")]
     [MemberData(nameof(RecordedText.Moments), MemberType = typeof(RecordedText))]
     public async Task The_official_tool_prints_them_several_at_once(string moment)
     {

@@ -35,6 +35,7 @@ public sealed class BundledModulesTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Without_node_only_a_module_that_asks_for_it_is_unsupported()
     {
         await using var cluster = await TestCluster.StartAsync(options => options with { Node = "/nowhere/node" }, static plugins =>
@@ -51,6 +52,7 @@ public sealed class BundledModulesTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Without_python_the_Python_module_says_why_and_all_else_works()
     {
         await using var cluster = await TestCluster.StartAsync(options => options with { Python = "/nowhere/python3" });

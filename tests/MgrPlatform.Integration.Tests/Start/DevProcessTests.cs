@@ -11,6 +11,7 @@ public sealed class DevProcessTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task It_says_READY_answers_refuses_a_second_one_and_leaves_nothing_at_an_interrupt()
     {
         await using var dev = await DevProcess.StartAsync(_folder);

@@ -86,6 +86,7 @@ public sealed class DisturbanceTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_daemon_that_has_started_again_is_found_and_a_manager_that_failed_is_followed()
     {
         ClusterFixture.Need(CephRelease.Pacific);

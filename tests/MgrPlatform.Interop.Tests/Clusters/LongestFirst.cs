@@ -12,10 +12,9 @@ public sealed class LongestFirst : ITestCollectionOrderer
     // By CI's table of the slowest classes.
     private static readonly string[] Longest =
     [
-        nameof(Manager.Trouble.TroubleTests), nameof(Commands.OneMonitorCommandTests), nameof(Manager.TakeoverTests),
-        nameof(Manager.MainLinesTests), nameof(Clients.DisturbanceTests), nameof(Monitors.RealWorkTests),
-        PacificCollection.Name, nameof(Manager.BuiltInReplyTests), nameof(Monitors.LifeOnOurMonitorsTests),
-        nameof(Monitors.SnapshotsOnOurMonitorsTests), nameof(Clients.MapTests), nameof(Manager.Documents.DocumentTests),
+        nameof(Commands.OneMonitorCommandTests), PacificCollection.Name, nameof(Manager.MainLinesTests),
+        nameof(Monitors.StorageOnOurMonitorsTests), nameof(Monitors.PgsOnOurMonitorsTests), nameof(Manager.RadosModulesTests),
+        nameof(Manager.Trouble.TroubleTests), nameof(Clients.DisturbanceTests), nameof(Manager.Documents.DocumentTests),
     ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)

@@ -7,6 +7,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>The manager's own commands beside ceph-mgr's, value by value, and what it does for pools.</summary>
+[Trait("matrix", "full")]
 public sealed class BuiltInReplyTests
 {
     private static readonly string[] Asked =
@@ -51,8 +52,8 @@ public sealed class BuiltInReplyTests
 
     [Theory]
     [InlineData(CephRelease.Pacific)]
-    [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Tentacle)]
     public async Task Every_command_that_looks_answers_after_the_take_over_what_it_answered_before(CephRelease release)
     {
         ClusterFixture.Need(release);

@@ -6,6 +6,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>An operator sets a module up before he enables it, and is told what to enable.</summary>
+[Trait("matrix", "full")]
 public sealed class DisabledModuleTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -55,6 +55,7 @@ public sealed class HotLoadedModulesTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Our_monitors_list_them_and_the_tool_tell_and_librados_reach_them()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -6,14 +6,15 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>One module calls every method of <c>MgrModule</c> and <c>MgrStandbyModule</c>, under ceph-mgr and under mgrp.</summary>
+[Trait("matrix", "full")]
 public sealed class MethodTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(CephRelease.Pacific)]
-    [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Tentacle)]
     public async Task Every_method_answers_as_under_ceph_mgr_but_for_those_that_the_guide_names(CephRelease release)
     {
         ClusterFixture.Need(release);

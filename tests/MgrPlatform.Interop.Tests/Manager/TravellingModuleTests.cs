@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>A package, three managers, Ceph's monitor and Ceph's CLI; a client asks the module a hundred times a second.</summary>
+[Trait("matrix", "full")]
 public sealed class TravellingModuleTests : IAsyncDisposable
 {
     private const int Ballast = 6 << 20;
@@ -31,14 +32,12 @@ public sealed class TravellingModuleTests : IAsyncDisposable
     public Task No_answer_fails_though_the_active_manager_dies_in_each_step() => TravelAsync(CephRelease.Pacific, kills: true);
 
     [Theory]
-    [Trait("matrix", "full")]
     [InlineData(CephRelease.Pacific, false)]
     [InlineData(CephRelease.Reef, true)]
     [InlineData(CephRelease.Tentacle, true)]
     public Task The_same_holds_undisturbed_and_on_later_releases(CephRelease release, bool kills) => TravelAsync(release, kills);
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task An_upgrade_whose_serve_throws_is_rolled_back_also_when_the_manager_is_killed_during_the_watch()
     {
         await StartClusterAsync(CephRelease.Pacific);

@@ -7,6 +7,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Managers' commands that python3-rados sends to our monitors, as exporters and ceph-csi do.</summary>
+[Trait("matrix", "full")]
 public sealed class HandedOnCommandsTests
 {
     // Each client keeps to the monitor that it finds first, so several of them meet peons, too.
@@ -33,7 +34,7 @@ public sealed class HandedOnCommandsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(false, "pg stat", "osd df", "pg dump", "balancer status", Traits = ["matrix", "full"])]
+    [InlineData(false, "pg stat", "osd df", "pg dump", "balancer status")]
     [InlineData(true, "pg stat", "osd df", "pg dump", "fs status")]
     public async Task The_active_manager_answers_them_through_any_monitor(bool isOurs, params string[] commands)
     {

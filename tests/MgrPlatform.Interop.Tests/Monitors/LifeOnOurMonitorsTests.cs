@@ -5,6 +5,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Ceph's own daemons and librados on three of our monitors, while members die and come back.</summary>
+[Trait("matrix", "full")]
 public sealed class LifeOnOurMonitorsTests
 {
     private const string Writer = """
@@ -26,7 +27,6 @@ public sealed class LifeOnOurMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task Two_real_managers_take_turns_and_nothing_of_it_breaks_when_the_leader_dies()
     {
         ClusterFixture.Need(CephRelease.Pacific);
@@ -60,7 +60,6 @@ public sealed class LifeOnOurMonitorsTests
     }
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task A_writer_sees_no_error_and_loses_nothing_while_leaders_are_killed()
     {
         ClusterFixture.Need(CephRelease.Pacific);
@@ -83,7 +82,6 @@ public sealed class LifeOnOurMonitorsTests
     }
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task Managers_keep_their_place_while_their_services_keys_rotate()
     {
         ClusterFixture.Need(CephRelease.Pacific);

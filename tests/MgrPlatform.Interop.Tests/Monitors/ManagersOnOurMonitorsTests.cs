@@ -8,6 +8,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>mgrp managers on mgrp monitors, called by Ceph's CLI and by librados.</summary>
+[Trait("matrix", "full")]
 public sealed class ManagersOnOurMonitorsTests
 {
     private const string Caller = """

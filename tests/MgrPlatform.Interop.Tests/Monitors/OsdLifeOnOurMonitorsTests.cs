@@ -8,6 +8,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>What only real OSDs prove: that they come back, believe each epoch, and stop a client that is locked out.</summary>
+[Trait("matrix", "full")]
 public sealed class OsdLifeOnOurMonitorsTests
 {
     private const string Writer = """

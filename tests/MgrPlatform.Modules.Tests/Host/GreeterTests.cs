@@ -12,7 +12,7 @@ public sealed class GreeterTests
     [InlineData("greeter_py", "greet py")]
     [InlineData("greeter_js", "greet js")]
     [InlineData("greeter_net", "greet net", Traits = ["tier", "slow"])]
-    [InlineData("greeter_inhost", "greet inhost", Traits = ["tier", "slow"])]
+    [InlineData("greeter_inhost", "greet inhost", Traits = ["matrix", "full"])]
     public async Task A_module_answers_reads_the_cluster_and_is_notified(string module, string prefix)
     {
         await using var test = await StartAsync(module);

@@ -112,6 +112,7 @@ public sealed class RuntimeTests
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task A_dotnet_module_with_a_native_library_that_has_used_the_serializer_is_unloaded_in_the_host_and_in_the_group()
     {
         Require.Program("cc");

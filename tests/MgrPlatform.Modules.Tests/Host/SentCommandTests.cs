@@ -6,6 +6,7 @@ using MgrPlatform.TestKit.Hosting;
 namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>Commands to and from a real module on each runtime.</summary>
+[Trait("tier", "slow")]
 public sealed class SentCommandTests
 {
     /// <summary>A module and its isolation; null leaves the manifest as it is.</summary>

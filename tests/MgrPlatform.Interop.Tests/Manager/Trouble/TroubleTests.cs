@@ -26,6 +26,7 @@ public sealed class TroubleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_manager_that_is_cut_off_from_the_monitors_for_a_while_hears_osds_meanwhile_and_stays_the_active_one()
     {
         await using var cluster = await StartAsync(new ClusterPlan(CephRelease.Pacific) { HasManager = false, Options = Patient });
