@@ -10,9 +10,10 @@ public sealed class ManualTests
     public Task The_commands_of_the_README_print_what_it_shows() => FollowAsync("README.md", isInstalled: false);
 
     [Theory]
+    [Trait("matrix", "full")]
     [InlineData("python")]
-    [InlineData("javascript", Traits = ["matrix", "full"])]
-    [InlineData("dotnet", Traits = ["matrix", "full"])]
+    [InlineData("javascript")]
+    [InlineData("dotnet")]
     public Task The_commands_of_a_guide_print_what_it_shows(string guide) =>
         FollowAsync($"docs/module-authors/{guide}.md", isInstalled: true);
 

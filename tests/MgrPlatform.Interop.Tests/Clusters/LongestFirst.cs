@@ -13,8 +13,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly string[] Longest =
     [
         nameof(Commands.OneMonitorCommandTests), PacificCollection.Name, nameof(Manager.MainLinesTests),
-        nameof(Monitors.StorageOnOurMonitorsTests), nameof(Monitors.PgsOnOurMonitorsTests), nameof(Manager.RadosModulesTests),
-        nameof(Manager.Trouble.TroubleTests), nameof(Clients.DisturbanceTests), nameof(Manager.Documents.DocumentTests),
+        nameof(Monitors.StorageOnOurMonitorsTests), nameof(Manager.HotLoadedModulesTests), nameof(Clients.DisturbanceTests),
     ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)

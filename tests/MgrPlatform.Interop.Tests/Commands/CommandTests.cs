@@ -25,9 +25,10 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Trait("matrix", "full")]
     [InlineData(CephRelease.Pacific)]
-    [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Tentacle)]
     public Task The_tool_finds_the_same_on_our_monitors_as_on_cephs(CephRelease release) => WithAsync(release, async tool =>
     {
         var (theirs, ours) = (clusters.Theirs.Folder, clusters.Ours.Folder);

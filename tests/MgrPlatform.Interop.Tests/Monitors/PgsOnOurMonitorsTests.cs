@@ -6,6 +6,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Placement groups that real OSDs make, merge and keep clients from, on our monitors and our manager.</summary>
+[Trait("matrix", "full")]
 public sealed class PgsOnOurMonitorsTests
 {
     // Writes until it is told to stop, then reads everything again. It appends: ever new objects would outrun recovery.
@@ -49,7 +50,7 @@ public sealed class PgsOnOurMonitorsTests
 
     [Theory]
     [InlineData(8, CephRelease.Pacific)]
-    [InlineData(32, CephRelease.Reef, Traits = ["matrix", "full"])]
+    [InlineData(32, CephRelease.Reef)]
     public async Task OSDs_create_the_pgs_of_a_pool_and_merge_them_while_a_client_writes(int groups, CephRelease thirdOsd)
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -23,6 +23,14 @@ public sealed class HostileModuleTests
 
     public static TheoryData<string> Languages => ["py", "js", "net"];
 
+    /// <summary>For limits that the host enforces in the same way for every runner.</summary>
+    public static IEnumerable<TheoryDataRow<string>> OneLanguageInCi =>
+    [
+        new("py"),
+        new TheoryDataRow<string>("js").WithTrait("matrix", "full"),
+        new TheoryDataRow<string>("net").WithTrait("matrix", "full"),
+    ];
+
     [Theory]
     [MemberData(nameof(Languages))]
     public Task A_crash_in_native_code(string language) => AttackAsync(language, "crash", async (test, evil) =>
@@ -34,7 +42,7 @@ public sealed class HostileModuleTests
     });
 
     [Theory]
-    [MemberData(nameof(Languages))]
+    [MemberData(nameof(OneLanguageInCi))]
     public Task An_exit_in_a_command(string language) => AttackAsync(language, "exit", async (test, evil) =>
     {
         Assert.False((await test.CallAsync($"evil {language} exit")).IsSuccess);
@@ -43,7 +51,7 @@ public sealed class HostileModuleTests
     });
 
     [Theory]
-    [MemberData(nameof(Languages))]
+    [MemberData(nameof(OneLanguageInCi))]
     public Task Failing_too_often(string language) => AttackAsync(language, "exit", async (test, evil) =>
     {
         for (var failure = 0; failure < 4; failure++)
@@ -90,7 +98,7 @@ public sealed class HostileModuleTests
     }
 
     [Theory]
-    [MemberData(nameof(Languages))]
+    [MemberData(nameof(OneLanguageInCi))]
     public Task An_endless_loop_in_serve(string language) => AttackAsync(
         language,
         "serve_loop",
@@ -109,7 +117,7 @@ public sealed class HostileModuleTests
     });
 
     [Theory]
-    [MemberData(nameof(Languages))]
+    [MemberData(nameof(OneLanguageInCi))]
     public Task A_hundred_megabytes_of_log(string language) => AttackAsync(language, "log", async (test, evil) =>
     {
         var flood = test.CallAsync($"evil {language} log");
@@ -137,7 +145,7 @@ public sealed class HostileModuleTests
     });
 
     [Theory]
-    [MemberData(nameof(Languages))]
+    [MemberData(nameof(OneLanguageInCi))]
     public Task An_answer_that_is_not_json(string language) => AttackAsync(language, "garbage", async (test, evil) =>
     {
         Assert.False((await test.CallAsync($"evil {language} garbage")).IsSuccess);
@@ -155,7 +163,7 @@ public sealed class HostileModuleTests
     });
 
     [Theory]
-    [MemberData(nameof(Languages))]
+    [MemberData(nameof(OneLanguageInCi))]
     public Task A_line_of_a_gigabyte(string language) => AttackAsync(language, "huge line", async (test, evil) =>
     {
         var before = GC.GetTotalMemory(forceFullCollection: true); // With what earlier tests have left in the pool of arrays.
@@ -165,7 +173,7 @@ public sealed class HostileModuleTests
     });
 
     [Theory]
-    [MemberData(nameof(Languages))]
+    [MemberData(nameof(OneLanguageInCi))]
     public Task Children_that_detach_themselves(string language) => AttackAsync(language, "fork", async (test, evil) =>
     {
         Assert.Equal("forked", (await test.CallAsync($"evil {language} fork")).OutputText);
@@ -187,7 +195,7 @@ public sealed class HostileModuleTests
     });
 
     [Theory]
-    [MemberData(nameof(Languages))]
+    [MemberData(nameof(OneLanguageInCi))]
     public Task A_shutdown_that_is_ignored(string language) => AttackAsync(language, "ignore_shutdown", async (test, evil) =>
     {
         test.Backend.Disable(evil);

@@ -30,6 +30,7 @@ public sealed class ReloadUnderLoadTests
     public Task DotNet_in_a_child() => ReloadBuiltAsync("greeter_net", "greet net");
 
     [Fact]
+    [Trait("matrix", "full")]
     public Task DotNet_in_the_host() => ReloadBuiltAsync("greeter_inhost", "greet inhost");
 
     [Theory]

@@ -6,6 +6,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Manager.Documents;
 
 /// <summary>The same module asks ceph-mgr and our manager for every document of the same cluster.</summary>
+[Trait("matrix", "full")]
 public sealed class DocumentTests
 {
     private static readonly string[] Names =
@@ -23,8 +24,8 @@ public sealed class DocumentTests
 
     [Theory]
     [InlineData(CephRelease.Pacific)]
-    [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Tentacle)]
     public async Task Every_document_is_what_ceph_mgr_gives_but_for_what_the_table_lists_and_all_of_that_is_so(CephRelease release)
     {
         ClusterFixture.Need(release);

@@ -10,6 +10,7 @@ namespace MgrPlatform.Interop.Tests.Manager.Trouble;
 /// Our manager in a real cluster whose wires and monitors fail: it believes nothing that is not so any more, loses nothing that it has
 /// heard, and does not fill its log.
 /// </summary>
+[Trait("matrix", "full")]
 public sealed class TroubleTests
 {
     private const int Osds = 2;
@@ -26,7 +27,6 @@ public sealed class TroubleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task A_manager_that_is_cut_off_from_the_monitors_for_a_while_hears_osds_meanwhile_and_stays_the_active_one()
     {
         await using var cluster = await StartAsync(new ClusterPlan(CephRelease.Pacific) { HasManager = false, Options = Patient });
@@ -46,7 +46,6 @@ public sealed class TroubleTests
     }
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task A_manager_that_is_cut_off_for_too_long_is_replaced_says_nothing_more_and_is_right_again_when_its_turn_comes()
     {
         await using var cluster = await StartAsync(new ClusterPlan(CephRelease.Pacific) { Osds = 3, Options = Impatient });
@@ -76,7 +75,6 @@ public sealed class TroubleTests
     }
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task Connections_of_osds_that_flap_cost_no_report_and_no_line()
     {
         const int Rounds = 10;
@@ -95,7 +93,7 @@ public sealed class TroubleTests
     }
 
     [Theory]
-    [InlineData("b", "c", Traits = ["matrix", "full"])]
+    [InlineData("b", "c")]
     [InlineData("a", "b", "c")]
     public async Task Monitors_that_are_lost_and_come_back_cost_neither_the_active_role_nor_a_report(params string[] lost)
     {
