@@ -1,3 +1,5 @@
+using MgrPlatform.TestKit;
+
 namespace MgrPlatform.Cli.Tests.Ceph;
 
 /// <summary>The whole program as an operator runs it.</summary>
@@ -83,7 +85,9 @@ public sealed class CephCommandTests
     {
         var line = (await RunAsync("--version")).Output;
 
-        Assert.Matches($@"^mgrp {Product.Version} \([0-9a-f]{{12}}\)\n\z", line);
+        // A build from a source archive has no commit.
+        var commit = Path.Exists(RepositoryFolder.File(".git")) ? @" \([0-9a-f]{12}\)" : "";
+        Assert.Matches($@"^mgrp {Product.Version}{commit}\n\z", line);
         Assert.Equal(line, (await RunAsync("ceph", "--version")).Output);
     }
 
