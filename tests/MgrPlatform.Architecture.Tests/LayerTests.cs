@@ -40,7 +40,7 @@ public sealed class LayerTests
         Assert.Equal(FromTheTop[project].Order(), Files(project, "").Select(path => path.Split('/')[2]).Distinct().Order());
 
     [Fact]
-    public void The_base_of_the_monitors_services_uses_none_of_them()
+    public void The_base_layer_of_the_monitor_services_uses_no_service()
     {
         var files = Files("Monitor", "Services").ToLookup(path => path.Split('/') is [_, _, _, var service, _, ..] ? service : "");
         var services = files.Select(group => group.Key).Where(service => service.Length > 0);

@@ -33,13 +33,13 @@ public sealed class TidyTests
     public void No_line_of_code_is_longer_than_140_columns() => Assert.Empty(Sources.SelectMany(LongLines));
 
     [Fact]
-    public void No_folder_is_a_drawer_for_everything() =>
+    public void No_folder_has_a_catch_all_name() =>
         Assert.Empty(Sources.SelectMany(path => path.Split('/')[..^1]).Where(CatchAllNames.Contains).Distinct());
 
     [Theory]
     [InlineData("plugin-sdk/javascript/package.json")]
     [InlineData("plugin-sdk/python/mgrp_runtime/__init__.py")]
-    public void An_sdk_has_the_products_version(string file) => Assert.Contains(
+    public void Each_SDK_has_the_product_version(string file) => Assert.Contains(
         $"\"{typeof(TidyTests).Assembly.GetName().Version!.ToString(3)}\"", Repository.Read(file), StringComparison.Ordinal);
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class TidyTests
             .Where(path => Repository.Read(path).Contains("Thread.Sleep(", StringComparison.Ordinal)));
 
     [Fact]
-    public void Every_test_project_has_a_twin()
+    public void Every_unit_test_project_is_named_after_a_product_project()
     {
         string[] whole =
         [
@@ -74,7 +74,7 @@ public sealed class TidyTests
             Missing(folder, "plugin.json").Concat(Missing(folder, "README.md")).Concat(MissingTests(Path.GetFileName(folder)))));
 
     [Fact]
-    public void Byte_order_is_nobodys_business_but_the_wires() =>
+    public void Only_Wire_and_the_listed_exceptions_use_BinaryPrimitives() =>
         Assert.Empty(Repository.Files("src", "*.cs")
             .Where(path => !path.StartsWith("src/MgrPlatform.Wire/", StringComparison.Ordinal))
             .Where(path => Repository.Read(path).Contains("BinaryPrimitives", StringComparison.Ordinal))
