@@ -33,7 +33,7 @@ public sealed class DaemonArgumentsTests
     [InlineData("--keyring -f", "--keyring needs a value")]
     [InlineData("-n osd.1", "not a daemon name such as mgr.a")]
     [InlineData("--ms-bind-port-min many", "--ms-bind-port-min:")]
-    public void A_mistake_is_named(string line, string told) =>
+    public void An_invalid_argument_is_refused_with_the_reason(string line, string told) =>
         Assert.Contains(told, Assert.Throws<CommandLineException>(() => Load(line)).Message, StringComparison.Ordinal);
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class DaemonArgumentsTests
     }
 
     [Fact]
-    public async Task With_cephadms_defaults_the_log_goes_to_the_journal_and_to_a_file_once_the_monitors_say_so()
+    public async Task With_cephadm_defaults_logs_go_to_the_journal_and_to_a_file_once_the_monitors_enable_it()
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-").FullName;
         using var journal = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { Blocking = false };

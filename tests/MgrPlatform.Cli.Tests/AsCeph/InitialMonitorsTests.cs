@@ -28,7 +28,7 @@ public sealed class InitialMonitorsTests
     [InlineData("--mon-host=10.0.0.1,10.0.0.2 --public-addr=10.0.0.2")]
     [InlineData("--mon-host=10.0.0.1,10.0.0.2 --public-addr=10.0.0.2 --mon-initial-members=b")]
     [InlineData("--mon-host=10.0.0.1,10.0.0.2 --public-addr=10.0.0.2 --mon-initial-members=b,a")]
-    public async Task Any_other_monitor_can_only_join(string options)
+    public async Task A_monitor_that_does_not_know_every_name_can_only_join(string options)
     {
         var initial = await ChooseAsync(options);
 
@@ -38,7 +38,7 @@ public sealed class InitialMonitorsTests
     [Theory]
     [InlineData("--mon-host=10.0.0.1", "set public_addr or public_network")]
     [InlineData("--mon-host=10.0.0.2 --public-addr=10.0.0.2 --mon-initial-members=a,b", "list every monitor in both options")]
-    public async Task A_monitor_that_could_do_neither_is_refused(string options, string advice)
+    public async Task A_monitor_that_can_neither_form_nor_join_a_cluster_is_refused(string options, string advice)
     {
         var error = await Assert.ThrowsAsync<CommandLineException>(() => ChooseAsync(options));
 
@@ -51,7 +51,7 @@ public sealed class InitialMonitorsTests
     [InlineData("--public-addr=10.0.0.2:3300", "v2:10.0.0.2:3300/0")]
     [InlineData("--public-addr=10.0.0.2 --ms-bind-msgr1=false", "v2:10.0.0.2:3300/0")]
     [InlineData("--public-network=127.0.0.1/32", "[v2:127.0.0.1:3300/0,v1:127.0.0.1:6789/0]")]
-    public void A_joining_monitor_has_a_v1_address_unless_it_is_told_otherwise(string options, string addresses) =>
+    public void A_joining_monitor_has_a_v1_address_by_default(string options, string addresses) =>
         Assert.Equal(addresses, InitialMonitors.FindOwnAddresses(Load(options)).ToString());
 
     private static CephConfiguration Load(string options) =>

@@ -5,7 +5,7 @@ namespace MgrPlatform.Cli.Tests.Ceph;
 public sealed class CephArgumentsTests
 {
     [Fact]
-    public void An_unknown_option_after_the_first_word_belongs_to_the_command()
+    public void An_unknown_option_after_the_start_of_the_command_belongs_to_the_command()
     {
         var arguments = CephArguments.Parse(["osd", "pool", "create", "x", "--pg_num", "8", "--dir", "there"]);
 
@@ -14,7 +14,7 @@ public sealed class CephArgumentsTests
     }
 
     [Fact]
-    public void An_unknown_option_before_the_first_word_is_refused_with_the_place_to_look()
+    public void An_unknown_option_before_the_command_is_refused_with_a_pointer_to_help()
     {
         var error = Assert.Throws<CommandLineException>(() => CephArguments.Parse(["--frobnicate", "status"]));
 
@@ -27,7 +27,7 @@ public sealed class CephArgumentsTests
     [InlineData("--format", "json")]
     [InlineData("-fjson")]
     [InlineData("--format=json")]
-    public void The_format_may_stand_before_or_after_the_words(params string[] format)
+    public void The_format_option_may_come_before_or_after_the_command(params string[] format)
     {
         Assert.Equal(("json", 2), Read([.. format, "osd", "tree"]));
         Assert.Equal(("json", 2), Read(["osd", "tree", .. format]));
@@ -40,13 +40,13 @@ public sealed class CephArgumentsTests
     }
 
     [Fact]
-    public void Minus_s_is_the_status_command()
+    public void The_s_option_runs_the_status_command()
     {
         Assert.Equal(["status"], CephArguments.Parse(["-s"]).Words);
     }
 
     [Fact]
-    public void After_two_dashes_everything_is_a_word()
+    public void Everything_after_two_dashes_is_a_command_argument()
     {
         Assert.Equal(["hello", "-f", "x", "--help"], CephArguments.Parse(["hello", "--", "-f", "x", "--help"]).Words);
     }
@@ -63,13 +63,13 @@ public sealed class CephArgumentsTests
     }
 
     [Fact]
-    public void A_negative_number_is_a_word()
+    public void A_negative_number_is_an_argument_and_not_an_option()
     {
         Assert.Equal(["osd", "reweight", "0", "-1"], CephArguments.Parse(["osd", "reweight", "0", "-1"]).Words);
     }
 
     [Fact]
-    public void Our_own_options_are_read_before_the_words()
+    public void Mgrp_options_are_parsed_before_the_command()
     {
         var arguments = CephArguments.Parse(
             ["--dir", "d", "--admin-socket=a.asok", "-i", "-", "-o", "out", "-p", "0.5", "config-key", "set", "k"]);
@@ -92,7 +92,7 @@ public sealed class CephArgumentsTests
     }
 
     [Fact]
-    public void Help_anywhere_asks_for_help_on_the_words()
+    public void The_help_option_in_any_position_requests_help_for_the_command()
     {
         var arguments = CephArguments.Parse(["fs", "status", "-h"]);
 

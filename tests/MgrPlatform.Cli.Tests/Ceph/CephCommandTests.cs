@@ -8,7 +8,7 @@ public sealed class CephCommandTests
     private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-").FullName;
 
     [Fact]
-    public async Task Without_a_cluster_it_says_how_to_start_one()
+    public async Task Without_a_cluster_the_error_explains_how_to_start_one()
     {
         var run = await RunAsync("ceph", "fs", "status");
 
@@ -17,7 +17,7 @@ public sealed class CephCommandTests
     }
 
     [Fact]
-    public async Task A_socket_that_nobody_listens_on_is_called_left_over()
+    public async Task A_socket_without_a_listener_is_reported_as_stale()
     {
         Directory.CreateDirectory(Path.Combine(_folder, ".mgrp"));
         await File.WriteAllTextAsync(Path.Combine(_folder, ".mgrp", "mgr.x.asok"), "", TestContext.Current.CancellationToken);
@@ -29,7 +29,7 @@ public sealed class CephCommandTests
     }
 
     [Fact]
-    public async Task The_directory_is_found_upwards()
+    public async Task The_cluster_directory_is_searched_for_in_parent_directories()
     {
         Directory.CreateDirectory(Path.Combine(_folder, ".mgrp"));
         var below = Directory.CreateDirectory(Path.Combine(_folder, "a", "b")).FullName;
@@ -50,7 +50,7 @@ public sealed class CephCommandTests
     [InlineData(
         "mgrp: ceph: unknown format 'toml'; use json, json-pretty, yaml, plain, scriban='{{ key }}' or template='{{key}}'\n",
         "ceph", "-s", "-f", "toml")]
-    public async Task A_mistake_is_one_line_that_says_what_to_do(string line, params string[] arguments)
+    public async Task A_usage_error_prints_one_line_of_advice_and_exits_with_2(string line, params string[] arguments)
     {
         var run = await RunAsync(arguments);
 
@@ -61,7 +61,7 @@ public sealed class CephCommandTests
     [Theory]
     [InlineData("no/ceph.conf", "mgr", "run", "--id", "y", "-c", "no/ceph.conf")]
     [InlineData("create one with 'mgrp mon mkfs'", "mon", "run", "--id", "a", "--data", "none")]
-    public async Task A_daemon_that_lacks_what_it_lives_from_says_so_in_one_line(string told, params string[] arguments)
+    public async Task A_daemon_with_a_missing_prerequisite_prints_one_line_and_exits_with_1(string told, params string[] arguments)
     {
         var run = await RunAsync(arguments);
 
@@ -126,7 +126,7 @@ public sealed class CephCommandTests
     [InlineData("--mon-host <", "mon", "run")]
     [InlineData("--lang <", "module", "new")]
     [InlineData("Examples:\n  mgrp module dev", "module", "dev")]
-    public async Task Help_is_there_before_what_the_verb_requires_is_given(string part, params string[] subcommand)
+    public async Task Help_works_without_the_required_arguments_of_the_subcommand(string part, params string[] subcommand)
     {
         var run = await RunAsync([.. subcommand, "--help"]);
 

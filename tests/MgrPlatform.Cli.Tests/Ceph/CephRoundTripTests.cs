@@ -10,7 +10,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
-    public async Task The_answer_goes_to_stdout_as_it_is_and_the_status_to_stderr()
+    public async Task Output_goes_to_stdout_unchanged_and_the_status_to_stderr()
     {
         var run = await _cluster.RunAsync("-s");
 
@@ -18,7 +18,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_answer_that_cannot_be_written_is_one_line_and_a_failure()
+    public async Task Output_that_cannot_be_written_fails_with_a_one_line_error()
     {
         var mgrp = Path.Combine(AppContext.BaseDirectory, "mgrp.dll");
 
@@ -58,7 +58,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Options_after_the_words_are_bound_to_the_commands_arguments()
+    public async Task Options_after_the_command_are_bound_to_its_arguments()
     {
         var run = await _cluster.RunAsync("osd", "pool", "create", "x", "--pg_num", "8", "-f", "json");
 
@@ -79,7 +79,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Yaml_and_templates_are_made_of_the_json_answer()
+    public async Task Yaml_and_templates_are_rendered_from_the_JSON_reply()
     {
         var yaml = await _cluster.RunAsync("status", "-f", "yaml");
         var template = await _cluster.RunAsync("-f", "template={{#each pools}}{{name}} {{/each}}", "status");
@@ -89,7 +89,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_answer_that_is_no_json_is_printed_as_it_came_with_a_remark()
+    public async Task A_reply_that_is_not_JSON_is_printed_unchanged_with_a_note()
     {
         var run = await _cluster.RunAsync("fs", "status", "-f", "yaml");
 
@@ -98,7 +98,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_file_is_sent_and_the_answer_written_to_a_file()
+    public async Task An_input_file_is_sent_and_the_output_is_written_to_a_file()
     {
         var folder = _cluster.Folder;
         await File.WriteAllTextAsync(Path.Combine(folder, "in"), "bytes", TestContext.Current.CancellationToken);
@@ -110,7 +110,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_polling_command_is_told_the_width_and_with_period_zero_asked_once()
+    public async Task A_polling_command_gets_the_width_and_runs_once_with_period_zero()
     {
         var run = await _cluster.RunAsync("iostat", "-p", "0");
 
@@ -120,7 +120,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Help_lists_the_commands_that_begin_with_the_words()
+    public async Task Help_lists_the_commands_with_the_given_prefix()
     {
         var run = await _cluster.RunAsync("fs", "-h");
 
@@ -129,7 +129,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_clusters_words_are_completed()
+    public async Task Completion_offers_the_commands_of_the_cluster()
     {
         // A cluster that does not answer within a second completes nothing, so that nobody waits at the prompt.
         await Eventually.SeeAsync(

@@ -14,7 +14,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     private readonly StringWriter _stderr = new();
 
     [Fact]
-    public async Task A_command_is_checked_and_sent_typed()
+    public async Task A_command_is_validated_and_sent_with_typed_arguments()
     {
         var code = await RunAsync("osd", "pool", "create", "x", "8");
 
@@ -64,7 +64,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_a_module_answers_is_asked_of_the_manager()
+    public async Task A_module_command_is_sent_to_the_manager()
     {
         await RunAsync("fs", "status");
 
@@ -72,7 +72,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_status_is_asked_without_any_descriptions()
+    public async Task Status_is_sent_without_fetching_command_descriptions()
     {
         await RunAsync("-s", "-f", "json");
 
@@ -81,7 +81,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_cluster_that_knows_no_such_plain_command_is_asked_what_it_knows()
+    public async Task Command_descriptions_are_fetched_when_the_cluster_rejects_a_simple_command()
     {
         _cluster.Replies["""{"prefix":"health"}"""] = CommandResult.Failure(Errno.Invalid, "command not known");
 
@@ -103,7 +103,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_typo_is_answered_with_the_nearest_command()
+    public async Task A_typo_gets_the_nearest_command_as_a_suggestion()
     {
         var code = await RunAsync("fs", "statsu");
 
@@ -114,7 +114,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_missing_argument_is_named_as_the_official_tool_names_it()
+    public async Task A_missing_argument_is_reported_as_by_the_ceph_CLI()
     {
         var code = await RunAsync("osd", "pool", "create");
 
@@ -126,7 +126,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task From_Reef_on_usage_is_written_as_its_tool_writes_it()
+    public async Task For_Reef_and_later_usage_has_the_format_of_their_ceph_CLI()
     {
         await using var reef = new ScriptedCluster { IsReefOrNewer = true };
 
@@ -140,7 +140,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task All_daemons_of_a_kind_answer_one_after_the_other_each_with_its_name()
+    public async Task A_wildcard_target_prints_the_name_and_reply_of_each_daemon_in_turn()
     {
         _cluster.Replies["""{"prefix":"osd ls","format":"json"}"""] = CommandResult.Success("[0,2]");
         _cluster.Replies["""{"prefix":"version"}"""] = CommandResult.Success("{}\n");

@@ -8,16 +8,16 @@ public sealed class ClusterFileTests : IDisposable
     private readonly ClusterDirectory _directory = new(Directory.CreateTempSubdirectory("mgrp-file-").FullName);
 
     [Fact]
-    public void A_cluster_runs_while_the_process_that_wrote_its_file_does() => Assert.True(IsRunningAfter(static _ => { }));
+    public void A_cluster_counts_as_running_while_the_process_that_wrote_its_file_runs() => Assert.True(IsRunningAfter(static _ => { }));
 
     [Fact]
-    public void A_later_process_with_the_number_of_a_killed_cluster_is_not_taken_for_it() =>
+    public void A_process_that_reuses_the_PID_of_a_killed_cluster_is_not_mistaken_for_it() =>
         Assert.False(IsRunningAfter(static file => file["started"] = 0));
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_file_without_the_start_is_judged_by_the_number(bool lives) => Assert.Equal(lives, IsRunningAfter(file =>
+    public void A_file_without_a_start_time_is_checked_by_PID_only(bool lives) => Assert.Equal(lives, IsRunningAfter(file =>
     {
         Assert.True(file.Remove("started"));
         file["pid"] = lives ? Environment.ProcessId : int.MaxValue;

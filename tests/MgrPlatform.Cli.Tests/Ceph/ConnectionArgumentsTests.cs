@@ -9,7 +9,7 @@ public sealed class ConnectionArgumentsTests
     [InlineData("-c a.conf -n client.x -k k -m h --cluster c --connect-timeout 5 osd tree")]
     [InlineData("osd tree -ca.conf -nclient.x -kk -mh --cluster=c --connect-timeout=5")]
     [InlineData("osd --conf=a.conf tree --name client.x --keyring k --mon_host h --cluster c --connect-timeout 5")]
-    public void The_official_options_are_read_anywhere(string words)
+    public void Options_of_the_ceph_CLI_are_accepted_in_any_position(string words)
     {
         var arguments = CephArguments.Parse(words.Split(' '));
         var connection = arguments.Connection;
@@ -26,11 +26,11 @@ public sealed class ConnectionArgumentsTests
     [InlineData("--user x", "client.x")]
     [InlineData("--id x --name client.y", "client.y")]
     [InlineData("--name client.y --id x", "client.y")]
-    public void A_whole_name_goes_before_an_id(string words, string name) =>
+    public void The_name_option_overrides_the_id_option(string words, string name) =>
         Assert.Equal(name, CephArguments.Parse([.. words.Split(' '), "status"]).Connection.Name);
 
     [Fact]
-    public void Any_option_of_a_ceph_conf_may_be_anywhere()
+    public void Any_ceph_conf_option_is_accepted_in_any_position()
     {
         var arguments = CephArguments.Parse(["--ms-mon-client-mode=crc", "--log-file", "f", "osd", "--no-log-to-stderr", "stat"]);
 
@@ -82,7 +82,7 @@ public sealed class ConnectionArgumentsTests
     }
 
     [Fact]
-    public void A_time_to_connect_alone_names_no_cluster()
+    public void A_connect_timeout_alone_does_not_select_a_cluster()
     {
         Assert.False(CephArguments.Parse(["--connect-timeout", "5", "status"]).Connection.NamesCluster);
         Assert.Null(CephArguments.Parse(["--connect-timeout", "0", "status"]).Connection.Timeout);

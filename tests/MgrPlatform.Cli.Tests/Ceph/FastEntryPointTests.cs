@@ -9,7 +9,7 @@ public sealed class FastEntryPointTests
     [InlineData("ceph --frobnicate")]
     [InlineData("__complete -- ceph osd po")]
     [InlineData("__complete ceph osd po")]
-    public void Cephs_words_and_their_completion_are_answered_by_the_small_program(string line) =>
+    public void The_fast_entry_point_handles_ceph_commands_and_their_completion(string line) =>
         Assert.True(FastEntryPoint.Replies(line.Split(' ')));
 
     [Theory]
@@ -24,5 +24,5 @@ public sealed class FastEntryPointTests
     [InlineData("ceph -s -f template={{health}}")]
     [InlineData("ceph -s -ftemplate=@file")]
     [InlineData("ceph --format=template={{health}} -s")]
-    public void All_else_is_for_the_whole_program(string line) => Assert.False(FastEntryPoint.Replies(line.Split(' ')));
+    public void The_fast_entry_point_declines_other_subcommands(string line) => Assert.False(FastEntryPoint.Replies(line.Split(' ')));
 }

@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Tests.Ceph;
 public sealed class ReplyFormatTests
 {
     [Fact]
-    public void Yaml_keeps_text_apart_from_numbers_booleans_and_null()
+    public void Yaml_distinguishes_strings_from_numbers_booleans_and_null()
     {
         const string Reply = """
             {"pools": [{"name": "rbd", "size": 3, "ratio": 0.5, "off": "off", "text": "3", "none": null, "yes": true}], "empty": [], "nothing": {},
@@ -38,7 +38,7 @@ public sealed class ReplyFormatTests
     }
 
     [Fact]
-    public void A_template_walks_the_answer_and_escapes_nothing()
+    public void A_template_iterates_over_the_reply_and_escapes_nothing()
     {
         var printed = Render(
             "template={{#each pools}}{{pool_name}}={{size}}{{#if full}} full{{/if}} {{/each}}{{note}}",
@@ -48,13 +48,13 @@ public sealed class ReplyFormatTests
     }
 
     [Fact]
-    public void A_template_may_walk_an_answer_that_is_a_list()
+    public void A_template_can_iterate_over_a_reply_that_is_an_array()
     {
         Assert.Equal("1.5,true,", Render("template={{#each this}}{{this}},{{/each}}", "[1.5, true]"));
     }
 
     [Fact]
-    public void A_template_may_stand_in_a_file()
+    public void A_template_can_be_read_from_a_file()
     {
         var path = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "t.hbs");
         File.WriteAllText(path, "{{status}}!");
@@ -86,7 +86,7 @@ public sealed class ReplyFormatTests
     [InlineData("json-pretty", "json-pretty")]
     [InlineData("yaml", "json")]
     [InlineData("template={{x}}", "json")]
-    public void The_cluster_is_asked_for_json_where_we_render(string? option, string? requested)
+    public void JSON_is_requested_for_formats_that_mgrp_renders_itself(string? option, string? requested)
     {
         Assert.Equal(requested, ReplyFormat.Parse(option, TemplateReply.Render).Requested);
     }

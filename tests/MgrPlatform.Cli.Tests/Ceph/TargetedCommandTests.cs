@@ -16,7 +16,7 @@ public sealed class TargetedCommandTests
     [InlineData("tell 2.1f query", "pg", "2.1f", "query", true)]
     [InlineData("pg 2.1f query", "pg", "2.1f", "pg 2.1f query", false)]
     [InlineData("pg dump", "mon", "", "pg dump", false)]
-    public void A_command_goes_to_whom_its_words_name(string words, string type, string id, string rest, bool isTell)
+    public void The_target_daemon_is_parsed_from_the_command(string words, string type, string id, string rest, bool isTell)
     {
         var found = TargetedCommand.Find([.. words.Split(' ')]);
 
@@ -29,7 +29,7 @@ public sealed class TargetedCommandTests
     [InlineData("foo", "CephName: no . in foo")]
     [InlineData("foo.1", "unknown type foo")]
     [InlineData("osd.x", "osd id x not integer")]
-    public void A_name_that_is_no_daemon_is_refused_with_the_official_reason_and_what_to_do(string name, string reason)
+    public void An_invalid_daemon_name_is_refused_with_the_ceph_CLI_message_and_advice(string name, string reason)
     {
         var error = Assert.Throws<CommandLineException>(() => TargetedCommand.Find(["tell", name, "version"]));
 

@@ -31,7 +31,7 @@ public sealed class CephCompletionTests
     [InlineData("osd pool create x --mode o", "off on")]
     [InlineData("fs nothing ", "")]
     [InlineData("status ", "")]
-    public void What_may_come_next_is_offered(string typed, string offered)
+    public void Completion_offers_the_possible_next_arguments(string typed, string offered)
     {
         ImmutableArray<string> words = [.. typed.Split(' ')];
 

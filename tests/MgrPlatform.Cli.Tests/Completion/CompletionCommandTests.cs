@@ -13,7 +13,7 @@ public sealed class CompletionCommandTests
     [InlineData("module new x --lang ", "csharp dotnet javascript python typescript")]
     [InlineData("completion ", "bash fish zsh")]
     [InlineData("module new x --d", "--dir")]
-    public async Task Verbs_options_and_their_values_are_offered(string typed, string offered)
+    public async Task Subcommands_options_and_option_values_are_offered(string typed, string offered)
     {
         var output = new StringWriter();
 

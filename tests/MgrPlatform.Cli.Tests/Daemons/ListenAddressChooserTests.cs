@@ -21,7 +21,7 @@ public sealed class ListenAddressChooserTests
     [InlineData(null, "public_addr=198.51.100.4 public_network=192.0.2.0/24", "198.51.100.4", 6800, 7300)]
     [InlineData("192.0.2.17:6900", "public_addr=198.51.100.4", "192.0.2.17", 6900, 6900)]
     [InlineData("0.0.0.0:6900", "public_network=192.0.2.0/24", "192.0.2.17", 6900, 6900)]
-    public void It_is_where_the_command_line_or_the_options_say(string? given, string options, string address, int first, int last)
+    public void The_address_follows_the_command_line_or_the_options(string? given, string options, string address, int first, int last)
     {
         var place = ListenAddressChooser.Choose(given, Finder(options), Monitor, () => Own);
 
@@ -34,7 +34,7 @@ public sealed class ListenAddressChooserTests
     [InlineData("public_network=10.0.0.0/33", "not a list of networks")]
     [InlineData("ms_bind_port_min=7000 ms_bind_port_max=6900", "the range from ms_bind_port_min = 7000")]
     [InlineData("ms_bind_port_min=many", "ms_bind_port_min = many is not a port number")]
-    public void What_cannot_be_followed_is_said(string options, string words) => Assert.Contains(
+    public void Unusable_address_options_are_refused_with_the_reason(string options, string words) => Assert.Contains(
         words,
         Assert.Throws<CommandLineException>(() => ListenAddressChooser.Choose(null, Finder(options), Monitor, () => Own)).Message,
         StringComparison.Ordinal);

@@ -17,7 +17,7 @@ public sealed class ClusterInitializationTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task A_start_that_is_cut_off_after_any_command_goes_on_at_the_next()
+    public async Task Initialization_interrupted_after_any_command_resumes_at_the_next_start()
     {
         HashSet<string> steps = [];
         var whole = await InitializeClusterAsync("whole", command => steps.Add(Step(command)));
@@ -39,7 +39,7 @@ public sealed class ClusterInitializationTests : IDisposable
     }
 
     [Fact]
-    public async Task What_somebody_has_changed_stays_changed_and_OSDs_that_are_asked_for_come_back()
+    public async Task A_restart_keeps_manual_changes_and_recreates_OSDs_only_on_request()
     {
         await InitializeClusterAsync("changed", afterwards: async admin =>
         {

@@ -24,7 +24,7 @@ public sealed class DevCommandTests : IAsyncDisposable
 
     [Fact]
     [Trait("tier", "slow")]
-    public async Task It_says_READY_and_what_to_try_refuses_a_second_one_and_ends_at_an_interrupt()
+    public async Task Dev_prints_READY_and_hints_refuses_a_second_instance_and_exits_on_interrupt()
     {
         var printed = await StartAsync();
 
@@ -83,7 +83,7 @@ public sealed class DevCommandTests : IAsyncDisposable
     [InlineData("--osds", "many", "mgrp: Cannot parse argument 'many' for option '--osds'; see 'mgrp dev --help'")]
     [InlineData("--dir", "/proc/here", "choose a writable --dir")]
     [InlineData("--plugin-path", "/no/such/folder", "--plugin-path takes a plugin")]
-    public async Task An_option_that_makes_no_sense_is_one_line(string option, string value, string told)
+    public async Task An_invalid_option_value_fails_with_a_one_line_error(string option, string value, string told)
     {
         var run = await RunAsync("dev", option, value);
 

@@ -38,7 +38,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Three_monitors_and_two_managers_answer_clients_and_keep_what_they_know_over_a_restart()
+    public async Task Three_monitors_and_two_managers_serve_clients_and_keep_their_state_across_a_restart()
     {
         var printed = await StartAsync();
         Assert.Contains(printed, static line => line.Contains("module fsstatus: running", StringComparison.Ordinal));
@@ -82,7 +82,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_port_that_somebody_else_has_is_said_in_one_line()
+    public async Task A_port_in_use_is_reported_in_one_line()
     {
         using var taken = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         taken.Bind(new IPEndPoint(IPAddress.Loopback, 0));

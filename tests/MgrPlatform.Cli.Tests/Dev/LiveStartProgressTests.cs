@@ -6,7 +6,7 @@ namespace MgrPlatform.Cli.Tests.Dev;
 public sealed class LiveStartProgressTests
 {
     [Fact]
-    public async Task Redrawing_never_goes_over_what_stands_above_it()
+    public async Task Redrawing_never_overwrites_earlier_output()
     {
         var screen = new StringWriter();
         var console = AnsiConsole.Create(new AnsiConsoleSettings

@@ -16,7 +16,7 @@ public sealed class LogFileTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task After_a_full_disk_it_goes_on_and_says_how_many_lines_are_missing()
+    public async Task Logging_resumes_after_a_full_disk_and_reports_the_number_of_lost_lines()
     {
         var (path, real) = (Path.Combine(_folder, "mgr.log"), Path.Combine(_folder, "real"));
         File.CreateSymbolicLink(path, FullDisk);

@@ -8,7 +8,7 @@ public sealed class ModuleChangeReporterTests
     [Theory]
     [InlineData(4711, 4712)]
     [InlineData(null, null)]
-    public void Other_code_in_charge_is_news_whether_or_not_it_has_a_process(int? process, int? nextProcess)
+    public void A_reload_is_reported_whether_or_not_the_module_has_its_own_process(int? process, int? nextProcess)
     {
         var news = new ModuleChangeReporter();
         news.Next(Running(run: 1, process));

@@ -160,7 +160,7 @@ public sealed class ReplicaTests : IDisposable
     [InlineData("NaN")]
     [InlineData("M")]
     [InlineData("9999P")]
-    public void Anything_else_is_not_a_speed(string text) => Assert.Throws<CommandLineException>(() => ByteAmount.ParseSpeed(text));
+    public void An_invalid_speed_is_refused(string text) => Assert.Throws<CommandLineException>(() => ByteAmount.ParseSpeed(text));
 
     private static bool IsAllClean(JsonNode stat) =>
         stat["pg_summary"]!["num_pg_by_state"]!.AsArray() is [var only] && (string)only!["name"]! == "active+clean";

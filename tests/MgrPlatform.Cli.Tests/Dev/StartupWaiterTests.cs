@@ -10,7 +10,7 @@ public sealed class StartupWaiterTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_wait_says_what_for_and_ends_with_its_work()
+    public async Task A_long_wait_prints_what_it_waits_for_and_returns_the_result()
     {
         var said = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var work = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -24,7 +24,7 @@ public sealed class StartupWaiterTests
     }
 
     [Fact]
-    public async Task A_wait_that_is_over_says_what_is_missing_and_that_the_start_can_go_on()
+    public async Task A_wait_that_times_out_fails_and_names_what_it_waited_for()
     {
         var waiting = new StartupWaiter(static _ => { }, _time).AwaitAsync(
             static token => Task.Delay(Timeout.Infinite, token), () => "mon.b to join the quorum", Token);

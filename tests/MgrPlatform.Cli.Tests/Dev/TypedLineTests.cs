@@ -17,13 +17,13 @@ public sealed class TypedLineTests
     [InlineData("""one\ word \"quoted\" \\""", """one word|"quoted"|\""")]
     [InlineData(""" "a \"b\" \c \\ \$d" 'e\f' """, """a "b" \c \ $d|e\f""")]
     [InlineData("""-f template='{{x}} '"y z"w""", "-f|template={{x}} y zw")]
-    public void A_line_is_read_as_in_a_shell_and_as_in_the_guides(string line, string words) =>
+    public void A_typed_line_is_split_into_arguments_as_in_a_shell_and_the_guides(string line, string words) =>
         Assert.Equal(words, string.Join('|', TypedLine.Words(line)));
 
     [Theory]
     [InlineData("config set mgr mgr/x/y '3 17", "the quote ' before '3 17' is not closed")]
     [InlineData("hello \"Ada", "the quote \" before 'Ada' is not closed")]
     [InlineData("hello \\", "ends with a backslash")]
-    public void What_is_not_finished_is_said(string line, string told) =>
+    public void An_incomplete_line_is_refused_with_the_reason(string line, string told) =>
         Assert.Contains(told, Assert.Throws<CommandLineException>(() => TypedLine.Words(line)).Message, StringComparison.Ordinal);
 }

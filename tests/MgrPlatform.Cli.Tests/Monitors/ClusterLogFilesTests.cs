@@ -14,7 +14,7 @@ public sealed class ClusterLogFilesTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task A_clients_channel_is_no_path_and_its_text_no_field_of_the_journal()
+    public async Task A_log_entry_cannot_inject_a_file_path_or_a_journal_field()
     {
         string In(string file) => Path.Combine(_folder.FullName, file);
         using var journal = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { ReceiveTimeout = 60_000 };

@@ -58,7 +58,7 @@ public sealed class NodeLibrariesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_workspace_brings_its_sibling_and_what_was_hoisted_to_its_root()
+    public async Task A_workspace_package_includes_its_sibling_and_hoisted_dependencies()
     {
         _plugin.Write("package.json", """{"dependencies": {"common": "workspace:*"}}""");
         Library("..", "common", 1, "hoisted");

@@ -62,7 +62,7 @@ public sealed class CheckCommandTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_syntax_error_is_told_with_file_and_line()
+    public async Task A_syntax_error_is_reported_with_file_and_line()
     {
         await File.AppendAllTextAsync(Path.Combine(_folder, "module.py"), "def broken(:\n", TestContext.Current.CancellationToken);
         var lines = File.ReadLines(Path.Combine(_folder, "module.py")).Count();
@@ -74,7 +74,7 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
-    public async Task What_the_cluster_would_not_take_is_a_mistake_though_the_module_runs()
+    public async Task Invalid_declarations_fail_the_check_although_the_module_runs()
     {
         await File.WriteAllTextAsync(
             Path.Combine(_folder, "module.py"),
@@ -101,7 +101,7 @@ public sealed class CheckCommandTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_serve_that_fails_at_once_is_a_mistake()
+    public async Task A_serve_method_that_fails_immediately_fails_the_check()
     {
         await File.AppendAllTextAsync(
             Path.Combine(_folder, "module.py"),
@@ -117,7 +117,7 @@ public sealed class CheckCommandTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_serve_that_is_still_running_its_first_lines_is_waited_for()
+    public async Task The_check_waits_for_a_serve_method_that_is_still_starting()
     {
         await File.AppendAllTextAsync(
             Path.Combine(_folder, "module.py"),
@@ -177,7 +177,7 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
-    public async Task A_folder_that_anybody_may_write_to_is_refused()
+    public async Task A_plugin_with_a_world_writable_file_is_refused()
     {
         File.SetUnixFileMode(Path.Combine(_folder, "module.py"), UnixFileMode.UserRead | UnixFileMode.OtherRead | UnixFileMode.OtherWrite);
 
@@ -189,7 +189,7 @@ public sealed class CheckCommandTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task What_a_module_asks_of_the_host_while_it_starts_is_answered()
+    public async Task Host_calls_during_module_startup_are_handled()
     {
         await File.WriteAllTextAsync(
             Path.Combine(_folder, "plugin.json"),

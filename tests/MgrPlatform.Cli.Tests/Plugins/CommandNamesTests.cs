@@ -13,7 +13,7 @@ public sealed class CommandNamesTests
     [InlineData("OSD set", "osd set")]
     [InlineData("config_key get", "config-key get")]
     [InlineData("balancr", "balancer")]
-    public void One_mistake_is_a_misspelling(string entry, string meant)
+    public void An_entry_with_one_typo_is_reported_as_misspelled(string entry, string meant)
     {
         var unknown = CommandNames.FindUnknown(entry);
 
@@ -26,7 +26,7 @@ public sealed class CommandNamesTests
     [InlineData("zfs")]
     [InlineData("maintenance start")]
     [InlineData("osd set noout")]
-    public void Any_other_unknown_entry_may_be_another_modules(string entry) => Assert.False(CommandNames.FindUnknown(entry)?.IsMisspelled);
+    public void A_dissimilar_entry_is_not_called_misspelled(string entry) => Assert.False(CommandNames.FindUnknown(entry)?.IsMisspelled);
 
     [Theory]
     [InlineData("*")]
@@ -34,7 +34,7 @@ public sealed class CommandNamesTests
     [InlineData("orch ps")]
     [InlineData("osd status")]
     [InlineData("module rollback")]
-    public void A_known_command_or_its_first_words_are_accepted(string entry) => Assert.Null(CommandNames.FindUnknown(entry));
+    public void A_known_command_or_command_prefix_is_accepted(string entry) => Assert.Null(CommandNames.FindUnknown(entry));
 
     [Theory]
     [InlineData("mon")]

@@ -12,7 +12,7 @@ public sealed class PluginScaffoldTests
     [InlineData("1st")]
     [InlineData("tape-robot")]
     [InlineData("tape robot")]
-    public void A_name_that_is_no_modules_name_is_refused_with_the_rule(string name)
+    public void An_invalid_module_name_is_refused_with_the_naming_rule(string name)
     {
         var error = Assert.Throws<CommandLineException>(() => PluginScaffold.Write(Path.Combine(_folder, name), "python", "/sdk"));
 
@@ -36,7 +36,7 @@ public sealed class PluginScaffoldTests
     [InlineData("python")]
     [InlineData("javascript")]
     [InlineData("dotnet")]
-    public void Nobody_but_the_owner_may_write_what_is_written(string language)
+    public void Generated_files_are_writable_only_by_their_owner(string language)
     {
         var folder = Path.Combine(_folder, "hello");
 

@@ -61,7 +61,7 @@ public sealed class ReportTests
     [InlineData("\uFEFFreport 123\n", "", "utf-16")]
     [InlineData("", "", "utf-16BE")]
     [InlineData("f\u00fcr Support\n", "", "latin1")]
-    public void It_opens_as_people_save_it(string before, string after, string encoding)
+    public void A_report_opens_despite_surrounding_text_CRLF_or_another_encoding(string before, string after, string encoding)
     {
         _report["version"] = "inf \"} nan";
         var text = before + """{"scores": [inf, -inf, nan, -nan, NaN, null, false],""" + _report.ToString()[1..] + after;

@@ -22,7 +22,7 @@ public sealed class SnapshotPrivacyTests
     }
 
     [Fact]
-    public void Options_of_closed_types_stay_and_the_others_are_named()
+    public void Options_that_could_hold_a_secret_are_omitted_and_listed()
     {
         var snapshot = Read(Plain);
 
