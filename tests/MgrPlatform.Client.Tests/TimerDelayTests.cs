@@ -14,7 +14,7 @@ public sealed class TimerDelayTests
         Assert.Equal(TimeSpan.FromMilliseconds(expected), TimerDelay.Until(Now + TimeSpan.FromMilliseconds(untilWake), Now));
 
     [Fact]
-    public void The_extremes_mean_now_and_never()
+    public void Extreme_wake_times_mean_no_delay_and_an_infinite_delay()
     {
         Assert.Equal(TimeSpan.Zero, TimerDelay.Until(TimeSpan.MinValue, Now));
         Assert.Equal(Timeout.InfiniteTimeSpan, TimerDelay.Until(TimeSpan.MaxValue, Now));

@@ -17,7 +17,7 @@ public sealed class CephConfigurationTests
 
     [Theory]
     [MemberData(nameof(ConfText.Mistakes), MemberType = typeof(ConfText))]
-    public void A_mistake_is_told_with_file_and_line(string text, int line, string words)
+    public void A_syntax_error_is_reported_with_file_and_line(string text, int line, string words)
     {
         var error = Assert.Throws<ClientException>(() => Load(text));
 
@@ -27,7 +27,7 @@ public sealed class CephConfigurationTests
     }
 
     [Fact]
-    public async Task The_official_tool_reads_the_same_values_and_refuses_the_same_mistakes()
+    public async Task Ceph_reads_the_same_values_and_rejects_the_same_errors()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/ceph-conf"), "ceph-conf (package ceph-common) is not installed");
 
@@ -54,7 +54,7 @@ public sealed class CephConfigurationTests
     }
 
     [Fact]
-    public void Dashes_are_as_good_as_underscores_and_blanks()
+    public void Dashes_underscores_and_spaces_are_equivalent_in_option_names()
     {
         var configuration = Load("[global]\nmon-host = 10.0.0.1\nlog file = /l\n");
 
@@ -63,11 +63,11 @@ public sealed class CephConfigurationTests
     }
 
     [Fact]
-    public void A_last_line_needs_no_end_and_a_blank_line_may_hold_blanks() =>
+    public void The_last_line_needs_no_newline_and_a_blank_line_may_contain_spaces() =>
         Assert.Equal("1", Load("\n   \n[global]\n\t\na = 1").Find("a"));
 
     [Fact]
-    public void An_option_that_mentions_itself_ends()
+    public void Expansion_of_a_self_referencing_option_terminates()
     {
         var configuration = Load("[global]\nhost = $host\nmon_data = $run_dir\nrun_dir = $mon_data\n");
 
@@ -76,7 +76,7 @@ public sealed class CephConfigurationTests
     }
 
     [Fact]
-    public void The_command_line_goes_before_the_environment_and_both_before_the_file()
+    public void The_command_line_overrides_the_environment_and_both_override_the_file()
     {
         var path = Path.GetTempFileName();
         try
@@ -110,7 +110,7 @@ public sealed class CephConfigurationTests
     }
 
     [Fact]
-    public void The_first_file_of_a_list_that_exists_counts()
+    public void The_first_existing_file_of_a_list_is_used()
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-conf-");
         try
@@ -134,7 +134,7 @@ public sealed class CephConfigurationTests
     }
 
     [Fact]
-    public void A_file_that_was_named_must_be_there()
+    public void An_explicitly_named_file_must_exist()
     {
         var error = Assert.Throws<ClientException>(() => CephConfiguration.Load(new CephConfigurationSource { Path = "/no/such.conf" }));
 
@@ -162,7 +162,7 @@ public sealed class CephConfigurationTests
     [InlineData("soon")]
     [InlineData("5 parsecs")]
     [InlineData("1e400")]
-    public void What_is_no_duration_is_refused(string text) => Assert.False(ConfigValue.TryParseDuration(text, out _));
+    public void An_invalid_duration_is_refused(string text) => Assert.False(ConfigValue.TryParseDuration(text, out _));
 
     [Fact]
     public void An_invalid_value_is_reported_with_its_file_and_line_and_the_default_applies()

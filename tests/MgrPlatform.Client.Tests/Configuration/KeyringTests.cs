@@ -36,7 +36,7 @@ public sealed class KeyringTests : IDisposable
     [InlineData("key = AQ==\n", "line 1")]
     [InlineData("[admin]\nkey = x\n", "line 1: [admin] is not an entity name")]
     [InlineData("[client.admin]\nkey = AQBmalformed==\n", "line 2: the key is malformed")]
-    public void A_mistake_is_told_with_its_line_and_without_the_key(string text, string words)
+    public void A_parse_error_names_the_line_and_does_not_show_the_key(string text, string words)
     {
         var error = Assert.Throws<ClientException>(() => KeyringFile.Parse(text, "keyring"));
 
@@ -52,7 +52,7 @@ public sealed class KeyringTests : IDisposable
     [InlineData("[client.admin]\n\tkey = \"KEY\"   # of the backup host\n")]
     [InlineData("[client.admin]\n\tkey = KEY\n\tcaps mon = \"allow r; allow command x\"\n")]
     [InlineData("KEY\n")]
-    public void A_key_is_read_as_people_save_it(string text)
+    public void A_key_is_parsed_in_common_file_layouts_with_or_without_padding(string text)
     {
         foreach (var key in (string[])[OldKey, OldKey.TrimEnd('='), NewKey, NewKey.TrimEnd('=')])
         {
@@ -94,7 +94,7 @@ public sealed class KeyringTests : IDisposable
     }
 
     [Fact]
-    public void The_first_keyring_that_has_the_entity_counts()
+    public void The_first_keyring_that_has_the_entity_is_used()
     {
         Write("one", "[mgr.x]\nkey = " + NewKey + "\n");
         var second = Write("two", "[client.admin]\nkey = " + OldKey + "\n");
@@ -106,7 +106,7 @@ public sealed class KeyringTests : IDisposable
     }
 
     [Fact]
-    public void The_option_key_goes_before_a_keyfile_and_both_before_keyrings()
+    public void The_key_option_overrides_a_keyfile_and_both_override_keyrings()
     {
         Write("ring", "[client.admin]\nkey = " + OldKey + "\n");
         Write("file", NewKey + "\n");
@@ -142,7 +142,7 @@ public sealed class KeyringTests : IDisposable
     [InlineData("client.admin", "/etc/ceph/ceph.client.admin.keyring,/etc/ceph/ceph.keyring,/etc/ceph/keyring,/etc/ceph/keyring.bin")]
     [InlineData("osd.3", "/var/lib/ceph/osd/ceph-3/keyring")]
     [InlineData("mgr.x", "/var/lib/ceph/mgr/ceph-x/keyring")]
-    public void The_default_places_are_those_of_Ceph(string name, string places)
+    public void The_default_keyring_paths_match_Ceph(string name, string places)
     {
         Assert.True(EntityName.TryParse(name, out var entity));
 

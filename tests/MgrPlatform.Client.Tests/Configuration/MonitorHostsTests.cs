@@ -49,7 +49,7 @@ public sealed class MonitorHostsTests
     [InlineData("no.such.host.invalid", "not an address or a resolvable host")]
     [InlineData("10.0.0.1:99999", "not an address or a resolvable host")]
     [InlineData(", ,", "lists no monitor")]
-    public async Task What_names_no_monitor_that_we_can_reach_is_refused_with_a_sentence(string text, string words)
+    public async Task A_mon_host_without_a_usable_monitor_address_is_refused_with_the_reason(string text, string words)
     {
         var error = await Assert.ThrowsAsync<ClientException>(
             () => MonitorHosts.FindAsync(Configuration($"mon_host = {text}"), Resolve, Token));
@@ -58,14 +58,14 @@ public sealed class MonitorHostsTests
     }
 
     [Fact]
-    public async Task Without_mon_host_the_sections_of_monitors_tell_their_addresses() =>
+    public async Task Without_mon_host_the_addresses_come_from_the_monitor_sections() =>
         Assert.Equal(
             "v2:10.0.0.1:3300/0 v2:10.0.0.2:3300/0",
             string.Join(' ', await MonitorHosts.FindAsync(
                 Configuration("[mon.a]\nmon addr = 10.0.0.1:3300\n[mon.b]\nmon_addr = v2:10.0.0.2\n"), Resolve, Token)));
 
     [Fact]
-    public async Task Without_any_monitor_the_message_says_what_to_write_where()
+    public async Task Without_any_monitor_the_error_explains_what_to_configure()
     {
         var error = await Assert.ThrowsAsync<ClientException>(() => MonitorHosts.FindAsync(Configuration("fsid = x"), Resolve, Token));
 

@@ -14,7 +14,7 @@ public sealed class MonitorRecordsTests
         + "c00c002100010000003c000a" + "000a00000ce5" + "0161c014");
 
     [Fact]
-    public void An_answer_names_the_preferred_monitor_first_and_one_that_is_cut_short_names_none()
+    public void A_DNS_response_lists_the_preferred_monitor_first_and_a_truncated_one_lists_none()
     {
         Assert.Equal(["a.lab:3301", "b.lab:3300"], ServiceRecords.Read(Reply));
         Assert.All(Enumerable.Range(0, Reply.Length), static length => Assert.Empty(ServiceRecords.Read(Reply.AsSpan(0, length))));

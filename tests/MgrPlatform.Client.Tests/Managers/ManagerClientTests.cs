@@ -57,7 +57,7 @@ public sealed class ManagerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_daemon_reports_to_one_manager_after_the_other()
+    public async Task A_daemon_reports_to_each_new_active_manager()
     {
         await using var first = await StartManagerAsync(6800, 1);
         var key = _keys.Add(Osd);

@@ -36,7 +36,7 @@ public sealed class ManagerMachineTests
     }
 
     [Fact]
-    public void A_command_waits_for_a_manager_until_its_deadline_and_says_why()
+    public void A_command_waits_for_a_manager_and_times_out_with_the_reason()
     {
         Step(new ManagerClientInput.MapChanged(Map(0, available: false)));
         Step(Command(1, deadline: TimeSpan.FromSeconds(3)));
@@ -51,7 +51,7 @@ public sealed class ManagerMachineTests
     }
 
     [Fact]
-    public void A_command_without_an_answer_goes_to_the_next_manager()
+    public void A_command_without_a_reply_is_resent_to_the_next_manager()
     {
         Step(new ManagerClientInput.MapChanged(Map(1, available: true)));
         Step(Command(7));
@@ -90,7 +90,7 @@ public sealed class ManagerMachineTests
     }
 
     [Fact]
-    public void A_refused_ticket_is_doubted()
+    public void A_refused_ticket_triggers_a_ticket_refresh()
     {
         Step(new ManagerClientInput.MapChanged(Map(1, available: true)));
         Step(Command(7));
@@ -101,7 +101,7 @@ public sealed class ManagerMachineTests
     }
 
     [Fact]
-    public void Too_many_commands_are_answered_EAGAIN()
+    public void Commands_over_the_limit_fail_with_EAGAIN()
     {
         Step(Command(1));
         Step(Command(2));
@@ -112,7 +112,7 @@ public sealed class ManagerMachineTests
     }
 
     [Fact]
-    public void A_tell_is_a_command_of_the_other_kind()
+    public void A_tell_is_sent_as_an_MCommand()
     {
         Step(new ManagerClientInput.MapChanged(Map(1, available: true)));
         Step(Command(1) with { TellFsid = MachineHarness.Fsid });
@@ -122,7 +122,7 @@ public sealed class ManagerMachineTests
     }
 
     [Fact]
-    public void A_daemon_introduces_itself_and_reports_when_it_is_told_how_often()
+    public void A_daemon_opens_a_session_and_reports_once_the_period_is_configured()
     {
         _machine = new ManagerClientMachine(reports: true, commandLimit: 2);
         Step(new ManagerClientInput.MapChanged(Map(1, available: true)));
@@ -141,7 +141,7 @@ public sealed class ManagerMachineTests
     }
 
     [Fact]
-    public void A_daemon_says_goodbye()
+    public void A_stopping_daemon_sends_a_close_message()
     {
         _machine = new ManagerClientMachine(reports: true, commandLimit: 2);
         Step(new ManagerClientInput.MapChanged(Map(1, available: true)));

@@ -47,7 +47,7 @@ public sealed class ReportSessionTests
     }
 
     [Fact]
-    public void Averages_travel_with_their_count()
+    public void Averages_are_sent_with_their_count()
     {
         var report = new DaemonReport
         {

@@ -18,7 +18,7 @@ public sealed class CutConnectionTests
     [Theory]
     [InlineData(ConnectionMode.Crc)]
     [InlineData(ConnectionMode.Secure)]
-    public async Task Wherever_the_connection_is_cut_the_command_is_answered(ConnectionMode mode)
+    public async Task A_command_completes_wherever_the_connection_is_cut(ConnectionMode mode)
     {
         var transport = new MemoryTransport();
         var keys = new TestKeys();

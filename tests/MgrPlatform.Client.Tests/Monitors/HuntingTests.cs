@@ -10,7 +10,7 @@ namespace MgrPlatform.Client.Tests.Monitors;
 public sealed class HuntingTests
 {
     [Fact]
-    public void Three_monitors_are_tried_at_once_and_the_first_that_lets_us_in_wins()
+    public void Three_monitors_are_tried_in_parallel_and_the_first_to_accept_wins()
     {
         var harness = new MachineHarness(monitors: 5).Step(new MonitorClientInput.Started());
         Assert.Equal(3, harness.Opens.Select(static open => open.Address).Distinct().Count());
@@ -22,7 +22,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_monitor_that_refuses_connections_makes_room_for_the_next_one_at_once()
+    public void After_a_refused_connection_the_next_monitor_is_tried_immediately()
     {
         var harness = new MachineHarness(monitors: 5).Step(new MonitorClientInput.Started());
         var tried = harness.Opens.Select(static open => open.Address).ToHashSet();
@@ -33,7 +33,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_monitor_that_cannot_be_reached_is_tried_again_ever_more_seldom()
+    public void An_unreachable_monitor_is_retried_with_exponential_backoff()
     {
         var harness = new MachineHarness(monitors: 1, options => options with { HuntInterval = TimeSpan.FromHours(1) });
         harness.Step(new MonitorClientInput.Started());
@@ -53,7 +53,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_silent_monitor_is_given_up_for_others_after_three_seconds_and_then_ever_later()
+    public void A_silent_monitor_is_abandoned_after_a_timeout_that_grows_from_three_seconds()
     {
         var harness = new MachineHarness(monitors: 2, options => options with { HuntParallel = 1 });
         harness.Step(new MonitorClientInput.Started());
@@ -68,7 +68,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_wrong_key_is_final_when_all_who_were_asked_say_so()
+    public void Authentication_fails_once_every_contacted_monitor_has_refused_the_key()
     {
         var harness = new MachineHarness(monitors: 2).Step(new MonitorClientInput.Started());
 
@@ -83,7 +83,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_silent_monitor_does_not_hide_for_long_that_another_has_refused_us()
+    public void A_silent_monitor_delays_an_authentication_failure_by_at_most_a_second()
     {
         var harness = new MachineHarness(monitors: 2).Step(new MonitorClientInput.Started());
 
@@ -93,7 +93,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void One_refusal_does_not_count_when_another_monitor_lets_us_in()
+    public void One_refusal_is_ignored_if_another_monitor_accepts_the_client()
     {
         var harness = new MachineHarness(monitors: 2).Step(new MonitorClientInput.Started());
 
@@ -103,7 +103,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_cluster_without_authentication_is_entered_without_when_our_configuration_allows_it()
+    public void The_client_connects_without_authentication_if_its_configuration_allows_it()
     {
         var harness = new MachineHarness(change: options => options with { Methods = [AuthMethod.Cephx, AuthMethod.None] });
         harness.Step(new MonitorClientInput.Started());
@@ -117,7 +117,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void The_missing_key_is_named_when_the_cluster_wants_one()
+    public void A_missing_key_is_reported_when_the_cluster_requires_one()
     {
         var harness = new MachineHarness(change: options =>
             options with { Methods = [AuthMethod.None], Key = null, NoKey = "no key for client.admin: /k is not there" });
@@ -130,7 +130,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void The_monmap_replaces_the_addresses_that_we_began_with()
+    public void The_monmap_replaces_the_initial_addresses()
     {
         var harness = new MachineHarness(monitors: 1).Connect(monitors: 3);
 
@@ -158,7 +158,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_session_that_ends_at_once_does_not_make_us_come_back_without_end()
+    public void Reconnects_back_off_when_sessions_close_immediately()
     {
         var harness = new MachineHarness().Connect();
         var logins = 0;
@@ -179,7 +179,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_monitor_that_is_none_any_more_is_left()
+    public void The_client_leaves_a_monitor_that_was_removed_from_the_monmap()
     {
         var harness = new MachineHarness().Connect(monitors: 1);
         var moved = MachineHarness.Map(2, epoch: 2);
@@ -191,7 +191,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_monitor_of_another_cluster_is_refused_when_the_configuration_says_which_is_ours()
+    public void A_monitor_whose_fsid_differs_from_the_configured_one_is_refused()
     {
         var harness = new MachineHarness(change: static options => options with { Fsid = Guid.NewGuid() });
 
@@ -201,7 +201,7 @@ public sealed class HuntingTests
     }
 
     [Fact]
-    public void A_refusal_after_months_is_no_reason_to_stay_away()
+    public void A_refused_reconnect_is_retried_without_the_old_global_id()
     {
         var harness = new MachineHarness().Connect();
         harness.Pass(TimeSpan.FromSeconds(30)).Close(1);

@@ -41,7 +41,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     [InlineData(KeyType.Aes, ConnectionMode.Secure)]
     [InlineData(KeyType.Aes256k, ConnectionMode.Crc)]
     [InlineData(KeyType.Aes256k, ConnectionMode.Secure)]
-    public async Task A_command_is_answered_with_either_type_of_key_in_either_mode(KeyType type, ConnectionMode mode)
+    public async Task A_command_succeeds_with_either_key_type_in_either_connection_mode(KeyType type, ConnectionMode mode)
     {
         var key = _keys.Add(MachineHarness.Admin, type);
         await using var client = await ConnectAsync(Options() with { Key = key, MonitorModes = [mode] });
@@ -53,7 +53,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_authentication_we_are_let_in_too()
+    public async Task The_client_connects_with_authentication_disabled()
     {
         var place = new IPEndPoint(IPAddress.Loopback, 3301);
         await using var monitor = new FakeMonitor(_keys, _transport, place) { HasCephx = false };
@@ -66,7 +66,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_wrong_key_fails_with_EACCES_and_a_sentence()
+    public async Task A_wrong_key_fails_with_EACCES_and_an_error_message()
     {
         var error = await Assert.ThrowsAsync<ClientException>(
             () => ConnectAsync(Options() with { Key = CephxKey.Create(KeyType.Aes256k, default, TestKeys.Random) }));
@@ -85,7 +85,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task When_nobody_listens_the_wait_ends_with_ETIMEDOUT_and_says_where_we_looked()
+    public async Task Without_a_monitor_connecting_fails_with_ETIMEDOUT_and_names_the_address()
     {
         await _monitor.StopAsync();
 
@@ -112,7 +112,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Commands_in_flight_are_answered_by_the_monitor_that_comes_back_and_the_global_id_stays()
+    public async Task Pending_commands_and_the_global_id_survive_a_monitor_restart()
     {
         await using var client = await ConnectAsync(Options());
         var globalId = client.Monitors.GlobalId;
@@ -134,7 +134,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_command_that_nobody_answers_ends_in_time()
+    public async Task A_command_without_a_reply_times_out()
     {
         await using var client = await ConnectAsync(Options());
         _monitor.IsMute = true;
@@ -145,7 +145,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_command_can_be_given_up()
+    public async Task A_command_can_be_cancelled()
     {
         await using var client = await ConnectAsync(Options());
         _monitor.IsMute = true;
@@ -159,7 +159,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_that_is_closed_answers_its_callers()
+    public async Task Closing_the_client_completes_its_pending_calls()
     {
         var client = await ConnectAsync(Options());
         _monitor.IsMute = true;
@@ -173,7 +173,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Maps_are_told_to_listeners_and_kept_for_those_who_come_later()
+    public async Task Maps_are_delivered_to_listeners_and_cached_for_later_ones()
     {
         await using var client = await ConnectAsync(Options());
         await client.Monitors.SubscribeAsync("mgrmap");
@@ -203,7 +203,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_line_for_the_cluster_log_arrives_although_the_monitor_is_away_for_a_while()
+    public async Task A_cluster_log_line_is_delivered_after_a_monitor_outage()
     {
         await using var client = await ConnectAsync(Options());
         await _monitor.StopAsync();
@@ -215,7 +215,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_named_monitor_is_asked_over_a_connection_of_its_own()
+    public async Task A_command_for_a_named_monitor_uses_a_separate_connection()
     {
         await using var client = await ConnectAsync(Options());
 

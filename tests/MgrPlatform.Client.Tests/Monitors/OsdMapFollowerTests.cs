@@ -17,7 +17,7 @@ public sealed class OsdMapFollowerTests
     private static uint First => Life.First;
 
     [Fact]
-    public void A_whole_map_and_the_changes_after_it_make_each_epoch()
+    public void A_full_map_and_its_incrementals_produce_each_epoch()
     {
         var taken = _follower.Take(Message(wholes: [First], changes: (First + 1, First + 5)));
         Assert.Equal(
@@ -31,7 +31,7 @@ public sealed class OsdMapFollowerTests
     }
 
     [Fact]
-    public void What_is_known_already_is_no_news()
+    public void Known_epochs_are_ignored()
     {
         _follower.Take(Message([First], (First + 1, First + 5)));
 
@@ -41,7 +41,7 @@ public sealed class OsdMapFollowerTests
     }
 
     [Fact]
-    public void A_gap_asks_for_the_whole_map_and_keeps_what_there_is()
+    public void An_epoch_gap_requests_a_full_map_and_keeps_the_current_one()
     {
         _follower.Take(Message([First], (First + 1, First + 2)));
 
@@ -54,7 +54,7 @@ public sealed class OsdMapFollowerTests
     }
 
     [Fact]
-    public void Changes_before_any_whole_map_are_a_gap_too()
+    public void Incrementals_before_the_first_full_map_count_as_a_gap()
     {
         Assert.Empty(_follower.Take(Message([], (First + 1, First + 2))));
 

@@ -19,7 +19,7 @@ public sealed class SessionTests
     private static readonly TimeSpan Later = TimeSpan.FromMinutes(5);
 
     [Fact]
-    public void We_are_connected_when_monmap_and_configuration_have_come()
+    public void A_client_is_connected_once_it_has_the_monmap_and_the_configuration()
     {
         var harness = new MachineHarness().Step(new MonitorClientInput.Started()).Open(1);
         Assert.Equal(["config", "monmap"], harness.Sent.OfType<MMonSubscribe>().Single().Wanted.Keys.Order());
@@ -32,7 +32,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void A_daemon_is_connected_when_it_has_its_rotating_keys_too()
+    public void A_daemon_is_connected_only_once_it_has_its_rotating_keys()
     {
         var harness = new MachineHarness(
             change: static options => options with { RotatingService = EntityType.Manager }, name: new EntityName(EntityType.Manager, "x"));
@@ -48,7 +48,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void A_command_waits_for_the_monmap_and_is_sent_again_with_the_same_number_after_a_reconnect()
+    public void A_command_waits_for_the_monmap_and_is_resent_with_the_same_id_after_a_reconnect()
     {
         var harness = new MachineHarness().Step(new MonitorClientInput.Started()).Open(1);
         harness.Step(new MonitorClientInput.CommandGiven(7, Status, Encoding.ASCII.GetBytes("in"), Later));
@@ -76,7 +76,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void A_command_without_an_answer_ends_at_its_deadline_connected_or_not()
+    public void A_command_without_a_reply_times_out_whether_or_not_the_client_is_connected()
     {
         var harness = new MachineHarness().Step(new MonitorClientInput.Started());
         harness.Step(new MonitorClientInput.CommandGiven(1, Status, default, TimeSpan.FromSeconds(2)));
@@ -94,7 +94,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Too_many_commands_are_answered_EAGAIN_and_an_abandoned_one_makes_room()
+    public void Commands_over_the_limit_fail_with_EAGAIN_and_a_cancelled_one_frees_its_slot()
     {
         var harness = new MachineHarness(change: static options => options with { CommandLimit = 2 }).Connect();
         harness.Step(new MonitorClientInput.CommandGiven(1, Status, default, Later));
@@ -109,7 +109,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void A_late_answer_is_nobodys()
+    public void A_reply_to_an_abandoned_command_is_ignored()
     {
         var harness = new MachineHarness().Connect();
         harness.Step(new MonitorClientInput.CommandGiven(1, Status, default, Later)).Step(new MonitorClientInput.Abandoned(1));
@@ -120,7 +120,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Versions_are_asked_for_and_asked_again_after_a_reconnect()
+    public void Version_requests_are_resent_after_a_reconnect()
     {
         var harness = new MachineHarness().Connect();
         harness.Step(new MonitorClientInput.VersionAsked(5, "osdmap", Later));
@@ -134,7 +134,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Closing_answers_whoever_waits()
+    public void Closing_completes_all_pending_requests()
     {
         var harness = new MachineHarness().Connect();
         harness.Step(new MonitorClientInput.CommandGiven(1, Status, default, Later)).Step(new MonitorClientInput.Stopped());
@@ -146,7 +146,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void After_a_reconnect_subscriptions_go_on_where_they_were()
+    public void Subscriptions_resume_from_their_last_version_after_a_reconnect()
     {
         var harness = new MachineHarness().Connect();
         harness.Step(new MonitorClientInput.SubscriptionWanted("mgrmap", 0, Once: false));
@@ -168,7 +168,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void An_older_map_is_no_news_but_a_blank_one_is()
+    public void An_older_manager_map_is_ignored_but_an_empty_one_is_delivered()
     {
         var harness = new MachineHarness().Connect();
         harness.Receive(1, new MMgrMap(new MgrMap { Epoch = 12 }));
@@ -194,7 +194,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Of_the_log_only_one_level_is_subscribed_to()
+    public void Only_one_log_level_is_subscribed_to_at_a_time()
     {
         var harness = new MachineHarness().Connect();
         harness.Step(new MonitorClientInput.SubscriptionWanted("log-info", 0, Once: false));
@@ -209,7 +209,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Own_messages_wait_for_a_session_and_the_oldest_give_way()
+    public void Messages_are_queued_until_a_session_opens_and_the_oldest_are_dropped()
     {
         var harness = new MachineHarness(change: static options => options with { MessageLimit = 2 });
         harness.Step(new MonitorClientInput.Started());
@@ -237,7 +237,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Of_messages_that_tell_the_whole_state_only_the_last_waits_for_a_session()
+    public void Only_the_latest_full_state_message_is_queued_for_a_session()
     {
         var harness = new MachineHarness();
         harness.Step(new MonitorClientInput.Started());
@@ -276,7 +276,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void When_the_log_is_full_the_oldest_lines_go_and_a_line_says_how_many()
+    public void A_full_log_queue_drops_the_oldest_lines_and_reports_how_many()
     {
         var harness = new MachineHarness(change: static options => options with { LogLimit = 3 });
         for (var line = 1; line <= 5; line++)

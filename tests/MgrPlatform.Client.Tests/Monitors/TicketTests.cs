@@ -64,7 +64,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void A_request_that_an_election_has_swallowed_is_repeated()
+    public void A_ticket_request_without_a_reply_is_resent()
     {
         var harness = new MachineHarness();
         harness.Keys.TicketLife = TimeSpan.FromSeconds(60);
@@ -76,7 +76,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void The_AUTH_ticket_is_renewed_by_a_new_login_that_keeps_the_global_id()
+    public void The_AUTH_ticket_is_renewed_by_reauthenticating_with_the_same_global_id()
     {
         var harness = new MachineHarness(change: static options => options with { Services = EntityType.None });
         harness.Keys.AuthTicketLife = TimeSpan.FromHours(4);
@@ -90,7 +90,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void When_the_monitors_refuse_our_AUTH_ticket_we_log_in_again()
+    public void The_client_reauthenticates_when_its_AUTH_ticket_is_refused()
     {
         var harness = new MachineHarness();
         harness.Keys.TicketLife = TimeSpan.FromSeconds(60);
@@ -102,7 +102,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void A_doubted_ticket_is_renewed_at_once()
+    public void A_rejected_ticket_is_renewed_immediately()
     {
         var harness = new MachineHarness().Connect();
 
@@ -130,7 +130,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void Keys_that_have_not_been_replaced_yet_are_asked_for_again_with_a_pause()
+    public void Keys_that_have_not_rotated_yet_are_requested_again_after_a_delay()
     {
         var harness = Daemon();
 
@@ -153,7 +153,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void Strangers_with_bad_tickets_do_not_make_us_ask_for_keys_all_the_time()
+    public void Key_requests_caused_by_peers_with_bad_tickets_are_rate_limited()
     {
         var harness = Daemon();
         var asked = 0;
@@ -172,7 +172,7 @@ public sealed class TicketTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_planned_login_waits_a_bounded_time_for_a_pending_command_instead_of_sending_it_again(bool hasReply)
+    public void Reauthentication_waits_a_bounded_time_for_a_pending_command_instead_of_resending_it(bool hasReply)
     {
         var harness = new MachineHarness(change: static options => options with { Services = EntityType.None });
         harness.Keys.AuthTicketLife = TimeSpan.FromSeconds(80);

@@ -39,7 +39,7 @@ public sealed class UndecodableMapTests
     }
 
     [Fact]
-    public void A_damaged_osd_map_inside_an_intact_message_counts_too()
+    public void A_corrupt_OSD_map_inside_an_intact_message_is_reported_as_undecodable()
     {
         var maps = new Dictionary<uint, byte[]> { [4] = [1, 2, 3] };
         var gap = new Dictionary<long, Wire.Maps.Pg.SnapInterval[]>();
