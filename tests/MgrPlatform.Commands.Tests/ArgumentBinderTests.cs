@@ -38,7 +38,7 @@ public sealed class ArgumentBinderTests
     [InlineData("dismiss x --yes-i-really-mean-it", """{"prefix":"dismiss","who":"x","yes-i-really-mean-it":"--yes-i-really-mean-it"}""")]
     [InlineData("reach v2:10.0.0.1:3300 [::1]", """{"prefix":"reach","from":"v2:10.0.0.1:3300","to":"[::1]"}""")]
     [InlineData("greet Zoë", """{"prefix":"greet","people":["Zo\u00EB"]}""")]
-    public void Words_become_the_command_map(string words, string map)
+    public void Arguments_are_bound_to_the_command_map(string words, string map)
     {
         var binding = ArgumentBinder.Bind(Table, words.Split(' '));
 
@@ -64,7 +64,7 @@ public sealed class ArgumentBinderTests
     [InlineData("list --format xml", "'xml' is not one of plain, json (argument 'format'); usage: list [--format {plain|json}]")]
     [InlineData("pair 1", "the argument 'both' (CephInt) is missing; usage: pair <both:int>...")]
     [InlineData("fs status --format", "'--format' needs a value, for instance json")]
-    public void Wrong_words_are_refused_with_what_to_do(string words, string error)
+    public void Invalid_arguments_are_refused_with_advice(string words, string error)
     {
         var binding = ArgumentBinder.Bind(Table, words.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 

@@ -57,7 +57,7 @@ public sealed class CephCliBindingTests
     ];
 
     [Fact]
-    public async Task Every_type_binds_as_the_official_tool_binds_it()
+    public async Task Every_type_binds_as_in_the_ceph_CLI()
     {
         CephCli.Require();
         var random = new WordCases(seed: 2026);
@@ -70,7 +70,7 @@ public sealed class CephCliBindingTests
     [Theory]
     [InlineData("mon")]
     [InlineData("mgr")]
-    public async Task Real_commands_bind_as_the_official_tool_binds_them(string daemon)
+    public async Task Real_commands_bind_as_in_the_ceph_CLI(string daemon)
     {
         CephCli.Require();
         // Every sixth: Ceph's CLI needs a second for five lists among all of them.

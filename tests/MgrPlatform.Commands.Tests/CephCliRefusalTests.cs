@@ -15,7 +15,7 @@ public sealed class CephCliRefusalTests
     ];
 
     [Fact]
-    public async Task Refusals_of_a_real_monitors_commands_are_the_official_ones()
+    public async Task Invalid_monitor_commands_get_the_same_errors_as_in_the_ceph_CLI()
     {
         CephCli.Require();
         using var descriptions = JsonDocument.Parse(await File.ReadAllBytesAsync(PathOf("mon"), TestContext.Current.CancellationToken));

@@ -13,7 +13,7 @@ public sealed class CommandCatalogTests
         Assert.All(All, static catalog => Assert.All(catalog.Declarations, row => Assert.NotNull(catalog.Table.Find(row.Prefix))));
 
     [Fact]
-    public void Nobody_changes_anything_with_the_right_to_read() => Assert.All(
+    public void Every_write_command_requires_the_write_permission() => Assert.All(
         All.SelectMany(static catalog => catalog.Declarations).Where(static row => row.Traits.HasFlag(CommandTraits.Write)),
         static row => Assert.Contains('w', row.Permission));
 
@@ -21,6 +21,6 @@ public sealed class CommandCatalogTests
     [InlineData("config set")]
     [InlineData("config-key set")]
     [InlineData("config-key put")]
-    public void What_may_carry_a_password_is_secret(string prefix) =>
+    public void Commands_that_may_carry_a_password_are_marked_secret(string prefix) =>
         Assert.True(CommandCatalog.Monitor[prefix].Traits.HasFlag(CommandTraits.Secret));
 }

@@ -13,7 +13,7 @@ public sealed class CommandHelpTests
     ]).Table;
 
     [Fact]
-    public void Without_words_all_commands_are_listed_in_two_columns()
+    public void Without_a_prefix_all_commands_are_listed_in_two_columns()
     {
         Assert.Equal("""
             crash prune <keep:int>        Remove crash reports
@@ -27,7 +27,7 @@ public sealed class CommandHelpTests
     }
 
     [Fact]
-    public void With_words_the_arguments_are_explained()
+    public void With_a_prefix_the_arguments_are_explained()
     {
         Assert.Equal("""
             crash prune <keep:int>        Remove crash reports
@@ -41,13 +41,13 @@ public sealed class CommandHelpTests
     }
 
     [Fact]
-    public void A_word_from_the_middle_finds_its_commands()
+    public void A_word_from_the_middle_of_a_prefix_finds_its_commands()
     {
         Assert.StartsWith("fs status", CommandHelp.Render(Table, ["status"], 60), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Unknown_words_name_the_nearest_command()
+    public void Help_for_an_unknown_command_suggests_the_nearest_one()
     {
         Assert.Equal("no such command: 'fs staus'; did you mean 'fs status'?\n", CommandHelp.Render(Table, ["fs", "staus"]));
     }

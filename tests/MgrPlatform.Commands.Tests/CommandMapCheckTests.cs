@@ -46,7 +46,7 @@ public sealed class CommandMapCheckTests
     [InlineData("""{"prefix":"osd in","ids":[null]}""", "null is not a value (argument 'ids'); usage: osd in <id|osd.id>...")]
     [InlineData("""{"prefix":"mode","mode":"upma"}""", "'upma' is not one of none, upmap (argument 'mode'); usage: mode none|upmap")]
     [InlineData("""{"prefix":"mode","mode":true}""", "true is not text (argument 'mode'); usage: mode none|upmap")]
-    public void Wrong_maps_are_refused_with_the_usage(string map, string error)
+    public void An_invalid_command_map_is_refused_with_the_usage(string map, string error)
     {
         var binding = CommandMapCheck.Bind(Table, JsonNode.Parse(map)!.AsObject());
 
@@ -55,7 +55,7 @@ public sealed class CommandMapCheckTests
     }
 
     [Fact]
-    public void The_map_that_came_is_left_as_it_was()
+    public void The_input_map_is_not_modified()
     {
         var map = JsonNode.Parse("""{"prefix":"crash prune","keep":"5"}""")!.AsObject();
 

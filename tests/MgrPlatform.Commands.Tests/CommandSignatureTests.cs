@@ -3,7 +3,7 @@ namespace MgrPlatform.Commands.Tests;
 public sealed class CommandSignatureTests
 {
     [Fact]
-    public void Parse_reads_words_and_arguments()
+    public void Parse_reads_the_prefix_and_the_arguments()
     {
         var signature = CommandSignature.Parse("fs status name=fs,type=CephString,req=false");
 
@@ -22,7 +22,7 @@ public sealed class CommandSignatureTests
     [InlineData("x name=id,type=CephOsdName,n=N", "x <id|osd.id>...")]
     [InlineData("x name=who,type=CephName", "x <type.id>")]
     [InlineData("x name=a,type=CephString -- name=b_c,type=CephInt,req=false", "x <a> [--b-c <b_c:int>]")]
-    public void Usage_shows_arguments_as_the_official_tool_does(string declaration, string usage)
+    public void Usage_shows_arguments_as_the_ceph_CLI_does(string declaration, string usage)
     {
         Assert.Equal(usage, CommandSignature.Parse(declaration).Usage);
     }
@@ -57,7 +57,7 @@ public sealed class CommandSignatureTests
     [InlineData("x name=a,type=CephString y", "the word 'y' comes after an argument")]
     [InlineData("x name=a,type=CephString name=a,type=CephInt", "'x' declares the argument 'a' twice")]
     [InlineData("x name=prefix,type=CephString", "not the word 'prefix'")]
-    public void Parse_refuses_with_the_word_and_the_field(string declaration, string part)
+    public void A_parse_error_names_the_token_and_the_field(string declaration, string part)
     {
         Assert.False(CommandSignature.TryParse(declaration, out var signature, out var error));
         Assert.Null(signature);
@@ -65,7 +65,7 @@ public sealed class CommandSignatureTests
     }
 
     [Fact]
-    public void Parse_refuses_a_declaration_without_end()
+    public void Parse_refuses_a_declaration_over_the_length_limit()
     {
         Assert.False(CommandSignature.TryParse("x " + new string('y', 9000), out _, out var error));
         Assert.Contains("at most 8192", error, StringComparison.Ordinal);

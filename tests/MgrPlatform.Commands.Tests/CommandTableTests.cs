@@ -20,7 +20,7 @@ public sealed class CommandTableTests
     }
 
     [Fact]
-    public void With_replaces_what_the_owner_had()
+    public void Registering_commands_again_replaces_those_of_the_same_owner()
     {
         var table = CommandTable.Empty.With("status", [FsStatus]).Table.With("status", [OsdStatus]).Table;
 
@@ -29,7 +29,7 @@ public sealed class CommandTableTests
     }
 
     [Fact]
-    public void Without_frees_the_prefix_for_others()
+    public void Removing_an_owner_frees_its_prefixes()
     {
         var table = CommandTable.Empty.With("a", [FsStatus]).Table.Without("a");
 
@@ -37,7 +37,7 @@ public sealed class CommandTableTests
     }
 
     [Fact]
-    public void Refusals_name_the_host_and_the_monitors()
+    public void A_prefix_conflict_names_the_manager_or_the_monitors_as_the_owner()
     {
         var table = CommandTable.Empty.With(CommandTable.HostOwner, [FsStatus]).Table.With(CommandTable.ClusterOwner, [OsdStatus]).Table;
 
@@ -48,7 +48,7 @@ public sealed class CommandTableTests
     }
 
     [Fact]
-    public void A_declaration_that_cannot_be_read_is_refused_with_its_fault()
+    public void An_invalid_declaration_is_refused_with_the_reason()
     {
         var change = CommandTable.Empty.With("m", [FsStatus with { Signature = "fs status name=fs" }, OsdStatus, OsdStatus]);
 

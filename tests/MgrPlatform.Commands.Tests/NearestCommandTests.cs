@@ -22,7 +22,7 @@ public sealed class NearestCommandTests
     [InlineData("mgr fial")]
     [InlineData("auth rn client.x")]
     [InlineData("config-key em x")]
-    public void None_that_stops_or_destroys_something_is_proposed(string typed)
+    public void A_destructive_command_is_never_suggested(string typed)
     {
         string[] harmful = ["stop", "out", "down", "destroy", "purge", "rm", "delete", "del", "pause", "fail", "lost", "disable", "reset"];
 
@@ -32,7 +32,7 @@ public sealed class NearestCommandTests
     }
 
     [Fact]
-    public void None_that_writes_is_proposed_whichever_is_mistyped() => Assert.All(
+    public void A_write_command_is_not_suggested_for_a_typo() => Assert.All(
         Ceph.Entries.Where((_, number) => number % 7 == 0),
         entry => Assert.DoesNotContain('w', Ceph.Nearest($"{entry.Prefix}x".Split(' '))?.Declaration.Permission ?? ""));
 
@@ -40,6 +40,6 @@ public sealed class NearestCommandTests
     [InlineData("osd statsu", "osd stat")]
     [InlineData("osd pool stast x", "osd pool stats")]
     [InlineData("helth", "health")]
-    public void Others_are(string typed, string meant) => Assert.StartsWith(
+    public void A_harmless_command_is_suggested_for_a_typo(string typed, string meant) => Assert.StartsWith(
         meant, Ceph.Nearest(typed.Split(' '))!.Prefix, StringComparison.Ordinal);
 }

@@ -11,7 +11,7 @@ public sealed class ScribanTemplateTests
     [InlineData("{{ data.pools[0].name }} {{ most }}", "b\"{{ 1 }} 18446744073709551615")]
     [InlineData("{{ pools[1] | object.to_json }}", """{"name":"a","size":2}""")]
     [InlineData("{{ n = 0; for i in 1..10000; n += 1; end; n }}", "10000")]
-    public async Task It_is_filled_in(string template, string text) => Assert.Equal(text, await RenderAsync(template, 60));
+    public async Task A_valid_template_is_rendered(string template, string text) => Assert.Equal(text, await RenderAsync(template, 60));
 
     [Theory]
     [InlineData("a\n{{ for }}", "line(2,")]
@@ -35,7 +35,7 @@ public sealed class ScribanTemplateTests
     [InlineData("{{ a = {}; a.a = a; a | object.to_json }}", "")]
     [InlineData("{{ a = 7; while true; a *= a; end }}", "")]
     [InlineData("{{ 'a' * 99 + '!' | regex.match '^(a|aa)+$' }}", "")]
-    public async Task One_that_is_wrong_or_has_no_end_is_refused(string template, string reason)
+    public async Task An_invalid_or_endless_template_is_refused(string template, string reason)
     {
         var before = GC.GetTotalAllocatedBytes();
 

@@ -6,7 +6,7 @@ namespace MgrPlatform.Commands.Tests;
 public sealed class ThreadCpuLimitTests
 {
     [Fact]
-    public void Only_the_time_in_which_the_thread_computes_counts()
+    public void Only_the_CPU_time_of_the_thread_counts_toward_the_limit()
     {
         var time = TimeSpan.FromMilliseconds(200);
         using var limit = new ThreadCpuLimit(time);

@@ -20,7 +20,7 @@ public sealed class AdminSocketClientTests : IDisposable
     [InlineData(-22, "", "")]
     [InlineData(22, "", "positive")]
     [InlineData(0, "ERROR: (2) not ours", "")]
-    public async Task Our_own_server_tells_output_from_status(int code, string output, string status)
+    public async Task A_reply_from_the_mgrp_server_keeps_code_output_and_status_separate(int code, string output, string status)
     {
         await using var server = Start((_, _) => Task.FromResult(new CommandResult(code, Encoding.UTF8.GetBytes(output), status)));
 
@@ -48,7 +48,7 @@ public sealed class AdminSocketClientTests : IDisposable
     [InlineData("{}\n", 0, "{}\n", "")]
     [InlineData("", 0, "", "")]
     [InlineData("ERROR: something\n", 0, "ERROR: something\n", "")]
-    public async Task A_real_daemon_s_error_line_becomes_a_code(string reply, int code, string output, string status)
+    public async Task The_error_line_of_a_Ceph_daemon_becomes_an_error_code(string reply, int code, string output, string status)
     {
         using var daemon = new OneReply(_folder.Socket, [0, 0, 0, (byte)reply.Length, .. Encoding.UTF8.GetBytes(reply)]);
 
@@ -63,7 +63,7 @@ public sealed class AdminSocketClientTests : IDisposable
     [InlineData(new byte[] { 0, 0, 0, 9, 1 }, "closed the connection before replying to 'x'")]
     [InlineData(new byte[] { 255, 0, 0, 0 }, "sent a reply of 4278190080 bytes; the limit is 268435456")]
     [InlineData(new byte[] { 0, 0, 0, 0, 0, 0, 0, 2, 123, 125 }, "sent a malformed reply")]
-    public async Task A_broken_answer_is_said_to_be_one(byte[] reply, string part)
+    public async Task A_malformed_reply_throws_an_IOException_with_the_reason(byte[] reply, string part)
     {
         using var daemon = new OneReply(_folder.Socket, reply);
 
@@ -73,7 +73,7 @@ public sealed class AdminSocketClientTests : IDisposable
     }
 
     [Fact]
-    public async Task No_daemon_is_said_with_the_path()
+    public async Task The_error_for_a_missing_daemon_names_the_socket_path()
     {
         var error = await Assert.ThrowsAsync<IOException>(() => SendAsync(new JsonObject { ["prefix"] = "x" }));
 
@@ -81,7 +81,7 @@ public sealed class AdminSocketClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_daemon_that_does_not_answer_is_given_up()
+    public async Task A_request_to_an_unresponsive_daemon_times_out()
     {
         await using var server = Start(async (_, token) =>
         {
@@ -97,7 +97,7 @@ public sealed class AdminSocketClientTests : IDisposable
     }
 
     [Fact]
-    public async Task The_table_comes_over_as_it_is()
+    public async Task The_command_table_is_received_unchanged()
     {
         var table = CommandTable.Empty.With("m", [new("fs status name=fs,type=CephString,req=false", "Show", "r")]).Table;
         await using var server = Start((_, _) => Task.FromResult(CommandResult.Success("")), table);

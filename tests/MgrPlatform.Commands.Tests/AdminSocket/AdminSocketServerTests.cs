@@ -40,7 +40,7 @@ public sealed class AdminSocketServerTests : IDisposable
     [InlineData("{\"prefix\":null}\0", "[42]ERROR: (22) Invalid argument\ninvalid json\n")]
     [InlineData("{\"prefix\":\"nosuch\",\"format\":5}\0", "[72]ERROR: (22) Invalid argument\ninvalid json, missing format and/or prefix\n")]
     [InlineData("{\"prefix\":5}\0", "[72]ERROR: (22) Invalid argument\ninvalid json, missing format and/or prefix\n")]
-    public async Task Answers_are_those_of_a_real_daemon(string request, string reply)
+    public async Task Replies_match_those_of_a_Ceph_daemon(string request, string reply)
     {
         await using var server = Start(Unknown);
 
@@ -63,7 +63,7 @@ public sealed class AdminSocketServerTests : IDisposable
     }
 
     [Fact]
-    public async Task The_handler_gets_the_map_without_our_own_members()
+    public async Task The_handler_gets_the_command_without_the_mgrp_extension_fields()
     {
         CommandRequest? seen = null;
         await using var server = Start((request, _) =>
@@ -81,7 +81,7 @@ public sealed class AdminSocketServerTests : IDisposable
     }
 
     [Fact]
-    public async Task The_socket_belongs_to_its_owner_alone_and_leaves_nothing_behind()
+    public async Task The_socket_is_private_to_its_owner_and_leaves_no_files_behind()
     {
         var server = Start(Unknown);
 
@@ -93,7 +93,7 @@ public sealed class AdminSocketServerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_second_server_at_the_same_path_is_refused_and_the_first_goes_on()
+    public async Task A_second_server_at_the_same_path_is_refused_and_the_first_keeps_serving()
     {
         await using var first = Start(Unknown);
 
@@ -120,7 +120,7 @@ public sealed class AdminSocketServerTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_no_socket_is_left_alone()
+    public void A_file_that_is_not_a_socket_is_left_unchanged()
     {
         File.WriteAllText(_folder.Socket, "precious");
 
@@ -163,7 +163,7 @@ public sealed class AdminSocketServerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_handler_that_throws_is_an_answer()
+    public async Task A_handler_exception_becomes_an_error_reply()
     {
         await using var server = Start((_, _) => throw new InvalidOperationException("secret detail"));
 
@@ -172,7 +172,7 @@ public sealed class AdminSocketServerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stop_lets_a_running_command_answer()
+    public async Task Stopping_lets_a_running_command_finish()
     {
         var started = new TaskCompletionSource();
         var release = new TaskCompletionSource();
@@ -194,7 +194,7 @@ public sealed class AdminSocketServerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stop_cancels_a_command_that_does_not_end()
+    public async Task Stopping_cancels_a_command_that_hangs()
     {
         var started = new TaskCompletionSource();
         var server = Start(async (_, token) =>

@@ -6,7 +6,7 @@ namespace MgrPlatform.Commands.Tests.AdminSocket;
 public sealed class DisconnectTests
 {
     [Fact]
-    public async Task A_command_sees_that_its_client_has_gone_but_not_when_it_has_only_stopped_sending()
+    public async Task A_command_detects_a_client_disconnect_but_ignores_a_half_close()
     {
         using var folder = new SocketFolder();
         var received = new TaskCompletionSource<CommandRequest>(TaskCreationOptions.RunContinuationsAsynchronously);

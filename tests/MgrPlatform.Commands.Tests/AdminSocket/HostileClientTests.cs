@@ -11,7 +11,7 @@ public sealed class HostileClientTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_request_that_drips_in_is_given_up()
+    public async Task A_request_that_arrives_too_slowly_times_out()
     {
         await using var server = Start(new() { Path = _folder.Socket, RequestTime = TimeSpan.FromMilliseconds(300) });
         using var client = RawClient.Connect(_folder.Socket);
@@ -28,7 +28,7 @@ public sealed class HostileClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_that_leaves_in_the_middle_costs_nothing()
+    public async Task A_disconnect_in_mid_request_frees_the_connection()
     {
         await using var server = Start(new() { Path = _folder.Socket });
         using (var client = RawClient.Connect(_folder.Socket))
@@ -41,7 +41,7 @@ public sealed class HostileClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_half_closed_connection_gets_no_answer_to_half_a_request_and_one_to_a_whole()
+    public async Task A_half_closed_connection_gets_a_reply_only_to_a_complete_request()
     {
         await using var server = Start(new() { Path = _folder.Socket });
         using var half = RawClient.Connect(_folder.Socket);
@@ -57,7 +57,7 @@ public sealed class HostileClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_request_of_10_MB_is_refused_after_the_first()
+    public async Task A_request_of_10_MB_is_refused_after_the_first_megabyte()
     {
         await using var server = Start(new() { Path = _folder.Socket });
         using var client = RawClient.Connect(_folder.Socket);
@@ -87,7 +87,7 @@ public sealed class HostileClientTests : IDisposable
     }
 
     [Fact]
-    public async Task More_connections_than_the_limit_are_refused_at_once_and_room_returns()
+    public async Task Connections_over_the_limit_are_refused_until_a_slot_is_free()
     {
         await using var server = Start(new() { Path = _folder.Socket, MaximumConnections = 3 });
         List<RawClient> idle = [.. Enumerable.Range(0, 3).Select(_ => RawClient.Connect(_folder.Socket))];
@@ -119,7 +119,7 @@ public sealed class HostileClientTests : IDisposable
     [InlineData("{\"prefix\":\"x\",\"input_base64\":5}\0", "the field 'input_base64' is not a base64 string")]
     [InlineData("{\"prefix\":\"x\",\"input_base64\":\"!\"}\0", "the field 'input_base64' is not a base64 string")]
     [InlineData("{\"prefix\":\"x\",\"format\":5}\0", "invalid json, missing format and/or prefix")]
-    public async Task Wrong_members_are_refused(string request, string reason)
+    public async Task Invalid_request_fields_are_refused_with_EINVAL(string request, string reason)
     {
         await using var server = Start(new() { Path = _folder.Socket });
 

@@ -29,7 +29,7 @@ public sealed class OfficialDaemonCommandTests : IDisposable
     [InlineData("fail 0", 22, "")]
     [InlineData("nosuch", 22, "")]
     [InlineData("version", 0, "{\n    \"version\": \"16.2.15\",\n    \"release\": \"pacific\",\n    \"release_type\": \"stable\"\n}\n")]
-    public async Task The_official_tool_gets_its_answer(string words, int exitCode, string output)
+    public async Task The_ceph_CLI_gets_the_command_output(string words, int exitCode, string output)
     {
         Require();
         await using var server = Start();
@@ -40,7 +40,7 @@ public sealed class OfficialDaemonCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task The_official_tool_shows_our_help()
+    public async Task The_ceph_CLI_shows_the_help_of_the_mgrp_server()
     {
         Require();
         await using var server = Start();
@@ -51,7 +51,7 @@ public sealed class OfficialDaemonCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Several_official_tools_are_answered_at_once()
+    public async Task Several_ceph_CLI_processes_are_served_concurrently()
     {
         Require();
         var all = new TaskCompletionSource();
