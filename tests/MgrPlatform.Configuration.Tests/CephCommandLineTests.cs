@@ -16,7 +16,7 @@ public sealed class CephCommandLineTests
     [InlineData("health -- --log-file x", "", "health --log-file x")]
     [InlineData("health --default-nosuch 1", "", "health --default-nosuch 1")]
     [InlineData("x --debug_mon=5/5 --debug-nosuch 1", "debug_mon=5/5", "x --debug-nosuch 1")]
-    public void Options_and_words_are_separated_as_in_Ceph(string line, string options, string words)
+    public void Options_and_command_arguments_are_separated_as_in_Ceph(string line, string options, string words)
     {
         var parsed = CephCommandLine.ParseWithCommand(line.Split(' '), CommandLineFlag.Common);
 
@@ -24,7 +24,7 @@ public sealed class CephCommandLineTests
     }
 
     [Fact]
-    public void Options_after_injectargs_are_words()
+    public void Options_after_injectargs_are_command_arguments()
     {
         var parsed = CephCommandLine.ParseWithCommand("--debug-ms 1 tell osd.0 injectargs --debug-ms 5".Split(' '), []);
 
@@ -44,7 +44,7 @@ public sealed class CephCommandLineTests
     }
 
     [Fact]
-    public void The_variable_is_split_at_any_white_space() =>
+    public void The_environment_variable_is_split_at_any_white_space() =>
         Assert.Equal("mon_host=h keyring=/k", Text(CephCommandLine.OptionsOfVariable(" -m\th \r\n-k /k\r\n")));
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class CephCommandLineTests
     }
 
     [Fact]
-    public void Every_word_of_a_random_line_ends_up_in_exactly_one_place()
+    public void Every_argument_of_a_random_command_line_is_consumed_exactly_once()
     {
         string[] pieces =
             ["-", "=", "-m", "-c", "--no-", "--default-", "--", "log-to-stderr", "--key", "--fsid", "--debug-ms", "1", "x", " ", "\t", ""];

@@ -52,7 +52,7 @@ public sealed class ConfigSnapshotTests
     }
 
     [Fact]
-    public void Defaults_are_the_programs_own_and_have_their_variables_expanded()
+    public void Defaults_are_specific_to_the_program_and_have_their_variables_expanded()
     {
         Assert.Equal("1.000000", Monitor.Find("mon_lease"));
         Assert.Equal("/var/lib/ceph/mon/site-a/keyring", Monitor.Find("keyring"));
@@ -86,12 +86,12 @@ public sealed class ConfigSnapshotTests
     [InlineData(ConfigLevel.File, "mon_host", "10.0.0.1", false)]
     [InlineData(ConfigLevel.File, "ms_mon_service_mode", "secure", false)]
     [InlineData(ConfigLevel.Monitor, "ms_mon_service_mode", "secure", true)]
-    public void A_setting_is_reported_if_it_changes_cephs_monitor_but_not_this_one(
+    public void A_setting_that_only_ceph_mon_obeys_is_reported(
         ConfigLevel level, string name, string text, bool isReported) =>
         Assert.Equal(isReported ? 1 : 0, ConfigReport.Notices(Monitor.With(level, name, text)).Count);
 
     [Fact]
-    public void Every_option_of_the_daemons_families_is_obeyed_or_reported_by_one_of_them()
+    public void Every_monitor_and_manager_option_is_either_obeyed_or_reported()
     {
         var families = new[] { Release.Pacific, Release.Reef, Release.Tentacle }
             .SelectMany(static release => OptionSchema.Of(release).All)

@@ -26,7 +26,7 @@ public sealed class RecordedValueTests
 
     [Theory]
     [MemberData(nameof(Rows))]
-    public void A_text_has_the_value_that_ceph_gives_it(string type, string text, string expected)
+    public void An_option_value_is_parsed_as_Ceph_parses_it(string type, string text, string expected)
     {
         var option = new ConfigOption("any", type, "advanced", true, "", []);
 
