@@ -40,7 +40,7 @@ public sealed class OwnTests
 
     [Theory]
     [MemberData(nameof(Folders))]
-    public async Task The_tests_of_the_folder_pass(string language, string folder)
+    public async Task The_test_suite_of_each_SDK_or_module_folder_passes(string language, string folder)
     {
         SdkUnderTest.Of(language).RequireInterpreter();
         var interpreter = SdkUnderTest.Of("python").RequireInterpreter();

@@ -24,10 +24,10 @@ public sealed class TranscriptTests
     [Theory]
     [Trait("matrix", "full")]
     [MemberData(nameof(Conversations), false)]
-    public Task It_does_on_every_runtime(string runtime, string transcript) => The_runner_keeps_to_the_transcript(runtime, transcript);
+    public Task Every_runtime_conforms(string runtime, string transcript) => The_runner_follows_the_transcript(runtime, transcript);
 
     [Fact]
-    public void Each_sdk_is_asked_for_every_method_of_the_schema() => Assert.All(SdkUnderTest.All, sdk =>
+    public void The_transcripts_cover_every_schema_method_for_each_SDK() => Assert.All(SdkUnderTest.All, sdk =>
     {
         var played = Transcript.Names.Select(Transcript.Load)
             .Where(transcript => transcript.Languages.IsEmpty || transcript.Languages.Contains(sdk.Language))
@@ -40,7 +40,7 @@ public sealed class TranscriptTests
 
     [Theory]
     [MemberData(nameof(Conversations), true)]
-    public async Task The_runner_keeps_to_the_transcript(string language, string transcript)
+    public async Task The_runner_follows_the_transcript(string language, string transcript)
     {
         var sdk = SdkUnderTest.Of(language);
         var interpreter = sdk.RequireInterpreter();

@@ -25,7 +25,7 @@ public sealed class ProtocolSchemaTests
         """{"jsonrpc": "2.0", "id": 1, "method": "progress_update", "params": {"id": "a", "message": "m", "fraction": 1.5}}""",
         "out of range")]
     [InlineData("""{"jsonrpc": "2.0", "id": 9, "result": {}}""", "nobody asked with id 9")]
-    public void What_breaks_the_protocol_is_told(string message, string problem) =>
+    public void A_protocol_violation_is_reported(string message, string problem) =>
         Assert.Contains(problem, Check("runner", message), StringComparison.Ordinal);
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class ProtocolSchemaTests
     [InlineData("command", """{"retval": "0", "stdout": "", "stderr": ""}""", "integer")]
     [InlineData("remote", """{}""", "matches 0 of")]
     [InlineData("ping", "[]", "object")]
-    public void A_result_is_held_to_the_method_that_it_answers(string method, string result, string? problem)
+    public void A_result_is_validated_against_the_schema_of_its_method(string method, string result, string? problem)
     {
         var parameters = method switch
         {

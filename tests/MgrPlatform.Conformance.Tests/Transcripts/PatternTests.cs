@@ -14,7 +14,7 @@ public sealed class PatternTests
     [InlineData("""{"$some": [{"n": 2}, {"n": 1}]}""", """[{"n": 1}, {"n": 2}, {"n": 3}]""")]
     [InlineData("""{"$repeat": ["ab", 2]}""", "\"abab\"")]
     [InlineData("""{"$all": [{"$match": "a"}, {"$match": "b"}]}""", "\"ab\"")]
-    public void A_pattern_matches_what_it_says(string pattern, string actual) => Assert.Null(Compare(pattern, actual));
+    public void A_pattern_matches_the_values_it_describes(string pattern, string actual) => Assert.Null(Compare(pattern, actual));
 
     [Theory]
     [InlineData("""{"a": 1}""", """{"b": 2}""", "message.a is missing")]
@@ -29,11 +29,11 @@ public sealed class PatternTests
     [InlineData("""{"$some": [{"n": 1, "m": 2}]}""", """[{"n": 0}, {"n": 1, "m": 3}]""", "message[].m: expected 2, got 3")]
     [InlineData("""{"$all": [{"$match": "a"}, {"$match": "c"}]}""", "\"ab\"", "expected \"c\"")]
     [InlineData("""{"$capture": "x"}""", "null", "nothing to capture")]
-    public void A_difference_is_told_with_its_place(string pattern, string actual, string difference) =>
+    public void A_mismatch_is_reported_with_its_path(string pattern, string actual, string difference) =>
         Assert.Contains(difference, Compare(pattern, actual), StringComparison.Ordinal);
 
     [Fact]
-    public void What_did_not_match_captures_nothing()
+    public void A_failed_match_captures_nothing()
     {
         var pattern = new Pattern(new Dictionary<string, JsonNode?>());
 
@@ -45,7 +45,7 @@ public sealed class PatternTests
     }
 
     [Fact]
-    public void A_form_that_is_not_known_is_a_mistake_of_the_transcript() =>
+    public void An_unknown_pattern_form_is_a_transcript_error() =>
         Assert.Throws<FormatException>(() => Compare("""{"$matches": "a"}""", "\"a\""));
 
     private static string? Compare(string pattern, string actual) =>
