@@ -6,7 +6,7 @@ namespace MgrPlatform.Consensus.Tests;
 public sealed class CommitTests
 {
     [Fact]
-    public void A_lone_member_leads_at_once_and_answers_only_when_its_disk_has_the_value()
+    public void A_single_member_leads_immediately_and_acknowledges_only_durable_values()
     {
         var rig = QuorumRig.WithQuorum(1);
         var alone = rig.Leader;
@@ -22,7 +22,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void What_waits_while_a_round_runs_goes_into_the_next_one_together_and_in_order()
+    public void Proposals_queued_during_a_round_are_batched_in_order_into_the_next_round()
     {
         var rig = QuorumRig.WithQuorum(3);
         var leader = rig.Leader;
@@ -58,7 +58,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void A_peon_accepts_only_what_is_on_its_disk_and_reads_nothing_meanwhile()
+    public void A_peon_accepts_a_value_only_once_it_is_durable_and_serves_no_reads_meanwhile()
     {
         var rig = QuorumRig.WithQuorum(3);
         var (leader, peon) = (rig["a"], rig["b"]);
@@ -82,7 +82,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void One_of_many_values_waits_for_a_majority_only_and_who_lags_may_be_one_behind_and_reads_after_a_pause()
+    public void In_a_burst_a_majority_commits_and_a_slow_peon_may_lag_by_one_version()
     {
         var rig = QuorumRig.WithQuorum(3);
         var (leader, slow) = (rig["a"], rig["b"]);
@@ -106,7 +106,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void A_begin_or_a_pause_brings_the_news_of_the_value_before()
+    public void A_peon_learns_of_a_commit_from_the_next_begin_or_after_the_grant_delay()
     {
         var rig = QuorumRig.WithQuorum(3);
         var (leader, peon) = (rig["a"], rig["b"]);
@@ -124,7 +124,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void A_promise_is_given_when_it_is_on_the_disk_and_not_with_the_one_before()
+    public void A_promise_is_sent_only_after_its_own_write_is_durable()
     {
         var rig = QuorumRig.WithQuorum(3);
         var peon = rig["b"];
@@ -147,7 +147,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void A_majority_is_one_of_all_members_and_not_of_those_that_are_there()
+    public void A_commit_needs_a_majority_of_all_members_and_not_only_of_the_live_ones()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Kill(rig["c"]);
@@ -167,7 +167,7 @@ public sealed class CommitTests
     /// lost.
     /// </summary>
     [Fact]
-    public void A_repeated_begin_is_not_the_acceptance_of_the_value_after_it()
+    public void A_duplicate_begin_does_not_count_as_accepting_the_next_value()
     {
         var rig = QuorumRig.WithQuorum(2);
         var (leader, peon) = (rig["a"], rig["b"]);
@@ -188,7 +188,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void A_proposal_to_a_peon_is_told_to_try_again()
+    public void A_proposal_to_a_peon_is_refused_as_retryable()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig["b"].Step(new QuorumInput.Proposed(5, QuorumRig.Put("k", "1")));
@@ -197,7 +197,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void More_proposals_than_may_wait_are_told_to_try_again()
+    public void Proposals_over_the_queue_limit_are_refused_as_retryable()
     {
         var rig = QuorumRig.WithQuorum(3, static options => options with { MaxWaitingProposals = 2 });
         for (var ticket = 1; ticket <= 4; ticket++)
@@ -248,7 +248,7 @@ public sealed class CommitTests
     }
 
     [Fact]
-    public void A_commit_that_the_disk_forgot_is_found_again_in_the_accepted_value()
+    public void A_commit_lost_in_a_crash_is_recovered_from_the_accepted_value()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "1")));

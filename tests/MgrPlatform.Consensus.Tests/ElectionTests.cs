@@ -26,7 +26,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void The_rest_elects_as_soon_as_the_leaders_connections_are_reset()
+    public void The_peons_start_an_election_as_soon_as_connections_to_the_leader_are_reset()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Kill(rig["a"]);
@@ -37,7 +37,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void Silence_of_the_leader_is_noticed_before_its_lease_is_over()
+    public void A_silent_leader_is_detected_before_its_lease_expires()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Kill(rig["a"], isNoticed: false);
@@ -47,7 +47,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void Who_leaves_a_quorum_says_why()
+    public void A_member_that_leaves_a_quorum_reports_the_reason()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig["b"].Forget();
@@ -66,7 +66,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_new_leader_that_leaves_somebody_out_commits_only_when_the_old_lease_is_over()
+    public void A_new_leader_with_a_member_missing_commits_only_after_the_old_lease_expires()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Kill(rig["a"]);
@@ -99,7 +99,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_leader_that_is_stopped_is_believed_by_who_heard_of_the_election_before()
+    public void A_step_down_that_arrives_during_the_election_still_skips_the_lease_wait()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "0")));
@@ -124,7 +124,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_member_that_comes_back_is_taken_in_and_the_lowest_rank_leads_again()
+    public void A_returning_member_rejoins_and_the_lowest_rank_leads_again()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "0")));
@@ -177,7 +177,7 @@ public sealed class ElectionTests
     /// the other.
     /// </summary>
     [Fact]
-    public void Of_the_proposals_that_came_while_it_probed_a_member_votes_for_one()
+    public void A_member_votes_for_only_one_of_the_proposals_received_while_probing()
     {
         var rig = new QuorumRig(5);
         foreach (var node in rig.Nodes)
@@ -222,7 +222,7 @@ public sealed class ElectionTests
     /// Found by these tests: a member that had joined in a new cluster did not count as one that may vote, until it restarted.
     /// </summary>
     [Fact]
-    public void A_quorum_that_is_minutes_old_elects_as_fast_as_any()
+    public void A_new_quorum_forms_immediately_when_a_peon_is_killed()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "0")));
@@ -237,7 +237,7 @@ public sealed class ElectionTests
     /// Found by the simulator (seed 1125): who had a past waited for the others, whose votes did not count because of that past.
     /// </summary>
     [Fact]
-    public void A_cluster_that_lost_its_power_in_its_first_round_begins_all_the_same()
+    public void A_cluster_forms_a_quorum_after_a_power_loss_in_its_first_round()
     {
         var rig = new QuorumRig(3);
         rig["b"].HoldsDisk = false;
@@ -274,7 +274,7 @@ public sealed class ElectionTests
     /// an epoch.
     /// </summary>
     [Fact]
-    public void A_peon_whose_leader_probes_is_in_no_quorum_any_more()
+    public void A_peon_leaves_the_quorum_when_its_leader_starts_probing()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "0")));
@@ -305,7 +305,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_proposal_that_comes_while_we_probe_is_answered_when_the_election_begins()
+    public void A_proposal_received_while_probing_is_handled_when_the_election_begins()
     {
         var rig = QuorumRig.WithQuorum(3);
         var (b, c) = (rig["b"], rig["c"]);
@@ -321,7 +321,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_member_that_nobody_answers_does_not_raise_its_epoch()
+    public void An_isolated_member_does_not_raise_its_epoch()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Kill(rig["a"]);
@@ -335,7 +335,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_member_whose_store_was_lost_does_not_make_a_majority()
+    public void A_member_that_lost_its_store_does_not_count_toward_a_majority()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "1")));

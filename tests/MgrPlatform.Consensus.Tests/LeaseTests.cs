@@ -6,7 +6,7 @@ namespace MgrPlatform.Consensus.Tests;
 public sealed class LeaseTests
 {
     [Fact]
-    public void While_all_is_well_every_member_can_always_be_read()
+    public void Every_member_of_a_healthy_quorum_is_always_readable()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "1")));
@@ -19,7 +19,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public void A_member_that_hears_nothing_cannot_be_read_when_its_lease_is_over()
+    public void An_isolated_member_is_not_readable_after_its_lease_expires()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "1")));
@@ -32,7 +32,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public void A_grant_that_was_long_under_way_is_worth_nothing()
+    public void A_lease_that_arrives_after_its_expiry_allows_no_reads()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "1")));
@@ -51,7 +51,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public void A_leader_whose_peons_are_silent_stops_answering_reads()
+    public void A_leader_whose_peons_are_silent_stops_serving_reads()
     {
         var rig = QuorumRig.WithQuorum(3);
         var leader = rig["a"];
@@ -65,7 +65,7 @@ public sealed class LeaseTests
 
     /// <summary>Found by the simulator (seed 1115): who the new monmap leaves out could be read while those in it committed more.</summary>
     [Fact]
-    public void Nobody_keeps_a_lease_over_a_change_of_the_monmap()
+    public void A_monmap_change_revokes_all_leases()
     {
         var rig = QuorumRig.WithQuorum(2);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "1")));
@@ -90,7 +90,7 @@ public sealed class LeaseTests
         Assert.Throws<ArgumentException>(() => QuorumRig.WithQuorum(1, static options => options with { LeaseRenewIntervalFactor = 1.5 }));
 
     [Fact]
-    public void Cephs_own_waits_work_as_well()
+    public void Members_stay_readable_with_the_default_timeouts_of_Ceph()
     {
         var rig = QuorumRig.WithQuorum(3, static options => QuorumOptions.Ceph(options.SyncPrefixes));
         rig.Advance(TimeSpan.FromSeconds(10));

@@ -7,7 +7,7 @@ namespace MgrPlatform.Consensus.Tests;
 public sealed class PeerInputTests
 {
     [Fact]
-    public void Operations_that_it_does_not_know_are_dropped_and_counted()
+    public void Unknown_operations_are_dropped_and_counted()
     {
         var rig = QuorumRig.WithQuorum(3);
         foreach (var node in rig.Nodes)
@@ -26,7 +26,7 @@ public sealed class PeerInputTests
     }
 
     [Fact]
-    public void Another_clusters_messages_are_dropped()
+    public void Messages_from_another_cluster_are_dropped()
     {
         var rig = QuorumRig.WithQuorum(3);
         var node = rig["c"];
@@ -44,7 +44,7 @@ public sealed class PeerInputTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Nonsense_in_every_role_is_survived(int seed)
+    public void A_member_survives_invalid_messages_in_every_role(int seed)
     {
         var random = new Randomness((ulong)seed);
         var rig = QuorumRig.WithQuorum(3);

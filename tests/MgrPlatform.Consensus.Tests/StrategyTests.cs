@@ -7,7 +7,7 @@ public sealed class StrategyTests
     [Theory]
     [InlineData("a", "b", "c")]
     [InlineData("a", "c", "b")]
-    public void Who_hears_both_sides_of_a_cut_leads_all_and_goes_on_leading(string one, string other, string between)
+    public void The_member_that_reaches_both_sides_of_a_partition_becomes_a_stable_leader(string one, string other, string between)
     {
         var rig = Rig(prefersConnected: true);
         rig.Cuts.UnionWith([(one, other), (other, one)]);
@@ -31,7 +31,7 @@ public sealed class StrategyTests
     }
 
     [Fact]
-    public void A_forced_sync_that_finds_no_quorum_clears_nothing_and_is_given_up()
+    public void A_forced_sync_without_a_quorum_is_abandoned_and_clears_nothing()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Leader.Step(new QuorumInput.Proposed(1, QuorumRig.Put("k", "v")));

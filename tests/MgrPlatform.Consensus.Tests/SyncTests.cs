@@ -9,7 +9,7 @@ public sealed class SyncTests
     [InlineData(5, false, false)]
     [InlineData(15, false, true)]
     [InlineData(200, true, false)]
-    public void A_member_that_was_away_copies_as_much_as_it_must(int commits, bool isFull, bool isRecent)
+    public void A_returning_member_picks_the_sync_mode_by_how_far_it_is_behind(int commits, bool isFull, bool isRecent)
     {
         var rig = Away(commits);
         rig["c"].Forget();
@@ -23,7 +23,7 @@ public sealed class SyncTests
     }
 
     [Fact]
-    public void A_member_that_voted_and_missed_every_commit_copies_from_the_first_one_on()
+    public void A_member_that_voted_and_missed_every_commit_syncs_from_the_first_version()
     {
         var rig = QuorumRig.WithQuorum(3);
         rig.Kill(rig["c"]);
@@ -66,7 +66,7 @@ public sealed class SyncTests
     }
 
     [Fact]
-    public void What_is_committed_while_it_copies_is_not_missed()
+    public void Commits_during_a_sync_are_not_missed()
     {
         var rig = Away(200);
         var copier = rig["c"];
@@ -93,7 +93,7 @@ public sealed class SyncTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(5)]
-    public void A_crash_in_mid_sync_begins_again_with_the_monmap_of_the_backup(int writes)
+    public void A_sync_restarts_after_a_crash_with_the_backed_up_monmap(int writes)
     {
         var rig = Away(200);
         var copier = rig["c"];
@@ -156,7 +156,7 @@ public sealed class SyncTests
     }
 
     [Fact]
-    public void A_new_member_copies_first_and_then_asks_to_be_put_into_the_monmap()
+    public void A_new_member_syncs_before_it_asks_to_join_the_monmap()
     {
         var rig = new QuorumRig(3, outsiders: 1);
         foreach (var node in rig.Nodes.Take(3))

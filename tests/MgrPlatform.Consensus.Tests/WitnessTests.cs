@@ -12,7 +12,7 @@ namespace MgrPlatform.Consensus.Tests;
 public sealed class WitnessTests
 {
     [Fact]
-    public void One_member_becomes_two_when_the_second_comes_after_the_monmap_has_it()
+    public void A_second_member_joins_when_it_starts_after_being_added_to_the_monmap()
     {
         var rig = new QuorumRig(1, outsiders: 1);
         rig["a"].Start();
@@ -32,7 +32,7 @@ public sealed class WitnessTests
     [Theory]
     [InlineData("a")]
     [InlineData("b")]
-    public void Of_two_members_either_may_lose_its_store(string lost)
+    public void Either_of_two_members_recovers_from_losing_its_store(string lost)
     {
         var rig = QuorumRig.WithQuorum(2);
         Write(rig, "k", "1");
@@ -47,7 +47,7 @@ public sealed class WitnessTests
     }
 
     [Fact]
-    public void What_was_acknowledged_and_is_not_known_as_committed_is_not_lost_with_the_leader()
+    public void An_acknowledged_value_that_the_peon_only_accepted_survives_losing_the_leader_store()
     {
         var rig = QuorumRig.WithQuorum(2);
         Write(rig, "j", "0");
@@ -71,7 +71,7 @@ public sealed class WitnessTests
 
     /// <summary>Else the copy would wait for ever for what only the two together can commit again.</summary>
     [Fact]
-    public void Who_is_copied_has_after_a_crash_what_it_said_that_it_has()
+    public void A_sync_provider_still_has_the_versions_it_advertised_after_a_crash()
     {
         var rig = QuorumRig.WithQuorum(2);
         Write(rig, "j", "0");
@@ -98,7 +98,7 @@ public sealed class WitnessTests
 
     /// <summary>A third member may have been taken in with the one that is lost, and both gone on without us.</summary>
     [Fact]
-    public void Who_accepted_a_monmap_with_more_members_does_not_vouch_for_what_they_did()
+    public void A_member_that_accepted_a_larger_monmap_forms_no_quorum_with_a_wiped_peer()
     {
         var rig = new QuorumRig(2, outsiders: 1);
         rig["a"].Start();
@@ -119,7 +119,7 @@ public sealed class WitnessTests
     }
 
     [Fact]
-    public void Who_was_told_the_monmap_of_two_and_has_not_what_they_committed_does_not_vouch()
+    public void A_member_with_a_newer_monmap_but_missing_commits_forms_no_quorum_with_a_wiped_peer()
     {
         var rig = QuorumRig.WithQuorum(3);
         Write(rig, "k", "1");
