@@ -13,7 +13,7 @@ public sealed class MdsMachineTests
     private readonly List<MdsEffect> _effects = [];
 
     [Fact]
-    public void It_boots_stands_by_and_becomes_active_when_it_is_given_a_rank()
+    public void An_MDS_boots_as_a_standby_and_becomes_active_when_it_gets_a_rank()
     {
         Step(new MdsInput.MapSeen(new MdsMap { Epoch = 3 }), 0);
         Assert.Equal([Beacon(1, 3, MdsState.Boot)], _effects);
@@ -30,7 +30,7 @@ public sealed class MdsMachineTests
     }
 
     [Fact]
-    public void One_that_takes_over_goes_Cephs_way_up()
+    public void A_replacement_MDS_goes_through_replay_reconnect_and_rejoin_to_active()
     {
         Step(Map(4, MdsState.Standby), 0);
 
@@ -45,7 +45,7 @@ public sealed class MdsMachineTests
     }
 
     [Fact]
-    public void It_sends_a_beacon_every_four_seconds()
+    public void An_MDS_sends_a_beacon_every_four_seconds()
     {
         Step(Map(4, MdsState.Standby), 0);
 
@@ -56,7 +56,7 @@ public sealed class MdsMachineTests
     }
 
     [Fact]
-    public void Taken_out_of_the_map_it_begins_anew()
+    public void An_MDS_restarts_when_it_is_removed_from_the_map()
     {
         Step(Map(4, MdsState.Standby), 0);
 
@@ -66,7 +66,7 @@ public sealed class MdsMachineTests
     }
 
     [Fact]
-    public void Asked_to_stop_it_tells_the_monitors_and_ends_when_they_know()
+    public void A_stopping_MDS_notifies_the_monitors_and_exits_when_they_confirm()
     {
         Step(Map(4, MdsState.Standby), 0);
 

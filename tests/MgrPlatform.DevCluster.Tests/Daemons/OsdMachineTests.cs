@@ -20,7 +20,7 @@ public sealed class OsdMachineTests
     public OsdMachineTests() => _machine.ListensAt(Ours);
 
     [Fact]
-    public void It_boots_with_the_first_map_again_when_nobody_answers_and_is_up_when_the_map_says_so()
+    public void An_OSD_boots_on_the_first_map_and_retries_until_the_map_marks_it_up()
     {
         Step(Map(4, Down), 0);
         Assert.Equal([new OsdEffect.Boot(4)], _effects);
@@ -36,7 +36,7 @@ public sealed class OsdMachineTests
     }
 
     [Fact]
-    public void Marked_down_though_it_lives_it_comes_back_after_a_moment()
+    public void A_running_OSD_that_is_marked_down_boots_again_after_a_delay()
     {
         BringUp();
 
@@ -49,7 +49,7 @@ public sealed class OsdMachineTests
     }
 
     [Fact]
-    public void Told_to_stop_by_the_map_it_ends()
+    public void An_OSD_exits_when_the_map_has_its_stop_flag()
     {
         BringUp();
 
@@ -59,7 +59,7 @@ public sealed class OsdMachineTests
     }
 
     [Fact]
-    public void Asked_to_stop_it_says_so_and_ends_when_the_map_has_it_down()
+    public void A_stopping_OSD_notifies_the_monitors_and_exits_when_it_is_marked_down()
     {
         BringUp();
 
@@ -71,7 +71,7 @@ public sealed class OsdMachineTests
     }
 
     [Fact]
-    public void Asked_to_stop_without_monitors_it_ends_all_the_same()
+    public void A_stopping_OSD_exits_even_without_monitors()
     {
         BringUp();
         Step(new OsdInput.StopRequested(), 10);
@@ -82,7 +82,7 @@ public sealed class OsdMachineTests
     }
 
     [Fact]
-    public void One_that_the_cluster_has_removed_ends()
+    public void An_OSD_exits_when_it_is_removed_from_the_map()
     {
         BringUp();
 

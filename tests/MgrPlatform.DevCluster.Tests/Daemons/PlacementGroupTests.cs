@@ -14,7 +14,7 @@ public sealed class PlacementGroupTests
         ObjectStatSum.Of((ObjectStat.Objects, 100), (ObjectStat.Bytes, 1000)), new ClientRate(0, 0, 10, 40), 7, Start);
 
     [Fact]
-    public void With_all_copies_it_is_active_and_clean_and_clients_write()
+    public void A_PG_with_all_replicas_is_active_and_clean_and_takes_writes()
     {
         _ = Report(0, 0, 1, 2);
 
@@ -28,7 +28,7 @@ public sealed class PlacementGroupTests
     }
 
     [Fact]
-    public void Without_one_copy_it_is_undersized_and_degraded_and_heals_when_the_copy_is_back()
+    public void A_PG_is_undersized_and_degraded_until_its_missing_replica_returns()
     {
         _ = Report(0, 0, 1, 2);
         _ = Report(20, 0, 1, 2);
@@ -52,7 +52,7 @@ public sealed class PlacementGroupTests
     }
 
     [Fact]
-    public void With_too_few_copies_it_is_only_peered_and_nobody_writes()
+    public void A_PG_with_too_few_replicas_is_only_peered_and_takes_no_writes()
     {
         _ = Report(0, 0, 1, 2);
 
@@ -63,7 +63,7 @@ public sealed class PlacementGroupTests
     }
 
     [Fact]
-    public void An_osd_that_never_had_it_gets_a_whole_copy()
+    public void An_OSD_that_is_new_to_a_PG_gets_a_full_copy()
     {
         _ = Report(0, 0, 1, 2);
         _ = Report(20, 0, 1, 2);
@@ -74,7 +74,7 @@ public sealed class PlacementGroupTests
     }
 
     [Fact]
-    public void OSDs_that_start_one_after_the_other_bring_their_copies_with_them()
+    public void A_PG_is_clean_after_its_OSDs_start_one_at_a_time()
     {
         _ = Report(0, 0);
         _ = Report(1, 0, 1);
@@ -83,7 +83,7 @@ public sealed class PlacementGroupTests
     }
 
     [Fact]
-    public void Empty_replacements_leave_it_down_until_an_OSD_with_its_data_returns()
+    public void A_PG_on_empty_OSDs_stays_down_until_an_OSD_with_its_data_returns()
     {
         _ = Report(0, 0, 1, 2);
 
