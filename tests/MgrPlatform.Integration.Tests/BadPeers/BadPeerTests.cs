@@ -19,7 +19,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     private const int NotPermitted = -1;
 
     [Fact]
-    public async Task Who_has_a_wrong_key_or_no_name_is_refused()
+    public async Task A_peer_with_a_wrong_key_or_an_unknown_name_is_refused()
     {
         await using var peer = new BadPeer(siege.Monitors);
         output.WriteLine((await siege.WithstandAsync("b", "was rejected:", async () =>
@@ -35,7 +35,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     }
 
     [Fact]
-    public async Task Who_says_again_what_a_monitor_or_a_client_said_when_it_logged_in_is_refused()
+    public async Task A_replayed_client_or_monitor_authentication_is_refused()
     {
         await using var client = new BadPeer(siege.Monitors);
         await using var monitor = new BadPeer(siege.Monitors, EntityType.Monitor);
@@ -58,7 +58,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     }
 
     [Fact]
-    public async Task Garbage_from_who_has_not_logged_in_costs_its_connection()
+    public async Task Garbage_from_an_unauthenticated_peer_closes_its_connection()
     {
         output.WriteLine((await siege.WithstandAsync("a", "Protocol error from unauthenticated", async () =>
         {
@@ -68,7 +68,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     }
 
     [Fact]
-    public async Task Garbage_from_who_has_logged_in_costs_its_connection()
+    public async Task Garbage_from_an_authenticated_peer_closes_its_connection()
     {
         MessageType[] types = [
             MessageType.MonCommand, MessageType.MonSubscribe, MessageType.Log, MessageType.MgrBeacon, MessageType.OsdBoot,
@@ -113,7 +113,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     }
 
     [Fact]
-    public async Task A_monitor_of_another_cluster_with_the_same_keys_stays_outside()
+    public async Task A_monitor_of_another_cluster_cannot_join_even_with_the_same_keys()
     {
         const string Line = "is a monitor of another cluster";
         output.WriteLine((await siege.WithstandAsync("a", Line, async () =>

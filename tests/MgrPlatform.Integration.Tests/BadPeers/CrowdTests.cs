@@ -16,7 +16,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
     private const int Megabyte = 1024 * 1024;
 
     [Fact]
-    public async Task Ten_thousand_connections_that_say_nothing_keep_nobody_out()
+    public async Task Ten_thousand_idle_connections_do_not_block_other_clients()
     {
         Assert.SkipUnless(OpenFiles.Limit > Strangers + 1000, $"this process may have {OpenFiles.Limit} descriptors only");
         List<Socket> crowd = [];
@@ -45,7 +45,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_thousand_sessions_that_say_nothing_cost_little()
+    public async Task A_thousand_idle_sessions_use_few_resources()
     {
         var count = int.TryParse(Environment.GetEnvironmentVariable("MGRP_IDLE"), CultureInfo.InvariantCulture, out var set) ? set : 1000;
         await using var peer = new BadPeer(siege.Monitors);
@@ -64,7 +64,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Clients_that_ask_without_end_and_read_nothing_are_cut_off()
+    public async Task Clients_that_flood_requests_and_never_read_are_disconnected()
     {
         var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var peer = new BadPeer(siege.Monitors, reading: reading.Task);

@@ -17,7 +17,7 @@ public sealed class ConsoleTests
     ];
 
     [Fact]
-    public Task A_newcomer_works_with_the_console() => RunAsync(MainFile);
+    public Task The_browser_test_of_the_console_passes() => RunAsync(MainFile);
 
     [Theory]
     [Trait("matrix", "full")]

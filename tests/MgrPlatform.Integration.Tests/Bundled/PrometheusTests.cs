@@ -12,7 +12,7 @@ public sealed class PrometheusTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_exports_what_happens_in_both_formats_and_says_when_it_cannot_listen()
+    public async Task The_module_exports_cluster_changes_in_both_formats_and_reports_a_listen_failure()
     {
         await using var cluster = await TestCluster.StartAsync(static options =>
             options with { HasBundledModules = false, PluginPaths = [Path.Combine(AppContext.BaseDirectory, "plugins", "prometheus")] });

@@ -16,7 +16,7 @@ public sealed class RestTests
     private const int PortCount = 100;
 
     [Fact]
-    public async Task It_answers_over_HTTPS_with_a_key_and_not_without_one_and_outlives_a_reload()
+    public async Task The_module_serves_HTTPS_only_with_a_key_and_survives_a_reload()
     {
         await using var cluster = await TestCluster.StartAsync();
         var address = await MoveToFreePortAsync(cluster);
@@ -56,7 +56,7 @@ public sealed class RestTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_disabled_module_listens_no_more_and_its_service_is_gone()
+    public async Task A_disabled_module_stops_listening_and_its_service_is_removed()
     {
         await using var cluster = await TestCluster.StartAsync();
         var address = await MoveToFreePortAsync(cluster);

@@ -30,7 +30,7 @@ public sealed class WebhookTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_test_post_tells_the_status_and_survives_a_reload()
+    public async Task A_test_post_reports_the_status_and_works_after_a_reload()
     {
         await using var listener = await PostListener.StartAsync();
         await using var cluster = await TestCluster.StartAsync();
@@ -44,7 +44,7 @@ public sealed class WebhookTests
     }
 
     [Fact]
-    public async Task Without_node_each_service_gets_its_own_json_in_which_text_stays_text()
+    public async Task Without_node_each_service_gets_its_own_JSON_format_with_text_escaped()
     {
         const string Words = """a "quote", <!channel> and {{ 1 }}""";
         await using var listener = await PostListener.StartAsync();

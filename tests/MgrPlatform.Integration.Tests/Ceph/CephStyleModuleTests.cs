@@ -10,7 +10,7 @@ namespace MgrPlatform.Integration.Tests.Ceph;
 public sealed class CephStyleModuleTests
 {
     [Fact]
-    public async Task A_module_written_for_Kraken_answers()
+    public async Task A_module_written_for_Kraken_handles_commands()
     {
         await using var cluster = await StartAsync("kraken_style");
 
@@ -26,7 +26,7 @@ public sealed class CephStyleModuleTests
     }
 
     [Fact]
-    public async Task A_module_written_for_Reef_answers_and_hears_of_its_options_at_once()
+    public async Task A_module_written_for_Reef_handles_commands_and_sees_option_changes_immediately()
     {
         await using var cluster = await StartAsync("reef_style");
 
@@ -54,7 +54,7 @@ public sealed class CephStyleModuleTests
     }
 
     [Fact]
-    public async Task A_module_written_for_Tentacle_answers()
+    public async Task A_module_written_for_Tentacle_handles_commands()
     {
         await using var cluster = await StartAsync("tentacle_style");
 

@@ -27,7 +27,7 @@ public sealed class CephsOwnModulesTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Iostat_answers()
+    public async Task The_iostat_module_handles_its_command()
     {
         await using var cluster = await StartAsync("iostat");
         await cluster.EnableAsync("iostat");
@@ -43,7 +43,7 @@ public sealed class CephsOwnModulesTests
     }
 
     [Fact]
-    public async Task The_balancer_goes_round_and_finds_nothing_to_move()
+    public async Task The_balancer_completes_a_round_and_finds_nothing_to_move()
     {
         await using var cluster = await StartAsync("balancer");
         await cluster.EnableAsync("balancer");
@@ -104,7 +104,7 @@ public sealed class CephsOwnModulesTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Twenty_five_of_them_run_and_one_says_why_not()
+    public async Task Supported_Ceph_modules_run_and_an_unsupported_one_reports_the_reason()
     {
         await using var cluster = await StartAsync();
         var all = Running.AddRange(Refused.Keys).Order(StringComparer.Ordinal);

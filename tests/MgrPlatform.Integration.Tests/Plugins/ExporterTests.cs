@@ -31,7 +31,7 @@ public sealed class ExporterTests
         """;
 
     [Fact]
-    public async Task The_table_of_counters_the_use_of_osds_and_the_meter_tell_the_managers_figures()
+    public async Task The_counter_table_OSD_usage_and_meter_expose_the_manager_metrics()
     {
         await using var cluster = await TestCluster.StartBareAsync();
         cluster.WriteFile("exporter", "module.py", Code);

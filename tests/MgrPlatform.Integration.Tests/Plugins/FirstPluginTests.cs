@@ -12,7 +12,7 @@ public sealed class FirstPluginTests
     [InlineData("python", "module.py")]
     [InlineData("javascript", "index.mjs", Traits = ["matrix", "full"])]
     [InlineData("dotnet", "HelloModule.cs", Traits = ["matrix", "full"])]
-    public async Task A_new_plugin_answers_a_saved_change_answers_and_a_broken_one_is_told(string language, string file)
+    public async Task A_new_plugin_runs_reloads_on_save_and_reports_a_broken_change(string language, string file)
     {
         await using var cluster = await TestCluster.StartBareAsync();
 

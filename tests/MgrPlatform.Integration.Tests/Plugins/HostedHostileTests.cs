@@ -17,7 +17,7 @@ public sealed class HostedHostileTests
 
     [Theory]
     [MemberData(nameof(Cells))]
-    public async Task A_module_in_the_host_reaches_the_manager(string attack, string runtime)
+    public async Task A_misbehaving_module_with_host_isolation_affects_the_manager(string attack, string runtime)
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-hostile-").FullName;
         var language = runtime.Split(' ')[1];

@@ -9,7 +9,7 @@ namespace MgrPlatform.Integration.Tests.Plugins;
 public sealed class PackedPluginTests
 {
     [Fact]
-    public async Task A_module_arrives_with_its_dependency_and_without_what_is_the_authors_alone()
+    public async Task A_packed_module_includes_its_dependency_and_omits_private_files()
     {
         await using var cluster = await TestCluster.StartBareAsync();
         var folder = cluster.Folder;

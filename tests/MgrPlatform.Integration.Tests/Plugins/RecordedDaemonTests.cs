@@ -8,7 +8,7 @@ namespace MgrPlatform.Integration.Tests.Plugins;
 public sealed class RecordedDaemonTests
 {
     [Fact]
-    public async Task Held_clusters_give_the_same_figures_until_they_play()
+    public async Task Clusters_report_identical_metrics_while_playback_is_paused()
     {
         await using var first = await StartAsync();
         await using var second = await StartAsync();
@@ -24,7 +24,7 @@ public sealed class RecordedDaemonTests
     }
 
     [Fact]
-    public async Task An_osd_reports_the_latency_that_it_is_told()
+    public async Task An_OSD_reports_its_configured_latency()
     {
         await using var cluster = await StartAsync();
         var before = await WritesAsync(cluster);

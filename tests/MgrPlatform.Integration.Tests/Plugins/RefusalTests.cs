@@ -46,7 +46,7 @@ public sealed class RefusalTests
         """;
 
     [Fact]
-    public async Task A_command_past_its_deadline_answers_ETIMEDOUT()
+    public async Task A_command_past_its_deadline_returns_ETIMEDOUT()
     {
         await using var cluster = await TestCluster.StartBareAsync(static plugins => AddSlow(plugins, deadline: "0.5"));
         await cluster.EnableAsync("slow");
@@ -74,7 +74,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public async Task A_command_to_a_restarting_module_answers_EAGAIN_with_the_reason_at_once()
+    public async Task A_command_to_a_restarting_module_returns_EAGAIN_with_the_reason_immediately()
     {
         // The module stays down, and a manager that held the command would hold it until the client times out.
         var hour = TimeSpan.FromHours(1);
@@ -96,7 +96,7 @@ public sealed class RefusalTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Unknown_words_answer_EINVAL_with_the_nearest_match()
+    public async Task An_unknown_command_returns_EINVAL_with_the_nearest_match()
     {
         (string Words, string Expected)[] mistakes =
         [
@@ -121,7 +121,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public async Task The_second_plugin_that_claims_a_prefix_is_refused_it_and_says_why()
+    public async Task A_prefix_claimed_by_a_second_plugin_is_refused_with_the_reason()
     {
         await using var cluster = await TestCluster.StartBareAsync(plugins =>
         {
@@ -165,7 +165,7 @@ public sealed class RefusalTests
     [Theory]
     [InlineData("greeter_py")]
     [InlineData("greeter_py/module.py", Traits = ["matrix", "full"])]
-    public async Task A_plugin_that_somebody_else_can_write_is_refused_and_says_so(string open)
+    public async Task A_plugin_that_other_users_can_write_is_refused_with_the_reason(string open)
     {
         await using var cluster = await TestCluster.StartBareAsync(plugins =>
         {

@@ -22,7 +22,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Whatever_is_killed_or_stopped_nothing_acknowledged_is_lost_and_no_client_sees_an_error()
+    public async Task Random_monitor_kills_and_pauses_lose_no_acknowledged_write_and_fail_no_client()
     {
         var seed = Setting("MGRP_CHAOS_SEED") ?? (FullMatrix.IsOn ? Random.Shared.Next() : FixedSeed);
         var time = TimeSpan.FromSeconds(Setting("MGRP_CHAOS_SECONDS")

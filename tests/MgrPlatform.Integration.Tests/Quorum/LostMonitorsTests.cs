@@ -10,7 +10,7 @@ public sealed class LostMonitorsTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task One_monitor_becomes_three_and_goes_on_alone_when_the_others_are_lost()
+    public async Task One_monitor_grows_to_three_and_is_recovered_alone_after_the_others_are_lost()
     {
         await using var monitors = await MonitorProcesses.StartAsync(1);
         var folder = Path.GetDirectoryName(monitors.Keyring)!;

@@ -39,7 +39,7 @@ public sealed class MembershipTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_member_that_fell_far_behind_copies_the_store_though_it_is_killed_meanwhile_and_one_without_a_store_too()
+    public async Task A_lagging_member_syncs_despite_being_killed_and_a_wiped_member_syncs_too()
     {
         await using var monitors = await MonitorProcesses.StartAsync(3);
         await using var client = await monitors.ConnectAsync("b");
@@ -80,7 +80,7 @@ public sealed class MembershipTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Of_five_members_two_may_die_and_without_a_third_clients_wait_until_it_is_back()
+    public async Task Five_members_tolerate_two_failures_and_clients_wait_during_a_third()
     {
         await using var monitors = await MonitorProcesses.StartAsync(5);
         await using var client = await monitors.ConnectAsync("e");

@@ -12,7 +12,7 @@ public sealed class ModuleListTests
     private const int Calls = 7;
 
     [Fact]
-    public async Task It_shows_each_module_with_true_values()
+    public async Task The_list_shows_correct_values_for_each_module()
     {
         var before = DateTimeOffset.UtcNow;
         await using var cluster = await TestCluster.StartAsync();
@@ -50,7 +50,7 @@ public sealed class ModuleListTests
     }
 
     [Fact]
-    public async Task The_table_has_the_same_in_columns()
+    public async Task The_plain_list_shows_the_module_values_in_columns()
     {
         await using var cluster = await TestCluster.StartAsync();
         await cluster.AskAsync("osd status");
@@ -74,7 +74,7 @@ public sealed class ModuleListTests
     }
 
     [Fact]
-    public async Task A_module_that_ended_is_shown_with_its_restart_and_its_error()
+    public async Task A_module_that_exited_is_shown_with_its_restart_and_its_error()
     {
         await using var cluster = await TestCluster.StartBareAsync(plugins => TestModules.Copy("greeter_py", plugins));
         await cluster.EnableAsync("greeter_py");

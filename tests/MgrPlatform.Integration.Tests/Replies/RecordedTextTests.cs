@@ -12,7 +12,7 @@ public sealed class RecordedTextTests
 
     [Theory]
     [MemberData(nameof(RecordedText.Moments), MemberType = typeof(RecordedText))]
-    public async Task The_tables_are_the_recorded_ones_whichever_way_they_are_asked_for(string moment)
+    public async Task Status_tables_match_the_recording_through_every_interface(string moment)
     {
         await using var host = await RecordedText.StartHostAsync(moment, Plugin);
         await using var socket = Listen(host, out var path);
@@ -31,7 +31,7 @@ public sealed class RecordedTextTests
     [Theory]
     [Trait("matrix", "full")]
     [MemberData(nameof(RecordedText.Moments), MemberType = typeof(RecordedText))]
-    public async Task The_official_tool_prints_them_several_at_once(string moment)
+    public async Task Concurrent_ceph_CLI_calls_print_the_recorded_status_tables(string moment)
     {
         await using var host = await RecordedText.StartHostAsync(moment, Plugin);
         await using var socket = Listen(host, out var path);

@@ -9,7 +9,7 @@ namespace MgrPlatform.Integration.Tests.Start;
 public sealed class BundledModulesTests
 {
     [Fact]
-    public async Task The_bundled_modules_run_and_answer()
+    public async Task The_bundled_modules_run_and_handle_commands()
     {
         await using var cluster = await TestCluster.StartAsync();
 
@@ -53,7 +53,7 @@ public sealed class BundledModulesTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Without_python_the_Python_module_says_why_and_all_else_works()
+    public async Task Without_python_the_Python_module_reports_the_reason_and_the_rest_works()
     {
         await using var cluster = await TestCluster.StartAsync(options => options with { Python = "/nowhere/python3" });
 

@@ -12,7 +12,7 @@ public sealed class DevProcessTests : IDisposable
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task It_says_READY_answers_refuses_a_second_one_and_leaves_nothing_at_an_interrupt()
+    public async Task Dev_prints_READY_serves_commands_refuses_a_second_instance_and_cleans_up_on_interrupt()
     {
         await using var dev = await DevProcess.StartAsync(_folder);
         Assert.DoesNotContain("READY, but", dev.Printed, StringComparison.Ordinal);
@@ -39,7 +39,7 @@ public sealed class DevProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task After_a_SIGKILL_a_new_one_removes_what_was_left_and_still_knows_options_and_keys()
+    public async Task A_restart_after_SIGKILL_removes_leftovers_and_keeps_options_and_keys()
     {
         IReadOnlyList<int> children;
         await using var first = await DevProcess.StartAsync(_folder);
@@ -68,7 +68,7 @@ public sealed class DevProcessTests : IDisposable
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Without_node_and_python_it_still_says_READY()
+    public async Task Dev_prints_READY_without_node_and_python()
     {
         await using var dev = await DevProcess.StartAsync(_folder, "--node", "/nowhere/node", "--python", "/nowhere/python3");
 

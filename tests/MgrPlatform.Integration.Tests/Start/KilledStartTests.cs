@@ -18,7 +18,7 @@ public sealed class KilledStartTests : IDisposable
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_start_that_is_killed_at_any_of_its_steps_goes_on_at_the_next()
+    public async Task Startup_killed_at_any_step_resumes_at_the_next_start()
     {
         foreach (var step in Steps)
         {
@@ -33,7 +33,7 @@ public sealed class KilledStartTests : IDisposable
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_cluster_whose_pools_were_filled_before_it_had_its_file_system_gets_it_at_the_next_start()
+    public async Task A_missing_file_system_is_created_at_the_next_start_even_if_its_pools_have_data()
     {
         await using (var dev = await DevProcess.StartAsync(_folder))
         {
@@ -50,7 +50,7 @@ public sealed class KilledStartTests : IDisposable
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Clusters_that_start_at_the_same_moment_are_healthy_and_say_each_its_port()
+    public async Task Clusters_started_concurrently_are_healthy_and_print_different_ports()
     {
         string[] folders = [.. new[] { "a", "b" }.Select(name => Directory.CreateDirectory(Path.Combine(_folder, name)).FullName)];
         Task<DevProcess>[] starts = [.. folders.Select(static folder => DevProcess.StartAsync(folder))];

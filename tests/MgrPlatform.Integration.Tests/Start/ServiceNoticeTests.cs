@@ -14,7 +14,7 @@ public sealed class ServiceNoticeTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task They_say_ready_status_alive_and_stopping_and_a_failed_one_ends_with_1()
+    public async Task Daemons_send_systemd_notifications_and_a_failed_daemon_exits_with_1()
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-").FullName;
         var address = $"127.0.0.1:{FreePorts.Some(1, 26800, 100, [])[0]}";
