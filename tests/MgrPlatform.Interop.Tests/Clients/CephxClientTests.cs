@@ -16,7 +16,7 @@ public abstract class CephxClientTests(ClusterFixture fixture) : ClientTests(fix
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_daemon_gets_the_keys_to_check_its_clients_and_keeps_them_when_they_are_wiped()
+    public async Task A_daemon_gets_rotating_keys_and_fetches_new_ones_after_a_wipe()
     {
         var cluster = await ClusterAsync();
         var name = new EntityName(EntityType.Manager, "ours");

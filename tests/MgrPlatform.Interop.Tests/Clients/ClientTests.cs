@@ -20,7 +20,7 @@ public abstract class ClientTests(ClusterFixture fixture)
     [InlineData("mgr dump")]
     [InlineData("fs dump")]
     [InlineData("config dump")]
-    public async Task Monitors_answer_us_as_they_answer_the_official_tool(string words)
+    public async Task Monitors_give_the_mgrp_client_the_same_replies_as_the_ceph_CLI(string words)
     {
         var cluster = await fixture.GetAsync();
         await using var client = await RealClient.ConnectAsync(cluster);
@@ -31,7 +31,7 @@ public abstract class ClientTests(ClusterFixture fixture)
     [Theory]
     [InlineData("crc")]
     [InlineData("secure")]
-    public async Task Managers_and_daemons_answer_us_in_either_mode(string mode)
+    public async Task Managers_and_daemons_reply_in_either_connection_mode(string mode)
     {
         var cluster = await fixture.GetAsync();
         if (mode == "secure" && !cluster.Plan.HasCephx)
@@ -53,7 +53,7 @@ public abstract class ClientTests(ClusterFixture fixture)
     }
 
     [Fact]
-    public async Task Binary_values_of_64_KiB_travel_both_ways()
+    public async Task Binary_values_of_64_KiB_round_trip()
     {
         var cluster = await fixture.GetAsync();
         await using var client = await RealClient.ConnectAsync(cluster);
@@ -71,7 +71,7 @@ public abstract class ClientTests(ClusterFixture fixture)
     }
 
     [Fact]
-    public async Task A_line_of_ours_is_in_the_cluster_log()
+    public async Task A_line_logged_by_the_client_appears_in_the_cluster_log()
     {
         var cluster = await fixture.GetAsync();
         await using var client = await RealClient.ConnectAsync(cluster);
@@ -87,7 +87,7 @@ public abstract class ClientTests(ClusterFixture fixture)
     }
 
     [Fact]
-    public async Task Unknown_commands_versions_and_daemons_get_answers_at_once()
+    public async Task Unknown_commands_and_daemons_return_errors_and_a_version_request_succeeds()
     {
         var cluster = await fixture.GetAsync();
         await using var client = await RealClient.ConnectAsync(cluster);

@@ -14,7 +14,7 @@ public sealed class DisturbanceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Commands_in_flight_are_answered_after_the_only_monitor_was_killed_and_started()
+    public async Task Pending_commands_complete_after_the_only_monitor_is_killed_and_restarted()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -35,7 +35,7 @@ public sealed class DisturbanceTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task With_three_monitors_the_death_of_ours_costs_no_command()
+    public async Task With_three_monitors_killing_the_connected_one_fails_no_command()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -65,7 +65,7 @@ public sealed class DisturbanceTests
     }
 
     [Fact]
-    public async Task Without_a_monitor_commands_end_at_their_deadline()
+    public async Task Without_a_monitor_commands_time_out()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -87,7 +87,7 @@ public sealed class DisturbanceTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_daemon_that_has_started_again_is_found_and_a_manager_that_failed_is_followed()
+    public async Task The_client_follows_a_daemon_restart_and_a_manager_failover()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -105,7 +105,7 @@ public sealed class DisturbanceTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Tickets_that_expire_after_a_minute_are_renewed_before_and_cost_no_command()
+    public async Task One_minute_tickets_are_renewed_before_expiry_and_fail_no_command()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -169,7 +169,7 @@ public sealed class DisturbanceTests
     }
 
     [Fact]
-    public async Task Whoever_may_not_log_in_is_told_so_at_once()
+    public async Task An_authentication_failure_is_reported_immediately()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -188,7 +188,7 @@ public sealed class DisturbanceTests
     }
 
     [Fact]
-    public async Task Another_fsid_is_only_a_warning_to_a_tool()
+    public async Task An_fsid_mismatch_is_only_a_warning_for_a_CLI_client()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(

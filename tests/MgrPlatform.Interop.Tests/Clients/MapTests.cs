@@ -53,7 +53,7 @@ public sealed class MapTests
     [InlineData(CephRelease.Pacific, Release.Pacific)]
     [InlineData(CephRelease.Reef, Release.Reef)]
     [InlineData(CephRelease.Tentacle, Release.Tentacle)]
-    public async Task Every_epoch_of_every_map_reads_as_the_official_tool_prints_it(CephRelease release, Release number)
+    public async Task Every_epoch_of_every_map_matches_the_output_of_the_ceph_CLI(CephRelease release, Release number)
     {
         ClusterFixture.Need(release);
         await using var cluster = await RealCluster.StartAsync(new ClusterPlan(release) { Osds = 3, HasAllModules = false }, Token);

@@ -19,7 +19,7 @@ public sealed class ServiceDaemonTests(PacificFixture fixture)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_service_of_ours_appears_with_its_metadata_reports_counters_and_leaves()
+    public async Task A_service_daemon_registers_with_metadata_reports_counters_and_unregisters()
     {
         var cluster = await fixture.GetAsync();
         var options = await MonitorClientOptions.FromAsync(RealClient.ConfigurationOf(cluster), Token);

@@ -23,7 +23,7 @@ public sealed class ClusterTests
 
     [Theory]
     [MemberData(nameof(Plans))]
-    public async Task A_cluster_starts_answers_and_leaves_nothing_behind(ClusterPlan plan, string series)
+    public async Task A_cluster_starts_serves_commands_and_leaves_nothing_behind(ClusterPlan plan, string series)
     {
         ClusterFixture.Need(plan.Release);
         string folder;

@@ -7,7 +7,7 @@ namespace MgrPlatform.Interop.Tests.Clusters;
 public sealed class TeardownTests
 {
     [Fact]
-    public async Task The_end_of_a_cluster_spares_processes_that_have_the_numbers_of_its_daemons()
+    public async Task Teardown_spares_processes_that_reuse_the_PIDs_of_its_daemons()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "a namespace of process numbers needs root");
 

@@ -29,7 +29,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef)]
     [InlineData(CephRelease.Tentacle)]
-    public Task The_tool_finds_the_same_on_our_monitors_as_on_cephs(CephRelease release) => WithAsync(release, async tool =>
+    public Task The_ceph_CLI_gets_the_same_results_from_mgrp_and_Ceph_monitors(CephRelease release) => WithAsync(release, async tool =>
     {
         var (theirs, ours) = (clusters.Theirs.Folder, clusters.Ours.Folder);
         var (theirCalls, ourCalls) = (Calls(theirs), Calls(ours));
@@ -67,7 +67,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle)]
-    public Task Librados_finds_the_same_on_our_monitors_as_on_cephs(CephRelease release) => WithAsync(release, async tool =>
+    public Task Librados_gets_the_same_results_from_mgrp_and_Ceph_monitors(CephRelease release) => WithAsync(release, async tool =>
     {
         var program = await File.ReadAllTextAsync(ToolBatch.Asset("librados.py"), Token);
 
@@ -84,7 +84,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
-    public Task The_tool_that_watches_is_shown_what_is_logged(CephRelease release) => WithAsync(release, async tool =>
+    public Task The_ceph_CLI_in_watch_mode_shows_new_log_lines(CephRelease release) => WithAsync(release, async tool =>
     {
         var conf = ClusterPair.Conf(clusters.Ours.Folder);
         string[] words = ["stdbuf", "-oL", "/usr/bin/ceph", "-c", conf, "-w"];

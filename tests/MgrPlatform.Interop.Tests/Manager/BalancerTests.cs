@@ -14,7 +14,7 @@ public sealed class BalancerTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task The_balancer_gives_the_same_score_as_under_ceph_mgr_and_spreads_groups_evenly()
+    public async Task The_balancer_gives_the_same_score_as_under_ceph_mgr_and_spreads_PGs_evenly()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(

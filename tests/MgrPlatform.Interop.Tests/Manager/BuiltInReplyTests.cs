@@ -54,7 +54,7 @@ public sealed class BuiltInReplyTests
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef)]
     [InlineData(CephRelease.Tentacle)]
-    public async Task Every_command_that_looks_answers_after_the_take_over_what_it_answered_before(CephRelease release)
+    public async Task Every_read_command_returns_the_same_output_after_a_failover_to_mgrp(CephRelease release)
     {
         ClusterFixture.Need(release);
         await using var cluster = await RealCluster.StartAsync(new ClusterPlan(release) { Osds = 3, HasFileSystem = false }, Token);
@@ -98,7 +98,7 @@ public sealed class BuiltInReplyTests
     }
 
     [Fact]
-    public async Task A_pool_grows_and_shrinks_to_the_number_of_groups_that_was_set()
+    public async Task A_pool_grows_and_shrinks_to_the_configured_pg_num()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(

@@ -31,7 +31,7 @@ public sealed class CephModulesTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Schedules_of_snapshots_and_wear_of_disks_are_kept_in_the_cluster_and_options_have_their_types()
+    public async Task Snapshot_schedules_and_disk_wear_are_stored_in_the_cluster_and_options_are_typed()
     {
         ClusterFixture.Need(CephRelease.Reef);
         await using var cluster = await RealCluster.StartAsync(

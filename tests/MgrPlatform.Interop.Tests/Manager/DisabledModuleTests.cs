@@ -12,7 +12,7 @@ public sealed class DisabledModuleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Options_can_be_set_before_a_module_is_enabled_and_its_commands_say_what_to_enable()
+    public async Task A_disabled_module_accepts_options_and_its_commands_name_the_module_to_enable()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(

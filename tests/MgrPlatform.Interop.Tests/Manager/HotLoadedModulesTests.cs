@@ -43,7 +43,7 @@ public sealed class HotLoadedModulesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Real_monitors_list_them_and_the_tool_tell_and_librados_reach_them()
+    public async Task Ceph_monitors_list_hot_loaded_modules_and_the_CLI_tell_and_librados_reach_them()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -56,7 +56,7 @@ public sealed class HotLoadedModulesTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Our_monitors_list_them_and_the_tool_tell_and_librados_reach_them()
+    public async Task Mgrp_monitors_list_hot_loaded_modules_and_the_CLI_tell_and_librados_reach_them()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1);

@@ -28,7 +28,7 @@ public sealed class KeyStoreTests(PacificQuorumFixture fixture)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_copy_has_each_completed_write_and_agrees_with_the_monitors()
+    public async Task The_cached_store_has_each_completed_write_and_matches_the_monitors()
     {
         var cluster = await fixture.GetAsync();
         var (_, keyring) = await ManagerProcess.MakeKeyAsync(cluster, ManagerId, Token);

@@ -35,7 +35,7 @@ public sealed class MainLinesTests
     [InlineData(CephRelease.Pacific, 3, "crc", Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Reef, 1, "secure", Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle, 1, "secure")]
-    public async Task An_operator_sees_and_does_with_our_manager_what_he_sees_and_does_with_ceph_mgr(
+    public async Task Common_operator_tasks_work_the_same_with_mgrp_as_with_ceph_mgr(
         CephRelease release, int monitors, string mode)
     {
         ClusterFixture.Need(release);

@@ -15,7 +15,7 @@ public sealed class MethodTests
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef)]
     [InlineData(CephRelease.Tentacle)]
-    public async Task Every_method_answers_as_under_ceph_mgr_but_for_those_that_the_guide_names(CephRelease release)
+    public async Task Every_method_behaves_as_under_ceph_mgr_except_those_that_the_guide_lists(CephRelease release)
     {
         ClusterFixture.Need(release);
         var probe = RepositoryFolder.File("tests/assets/modules/methods");

@@ -12,7 +12,7 @@ public sealed class ObservedBalancerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Its_upmaps_are_listed_and_the_osd_map_stays_until_it_may_act()
+    public async Task An_observed_balancer_lists_its_upmaps_and_changes_no_map_until_it_may_act()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         using var modules = TheirModules.Only(CephRelease.Pacific, "balancer", "pg_autoscaler", "progress", "volumes");

@@ -11,7 +11,7 @@ public sealed class OperatorSceneTests
     [InlineData("modules")]
     [InlineData("queries")]
     [InlineData("dashboard")]
-    public async Task Cephs_own_modules_do_their_work(string scene)
+    public async Task The_modules_shipped_with_Ceph_work_under_mgrp(string scene)
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await ShellScript.RunAsync($"tests/assets/manager/{scene}.sh", ShellScript.Mgrp);
@@ -20,7 +20,7 @@ public sealed class OperatorSceneTests
     [Theory]
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Tentacle)] // Debian's ceph-mgr 18.2.7 cannot load most of its modules.
-    public async Task What_Cephs_suite_expects_holds_under_both_managers(CephRelease release)
+    public async Task The_checks_of_the_Ceph_test_suite_pass_under_both_managers(CephRelease release)
     {
         ClusterFixture.Need(release);
         await ShellScript.RunAsync("tests/assets/manager/suite.sh", ShellScript.Mgrp, ".", CephInstallation.Of(release).Root);
@@ -29,7 +29,7 @@ public sealed class OperatorSceneTests
     [Theory]
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Tentacle)] // Debian's ceph-mgr 18.2.7 cannot load its own module.
-    public async Task Our_metrics_are_those_of_Cephs_module(CephRelease release)
+    public async Task Mgrp_metrics_match_those_of_the_Ceph_prometheus_module(CephRelease release)
     {
         ClusterFixture.Need(release);
         await ShellScript.RunAsync("tests/assets/manager/metrics.sh", ShellScript.Mgrp, CephInstallation.Of(release).Root);
@@ -52,7 +52,7 @@ public sealed class OperatorSceneTests
     }
 
     [Fact]
-    public async Task A_cluster_is_upgraded_through_three_releases_with_our_managers_in_charge()
+    public async Task A_cluster_is_upgraded_through_three_releases_with_mgrp_managers_active()
     {
         Array.ForEach(Enum.GetValues<CephRelease>(), ClusterFixture.Need);
         await ShellScript.RunAsync(

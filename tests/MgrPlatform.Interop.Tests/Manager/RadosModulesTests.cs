@@ -11,7 +11,7 @@ public sealed class RadosModulesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Subvolumes_and_images_are_managed_and_the_modules_are_locked_out_when_their_manager_is_replaced()
+    public async Task Subvolumes_and_images_are_managed_and_module_clients_are_blocklisted_on_failover()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(new ClusterPlan(CephRelease.Pacific) { HasManager = false }, Token);

@@ -23,7 +23,7 @@ public sealed class TakeoverTests
     [InlineData(CephRelease.Pacific, 1, "crc")]
     [InlineData(CephRelease.Reef, 1, "")]
     [InlineData(CephRelease.Tentacle, 1, "")]
-    public async Task Our_manager_stands_by_takes_over_from_a_killed_ceph_mgr_and_shows_what_it_showed(
+    public async Task An_mgrp_standby_replaces_a_killed_ceph_mgr_and_shows_the_same_state(
         CephRelease release, int monitors, string mode)
     {
         ClusterFixture.Need(release);
@@ -61,7 +61,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public async Task The_active_role_goes_back_and_forth_between_ceph_mgr_and_ours()
+    public async Task The_active_role_moves_back_and_forth_between_ceph_mgr_and_mgrp()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -82,7 +82,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public async Task Placement_groups_stay_right_through_an_osds_death_and_return()
+    public async Task PG_states_stay_correct_while_an_OSD_fails_and_returns()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(
@@ -114,7 +114,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public async Task A_monitor_that_is_lost_and_comes_back_does_not_cost_the_active_role()
+    public async Task The_manager_stays_active_through_a_monitor_outage()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await RealCluster.StartAsync(

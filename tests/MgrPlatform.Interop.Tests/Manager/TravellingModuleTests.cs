@@ -29,13 +29,13 @@ public sealed class TravellingModuleTests : IAsyncDisposable
     private ClusterClient Client => _client!;
 
     [Fact]
-    public Task No_answer_fails_though_the_active_manager_dies_in_each_step() => TravelAsync(CephRelease.Pacific, kills: true);
+    public Task No_command_fails_when_the_active_manager_is_killed_in_each_step() => TravelAsync(CephRelease.Pacific, kills: true);
 
     [Theory]
     [InlineData(CephRelease.Pacific, false)]
     [InlineData(CephRelease.Reef, true)]
     [InlineData(CephRelease.Tentacle, true)]
-    public Task The_same_holds_undisturbed_and_on_later_releases(CephRelease release, bool kills) => TravelAsync(release, kills);
+    public Task No_command_fails_without_kills_or_on_later_releases(CephRelease release, bool kills) => TravelAsync(release, kills);
 
     [Fact]
     public async Task An_upgrade_whose_serve_throws_is_rolled_back_also_when_the_manager_is_killed_during_the_watch()

@@ -34,7 +34,7 @@ public sealed class UnequalManagersTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Nothing_that_one_of_them_lacks_goes_unsaid()
+    public async Task Modules_that_one_manager_lacks_are_reported_in_health_and_command_errors()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1);
@@ -81,7 +81,7 @@ public sealed class UnequalManagersTests
 
     /// <summary>Copying a new version over the installed one overwrites its files in place.</summary>
     [Fact]
-    public async Task A_monitor_does_not_stand_on_the_installed_file_of_sqlite()
+    public async Task A_monitor_maps_a_private_copy_of_the_SQLite_library()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1);

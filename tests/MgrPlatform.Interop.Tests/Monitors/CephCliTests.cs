@@ -11,7 +11,7 @@ public sealed partial class CephCliTests
     [Theory]
     [InlineData(1, Traits = ["matrix", "full"])]
     [InlineData(3)]
-    public async Task The_tool_finds_what_it_finds_in_ceph(int monitors)
+    public async Task Basic_ceph_CLI_commands_give_the_same_output_as_on_Ceph(int monitors)
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(monitors);
@@ -85,7 +85,7 @@ public sealed partial class CephCliTests
     }
 
     [Fact]
-    public async Task Whoever_has_no_key_or_the_wrong_one_is_told_so_at_once()
+    public async Task A_client_with_a_missing_or_wrong_key_is_refused_immediately()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1);
@@ -112,7 +112,7 @@ public sealed partial class CephCliTests
     }
 
     [Fact]
-    public async Task Mkfs_leaves_a_monitor_that_is_there_alone()
+    public async Task Mkfs_refuses_to_overwrite_an_existing_monitor_store()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1);

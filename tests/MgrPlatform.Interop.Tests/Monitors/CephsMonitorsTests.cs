@@ -20,7 +20,7 @@ public sealed class CephsMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_ends_with_a_sentence_and_the_others_live_on()
+    public async Task An_mgrp_monitor_that_joins_Ceph_monitors_exits_with_an_error_and_leaves_them_intact()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var theirs = await RealCluster.StartAsync(

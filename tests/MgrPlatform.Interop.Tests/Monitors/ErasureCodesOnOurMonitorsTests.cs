@@ -39,7 +39,7 @@ public sealed class ErasureCodesOnOurMonitorsTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Objects_of_each_plugin_are_whole_also_when_an_osd_has_died()
+    public async Task Objects_of_each_erasure_code_plugin_stay_intact_after_an_OSD_fails()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1, "aes", "osd_crush_chooseleaf_type=0");

@@ -31,7 +31,7 @@ public sealed class FilesystemsOnOurMonitorsTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Clients_find_a_file_system_by_name_its_servers_share_the_work_and_osds_get_the_options_of_their_class()
+    public async Task File_system_lookup_by_name_multiple_active_MDSs_and_device_class_options_work()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1, "aes", Settings);

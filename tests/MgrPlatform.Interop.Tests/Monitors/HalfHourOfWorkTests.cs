@@ -10,5 +10,5 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 public sealed class HalfHourOfWorkTests(ITestOutputHelper output)
 {
     [Fact]
-    public Task Every_checksum_is_right() => RealWorkTests.WorkAsync(output, seconds: 1800, groups: 32, merged: 8);
+    public Task Data_stays_intact_in_a_half_hour_workload() => RealWorkTests.WorkAsync(output, seconds: 1800, groups: 32, merged: 8);
 }

@@ -36,7 +36,7 @@ public sealed class HandedOnCommandsTests
     [Theory]
     [InlineData(false, "pg stat", "osd df", "pg dump", "balancer status")]
     [InlineData(true, "pg stat", "osd df", "pg dump", "fs status")]
-    public async Task The_active_manager_answers_them_through_any_monitor(bool isOurs, params string[] commands)
+    public async Task Any_monitor_forwards_manager_commands_to_the_active_manager(bool isOurs, params string[] commands)
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(3);

@@ -12,7 +12,7 @@ public sealed class LaterReleasesTests
     [Theory]
     [InlineData(CephRelease.Reef, "aes", Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle, "aes256k")]
-    public async Task A_later_tool_reads_and_writes(CephRelease release, string cipher)
+    public async Task The_ceph_CLI_of_a_later_release_reads_and_writes(CephRelease release, string cipher)
     {
         ClusterFixture.Need(release);
         var installation = CephInstallation.Of(release);

@@ -27,7 +27,7 @@ public sealed class LifeOnOurMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Two_real_managers_take_turns_and_nothing_of_it_breaks_when_the_leader_dies()
+    public async Task Failover_between_two_Ceph_managers_still_works_after_the_leader_dies()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         // No manager is replaced for its silence here: only the end of its session can tell that it has died.
@@ -82,7 +82,7 @@ public sealed class LifeOnOurMonitorsTests
     }
 
     [Fact]
-    public async Task Managers_keep_their_place_while_their_services_keys_rotate()
+    public async Task Managers_keep_their_roles_while_service_keys_rotate()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1, "aes", "auth_service_ticket_ttl=10");
@@ -101,7 +101,7 @@ public sealed class LifeOnOurMonitorsTests
     }
 
     [Fact]
-    public async Task Garbage_and_silence_on_the_port_are_nobody_elses_trouble()
+    public async Task Garbage_and_idle_connections_do_not_affect_other_clients()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1);

@@ -32,7 +32,7 @@ public sealed class ManagersOnOurMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_killed_manager_costs_no_command_and_a_hot_loaded_module_is_listed_while_the_next_one_stays_available()
+    public async Task Killing_a_manager_fails_no_command_and_its_successor_stays_available_during_a_hot_load()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1);

@@ -18,7 +18,7 @@ public sealed class MigrationTests
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef)]
     [InlineData(CephRelease.Tentacle)]
-    public Task Three_monitors_move_there_and_back_while_clients_write(CephRelease release) => RunAsync("migrate", release);
+    public Task Three_monitors_migrate_to_mgrp_and_back_while_clients_write(CephRelease release) => RunAsync("migrate", release);
 
     [Theory]
     [Trait("matrix", "full")]

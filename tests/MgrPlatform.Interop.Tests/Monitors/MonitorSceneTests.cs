@@ -9,7 +9,7 @@ public sealed class MonitorSceneTests
     [Theory]
     [InlineData("legacy")]
     [InlineData("suite", Traits = ["matrix", "full"])]
-    public async Task Our_monitors_do_as_Cephs(string scene)
+    public async Task Each_scenario_script_passes_on_mgrp_monitors(string scene)
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await ShellScript.RunAsync($"tests/assets/monitors/{scene}.sh", ShellScript.Mgrp);

@@ -29,7 +29,7 @@ public sealed class OsdLifeOnOurMonitorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Osds_return_when_all_are_marked_down_at_once_and_believe_every_epoch_and_stop_a_network_that_is_locked_out()
+    public async Task OSDs_return_after_all_are_marked_down_accept_every_epoch_and_enforce_a_range_blocklist()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1, "aes", "osd_crush_chooseleaf_type=0", "osd_pool_default_size=2");

@@ -35,7 +35,7 @@ public sealed class RealManagersTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Neither_drops_out_and_no_client_sees_an_error_while_a_leader_dies_a_member_restarts_and_keys_rotate()
+    public async Task Managers_and_clients_are_unaffected_by_leader_loss_a_monitor_restart_and_key_rotation()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(3, "aes", $"auth_service_ticket_ttl={Rotation.TotalSeconds:0}");

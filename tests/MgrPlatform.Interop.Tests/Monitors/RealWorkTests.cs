@@ -34,7 +34,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("matrix", "full")]
-    public Task Every_checksum_is_right() => WorkAsync(output, seconds: 0, groups: 8, merged: 4);
+    public Task Data_stays_intact_in_a_short_workload() => WorkAsync(output, seconds: 0, groups: 8, merged: 4);
 
     internal static async Task WorkAsync(ITestOutputHelper output, int seconds, int groups, int merged)
     {

@@ -58,7 +58,7 @@ public sealed class StorageOnOurMonitorsTests
     }
 
     [Fact]
-    public async Task A_real_metadata_server_serves_and_another_takes_over_when_it_dies()
+    public async Task A_Ceph_MDS_serves_clients_and_fails_over_when_it_dies()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var cluster = await OurMonitors.StartAsync(1, "aes", Settings);

@@ -7,7 +7,7 @@ namespace MgrPlatform.Interop.Tests.Packaging;
 public sealed class InstallationTests
 {
     [Fact]
-    public async Task Under_cephs_names_it_takes_cephs_command_lines()
+    public async Task Mgrp_accepts_Ceph_command_lines_when_run_under_the_Ceph_daemon_names()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await ShellScript.RunAsync("tests/assets/packaging/by-name.sh", ShellScript.Mgrp);
@@ -17,7 +17,7 @@ public sealed class InstallationTests
     [Trait("matrix", "full")]
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Tentacle)]
-    public async Task The_packages_take_the_place_of_ceph_mgr_and_give_it_back(CephRelease release)
+    public async Task The_packages_replace_ceph_mgr_and_restore_it_on_removal(CephRelease release)
     {
         ClusterFixture.Need(release);
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "a chroot needs root");
@@ -28,7 +28,7 @@ public sealed class InstallationTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Each_package_works_on_a_machine_that_has_nothing_else()
+    public async Task Each_package_works_on_a_clean_machine()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "a chroot needs root");
 

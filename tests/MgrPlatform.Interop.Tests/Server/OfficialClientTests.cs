@@ -34,7 +34,7 @@ public sealed class OfficialClientTests
 
     [Theory]
     [MemberData(nameof(ClientModes))]
-    public async Task The_official_tool_is_answered(string clientMode, ConnectionMode expected)
+    public async Task The_server_replies_to_the_ceph_CLI(string clientMode, ConnectionMode expected)
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var monitor = await OneCommandMonitor.StartAsync(IPAddress.Loopback, KeyType.Aes, clientMode);
@@ -50,7 +50,7 @@ public sealed class OfficialClientTests
     [Theory]
     [InlineData("crc")]
     [InlineData("secure")]
-    public async Task Librados_is_answered_again_and_again_and_at_length(string clientMode)
+    public async Task Librados_gets_repeated_and_large_replies(string clientMode)
     {
         NeedLibrados();
         await using var monitor = await OneCommandMonitor.StartAsync(IPAddress.Loopback, KeyType.Aes, clientMode);
@@ -67,7 +67,7 @@ public sealed class OfficialClientTests
     [InlineData(CephRelease.Reef, KeyType.Aes, "secure", Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle, KeyType.Aes256k, "crc")]
     [InlineData(CephRelease.Tentacle, KeyType.Aes256k, "secure")]
-    public async Task The_tools_of_newer_releases_are_answered(CephRelease release, KeyType keyType, string clientMode)
+    public async Task The_server_replies_to_the_ceph_CLI_of_newer_releases(CephRelease release, KeyType keyType, string clientMode)
     {
         ClusterFixture.Need(release);
         var installation = CephInstallation.Of(release);
@@ -80,7 +80,7 @@ public sealed class OfficialClientTests
     }
 
     [Fact]
-    public async Task The_official_tool_is_answered_over_ipv6()
+    public async Task The_server_replies_to_the_ceph_CLI_over_IPv6()
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await using var monitor = await OneCommandMonitor.StartAsync(IPAddress.IPv6Loopback, KeyType.Aes, "secure");
@@ -92,7 +92,7 @@ public sealed class OfficialClientTests
     }
 
     [Fact]
-    public async Task A_command_that_we_refuse_fails_as_we_say()
+    public async Task Librados_gets_the_errno_and_message_of_a_refused_command()
     {
         NeedLibrados();
         await using var monitor = await OneCommandMonitor.StartAsync(IPAddress.Loopback, KeyType.Aes, "secure");

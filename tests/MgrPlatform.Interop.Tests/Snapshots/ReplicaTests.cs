@@ -24,7 +24,7 @@ public sealed partial class ReplicaTests
     [Theory]
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Tentacle)]
-    public async Task A_replica_answers_like_its_source_and_ends_up_like_it_after_the_same_OSD_goes_out(CephRelease release)
+    public async Task A_replica_matches_its_source_before_and_after_the_same_OSD_goes_out(CephRelease release)
     {
         await using var source = await SourceCluster.StartAsync(release, Token);
         await source.RunAsync("osd set noscrub", "osd set nodeep-scrub");

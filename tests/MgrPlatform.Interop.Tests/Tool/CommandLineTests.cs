@@ -24,7 +24,7 @@ public abstract partial class CommandLineTests(ClusterFixture fixture)
 
     [Theory]
     [MemberData(nameof(Lines))]
-    public async Task A_line_has_the_same_result_with_both_programs(int exitCode, string line)
+    public async Task A_command_line_has_the_same_result_with_mgrp_and_the_ceph_CLI(int exitCode, string line)
     {
         Assert.SkipWhen(line.Contains("--setuser", StringComparison.Ordinal) && !Environment.IsPrivilegedProcess, "chown needs root");
         var cluster = await fixture.GetAsync();

@@ -12,7 +12,7 @@ public abstract class LoginTests(ClusterFixture fixture)
     [InlineData("client.admin", "client.admin", "the key is wrong")]
     [InlineData("client.nobody", "client.nobody", "the entity is unknown")]
     [InlineData("client.admin", "client.other", "no key for client.other")]
-    public async Task A_wrong_key_an_unknown_entity_and_a_missing_key_end_with_EACCES(string keyOf, string name, string reason)
+    public async Task A_wrong_key_an_unknown_entity_and_a_missing_key_exit_with_EACCES(string keyOf, string name, string reason)
     {
         var cluster = await fixture.GetAsync();
         var file = $"{GetType().Name}.{keyOf}.{name}.keyring";
@@ -28,7 +28,7 @@ public abstract class LoginTests(ClusterFixture fixture)
     }
 
     [Fact]
-    public async Task Whoever_may_only_read_is_denied_what_writes()
+    public async Task A_read_only_client_is_denied_write_commands()
     {
         var cluster = await fixture.GetAsync();
         var file = $"{GetType().Name}.reader.keyring";
@@ -45,7 +45,7 @@ public abstract class LoginTests(ClusterFixture fixture)
     }
 
     [Fact]
-    public async Task Where_no_monitor_listens_patience_ends_with_1()
+    public async Task Without_a_monitor_the_CLI_times_out_and_exits_with_1()
     {
         var cluster = await fixture.GetAsync();
         string[] words = ["--connect-timeout", "5", "-m", "127.0.0.1:9", "status"];
@@ -62,7 +62,7 @@ public abstract class LoginTests(ClusterFixture fixture)
     }
 
     [Fact]
-    public async Task Another_fsid_changes_nothing_as_in_the_official_tool()
+    public async Task An_fsid_mismatch_is_ignored_as_in_the_ceph_CLI()
     {
         var cluster = await fixture.GetAsync();
         string[] words = ["--fsid", "00000000-1111-2222-3333-444444444444", "fsid"];
@@ -76,7 +76,7 @@ public abstract class LoginTests(ClusterFixture fixture)
     }
 
     [Fact]
-    public async Task A_configuration_that_is_not_there_ends_with_1()
+    public async Task A_missing_configuration_file_exits_with_1()
     {
         var cluster = await fixture.GetAsync();
         var theirs = await cluster.CephAsync("-c /nosuch/ceph.conf status", Token);

@@ -42,7 +42,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     [InlineData("fs status")]
     [InlineData("fs status -f json", Traits = ["matrix", "full"])]
     [InlineData("tell osd.0 help")]
-    public async Task An_answer_is_the_same_byte_for_byte(string words)
+    public async Task Output_matches_the_ceph_CLI_byte_for_byte(string words)
     {
         var (cluster, mgrp) = await ConnectAsync();
         CephRun ours, theirs;
@@ -78,7 +78,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     [InlineData("pg 1.0 query")]
     [InlineData("ping mon.a")]
     [InlineData("log last 20", Traits = ["matrix", "full"])]
-    public async Task An_answer_is_the_same_but_for_what_moves(string words)
+    public async Task Output_matches_the_ceph_CLI_except_for_volatile_values(string words)
     {
         var (cluster, mgrp) = await ConnectAsync();
         CephRun ours, theirs;
@@ -99,7 +99,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     [InlineData(0, Traits = ["matrix", "full"])]
     [InlineData(1, Traits = ["matrix", "full"])]
     [InlineData(65536)]
-    public async Task A_binary_value_goes_in_and_comes_out(int size)
+    public async Task A_binary_value_round_trips(int size)
     {
         var (cluster, mgrp) = await ConnectAsync();
         var value = RandomNumberGenerator.GetBytes(size);
@@ -127,7 +127,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     }
 
     [Fact]
-    public async Task An_answer_goes_into_a_file()
+    public async Task Output_is_written_to_a_file()
     {
         var (cluster, mgrp) = await ConnectAsync();
         var file = Path.Combine(cluster.Folder, $"{GetType().Name}.out");
@@ -140,7 +140,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     }
 
     [Fact]
-    public async Task An_option_that_one_tool_sets_the_other_gets()
+    public async Task An_option_set_with_one_CLI_is_read_with_the_other()
     {
         var (cluster, mgrp) = await ConnectAsync();
         try
@@ -184,7 +184,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     [InlineData("osd df plain too many words")]
     [InlineData("osd pool ls --frobnicate", Traits = ["matrix", "full"])]
     [InlineData("mon dump -f json x", Traits = ["matrix", "full"])]
-    public async Task Words_that_are_no_command_are_refused_with_the_official_lines(string words)
+    public async Task An_invalid_command_gets_the_same_error_lines_as_in_the_ceph_CLI(string words)
     {
         var (cluster, mgrp) = await ConnectAsync();
 
@@ -211,7 +211,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     [InlineData("tell osd.0")]
     [InlineData("ping mon.nosuch")]
     [InlineData("ping osd.0", Traits = ["matrix", "full"])]
-    public async Task A_refusal_has_the_official_exit_code_and_a_line_that_begins_like_the_official_one(string words)
+    public async Task A_refusal_has_the_same_exit_code_and_message_prefix_as_in_the_ceph_CLI(string words)
     {
         var (cluster, mgrp) = await ConnectAsync();
 
@@ -228,7 +228,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     }
 
     [Fact]
-    public async Task The_log_is_followed()
+    public async Task Watch_mode_follows_the_cluster_log()
     {
         var (cluster, mgrp) = await ConnectAsync();
         using var process = System.Diagnostics.Process.Start(Redirected(mgrp.StartInfo(["-w"])))!;

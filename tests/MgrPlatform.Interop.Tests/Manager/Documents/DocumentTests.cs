@@ -26,7 +26,7 @@ public sealed class DocumentTests
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef)]
     [InlineData(CephRelease.Tentacle)]
-    public async Task Every_document_is_what_ceph_mgr_gives_but_for_what_the_table_lists_and_all_of_that_is_so(CephRelease release)
+    public async Task Documents_differ_from_those_of_ceph_mgr_exactly_as_the_table_lists(CephRelease release)
     {
         ClusterFixture.Need(release);
         using var theirs = new TheirModules(release);

@@ -27,7 +27,7 @@ public sealed class TroubleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_manager_that_is_cut_off_from_the_monitors_for_a_while_hears_osds_meanwhile_and_stays_the_active_one()
+    public async Task A_manager_briefly_cut_off_from_the_monitors_stays_active_and_receives_OSD_reports()
     {
         await using var cluster = await StartAsync(new ClusterPlan(CephRelease.Pacific) { HasManager = false, Options = Patient });
         await using var ours = await ActiveAsync(cluster);
@@ -46,7 +46,7 @@ public sealed class TroubleTests
     }
 
     [Fact]
-    public async Task A_manager_that_is_cut_off_for_too_long_is_replaced_says_nothing_more_and_is_right_again_when_its_turn_comes()
+    public async Task A_manager_cut_off_for_too_long_is_replaced_and_has_correct_state_when_active_again()
     {
         await using var cluster = await StartAsync(new ClusterPlan(CephRelease.Pacific) { Osds = 3, Options = Impatient });
         await using var ours = await StandbyAsync(cluster);
@@ -75,7 +75,7 @@ public sealed class TroubleTests
     }
 
     [Fact]
-    public async Task Connections_of_osds_that_flap_cost_no_report_and_no_line()
+    public async Task Flapping_OSD_connections_keep_reporting_and_add_no_log_lines()
     {
         const int Rounds = 10;
         await using var cluster = await StartAsync(new ClusterPlan(CephRelease.Pacific) { HasManager = false, Options = Patient });
@@ -95,7 +95,7 @@ public sealed class TroubleTests
     [Theory]
     [InlineData("b", "c")]
     [InlineData("a", "b", "c")]
-    public async Task Monitors_that_are_lost_and_come_back_cost_neither_the_active_role_nor_a_report(params string[] lost)
+    public async Task A_monitor_outage_loses_neither_the_active_role_nor_a_report(params string[] lost)
     {
         await using var cluster = await StartAsync(
             new ClusterPlan(CephRelease.Pacific) { Monitors = 3, HasManager = false, Options = Patient });
