@@ -8,7 +8,7 @@ public sealed class ClusterFactsTests
     private const string Version = "ceph version 16.2.15 (618f) pacific (stable)";
 
     [Fact]
-    public void Monitors_take_tables_at_any_time_only_when_all_of_them_say_so()
+    public void Live_command_table_updates_are_used_only_if_all_monitors_support_them()
     {
         Assert.True(Read(Own("a"), Own("b")).TakesTables);
         Assert.False(Read(Own("a"), Cephs("b")).TakesTables);
@@ -27,7 +27,7 @@ public sealed class ClusterFactsTests
     }
 
     [Fact]
-    public void The_release_is_in_the_version_where_the_monitors_do_not_name_it() =>
+    public void The_release_is_parsed_from_the_version_if_the_monitors_do_not_report_it() =>
         Assert.Equal((Version, "pacific"), (Read(Cephs("a")).Version, Read(Cephs("a")).Release));
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class LogVerbosityTests
     [InlineData("2/5", LogLevel.Information)]
     [InlineData("5", LogLevel.Debug)]
     [InlineData("20/20", LogLevel.Trace)]
-    public void The_higher_debug_mgr_the_more_is_told(string value, LogLevel min)
+    public void A_higher_debug_mgr_level_logs_more(string value, LogLevel min)
     {
         _verbosity.Follow(_options.With(ConfigLevel.Override, "debug_mgr", value));
 
@@ -34,7 +34,7 @@ public sealed class LogVerbosityTests
     }
 
     [Fact]
-    public void When_nobody_sets_anything_any_more_it_is_as_at_the_start()
+    public void Unsetting_the_debug_options_restores_the_initial_levels()
     {
         _verbosity.Follow(_options.With(ConfigLevel.Override, "debug_mgr", "20"));
         _verbosity.Follow(_options);

@@ -14,7 +14,7 @@ public sealed class ReleaseTests
         new ClusterFacts($"ceph version {version} (stable)", "", default).Caution?.Contains(version, StringComparison.Ordinal) == true);
 
     [Fact]
-    public void A_manager_is_of_the_newer_of_its_modules_release_and_the_monitors()
+    public void The_manager_release_is_the_newer_of_the_module_and_monitor_releases()
     {
         var reef = ClusterFacts.Unknown.With("ceph version 18.2.7 (a) reef (stable - RelWithDebInfo)");
 

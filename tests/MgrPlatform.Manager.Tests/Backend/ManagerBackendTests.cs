@@ -31,7 +31,7 @@ public sealed class ManagerBackendTests
     }
 
     [Fact]
-    public async Task An_option_is_set_at_the_monitors_and_known_here_as_soon_as_they_have_it()
+    public async Task A_set_option_is_visible_locally_as_soon_as_the_monitors_have_it()
     {
         _sender.BeforeReply = () => SetPlace("moon");
         await _backend.SetOptionAsync("mgr/hello/place", "moon", TestContext.Current.CancellationToken);
@@ -44,7 +44,7 @@ public sealed class ManagerBackendTests
     }
 
     [Fact]
-    public async Task The_monitors_confirmation_of_what_is_known_already_tells_nobody_again()
+    public async Task Confirmation_of_a_known_option_value_raises_no_second_event()
     {
         _sender.BeforeReply = () => SetPlace("moon");
         await _backend.SetOptionAsync("mgr/hello/place", "moon", TestContext.Current.CancellationToken);
@@ -56,7 +56,7 @@ public sealed class ManagerBackendTests
     }
 
     [Fact]
-    public async Task What_the_monitors_refuse_is_not_believed_and_fails_with_their_reason()
+    public async Task A_write_that_the_monitors_refuse_is_not_cached_and_fails_with_their_reason()
     {
         _sender.Reply = CommandResult.Failure(Errno.Invalid, "unrecognized config option 'mgr/hello/nope'");
 
@@ -100,7 +100,7 @@ public sealed class ManagerBackendTests
     }
 
     [Fact]
-    public void Keys_come_whole_and_then_as_changes()
+    public void Keys_arrive_as_a_full_list_and_then_as_changes()
     {
         Apply(incremental: false, ("mgr/a/x", "1"), ("mgr/a/y", "2"));
         Apply(incremental: true, ("mgr/a/x", null), ("mgr/a/z", "3"));
@@ -110,7 +110,7 @@ public sealed class ManagerBackendTests
     }
 
     [Fact]
-    public void A_digest_that_says_the_same_again_is_no_new_version()
+    public void An_unchanged_digest_creates_no_new_version()
     {
         _backend.Apply(new MonitorEvent.DigestArrived("{\"name\":\"a\"}", "{\"status\":\"HEALTH_OK\"}"));
         var version = _backend.FindDocument("health")!.Version;
@@ -124,7 +124,7 @@ public sealed class ManagerBackendTests
     }
 
     [Fact]
-    public void Checks_of_several_owners_with_one_code_are_one_check_and_go_with_their_owner()
+    public void Health_checks_with_the_same_code_are_merged_and_removed_with_their_owner()
     {
         _backend.SetHealthChecks("a", Check("SAME", HealthSeverity.Warning, "one"));
         _backend.SetHealthChecks("b", Check("SAME", HealthSeverity.Error, "two"));

@@ -15,7 +15,7 @@ public sealed class ModuleWireTests
     ]).Table;
 
     [Fact]
-    public void Monitors_before_17_are_sent_no_field_that_the_tools_of_their_release_fail_on()
+    public void Monitors_before_Ceph_17_get_no_field_that_breaks_their_CLI()
     {
         Assert.Equal(
             [

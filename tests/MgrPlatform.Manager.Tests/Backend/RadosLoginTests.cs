@@ -7,7 +7,7 @@ namespace MgrPlatform.Manager.Tests.Backend;
 public sealed class RadosLoginTests
 {
     [Fact]
-    public void A_module_is_told_where_things_are_and_never_the_key()
+    public void A_module_gets_the_configuration_and_keyring_paths_but_never_the_key()
     {
         var login = RadosLogins.Of(Configuration(
             "[global]\nmon_host = 10.0.0.1\n[mgr]\nkey = AQD0\nkeyring = /k/$name.keyring\n",
@@ -18,7 +18,7 @@ public sealed class RadosLoginTests
     }
 
     [Fact]
-    public void A_keyring_is_named_by_its_full_path_for_a_module_works_in_another_folder()
+    public void A_module_gets_the_absolute_path_of_the_keyring()
     {
         var login = RadosLogins.Of(Configuration("", new Dictionary<string, string> { ["keyring"] = "a, /b" }));
 

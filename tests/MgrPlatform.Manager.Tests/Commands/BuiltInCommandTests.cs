@@ -11,7 +11,7 @@ public sealed partial class BuiltInCommandTests
 {
     [Theory]
     [MemberData(nameof(PgScene.Names), MemberType = typeof(PgScene))]
-    public void Every_command_answers_what_the_real_manager_answered(string sceneName)
+    public void Every_command_returns_the_same_output_as_ceph_mgr(string sceneName)
     {
         var scene = PgScene.Load(sceneName);
         var context = new BuiltInContext(scene.Play().Current, scene.Now);
@@ -31,7 +31,7 @@ public sealed partial class BuiltInCommandTests
     }
 
     [Fact]
-    public void Commands_that_act_say_what_the_real_manager_said()
+    public void Write_commands_return_the_same_messages_as_ceph_mgr()
     {
         var scene = PgScene.Load("acts");
         var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);

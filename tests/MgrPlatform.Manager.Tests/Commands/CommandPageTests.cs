@@ -21,7 +21,7 @@ public sealed partial class CommandPageTests
     ];
 
     [Fact]
-    public void The_table_names_every_command_of_a_real_manager_and_each_is_answered()
+    public void The_docs_list_every_ceph_mgr_command_and_each_is_implemented()
     {
         var named = Rows().Matches(Page).SelectMany(static row => Names(row.Groups[1].Value));
 

@@ -28,7 +28,7 @@ public sealed class DaemonCommandTests
     };
 
     [Fact]
-    public void Devices_are_listed_with_where_they_are_and_whose()
+    public void Devices_are_listed_with_their_location_and_daemons()
     {
         Assert.Equal(
             "DEVICE  HOST:DEV   DAEMONS      WEAR  LIFE EXPECTANCY\n"
@@ -64,7 +64,7 @@ public sealed class DaemonCommandTests
     }
 
     [Fact]
-    public void A_scrub_is_a_message_to_the_OSD_that_leads()
+    public void A_scrub_request_is_sent_to_the_primary_OSD()
     {
         var scene = PgScene.Load("acts");
         var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);
@@ -82,7 +82,7 @@ public sealed class DaemonCommandTests
     }
 
     [Fact]
-    public void All_groups_that_an_OSD_leads_are_scrubbed_and_none_else()
+    public void Scrubbing_an_OSD_covers_exactly_the_PGs_for_which_it_is_primary()
     {
         var scene = PgScene.Load("acts");
         var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);
@@ -109,7 +109,7 @@ public sealed class DaemonCommandTests
     }
 
     [Fact]
-    public void What_is_forced_or_safe_the_monitors_carry_out()
+    public void Forced_or_safe_OSD_changes_are_sent_to_the_monitors()
     {
         var scene = PgScene.Load("healthy");
         var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);
@@ -124,7 +124,7 @@ public sealed class DaemonCommandTests
     }
 
     [Fact]
-    public void Until_all_OSDs_have_reported_answers_say_so()
+    public void Replies_carry_a_warning_until_all_OSDs_have_reported()
     {
         var scene = PgScene.Load("healthy");
         var map = new PgMap(new PgMapOptions(), scene.Now);
@@ -166,7 +166,7 @@ public sealed class DaemonCommandTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_order_reaches_an_osd_only_through_the_fence(bool isActive)
+    public async Task A_request_to_an_OSD_always_passes_through_the_term_fence(bool isActive)
     {
         var scene = PgScene.Load("healthy");
         var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now) { IsConnected = static _ => true };

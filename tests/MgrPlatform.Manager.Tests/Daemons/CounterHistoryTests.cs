@@ -10,7 +10,7 @@ public sealed class CounterHistoryTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void A_history_gives_back_the_last_twenty_readings_whatever_they_were(int seed)
+    public void A_history_returns_the_last_twenty_samples_for_any_values(int seed)
     {
         var random = new Random(seed);
         var layout = new CounterLayout(

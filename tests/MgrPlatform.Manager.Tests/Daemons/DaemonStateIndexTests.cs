@@ -30,7 +30,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void A_daemon_that_opens_under_anothers_name_is_refused()
+    public void A_daemon_that_opens_a_session_under_another_name_is_refused()
     {
         var outcome = _index.Open(Reports.Osd(1), Reports.Open("0"), now: 1);
 
@@ -39,7 +39,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void A_daemon_that_reports_under_anothers_name_is_refused()
+    public void A_daemon_that_reports_under_another_name_is_refused()
     {
         Opened(0);
         var session = Opened(1);
@@ -56,7 +56,7 @@ public sealed class DaemonStateIndexTests
     [InlineData(EntityType.Mds, "m", "mds", "n")]
     [InlineData(EntityType.Osd, "0", "rgw", "0")]
     [InlineData(EntityType.Monitor, "", "osd", "0")]
-    public void Nobody_reports_as_a_daemon_that_its_ticket_does_not_name(EntityType type, string id, string service, string name) =>
+    public void A_daemon_name_that_does_not_match_the_ticket_is_refused(EntityType type, string id, string service, string name) =>
         Assert.False(_index.Open(Reports.Session(type, id), Reports.Open(name, service), now: 1).IsAccepted);
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class DaemonStateIndexTests
     [InlineData(EntityType.Monitor, "", "mon", "b", "mon.b")]
     [InlineData(EntityType.Mds, "m", "", "m", "mds.m")]
     [InlineData(EntityType.Client, "rgw.gw", "rgw", "gw.demo", "rgw.gw.demo")]
-    public void A_daemon_reports_as_what_its_ticket_names(EntityType type, string id, string service, string name, string key)
+    public void A_daemon_name_that_matches_the_ticket_is_accepted(EntityType type, string id, string service, string name, string key)
     {
         var session = Reports.Session(type, id);
 
@@ -86,7 +86,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void A_new_connection_of_a_daemon_replaces_the_old_one_whose_end_then_changes_nothing()
+    public void A_new_daemon_connection_replaces_the_old_one_and_survives_its_closing()
     {
         var first = Opened(0);
         var second = Opened(0);
@@ -103,7 +103,7 @@ public sealed class DaemonStateIndexTests
         Assert.False(_index.Report(Reports.Osd(0), Reports.Report("0", Types, Types, 1, 2), now: 1).IsAccepted);
 
     [Fact]
-    public void A_daemon_that_comes_back_declares_anew_and_keeps_the_history_of_what_it_had()
+    public void A_reconnecting_daemon_redeclares_its_counters_and_keeps_their_history()
     {
         var first = Opened(0);
         _index.Report(first, Reports.Report("0", Types, Types, 1, 2), now: 1);
@@ -131,7 +131,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void Daemons_that_declare_the_same_share_their_schema()
+    public void Daemons_with_identical_declarations_share_their_schema()
     {
         foreach (var id in new[] { 0, 1 })
         {
@@ -219,7 +219,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void Who_has_one_key_registers_many_services_but_not_without_end_and_keeps_nobody_else_out()
+    public void Service_registrations_are_limited_per_key_and_do_not_block_other_keys()
     {
         const int Limit = 1000;
         _services.Load(new(7, UTime.Zero, new Dictionary<string, Wire.Maps.Service.Service>()), now: 0);
@@ -251,7 +251,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void A_service_that_speaks_again_after_it_was_dropped_must_open_anew_and_is_back_then()
+    public void A_dropped_service_must_reopen_its_session_to_be_listed_again()
     {
         _services.Load(new(7, UTime.Zero, new Dictionary<string, Wire.Maps.Service.Service>()), now: 0);
         var session = Reports.Session(EntityType.Client, "rgw.a");
@@ -267,7 +267,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void A_metadata_server_that_has_finished_its_task_is_no_service_any_more_and_still_a_daemon()
+    public void An_MDS_that_has_finished_its_task_leaves_the_service_map_but_stays_a_daemon()
     {
         _services.Load(new(7, UTime.Zero, new Dictionary<string, Wire.Maps.Service.Service>()), now: 0);
         var session = Reports.Session(EntityType.Mds, "m");
@@ -311,7 +311,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void Modules_see_each_daemons_own_counts_also_when_nothing_is_wrong()
+    public void Modules_see_the_health_metrics_of_each_daemon_even_when_it_is_healthy()
     {
         var report = Reports.Report("0", Types, Types, 1, 2) with
         {
@@ -329,7 +329,7 @@ public sealed class DaemonStateIndexTests
     }
 
     [Fact]
-    public void Labels_of_a_tentacle_counter_are_told_apart_and_printable()
+    public void Labels_of_a_Tentacle_counter_are_distinct_and_printable()
     {
         var path = LabelledPath.Parse("mds_client_metrics-cephfs\0client\0client.4700\0rank\00\0.avg_read_latency");
 

@@ -13,7 +13,7 @@ public sealed class PerfQueryCollectorTests
     private readonly PerfQueryCollector _collector = new();
 
     [Fact]
-    public void Reports_of_osds_add_up_until_they_are_taken_for_each_of_two_equal_queries()
+    public void OSD_reports_accumulate_separately_for_two_equal_queries_until_collected()
     {
         var (one, other) = (_collector.Add(ByPool), _collector.Add(ByPool with { Counters = [0, 6, 3] }));
 
@@ -26,7 +26,7 @@ public sealed class PerfQueryCollectorTests
     }
 
     [Fact]
-    public void A_report_of_a_metadata_server_replaces_the_one_before()
+    public void An_MDS_report_replaces_the_previous_one()
     {
         var id = _collector.Add(new PerfQuery("mds", [(0, "(.*)")], [0], null));
 
@@ -37,7 +37,7 @@ public sealed class PerfQueryCollectorTests
     }
 
     [Fact]
-    public void A_limit_holds_only_while_nobody_wants_all_rows()
+    public void A_row_limit_applies_only_while_no_query_requests_all_rows()
     {
         _collector.Add(ByPool with { Limit = (0, 10) });
         var all = _collector.Add(ByPool);
@@ -51,7 +51,7 @@ public sealed class PerfQueryCollectorTests
     }
 
     [Fact]
-    public void A_client_is_not_believed_values_may_be_missing_and_rows_are_bounded()
+    public void Client_reports_are_ignored_missing_values_are_tolerated_and_rows_are_bounded()
     {
         var id = _collector.Add(ByPool);
 

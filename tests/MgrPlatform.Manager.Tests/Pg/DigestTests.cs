@@ -60,7 +60,7 @@ public sealed class DigestTests
 
     [Theory]
     [MemberData(nameof(PgScene.Names), MemberType = typeof(PgScene))]
-    public void The_digest_says_what_the_monitors_of_the_real_cluster_showed(string sceneName)
+    public void The_digest_matches_what_the_monitors_of_the_real_cluster_showed(string sceneName)
     {
         var scene = PgScene.Load(sceneName);
 

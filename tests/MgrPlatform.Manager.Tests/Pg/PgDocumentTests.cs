@@ -24,7 +24,7 @@ public sealed class PgDocumentTests
 
     [Theory]
     [MemberData(nameof(ScenesAndNames))]
-    public void A_document_is_the_one_that_a_module_of_the_real_manager_read(string sceneName, string name)
+    public void A_document_matches_the_one_that_ceph_mgr_gave_a_module(string sceneName, string name)
     {
         var scene = PgScene.Load(sceneName);
         var map = scene.Play().Current;
@@ -38,7 +38,7 @@ public sealed class PgDocumentTests
     }
 
     [Fact]
-    public void A_name_of_no_document_writes_nothing()
+    public void An_unknown_document_name_writes_nothing()
     {
         var map = PgScene.Load("healthy").PlayAtRest().Current;
 

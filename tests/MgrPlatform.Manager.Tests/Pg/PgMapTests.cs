@@ -17,7 +17,7 @@ public sealed class PgMapTests
     private static readonly PgId First = new(Pool, 0);
 
     [Fact]
-    public void Groups_of_a_new_pool_are_unknown_until_their_primary_reports()
+    public void PGs_of_a_new_pool_are_unknown_until_their_primary_reports()
     {
         var map = new PgMap(new PgMapOptions(), At(0));
         map.Follow(Map(osds: 2, pgs: 4), At(0));
@@ -34,7 +34,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void What_is_older_of_another_primary_or_of_no_pool_is_not_believed()
+    public void PG_stats_that_are_outdated_from_another_primary_or_for_an_unknown_PG_are_dropped()
     {
         var map = Reported(osds: 2, pgs: 2);
         var newer = Clean(0, 1) with { ReportedEpoch = 9, ReportedSequence = 5 };
@@ -53,7 +53,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void Nobody_reports_who_is_not_up()
+    public void Reports_from_OSDs_that_are_not_up_are_ignored()
     {
         var map = new PgMap(new PgMapOptions(), At(0));
         Assert.True(map.Ingest(0, Report((First, Clean(0, 1)))).IsRefused);
@@ -69,7 +69,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void Groups_whose_primary_goes_down_are_stale_until_another_reports_them()
+    public void PGs_whose_primary_goes_down_are_stale_until_another_OSD_reports_them()
     {
         var map = Reported(osds: 2, pgs: 2);
         map.Follow(Map(osds: 2, pgs: 2, down: [0], epoch: 2), At(10));
@@ -88,7 +88,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void A_split_adds_unknown_groups_a_merge_and_a_deleted_pool_take_them_away_with_their_sums()
+    public void A_split_adds_unknown_PGs_and_a_merge_or_pool_deletion_removes_PGs_and_their_sums()
     {
         var map = Reported(osds: 2, pgs: 4);
         Assert.Equal(40, map.Current.Sum.Stats[ObjectStat.Objects]);
@@ -107,7 +107,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void An_OSD_that_is_out_counts_for_nothing_and_one_that_is_gone_is_forgotten()
+    public void An_out_OSD_has_zero_stats_and_a_removed_OSD_is_forgotten()
     {
         var map = Reported(osds: 2, pgs: 2);
         Assert.Equal(200, map.Current.OsdSum.Kb);
@@ -123,7 +123,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void What_a_store_uses_for_a_pool_is_what_it_said_last()
+    public void Pool_usage_on_an_OSD_is_the_last_reported_value()
     {
         var map = Reported(osds: 2, pgs: 2);
         map.Ingest(0, Stored(1));
@@ -168,7 +168,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void Sums_that_fall_are_no_traffic()
+    public void Decreasing_sums_do_not_count_as_IO()
     {
         var map = Reported(osds: 2, pgs: 2);
         var less = ObjectStatSum.Of((ObjectStat.Objects, 10), (ObjectStat.Writes, -50));
@@ -179,7 +179,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void What_late_reporters_bring_is_no_traffic()
+    public void A_late_first_report_does_not_count_as_IO()
     {
         var map = new PgMap(new PgMapOptions(), At(0));
         map.Follow(Map(osds: 2, pgs: 2), At(0));
@@ -197,7 +197,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void It_is_ready_when_all_that_are_up_have_reported_or_enough_time_is_over()
+    public void The_PG_map_is_ready_when_all_up_OSDs_have_reported_or_after_a_timeout()
     {
         var map = new PgMap(new PgMapOptions(), At(0));
         map.Follow(Map(osds: 3, pgs: 2, down: [2]), At(0));
@@ -248,7 +248,7 @@ public sealed class PgMapTests
     }
 
     [Fact]
-    public void A_snapshot_stays_what_it_was()
+    public void A_snapshot_is_not_affected_by_later_changes()
     {
         var map = Reported(osds: 2, pgs: 2);
         var before = map.Current;
@@ -267,7 +267,7 @@ public sealed class PgMapTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Whatever_is_reported_the_sums_are_those_of_the_groups(int seed)
+    public void The_totals_equal_the_sum_over_the_PGs_after_any_reports(int seed)
     {
         var random = new Random(seed);
         var map = new PgMap(new PgMapOptions(), At(0));

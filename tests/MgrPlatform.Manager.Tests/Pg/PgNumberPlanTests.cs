@@ -28,7 +28,7 @@ public sealed class PgNumberPlanTests
     }
 
     [Fact]
-    public void A_pool_shrinks_by_one_group_at_a_time_once_it_is_placed_with_its_parent()
+    public void A_pool_shrinks_by_one_PG_at_a_time_after_pgp_num_is_lowered()
     {
         Assert.Equal([Set("pg_num_actual", 15)], Plan(Pool(16, 8, 8, 8)));
         Assert.Equal([Set("pgp_num_actual", 15)], Plan(Pool(16, 16, 8, 8), objectsPerGroup: 1000));
@@ -36,7 +36,7 @@ public sealed class PgNumberPlanTests
     }
 
     [Fact]
-    public void Nothing_moves_while_groups_are_unknown_inactive_or_degraded()
+    public void Nothing_changes_while_PGs_are_unknown_inactive_or_degraded()
     {
         Assert.Empty(Plan(Pool(8, 8, 64, 64), reported: false));
         Assert.Empty(Plan(Pool(64, 8, 64, 64), state: PgState.Peered));
@@ -46,7 +46,7 @@ public sealed class PgNumberPlanTests
     }
 
     [Fact]
-    public void An_exception_from_CRUSH_is_taken_back_before_a_merge()
+    public void An_upmap_is_removed_before_a_merge()
     {
         var commands = Plan(Pool(16, 8, 8, 8), upmap: new PgId(1, 15));
 

@@ -111,7 +111,7 @@ public sealed class TickWorkTests
     }
 
     [Fact]
-    public void A_large_document_is_released_when_its_readers_stop_and_its_versions_go_on()
+    public void A_large_document_is_released_without_readers_and_its_version_keeps_increasing()
     {
         var time = new Clock();
         var map = PgMap.Restore(BusyCluster.Map(osds: 1, pgs: PgDocumentSource.Large / 1500), new PgMapImage());

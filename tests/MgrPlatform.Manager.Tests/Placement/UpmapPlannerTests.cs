@@ -12,7 +12,7 @@ public sealed class UpmapPlannerTests
     [InlineData(RackMap.ByHost, 1)]
     [InlineData(RackMap.ByRack, 3)] // The rule gives each rack two of six shards, whatever it weighs.
     [InlineData(RackMap.OnHdd, 1)]
-    public void A_pool_comes_to_lie_evenly_and_only_where_its_rule_allows(long pool, int deviation)
+    public void A_plan_balances_a_pool_within_its_CRUSH_rule(long pool, int deviation)
     {
         var map = RackMap.Load();
         var before = new UpmapPlanner(map, [pool]).Deviation;
@@ -27,7 +27,7 @@ public sealed class UpmapPlannerTests
     }
 
     [Fact]
-    public void Nothing_moves_when_all_lie_within_the_deviation_and_no_more_than_asked_for()
+    public void A_plan_respects_the_allowed_deviation_and_the_move_limit()
     {
         var map = RackMap.Load();
         var deviation = (int)Math.Ceiling(new UpmapPlanner(map, [RackMap.ByHost]).Deviation);
@@ -38,7 +38,7 @@ public sealed class UpmapPlannerTests
     }
 
     [Fact]
-    public void Exceptions_that_are_in_the_way_are_taken_back()
+    public void Upmaps_that_unbalance_a_pool_are_removed()
     {
         var map = RackMap.Load();
         var groups = Pgs(map, RackMap.ByHost);
@@ -55,7 +55,7 @@ public sealed class UpmapPlannerTests
     }
 
     [Fact]
-    public void An_OSD_that_is_out_down_or_half_in_gets_what_it_should()
+    public void Out_and_down_OSDs_get_no_PGs_and_a_half_weight_OSD_gets_half_its_share()
     {
         const int Out = 3;
         const int Down = 7;
@@ -76,7 +76,7 @@ public sealed class UpmapPlannerTests
     }
 
     [Fact]
-    public void A_compat_weight_set_draws_groups_away_from_an_OSD()
+    public void A_compat_weight_set_moves_PGs_away_from_an_OSD()
     {
         var map = RackMap.Load();
         var lighter = DraftedMap.Of(map, new OsdMapDraft { CompatWeights = new Dictionary<int, double> { [0] = 0.5 } });

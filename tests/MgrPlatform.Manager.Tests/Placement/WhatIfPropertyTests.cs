@@ -19,13 +19,13 @@ public sealed class WhatIfPropertyTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public Task The_same_holds_for_many_seeds() => RunSeedsAsync(30);
+    public Task A_what_if_equals_the_map_that_the_monitors_produce_for_many_seeds() => RunSeedsAsync(30);
 
     [Theory]
     [Trait("matrix", "full")]
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Tentacle)]
-    public async Task The_same_holds_for_ceph_mon(CephRelease release)
+    public async Task A_what_if_equals_the_map_that_ceph_mon_produces(CephRelease release)
     {
         var obstacle = CephInstallation.Of(release).FindObstacle();
         Assert.SkipWhen(obstacle is not null, obstacle ?? "");

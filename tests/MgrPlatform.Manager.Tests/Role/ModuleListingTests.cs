@@ -12,7 +12,7 @@ public sealed class ModuleListingTests
     private readonly RoleScene _scene = new();
 
     [Fact]
-    public void Options_that_become_known_later_reach_monitors_that_compare_names_alone()
+    public void Late_module_options_reach_monitors_that_compare_only_module_names()
     {
         _scene.Do(new RoleInput.ModulesChanged([Module("hello"), Module("status")]));
         _scene.MakeAvailable("a");
@@ -36,7 +36,7 @@ public sealed class ModuleListingTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void The_beacon_that_makes_us_available_brings_the_options_of_the_modules_that_have_started(bool isInMap)
+    public void The_first_available_beacon_has_the_options_of_the_started_modules(bool isInMap)
     {
         _scene.Do(new RoleInput.ModulesChanged([Module("hello"), Module("status")]));
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));
@@ -53,7 +53,7 @@ public sealed class ModuleListingTests
     }
 
     [Fact]
-    public void The_list_stays_as_it_is_for_monitors_that_take_options_as_they_come()
+    public void The_module_list_is_unchanged_for_monitors_that_accept_option_updates()
     {
         _scene.Do(new RoleInput.MonitorsKnown(TakeTables: true));
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));
@@ -66,7 +66,7 @@ public sealed class ModuleListingTests
     }
 
     [Fact]
-    public void A_standby_s_options_reach_them_too()
+    public void Module_options_of_a_standby_reach_monitors_that_compare_only_module_names()
     {
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));
         _scene.Do(new RoleInput.ModulesChanged([Module("hello", "place")]));
@@ -80,7 +80,7 @@ public sealed class ModuleListingTests
     }
 
     [Fact]
-    public void A_module_that_is_away_for_a_moment_and_tells_no_options_changes_nothing()
+    public void A_module_that_temporarily_declares_no_options_does_not_change_the_list()
     {
         _scene.MakeAvailable("a");
         _scene.Do(new RoleInput.ModulesChanged([Module("hello")]));
@@ -92,7 +92,7 @@ public sealed class ModuleListingTests
     }
 
     [Fact]
-    public void A_monitor_that_keeps_no_options_is_not_asked_for_ever()
+    public void Options_are_offered_only_three_times_to_a_monitor_that_does_not_store_them()
     {
         _scene.MakeAvailable("a");
         _scene.Do(new RoleInput.ModulesChanged([Module("hello", "place")]));

@@ -64,7 +64,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void The_clients_of_its_modules_are_told_within_a_tick_from_the_start_of_its_term_on_and_not_on_a_standby()
+    public void Module_clients_are_announced_within_a_tick_of_activation_and_not_on_a_standby()
     {
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));
         _scene.Map(active: 17);
@@ -79,7 +79,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void The_address_of_a_new_service_is_told_within_a_tick()
+    public void The_address_of_a_new_service_is_announced_within_a_tick()
     {
         _scene.MakeAvailable("a");
 
@@ -90,7 +90,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void New_clients_of_one_tick_are_one_beacon_and_one_that_has_gone_is_not_worth_one()
+    public void Clients_added_in_one_tick_share_a_beacon_and_a_removal_sends_no_extra_beacon()
     {
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));
         _scene.Map(RoleScene.Gid);
@@ -124,7 +124,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void The_table_is_listed_until_the_map_says_available_and_not_after()
+    public void Beacons_omit_the_command_table_once_the_map_shows_the_manager_available()
     {
         _scene.MakeAvailable("fs status");
 
@@ -135,7 +135,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void A_changed_table_goes_out_with_one_flip_of_available_however_many_changes_there_were()
+    public void Several_command_table_changes_are_published_by_toggling_available_once()
     {
         _scene.MakeAvailable("fs status");
         _scene.Wait(6);
@@ -162,7 +162,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void A_change_while_a_table_is_offered_is_published_by_a_flip_of_its_own()
+    public void A_change_while_a_command_table_is_being_published_toggles_available_again()
     {
         _scene.MakeAvailable("a");
         _scene.Wait(6);
@@ -180,7 +180,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void A_table_that_changes_and_changes_back_flips_nothing()
+    public void A_reverted_command_table_change_does_not_toggle_available()
     {
         _scene.MakeAvailable("a");
         _scene.Wait(6);
@@ -193,7 +193,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void Monitors_that_take_a_table_at_any_time_are_sent_it_without_a_flip_until_they_confirm_it()
+    public void Monitors_with_live_updates_are_sent_the_table_without_a_toggle_until_they_confirm_it()
     {
         _scene.Do(new RoleInput.MonitorsKnown(TakeTables: true));
         _scene.MakeAvailable("a");
@@ -220,7 +220,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void An_unconfirmed_table_is_published_with_a_flip_when_the_cluster_moves_to_ceph_mon()
+    public void An_unconfirmed_table_is_published_by_toggling_available_after_a_move_to_ceph_mon()
     {
         _scene.Do(new RoleInput.MonitorsKnown(TakeTables: true));
         _scene.MakeAvailable("a");
@@ -268,7 +268,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void A_manager_that_was_failed_and_made_active_again_in_one_map_begins_anew()
+    public void A_manager_that_is_failed_and_reactivated_in_one_map_restarts_its_term()
     {
         _scene.MakeAvailable("a");
 
@@ -304,7 +304,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void A_standby_knows_which_modules_the_map_wants_to_keep_some_of_them_warm()
+    public void A_standby_tracks_the_enabled_modules_so_that_it_can_keep_them_warm()
     {
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));
 
@@ -324,7 +324,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void A_days_worth_of_beacons_does_not_drift()
+    public void The_beacon_interval_does_not_drift_over_a_day()
     {
         _scene.MakeAvailable("a");
         var before = _scene.Beacons.Count();
@@ -335,7 +335,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void A_manager_that_the_monitors_dismiss_stops_and_waits_for_the_map_that_says_who_is_active()
+    public void A_dismissed_manager_stops_and_waits_for_the_next_manager_map()
     {
         _scene.MakeAvailable("fs status");
 

@@ -125,7 +125,7 @@ public sealed class TermFenceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_order_to_an_osd_is_sent_only_after_the_monitors_have_confirmed_the_term(bool isActive)
+    public void A_request_to_an_OSD_is_sent_only_after_the_monitors_have_confirmed_the_term(bool isActive)
     {
         _kind = MonitorKind.MgrpWithFencing;
         var isSent = false;

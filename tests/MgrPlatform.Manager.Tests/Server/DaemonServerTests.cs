@@ -15,7 +15,7 @@ public sealed class DaemonServerTests
     private static readonly PerfCounterType[] Types = [Reports.Type("osd.op_r"), Reports.Type("osd.op_w")];
 
     [Fact]
-    public async Task A_daemon_that_opens_is_told_what_to_report_and_its_counters_are_known()
+    public async Task A_daemon_that_opens_a_session_is_configured_and_its_counters_are_recorded()
     {
         await using var scene = await ServerScene.StartAsync();
         var osd = await scene.OpenOsdAsync(0);
@@ -26,7 +26,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task It_counts_what_it_takes_in_and_answers()
+    public async Task The_server_counts_reports_commands_and_failed_commands()
     {
         await using var scene = await ServerScene.StartAsync();
         scene.Reply = static (_, _) => Task.FromResult(CommandResult.Failure(Errno.Invalid, "no"));
@@ -41,7 +41,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task A_daemon_that_reports_under_anothers_name_is_closed_not_believed_and_named_once()
+    public async Task A_daemon_that_reports_under_another_name_is_disconnected_ignored_and_logged_once()
     {
         await using var scene = await ServerScene.StartAsync();
         await scene.OpenOsdAsync(0);
@@ -57,7 +57,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task Values_that_do_not_match_their_schema_cost_that_connection_and_no_other()
+    public async Task Values_that_do_not_match_their_schema_close_only_that_connection()
     {
         await using var scene = await ServerScene.StartAsync();
         var right = await scene.OpenOsdAsync(0);
@@ -73,7 +73,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task Reports_that_come_in_close_together_keep_what_each_of_them_said()
+    public async Task Reports_that_arrive_in_quick_succession_keep_their_own_contents()
     {
         const int Osds = 4, Rounds = 25, Pgs = 5;
         await using var scene = await ServerScene.StartAsync();
@@ -133,7 +133,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task Nonsense_on_many_connections_is_thrown_away_and_reports_go_on()
+    public async Task Garbage_on_many_connections_is_discarded_and_reports_continue()
     {
         await using var scene = await ServerScene.StartAsync();
         var osd = await scene.OpenOsdAsync(0);
@@ -155,7 +155,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task Placement_groups_are_taken_from_the_osd_that_the_ticket_names_and_from_nobody_else()
+    public async Task PG_stats_are_accepted_only_from_the_OSD_that_the_ticket_names()
     {
         await using var scene = await ServerScene.StartAsync();
         var osd = await scene.OpenOsdAsync(3);
@@ -171,7 +171,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task A_daemon_that_ends_is_answered_with_its_own_goodbye()
+    public async Task The_close_message_of_a_daemon_is_echoed_back()
     {
         await using var scene = await ServerScene.StartAsync();
         var osd = await scene.OpenOsdAsync(0);
@@ -183,7 +183,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task Commands_are_answered_with_their_transaction_in_the_form_in_which_they_came()
+    public async Task A_reply_has_the_transaction_id_and_message_format_of_its_command()
     {
         await using var scene = await ServerScene.StartAsync();
         var client = scene.Connect(EntityType.Client, "admin").Open();
@@ -206,7 +206,7 @@ public sealed class DaemonServerTests
     [InlineData(EntityType.Client, "reader:allow r", "rw", false)]
     [InlineData(EntityType.Client, "nobody:", "r", false)]
     [InlineData(EntityType.Monitor, ":", "rw", true)]
-    public async Task A_caller_may_what_the_caps_of_its_ticket_say_and_a_monitor_everything(
+    public async Task A_caller_is_limited_by_its_ticket_caps_and_a_monitor_is_unrestricted(
         EntityType type, string name, string needs, bool allowed)
     {
         await using var scene = await ServerScene.StartAsync();
@@ -221,7 +221,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task A_monitor_may_hand_on_any_command_for_it_has_looked_at_its_clients_capabilities()
+    public async Task A_monitor_may_forward_any_command()
     {
         await using var scene = await ServerScene.StartAsync();
         scene.Reply = (request, _) => Task.FromResult(CommandResult.Success(
@@ -234,7 +234,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task More_commands_than_are_taken_on_are_told_to_come_back()
+    public async Task Commands_over_the_connection_limit_are_refused_until_a_slot_is_free()
     {
         await using var scene = await ServerScene.StartAsync(new DaemonServerOptions { CommandsPerConnection = 2 });
         var gate = new TaskCompletionSource<CommandResult>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -270,7 +270,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task A_command_that_throws_is_answered_and_the_server_lives()
+    public async Task A_command_that_throws_gets_an_error_reply_and_the_server_keeps_running()
     {
         await using var scene = await ServerScene.StartAsync();
         scene.Reply = static (_, _) => throw new InvalidOperationException("planted");
@@ -284,7 +284,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task Commands_get_no_answer_from_a_server_that_stops_so_that_the_next_manager_is_asked()
+    public async Task A_stopping_server_sends_no_reply_so_that_clients_retry_on_the_next_manager()
     {
         await using var scene = await ServerScene.StartAsync();
         var hasBegun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -308,7 +308,7 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
-    public async Task Daemons_that_are_connected_are_told_when_something_else_is_to_be_reported()
+    public async Task Connected_daemons_are_notified_when_the_report_configuration_changes()
     {
         await using var scene = await ServerScene.StartAsync();
         var osd = await scene.OpenOsdAsync(0);

@@ -8,7 +8,7 @@ namespace MgrPlatform.Manager.Tests.Server;
 public sealed class DisconnectTests
 {
     [Fact]
-    public async Task A_command_sees_that_its_client_has_gone()
+    public async Task A_command_detects_a_client_disconnect()
     {
         await using var scene = await ServerScene.StartAsync();
         var received = new TaskCompletionSource<CommandRequest>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -15,7 +15,7 @@ public sealed class LyingDaemonTests
     private static readonly PerfCounterType[] Types = [Reports.Type("osd.op_r"), Reports.Type("osd.op_w")];
 
     [Fact]
-    public async Task A_daemon_that_opens_under_a_new_name_each_time_is_named_once_and_leaves_nothing_behind()
+    public async Task A_daemon_that_keeps_changing_its_name_is_logged_once_and_leaves_no_state()
     {
         await using var scene = await ServerScene.StartAsync();
         var liar = scene.Connect(EntityType.Osd, "1");
@@ -55,7 +55,7 @@ public sealed class LyingDaemonTests
     }
 
     [Fact]
-    public async Task Values_that_do_not_match_their_schema_leave_what_was_known_as_it_was_and_are_named_once()
+    public async Task Values_that_do_not_match_their_schema_change_no_state_and_are_logged_once()
     {
         await using var scene = await ServerScene.StartAsync();
         var osd = scene.Connect(EntityType.Osd, "0");
@@ -84,7 +84,7 @@ public sealed class LyingDaemonTests
     }
 
     [Fact]
-    public async Task What_cannot_be_a_name_is_refused_and_does_not_reach_the_log()
+    public async Task An_invalid_daemon_name_is_refused_and_not_logged()
     {
         await using var scene = await ServerScene.StartAsync();
         var client = scene.Connect(EntityType.Client, "rgw");
@@ -103,7 +103,7 @@ public sealed class LyingDaemonTests
     }
 
     [Fact]
-    public async Task A_client_that_opens_and_is_no_service_is_forgotten_with_its_connection()
+    public async Task A_client_that_is_not_a_service_is_forgotten_when_it_disconnects()
     {
         await using var scene = await ServerScene.StartAsync();
         var client = scene.Connect(EntityType.Client, "somebody");

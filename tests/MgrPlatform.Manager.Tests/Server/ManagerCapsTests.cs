@@ -36,7 +36,7 @@ public sealed class ManagerCapsTests
     [InlineData("allow *, allow nonsense here", "r", false)]
     [InlineData("allow command \"fs status", "r", false)]
     [InlineData("allow command \"fs status\" with fs regex \"(a+)+$\"", "r", false)]
-    public void Caps_allow_what_they_say(string caps, string needs, bool allowed)
+    public void Caps_allow_only_the_commands_that_they_grant(string caps, string needs, bool allowed)
     {
         var claim = new CommandClaim(
             "py", "fsstatus", "fs status", new Dictionary<string, string> { ["fs"] = "cephfs" }, needs, IPAddress.Parse("10.1.2.3"));
@@ -48,7 +48,7 @@ public sealed class ManagerCapsTests
     [InlineData("ceph[a-z]+", "cephfs", true)]
     [InlineData("ceph[a-z]+", "cephfs\n", false)]
     [InlineData("(a+)+b|a+c", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaac", true)] // Never found by backtracking.
-    public void A_regex_is_held_against_the_whole_argument_in_linear_time(string pattern, string value, bool allowed) => Assert.Equal(
+    public void A_regex_is_matched_against_the_whole_argument_in_linear_time(string pattern, string value, bool allowed) => Assert.Equal(
         allowed,
         ManagerCaps.Parse($"allow command x with fs regex '{pattern}'")
             .Allows(new CommandClaim("py", "m", "x", new Dictionary<string, string> { ["fs"] = value }, "r", null)));
@@ -61,7 +61,7 @@ public sealed class ManagerCapsTests
     [InlineData("profile rbd pool=images, profile rbd pool=vms", "rw", "vms", true)]
     [InlineData("profile rbd-read-only pool=images", "r", "images", true)]
     [InlineData("profile rbd-read-only pool=images", "rw", "images", false)]
-    public void Who_has_block_devices_may_ask_their_module_about_his_pools(string caps, string needs, string pool, bool allowed)
+    public void An_RBD_profile_allows_rbd_support_commands_only_for_its_pools(string caps, string needs, string pool, bool allowed)
     {
         var parsed = ManagerCaps.Parse(caps);
         var command = new CommandClaim(
@@ -72,7 +72,7 @@ public sealed class ManagerCapsTests
     }
 
     [Fact]
-    public void A_grant_for_a_network_grants_nothing_to_a_caller_from_nowhere() =>
+    public void A_network_grant_does_not_apply_to_a_caller_without_an_address() =>
         Assert.False(ManagerCaps.Parse("allow * network 10.0.0.0/8").Allows(
             new CommandClaim("mgr", "", "fs status", new Dictionary<string, string>(), "r", null)));
 }

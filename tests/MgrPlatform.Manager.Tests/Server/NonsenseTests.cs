@@ -31,7 +31,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_flood_of_bytes_before_a_login_is_thrown_away()
+    public async Task A_flood_of_bytes_before_authentication_is_discarded()
     {
         using var transport = new SocketTransport();
         await WithstandAsync(transport, "from unauthenticated", (scene, flood) => FloodAsync(
@@ -45,7 +45,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_flood_of_bytes_after_a_login_is_thrown_away()
+    public async Task A_flood_of_bytes_after_authentication_is_discarded()
     {
         using var transport = new SocketTransport();
         await WithstandAsync(transport, "Protocol error from", (scene, flood) =>
@@ -65,7 +65,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_flood_of_whole_messages_that_say_nothing_is_thrown_away()
+    public async Task A_flood_of_well_framed_garbage_messages_is_discarded()
     {
         using var transport = new SocketTransport();
         MessageKind[] kinds =
@@ -97,7 +97,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Messages_that_are_nearly_right_cost_at_most_their_connection()
+    public async Task Slightly_corrupt_messages_close_at_most_their_own_connection()
     {
         const int PerKind = 150;
         await using var scene = await ServerScene.StartAsync();

@@ -12,7 +12,7 @@ public sealed class HostSimulationTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public void The_same_holds_for_many_seeds() => RunSeeds(200);
+    public void The_host_invariants_hold_for_many_seeds() => RunSeeds(200);
 
     [Fact]
     public void A_seed_always_gives_the_same_history() =>

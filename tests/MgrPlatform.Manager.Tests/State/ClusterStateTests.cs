@@ -21,7 +21,7 @@ public sealed class ClusterStateTests
     private readonly List<BackendEvent> _events = [];
 
     [Fact]
-    public void The_maps_of_a_real_monitor_become_the_documents_that_its_own_json_shows()
+    public void Documents_built_from_the_maps_of_a_Ceph_monitor_match_its_JSON()
     {
         Apply(new MonitorEvent.MonMapChanged(Captured.MonMap()));
         Apply(new MonitorEvent.OsdMapChanged(Captured.OsdMap(), IsWhole: true));
@@ -74,10 +74,10 @@ public sealed class ClusterStateTests
     }
 
     [Fact]
-    public void A_name_that_there_is_not_is_nothing() => Assert.Null(_state.FindDocument("mon_metadata"));
+    public void An_unknown_document_name_returns_null() => Assert.Null(_state.FindDocument("mon_metadata"));
 
     [Fact]
-    public void A_line_of_the_cluster_log_is_told_as_an_object()
+    public void A_cluster_log_line_is_delivered_to_modules_as_an_object()
     {
         Apply(new MonitorEvent.ClusterLogged(Captured.Message<MLog>("MLog_mon_mon.a-0").Entries));
 
@@ -88,7 +88,7 @@ public sealed class ClusterStateTests
     }
 
     [Fact]
-    public void All_options_of_ceph_are_there_as_text_with_what_the_monitors_say()
+    public void The_config_document_has_all_Ceph_options_as_strings_with_the_monitor_overrides()
     {
         Apply(new MonitorEvent.ConfigChanged(new Dictionary<string, string> { ["osd_pool_default_size"] = "2" }));
 

@@ -12,11 +12,11 @@ namespace MgrPlatform.Manager.Tests.State;
 public sealed class RunningOptionsTests
 {
     [Fact]
-    public void The_keyring_that_modules_are_told_is_the_managers_own() =>
+    public void Modules_get_the_keyring_path_of_the_manager() =>
         Assert.Equal("/var/lib/ceph/mgr/ceph-x/keyring", ConfigViews.Find(Start("").Current, "keyring"));
 
     [Fact]
-    public void Each_level_overrides_the_one_before_as_in_ceph()
+    public void Each_configuration_level_overrides_the_lower_ones_as_in_Ceph()
     {
         const string Name = "mgr_stats_period";
         var path = Path.GetTempFileName();

@@ -34,7 +34,7 @@ public sealed class ManagerTellCommandsTests
     }
 
     [Fact]
-    public void What_the_running_manager_is_told_wins_until_it_is_taken_back()
+    public void A_runtime_override_takes_precedence_until_it_is_unset()
     {
         Assert.Equal(
             """{"success":"mgr_stats_threshold = '2' "}""", Ask("config set", ("var", "mgr_stats_threshold"), ("val", "2")).OutputText);
@@ -52,7 +52,7 @@ public sealed class ManagerTellCommandsTests
     }
 
     [Fact]
-    public void All_that_somebody_has_set_is_shown_with_who_did()
+    public void Config_diff_shows_every_set_option_with_its_source()
     {
         var all = JsonNode.Parse(Ask("config diff").OutputText)!["diff"]!.AsObject();
 
@@ -63,7 +63,7 @@ public sealed class ManagerTellCommandsTests
     }
 
     [Fact]
-    public void A_default_is_shown_as_it_is_written_and_holds_with_the_managers_own_name()
+    public void Config_diff_shows_the_default_unexpanded_and_the_final_value_expanded()
     {
         var options = new RunningOptions(new ConfigSnapshot(ManagerKeys.All, new EntityName(EntityType.Manager, "y"), "ceph"));
         options.SetMonitors(Texts());
@@ -80,7 +80,7 @@ public sealed class ManagerTellCommandsTests
     [InlineData("mgr_stats_threshold", "12", -22, "(22) Invalid argument (Value '12' exceeds maximum 11)")]
     [InlineData("mon_host", "foo", -1, "(1) Operation not permitted (Configuration option 'mon_host' may not be modified at runtime)")]
     [InlineData("nosuch", "1", -2, "(2) No such file or directory (there is no such option)")]
-    public void What_an_option_does_not_take_is_refused_and_changes_nothing(string name, string value, int code, string reason)
+    public void An_invalid_option_value_is_refused_and_changes_nothing(string name, string value, int code, string reason)
     {
         var before = _options.Current;
 
@@ -91,7 +91,7 @@ public sealed class ManagerTellCommandsTests
     }
 
     [Fact]
-    public void An_option_that_this_manager_does_not_follow_is_taken_and_that_is_said()
+    public void An_option_that_the_manager_ignores_is_accepted_and_marked_not_observed()
     {
         Assert.Equal(
             """{"success":"mds_cache_memory_limit = '5368709120' (not observed, change may require restart) "}""",
@@ -130,7 +130,7 @@ public sealed class ManagerTellCommandsTests
     [InlineData("--nosuch 3", -22)]
     [InlineData("debug_mgr 20", -22)]
     [InlineData("--mon_host=foo", -1)]
-    public void What_cannot_be_injected_is_refused_and_changes_nothing(string arguments, int code)
+    public void Invalid_injectargs_input_is_refused_and_changes_nothing(string arguments, int code)
     {
         var before = _options.Current;
 
@@ -139,7 +139,7 @@ public sealed class ManagerTellCommandsTests
     }
 
     [Fact]
-    public void Who_may_only_read_changes_nothing()
+    public void A_read_only_caller_cannot_change_options()
     {
         var reader = new CommandCaller("client.reader", static asked => asked.Permission == "r");
 
@@ -164,7 +164,7 @@ public sealed class ManagerTellCommandsTests
     }
 
     [Fact]
-    public void What_is_not_about_the_manager_itself_is_left_to_others()
+    public void Commands_that_are_not_about_the_manager_daemon_are_left_to_other_handlers()
     {
         Assert.Null(_commands.TryReply(Request(CommandCaller.Local, "pg stat")));
         Assert.Null(_commands.TryReply(Request(CommandCaller.Local, "config show", ("who", "osd.0"))));

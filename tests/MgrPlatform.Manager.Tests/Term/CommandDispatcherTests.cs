@@ -31,7 +31,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_command_whose_module_has_not_loaded_yet_waits_until_the_modules_have()
+    public async Task A_command_for_a_module_that_is_not_loaded_yet_waits_until_loading_finishes()
     {
         var desk = CreateDispatcher(Long);
         var waiting = desk.ExecuteAsync(Request("greet py"), Token);
@@ -50,7 +50,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task More_waiting_commands_than_there_is_room_for_are_answered_at_once()
+    public async Task Commands_over_the_wait_queue_limit_complete_without_waiting()
     {
         var desk = CreateDispatcher(Long);
         var waiting = Enumerable.Range(0, 300).Select(_ => desk.ExecuteAsync(Request("greet py"), Token)).ToArray();
@@ -63,7 +63,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_managers_own_commands_and_the_hosts_wait_for_nobody()
+    public async Task Built_in_and_host_commands_do_not_wait_for_modules_to_load()
     {
         var desk = CreateDispatcher(Long);
 
@@ -72,7 +72,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Everybody_may_ask_what_commands_there_are_and_is_told_of_the_managers_and_the_hosts()
+    public async Task Any_caller_can_list_the_built_in_and_host_commands()
     {
         var nobody = new CommandCaller("client.nobody", static _ => false);
         var reply = await CreateDispatcher(Long).ExecuteAsync(Request("get_command_descriptions", nobody), Token);
@@ -87,7 +87,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_caller_without_the_capability_gets_no_answer_from_the_managers_own_commands()
+    public async Task Built_in_commands_deny_a_caller_without_the_capability()
     {
         var reader = new CommandCaller("client.reader", static asked => asked.Permission == "r");
 
@@ -97,7 +97,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Writes_and_refusals_are_audited_without_what_may_be_secret()
+    public async Task Writes_and_refusals_are_audited_without_possible_secrets()
     {
         List<string> lines = [];
         var (audit, reader) = (new CommandAudit(lines.Add), new CommandCaller("client.reader", static asked => asked.Permission == "r"));
@@ -121,7 +121,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Arguments_are_held_against_the_declaration()
+    public async Task Arguments_are_validated_against_the_declaration()
     {
         var result = await CreateDispatcher(Long).ExecuteAsync(Request("osd df", null, ("output_method", "sideways")), Token);
 

@@ -7,7 +7,7 @@ namespace MgrPlatform.Manager.Tests.Term;
 public sealed class MapLogTests
 {
     [Fact]
-    public void The_cluster_log_is_told_of_placement_groups_when_there_is_news()
+    public void The_PG_summary_is_written_to_the_cluster_log_only_when_it_changes()
     {
         var scene = PgScene.Load("osd2_down");
         var map = scene.PlayAtRest();

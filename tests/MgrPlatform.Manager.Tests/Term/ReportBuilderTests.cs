@@ -36,7 +36,7 @@ public sealed class ReportBuilderTests
     }
 
     [Fact]
-    public void A_report_without_a_digest_is_never_sent_for_a_monitor_aborts_on_it()
+    public void Building_a_report_without_a_digest_returns_a_problem()
     {
         ReportBuilder.Build(
             7,
@@ -55,11 +55,11 @@ public sealed class ReportBuilderTests
     [InlineData("mon", "a", """{"prefix":"mon metadata","format":"json","id":"a"}""")]
     [InlineData("mds", "m", """{"prefix":"mds metadata","format":"json","who":"m"}""")]
     [InlineData("mgr", null, """{"prefix":"mgr metadata","format":"json"}""")]
-    public void Metadata_is_asked_for_in_cephs_words(string type, string? id, string expected) =>
+    public void A_metadata_query_uses_the_Ceph_command_syntax(string type, string? id, string expected) =>
         Assert.Equal(expected, MetadataQuery.Command(type, id).ToJsonString());
 
     [Fact]
-    public void Metadata_of_many_and_of_one_is_read_and_what_has_no_name_left_out()
+    public void Metadata_of_one_or_many_daemons_is_parsed_and_unnamed_entries_are_skipped()
     {
         var many = MetadataQuery.Read("osd", null, """[{"id":0,"hostname":"vm"},{"hostname":"x"},{"id":1,"cpu":4}]"""u8.ToArray())
             .ToArray();
