@@ -14,7 +14,7 @@ public sealed class LoginTests
     [InlineData(KeyType.Aes256k, KeyType.Aes, ConnectionMode.Secure, KeyType.Aes)]
     [InlineData(KeyType.Aes256k, KeyType.Aes256k, ConnectionMode.Secure, KeyType.Aes256k)]
     [InlineData(KeyType.Aes256k, KeyType.Aes256k, ConnectionMode.Crc, KeyType.Aes256k)]
-    public void A_client_logs_in_and_gets_tickets_that_the_manager_reads(
+    public void A_client_authenticates_and_gets_tickets_that_the_manager_can_read(
         KeyType keyType, KeyType rotatingType, ConnectionMode mode, KeyType sessionType)
     {
         var cluster = new TestCluster(keyType, rotatingType);
@@ -70,7 +70,7 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public void A_client_is_sent_away_without_a_refusal_for_what_is_the_monitors_own_lack()
+    public void A_temporary_monitor_problem_disconnects_the_client_without_an_authentication_error()
     {
         var cluster = new TestCluster();
         var first = cluster.LogIn();
@@ -117,7 +117,7 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public void A_method_that_the_server_does_not_have_is_refused_with_the_ones_that_it_has()
+    public void An_unsupported_auth_method_is_refused_with_the_list_of_supported_methods()
     {
         var cluster = new TestCluster();
         using var link = cluster.Connect(
@@ -168,7 +168,7 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public void A_recorded_authorizer_cannot_be_played_again()
+    public void A_recorded_authorizer_cannot_be_replayed()
     {
         var cluster = new TestCluster();
         var tickets = cluster.LogIn();

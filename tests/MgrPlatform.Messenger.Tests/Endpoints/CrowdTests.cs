@@ -14,7 +14,7 @@ public sealed class CrowdTests
     private static readonly MessengerOptions Patient = MessengerOptions.Default with { HandshakeTimeout = TimeSpan.FromMinutes(5) };
 
     [Fact]
-    public async Task Five_thousand_half_open_connections_cost_little_and_keep_nobody_out()
+    public async Task Five_thousand_half_open_connections_use_few_resources_and_block_no_client()
     {
         await using var ends = await TestEndpoints.StartAsync(new SocketTransport(), Patient);
         await MeetAsync(ends);
@@ -43,7 +43,7 @@ public sealed class CrowdTests
     }
 
     [Fact]
-    public async Task A_thousand_connections_that_speak_slowly_cost_little_and_keep_nobody_out()
+    public async Task A_thousand_slow_connections_use_few_resources_and_block_no_client()
     {
         await using var ends = await TestEndpoints.StartAsync(
             new SocketTransport(), Patient with { Unauthenticated = 2000, UnauthenticatedPerAddress = 2000 });
@@ -84,7 +84,7 @@ public sealed class CrowdTests
     }
 
     [Fact]
-    public async Task Who_is_not_ready_in_time_is_closed()
+    public async Task A_connection_that_does_not_finish_its_handshake_in_time_is_closed()
     {
         var time = new PausedTime();
         await using var ends = await TestEndpoints.StartAsync(
@@ -109,7 +109,7 @@ public sealed class CrowdTests
     }
 
     [Fact]
-    public async Task A_server_that_cannot_check_anybody_closes_without_a_word()
+    public async Task A_server_without_an_authenticator_closes_connections_without_sending_anything()
     {
         await using var ends = await TestEndpoints.StartAsync(new SocketTransport());
         var address = await ends.Client.ListenAsync(
@@ -123,7 +123,7 @@ public sealed class CrowdTests
     }
 
     [Fact]
-    public async Task A_stranger_that_goes_in_the_moment_it_is_sent_away_does_not_end_the_listening()
+    public async Task The_listener_survives_a_peer_that_disconnects_while_it_is_being_evicted()
     {
         var network = new MemoryTransport();
         await using var ends = await TestEndpoints.StartAsync(

@@ -60,7 +60,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task Peers_meet_over_ipv6()
+    public async Task Peers_connect_over_IPv6()
     {
         await using var ends = await TestEndpoints.StartAsync(new SocketTransport(), address: IPAddress.IPv6Loopback);
 
@@ -72,7 +72,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task A_wrong_key_is_refused_with_the_servers_answer()
+    public async Task A_wrong_key_is_refused_with_the_error_from_the_server()
     {
         await using var ends = await TestEndpoints.StartAsync();
         ends.AdminKey = CephxKey.Create(KeyType.Aes256k, default, new Random(77).NextBytes);
@@ -85,7 +85,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task Where_nobody_listens_the_connection_is_refused()
+    public async Task A_connection_to_an_address_without_a_listener_is_refused()
     {
         await using var ends = await TestEndpoints.StartAsync(new SocketTransport());
 
@@ -95,7 +95,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task What_is_queued_when_a_connection_is_closed_still_goes_out()
+    public async Task Queued_messages_are_sent_before_a_connection_closes()
     {
         await using var ends = await TestEndpoints.StartAsync(new SocketTransport(), SlowClose);
         var connection = ends.Connect();
@@ -119,7 +119,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task What_is_queued_goes_out_even_when_the_peer_goes_on_sending_to_us()
+    public async Task Queued_messages_are_sent_on_close_even_while_the_peer_keeps_sending()
     {
         await using var ends = await TestEndpoints.StartAsync(new SocketTransport(), SlowClose);
         var connection = ends.Connect();
@@ -140,7 +140,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task An_owner_whose_credentials_fail_is_told_and_others_are_still_served()
+    public async Task An_authenticator_exception_fails_only_its_own_connection()
     {
         await using var ends = await TestEndpoints.StartAsync();
 
@@ -153,7 +153,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task Stopping_an_endpoint_sends_what_is_queued_and_tells_every_owner()
+    public async Task Stopping_an_endpoint_flushes_its_queues_and_notifies_every_handler()
     {
         await using var ends = await TestEndpoints.StartAsync(options: SlowClose);
         var connection = ends.Connect();
@@ -172,7 +172,7 @@ public sealed class EndpointTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_peer_that_writes_after_we_have_closed_still_gets_our_last_message(bool isTcp)
+    public async Task A_peer_that_writes_after_the_close_still_gets_the_last_message(bool isTcp)
     {
         var isBusy = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var isClosed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

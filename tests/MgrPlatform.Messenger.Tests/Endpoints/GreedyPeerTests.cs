@@ -23,7 +23,7 @@ public sealed class GreedyPeerTests
     private static TaskCompletionSource NewGate() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     [Fact]
-    public async Task A_peer_that_speaks_and_takes_nothing_is_cut_off()
+    public async Task A_peer_that_sends_but_never_reads_is_disconnected()
     {
         var gate = NewGate();
         await using var ends = await StartAsync(Short, gate.Task);
@@ -42,7 +42,7 @@ public sealed class GreedyPeerTests
     }
 
     [Fact]
-    public async Task Peers_that_together_hold_too_much_lose_their_connections_the_greediest_first()
+    public async Task Over_the_total_buffer_limit_the_peers_that_hold_the_most_are_disconnected_first()
     {
         var gate = NewGate();
         await using var ends = await StartAsync(
@@ -64,7 +64,7 @@ public sealed class GreedyPeerTests
     }
 
     [Fact]
-    public async Task One_name_gets_half_of_the_places_and_a_place_that_is_left_is_free_again()
+    public async Task One_entity_gets_at_most_half_of_the_connection_slots_and_closing_frees_a_slot()
     {
         await using var ends = await StartAsync(
             Short with { KeepaliveTimeout = TimeSpan.FromMinutes(5), Accepted = 4 }, Task.CompletedTask);
@@ -81,7 +81,7 @@ public sealed class GreedyPeerTests
     }
 
     [Fact]
-    public async Task Who_claims_to_be_of_another_kind_than_it_proves_is_treated_as_a_client()
+    public async Task A_peer_that_claims_another_type_than_it_authenticated_as_is_treated_as_a_client()
     {
         var transport = new MemoryTransport();
         await using var ends = await TestEndpoints.StartAsync(transport);

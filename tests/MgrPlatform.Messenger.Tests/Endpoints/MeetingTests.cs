@@ -17,7 +17,7 @@ public sealed class MeetingTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task Two_that_connect_to_each_other_at_once_share_one_session_through_all_breaks(int seed)
+    public async Task Peers_that_connect_to_each_other_simultaneously_share_one_session_across_disconnects(int seed)
     {
         const int Count = 200;
         var random = new Random(seed);
@@ -64,7 +64,7 @@ public sealed class MeetingTests
     }
 
     [Fact]
-    public async Task An_answer_that_arrives_after_the_peer_has_seen_the_connection_end_opens_nothing()
+    public async Task A_handshake_reply_on_a_connection_that_the_peer_has_closed_opens_no_session()
     {
         var measured = new FaultyTransport(new MemoryTransport(), static _ => Fault.None);
         await using (var client = await MeetingEnd.StartAsync(measured, Quick, rank: 0, port: 3300))
@@ -104,7 +104,7 @@ public sealed class MeetingTests
     }
 
     [Fact]
-    public async Task A_peer_that_has_begun_anew_is_met_again_and_the_owner_learns_that_the_session_is_lost()
+    public async Task A_restarted_peer_is_reconnected_and_the_handler_is_notified_of_the_lost_session()
     {
         var network = new MemoryTransport();
         await using var left = await MeetingEnd.StartAsync(network, Quick, rank: 0, port: 3300);
@@ -124,7 +124,7 @@ public sealed class MeetingTests
     }
 
     [Fact]
-    public async Task A_connection_that_the_peer_has_opened_is_the_one_we_get_when_we_connect_to_it()
+    public async Task Connecting_to_a_peer_reuses_its_incoming_connection()
     {
         var network = new MemoryTransport();
         await using var left = await MeetingEnd.StartAsync(network, Quick, rank: 0, port: 3300);
@@ -140,7 +140,7 @@ public sealed class MeetingTests
     }
 
     [Fact]
-    public async Task A_closed_lossless_session_is_lost_to_a_peer_that_comes_back()
+    public async Task A_returning_peer_cannot_resume_a_closed_lossless_session()
     {
         var network = new MemoryTransport();
         await using var left = await MeetingEnd.StartAsync(network, Quick, rank: 0, port: 3300);

@@ -21,7 +21,7 @@ public sealed class SilenceTests
     [InlineData(0, 1)]
     [InlineData(1, 1)]
     [InlineData(0, 4)]
-    public async Task A_peer_that_falls_silent_is_given_up(int direction, int ticksPerCheck)
+    public async Task A_silent_peer_times_out(int direction, int ticksPerCheck)
     {
         var network = new MemoryTransport();
         var silent = new[] { int.MaxValue, int.MaxValue };
@@ -46,7 +46,7 @@ public sealed class SilenceTests
     }
 
     [Fact]
-    public async Task A_server_that_never_answers_is_given_up()
+    public async Task Connecting_to_an_unresponsive_server_times_out()
     {
         var network = new MemoryTransport();
         var proxy = new FaultyTransport(network, _ => new Fault { SilentAfter = [int.MaxValue, 0] });
@@ -62,7 +62,7 @@ public sealed class SilenceTests
     }
 
     [Fact]
-    public async Task Keepalives_keep_a_connection_that_has_nothing_to_say()
+    public async Task Keepalives_keep_an_idle_connection_open()
     {
         await using var ends = await TestEndpoints.StartAsync(options: Short with { KeepaliveTimeout = TimeSpan.FromSeconds(60) });
         var connection = ends.Connect();
@@ -83,7 +83,7 @@ public sealed class SilenceTests
     }
 
     [Fact]
-    public async Task An_owner_that_takes_its_time_holds_back_the_peer_and_memory_stays_bounded()
+    public async Task A_slow_handler_applies_backpressure_and_memory_stays_bounded()
     {
         var release = new TaskCompletionSource();
         var entered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -149,7 +149,7 @@ public sealed class SilenceTests
     }
 
     [Fact]
-    public async Task A_message_that_the_owner_cannot_decode_costs_the_connection()
+    public async Task A_message_that_the_handler_cannot_decode_closes_the_connection()
     {
         await using var ends = await TestEndpoints.StartAsync(prepare: ends => ends.ServerHandler = new RecordingHandler
         {
@@ -162,7 +162,7 @@ public sealed class SilenceTests
     }
 
     [Fact]
-    public async Task An_owner_that_fails_loses_the_connection_and_no_other()
+    public async Task A_handler_exception_closes_only_its_own_connection()
     {
         await using var ends = await TestEndpoints.StartAsync(prepare: ends => ends.ServerHandler = new RecordingHandler
         {

@@ -16,7 +16,7 @@ public sealed class SingleUseDataTests
     [Theory]
     [InlineData(ConnectionMode.Secure)]
     [InlineData(ConnectionMode.Crc)]
-    public async Task It_is_framed_in_place_between_other_messages_and_then_released(ConnectionMode mode)
+    public async Task Single_use_data_is_framed_in_place_between_other_messages_and_then_released(ConnectionMode mode)
     {
         using var transport = new SocketTransport();
         await using var ends = await TestEndpoints.StartAsync(transport);
@@ -41,7 +41,7 @@ public sealed class SingleUseDataTests
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 5000)]
-    public async Task It_is_copied_in_a_lossless_session_or_behind_a_long_front(bool isLossy, int front)
+    public async Task Single_use_data_is_copied_in_a_lossless_session_or_after_a_long_front_segment(bool isLossy, int front)
     {
         var policy = new PeerPolicy(isLossy);
         await using var ends = await TestEndpoints.StartAsync(prepare: prepared => prepared.ServerPolicy = policy);
@@ -56,7 +56,7 @@ public sealed class SingleUseDataTests
     }
 
     [Fact]
-    public async Task It_is_released_when_its_connection_is_cut_in_the_middle()
+    public async Task Single_use_data_is_released_when_the_connection_is_cut_during_the_send()
     {
         await using var ends = await TestEndpoints.StartAsync();
         ends.Connect();

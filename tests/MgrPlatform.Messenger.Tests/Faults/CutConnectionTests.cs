@@ -41,7 +41,7 @@ public sealed class CutConnectionTests
     }
 
     [Fact]
-    public async Task A_lossy_connection_cut_at_any_byte_ends_with_a_reason()
+    public async Task A_lossy_connection_cut_at_any_byte_closes_with_a_reason()
     {
         var network = new MemoryTransport();
         var fault = Fault.None;
@@ -63,7 +63,7 @@ public sealed class CutConnectionTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task A_lossless_session_cut_delayed_and_repeated_by_chance_loses_and_repeats_nothing(int seed)
+    public async Task A_lossless_session_delivers_exactly_once_under_random_cuts_delays_and_repeats(int seed)
     {
         const int Count = 400;
         var random = new Random(seed);

@@ -63,7 +63,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_kernel_is_not_asked_whether_it_is_there()
+    public void No_keepalive_is_sent_to_a_kernel_client()
     {
         var (client, server, _, _) = Established();
         using (client)
@@ -78,7 +78,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_keepalive_is_answered_with_its_own_stamp()
+    public void A_keepalive_acknowledgment_echoes_the_timestamp()
     {
         var (client, server, toServer, toClient) = Established();
         using (client)
@@ -94,7 +94,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_server_of_another_kind_is_refused()
+    public void A_server_of_the_wrong_entity_type_is_refused()
     {
         var cluster = new TestCluster();
         var tickets = cluster.LogIn();
@@ -111,7 +111,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_client_that_wants_an_earlier_start_of_the_server_is_refused()
+    public void A_client_that_targets_an_old_nonce_of_the_server_is_refused()
     {
         var cluster = new TestCluster();
         var tickets = cluster.LogIn();
@@ -139,7 +139,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_banner_changed_on_its_way_is_noticed_at_the_signatures()
+    public void A_tampered_banner_fails_the_signature_check()
     {
         var cluster = new TestCluster();
 
@@ -155,7 +155,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_peer_that_never_gets_done_is_cut_off_before_it_has_cost_much()
+    public void A_peer_that_repeats_auth_requests_endlessly_is_disconnected()
     {
         var cluster = new TestCluster();
         using var server = cluster.ServerFor(cluster.Monitor, new NoneServerAuthenticator(_ => 1));
@@ -178,7 +178,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_message_before_the_session_is_open_costs_the_connection()
+    public void A_message_before_the_session_is_open_closes_the_connection()
     {
         var cluster = new TestCluster();
         using var server = cluster.ServerFor(cluster.Monitor, new NoneServerAuthenticator(_ => 1));
@@ -196,7 +196,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_flood_of_messages_is_handed_over_in_parts()
+    public void A_flood_of_messages_is_delivered_in_batches()
     {
         var (client, server, toServer, toClient) = Established();
         using (client)

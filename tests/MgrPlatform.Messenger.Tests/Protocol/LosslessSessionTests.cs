@@ -12,7 +12,7 @@ public sealed class LosslessSessionTests
     [Theory]
     [InlineData(ConnectionMode.Crc)]
     [InlineData(ConnectionMode.Secure)]
-    public void Cut_at_any_byte_of_either_direction_nothing_is_lost_repeated_or_reordered(ConnectionMode mode)
+    public void A_cut_at_any_byte_in_either_direction_loses_repeats_and_reorders_nothing(ConnectionMode mode)
     {
         var whole = new Run(mode);
         whole.Connect(int.MaxValue, int.MaxValue);
@@ -35,7 +35,7 @@ public sealed class LosslessSessionTests
     }
 
     [Fact]
-    public void Cut_again_and_again_nothing_is_lost_repeated_or_reordered()
+    public void Repeated_cuts_lose_repeat_and_reorder_nothing()
     {
         var first = new Run(ConnectionMode.Secure);
         for (var seed = 0; seed < 200; seed++)
@@ -54,7 +54,7 @@ public sealed class LosslessSessionTests
     }
 
     [Fact]
-    public void A_server_that_has_forgotten_the_session_says_so_and_a_new_one_begins()
+    public void A_server_that_has_lost_the_session_resets_it_and_a_new_one_begins()
     {
         var run = new Run(ConnectionMode.Crc);
         run.Connect(int.MaxValue, int.MaxValue);
@@ -83,7 +83,7 @@ public sealed class LosslessSessionTests
     }
 
     [Fact]
-    public void Few_messages_are_acknowledged_by_the_next_one_or_when_the_link_is_quiet_and_many_at_once()
+    public void Acknowledgments_on_a_busy_link_are_deferred_until_many_messages_are_pending()
     {
         var run = new Run(ConnectionMode.Crc) { IsStillBusy = true };
         run.Connect(int.MaxValue, int.MaxValue);
@@ -112,7 +112,7 @@ public sealed class LosslessSessionTests
     }
 
     [Fact]
-    public void A_gap_between_messages_costs_the_connection()
+    public void A_sequence_gap_closes_the_connection()
     {
         var session = new Session(isLossy: false, SessionLimits.Default);
         session.Receive(7);
@@ -124,7 +124,7 @@ public sealed class LosslessSessionTests
     [Theory]
     [InlineData(0)]
     [InlineData(3)]
-    public void A_peer_whose_count_cannot_be_true_costs_the_connection(ulong received)
+    public void Resuming_with_an_impossible_sequence_number_is_a_format_error(ulong received)
     {
         var session = new Session(isLossy: false, SessionLimits.Default);
         session.TryEnqueue(TestCluster.Message(1));

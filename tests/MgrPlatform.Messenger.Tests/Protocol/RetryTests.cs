@@ -8,7 +8,7 @@ namespace MgrPlatform.Messenger.Tests.Protocol;
 public sealed class RetryTests
 {
     [Fact]
-    public void Told_of_a_later_attempt_a_client_counts_on_from_it()
+    public void After_Retry_the_client_uses_a_higher_connect_sequence()
     {
         var (session, cluster, tickets) = Open();
         List<SessionReconnect> asked = [];
@@ -25,7 +25,7 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public void Told_of_a_later_connection_a_client_takes_a_number_above_it()
+    public void After_RetryGlobal_the_client_uses_a_higher_global_sequence()
     {
         var (session, cluster, tickets) = Open();
         List<SessionReconnect> asked = [];
@@ -42,7 +42,7 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public void Told_to_wait_a_client_ends_its_attempt_and_keeps_its_session()
+    public void After_Wait_the_client_abandons_its_attempt_and_keeps_its_session()
     {
         var (session, cluster, tickets) = Open();
         session.TryEnqueue(TestCluster.Message(9));
@@ -59,7 +59,7 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public void Told_that_the_server_lost_its_place_but_not_the_session_a_client_sends_all_again()
+    public void After_a_partial_reset_the_client_keeps_its_session_and_resends_its_messages()
     {
         var (session, cluster, tickets) = Open();
         session.TryEnqueue(TestCluster.Message(9));

@@ -24,7 +24,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void A_session_is_taken_up_by_whom_it_belongs_to()
+    public void A_session_is_resumed_by_its_owner()
     {
         var session = Open(Lower, cookie: 5, global: 1).Session;
 
@@ -35,7 +35,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void Another_entity_at_the_same_address_gets_neither_the_session_nor_its_end()
+    public void Another_entity_at_the_same_address_can_neither_resume_nor_replace_the_session()
     {
         var session = Open(Lower, cookie: 5, global: 1).Session;
         var stranger = new EntityName(EntityType.Client, "stranger");
@@ -47,7 +47,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void A_session_that_nobody_knows_is_reset()
+    public void An_unknown_session_is_reset()
     {
         var session = new Session(isLossy: false, SessionLimits.Default);
 
@@ -55,7 +55,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void A_connection_that_comes_late_must_count_on_or_is_dropped()
+    public void A_connection_with_an_outdated_sequence_must_retry_or_is_dropped()
     {
         var session = Open(Lower, cookie: 5, global: 10).Session;
         Assert.IsType<SessionDecision.Resume>(Resume(session, Lower, global: 11, connect: 4));
@@ -67,7 +67,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void A_client_whose_answer_was_lost_finds_its_session_again()
+    public void A_repeated_open_with_the_same_cookie_gets_the_same_session()
     {
         var session = Open(Lower, cookie: 5, global: 1).Session;
 
@@ -75,7 +75,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void A_client_that_has_begun_anew_replaces_its_session()
+    public void An_open_with_a_new_cookie_replaces_the_session()
     {
         var old = Open(Lower, cookie: 5, global: 1).Session;
 
@@ -87,7 +87,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void Of_two_that_connect_to_each_other_the_lower_address_wins()
+    public void The_lower_address_wins_a_connection_race()
     {
         var toLower = _table.Connect(Lower, Name);
         var toHigher = _table.Connect(Higher, Name);
@@ -99,7 +99,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void A_peer_that_takes_up_what_we_do_not_know_to_be_open_opens_it_anew_and_loses_nothing()
+    public void Resuming_a_half_open_session_causes_a_partial_reset_that_keeps_the_session()
     {
         // It accepted our session, its answer was lost on the way, and now it connects to us.
         var session = _table.Connect(Lower, Name);
@@ -114,7 +114,7 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public void Of_two_that_take_a_session_up_at_once_the_lower_address_wins()
+    public void The_lower_address_wins_a_reconnect_race()
     {
         var lower = Open(Lower, cookie: 5, global: 1).Session;
         var higher = Open(Higher, cookie: 6, global: 1).Session;

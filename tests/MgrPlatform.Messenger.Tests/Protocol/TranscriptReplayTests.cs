@@ -24,7 +24,7 @@ public sealed class TranscriptReplayTests
 
     [Theory]
     [MemberData(nameof(MonitorLogins))]
-    public void A_login_at_a_real_monitor_is_repeated_byte_for_byte(string name)
+    public void Authentication_with_a_Ceph_monitor_is_replayed_byte_for_byte(string name)
     {
         using var transcript = Transcript.Load(name);
         var login = Vectors.Read<MonitorLogin>(transcript.First(FrameTag.AuthRequest).Frame.Payload<AuthRequest>().Payload);
@@ -43,7 +43,7 @@ public sealed class TranscriptReplayTests
 
     [Theory]
     [MemberData(nameof(ServiceLogins))]
-    public void A_connection_to_a_real_daemon_is_repeated_byte_for_byte(string name)
+    public void A_connection_to_a_Ceph_daemon_is_replayed_byte_for_byte(string name)
     {
         using var transcript = Transcript.Load(name);
         var key = ReplayedRandom.SessionKey(transcript);
@@ -63,7 +63,7 @@ public sealed class TranscriptReplayTests
 
     [Theory]
     [MemberData(nameof(Servers))]
-    public void A_real_daemons_connection_to_us_is_answered_byte_for_byte(string name)
+    public void A_connection_from_a_Ceph_daemon_is_replayed_byte_for_byte(string name)
     {
         using var transcript = Transcript.Load(name);
         var ident = transcript.First(FrameTag.ClientIdent).Frame.Payload<ClientIdent>();
