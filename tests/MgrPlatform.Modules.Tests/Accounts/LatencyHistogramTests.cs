@@ -5,7 +5,7 @@ namespace MgrPlatform.Modules.Tests.Accounts;
 public sealed class LatencyHistogramTests
 {
     [Fact]
-    public void Nothing_counted_is_zero() => Assert.Equal(TimeSpan.Zero, new LatencyHistogram().Quantile(0.99));
+    public void The_quantile_of_an_empty_histogram_is_zero() => Assert.Equal(TimeSpan.Zero, new LatencyHistogram().Quantile(0.99));
 
     [Theory]
     [InlineData(1)]
@@ -14,7 +14,7 @@ public sealed class LatencyHistogramTests
     [InlineData(123_456)]
     [InlineData(30_000_000)]
     [InlineData(86_400_000_000)]
-    public void One_duration_is_told_within_a_fifth(long microseconds)
+    public void A_single_duration_is_reported_within_20_percent(long microseconds)
     {
         var histogram = new LatencyHistogram();
         histogram.Add(TimeSpan.FromMicroseconds(microseconds));
@@ -23,7 +23,7 @@ public sealed class LatencyHistogramTests
     }
 
     [Fact]
-    public void Quantiles_of_many_are_within_a_fifth_of_the_true_ones()
+    public void Quantiles_of_many_samples_are_accurate_to_20_percent()
     {
         var random = new Random(5);
         var durations = Enumerable.Range(0, 10_000).Select(_ => Math.Exp(random.NextDouble() * 15)).Order().ToArray();
@@ -46,7 +46,7 @@ public sealed class LatencyHistogramTests
     [InlineData(-5)]
     [InlineData(0)]
     [InlineData(long.MaxValue / 10)]
-    public void Absurd_durations_are_counted(long microseconds)
+    public void Extreme_durations_are_counted(long microseconds)
     {
         var histogram = new LatencyHistogram();
         histogram.Add(TimeSpan.FromTicks(microseconds));

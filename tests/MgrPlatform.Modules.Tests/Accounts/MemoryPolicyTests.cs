@@ -81,7 +81,7 @@ public sealed class MemoryPolicyTests
     [InlineData(1, 3, 1)]
     [InlineData(2, 3, 20)]
     [InlineData(3, 12, 4)]
-    public void Several_leaks_never_reach_the_limit_and_never_cost_a_stable_module(int seed, int leaks, int maxMibPerSample)
+    public void Several_leaks_never_reach_the_limit_or_restart_a_stable_module(int seed, int leaks, int maxMibPerSample)
     {
         var random = new Random(seed);
         var runs = 0;

@@ -8,7 +8,7 @@ public sealed class ModuleAccountTests
     private readonly ModuleAccount _account = new();
 
     [Fact]
-    public void Processor_time_of_ended_runs_stays_in_the_account()
+    public void CPU_time_of_finished_runs_stays_in_the_total()
     {
         Update(cpuSeconds: 3, at: 1);
         Update(cpuSeconds: 5, at: 2);
@@ -22,7 +22,7 @@ public sealed class ModuleAccountTests
     }
 
     [Fact]
-    public void A_whole_core_becomes_a_hundred_percent_within_seconds()
+    public void A_fully_used_core_shows_as_100_percent_within_seconds()
     {
         for (var second = 0; second <= 20; second++)
         {
@@ -35,7 +35,7 @@ public sealed class ModuleAccountTests
     }
 
     [Fact]
-    public void Busy_since_survives_one_look_at_a_sleeper_and_not_two()
+    public void BusySince_is_reset_by_two_idle_samples_but_not_by_one()
     {
         Update(1, at: 1, isRunnable: true);
         Assert.Null(_account.BusySince); // A single reading says nothing.

@@ -20,7 +20,7 @@ public sealed class ActionLogTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_log_is_bounded_and_each_next_manager_continues_it()
+    public async Task The_action_log_is_bounded_and_continues_across_failovers()
     {
         var random = new Random(40);
         var total = 0;
@@ -54,7 +54,7 @@ public sealed class ActionLogTests
     }
 
     [Fact]
-    public async Task A_stored_page_of_format_1_is_read_and_pages_that_are_not_are_skipped()
+    public async Task A_stored_page_of_format_1_is_read_and_invalid_pages_are_skipped()
     {
         var sample = (await File.ReadAllTextAsync(RepositoryFolder.File("tests/assets/stores/action-page-format-1.json"), Token)).TrimEnd();
         string[] pages = ["{", sample, "null", """{"format":2,"actions":[]}""", """{"format":1,"actions":[null]}""", """{"format":1}"""];

@@ -45,7 +45,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     [InlineData("osd", "1", "compact", true)]
     [InlineData("osd", "1", "osd dump", true)]
     [InlineData("mds", "a", "session evict", true)]
-    public async Task Only_what_is_known_to_read_is_sent(string target, string id, string prefix, bool isChange)
+    public async Task Only_commands_known_to_be_read_only_are_sent(string target, string id, string prefix, bool isChange)
     {
         await _host.RunAsync("other", Declare(("other look", "r"), ("other change", "rw")), static call =>
             call.Reply("""{"retval": 0, "stdout": "from the module", "stderr": ""}"""));
@@ -95,7 +95,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     [Theory]
     [InlineData("command 'watched change' by mgr.x.rest", true)]
     [InlineData("serve", false)]
-    public async Task A_gateways_command_fails_if_its_module_had_a_change_for_it_held_back(string trigger, bool fails)
+    public async Task A_gateway_command_fails_if_the_target_module_had_a_change_held_back(string trigger, bool fails)
     {
         await _host.RunAsync("watched", Declare(("watched change", "rw")), call =>
         {
@@ -156,7 +156,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Its_own_store_and_options_work_but_remote_calls_and_other_modules_options_are_held_back()
+    public async Task In_observe_mode_a_module_can_change_its_own_store_and_options_but_no_other_module()
     {
         const string Options = """{"options": [{"name": "active", "type": "bool"}]}""";
         var calls = 0;

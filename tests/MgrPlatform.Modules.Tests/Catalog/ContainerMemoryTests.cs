@@ -22,7 +22,7 @@ public sealed class ContainerMemoryTests : IDisposable
     [InlineData("5:cpu:/a\n4:memory:/docker/1\n0::/", "memory/memory.limit_in_bytes=1073741824", 512)]
     [InlineData("4:memory:/", "memory/memory.limit_in_bytes=9223372036854771712", 4096)]
     [InlineData("", "memory.max=1", 4096)]
-    public void The_default_limit_is_at_most_half_of_the_cgroups(string membership, string files, int expectedMib) =>
+    public void The_default_limit_is_at_most_half_of_the_cgroup_limit(string membership, string files, int expectedMib) =>
         Assert.Equal(expectedMib, ContainerMemory.Fit(4096, Create(membership, files).ReadLimit()));
 
     [Theory]

@@ -15,7 +15,7 @@ public sealed class FolderStampTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_folder_that_nobody_touched_keeps_its_stamp() => Assert.Equal(FolderStamp.Of(_folder.Path), FolderStamp.Of(_folder.Path));
+    public void An_unchanged_folder_keeps_its_stamp() => Assert.Equal(FolderStamp.Of(_folder.Path), FolderStamp.Of(_folder.Path));
 
     [Theory]
     [InlineData("add")]
@@ -23,7 +23,7 @@ public sealed class FolderStampTests : IDisposable
     [InlineData("write")]
     [InlineData("rename")]
     [InlineData("touch")]
-    public void Every_change_changes_it(string change)
+    public void Every_source_change_updates_the_stamp(string change)
     {
         var before = FolderStamp.Of(_folder.Path);
         var part = _folder.At("lib/part.py");
@@ -57,7 +57,7 @@ public sealed class FolderStampTests : IDisposable
     [InlineData("node_modules/x/index.js")]
     [InlineData(".module.py.swp")]
     [InlineData(".git/HEAD")]
-    public void What_is_no_code_of_the_author_does_not(string file)
+    public void Files_that_are_not_module_source_do_not_change_the_stamp(string file)
     {
         var before = FolderStamp.Of(_folder.Path);
 

@@ -27,7 +27,7 @@ public sealed class FolderTrustTests : IDisposable
     [InlineData("hello")]
     [InlineData("hello/__pycache__/module.pyc")]
     [InlineData("hello/node_modules/left-pad/index.js")]
-    public void What_anybody_can_write_is_named(string file)
+    public void A_world_writable_path_is_reported(string file)
     {
         var path = Path.Exists(_folder.At(file)) ? _folder.At(file) : _folder.Write(file, "");
         File.SetUnixFileMode(path, Private | UnixFileMode.OtherWrite);
@@ -37,7 +37,7 @@ public sealed class FolderTrustTests : IDisposable
     }
 
     [Fact]
-    public void A_group_that_can_write_is_named_unless_it_is_the_owners_own()
+    public void A_group_writable_path_is_reported_unless_it_has_the_private_group_of_its_owner()
     {
         var path = _folder.At("hello/module.py");
         File.SetUnixFileMode(path, Private | UnixFileMode.GroupWrite);
@@ -77,7 +77,7 @@ public sealed class FolderTrustTests : IDisposable
     }
 
     [Fact]
-    public void The_folder_above_counts_unless_it_is_sticky()
+    public void A_world_writable_parent_folder_is_refused_unless_it_is_sticky()
     {
         var everybody = Private | UnixFileMode.OtherWrite | UnixFileMode.GroupWrite;
         File.SetUnixFileMode(_folder.Path, everybody | UnixFileMode.StickyBit);
@@ -88,7 +88,7 @@ public sealed class FolderTrustTests : IDisposable
     }
 
     [Fact]
-    public void A_link_is_as_good_as_what_it_leads_to()
+    public void A_link_is_trusted_only_if_its_target_is()
     {
         var outside = _folder.Write("elsewhere/code.py", "");
         File.CreateSymbolicLink(_folder.At("hello/linked.py"), outside);
@@ -112,7 +112,7 @@ public sealed class FolderTrustTests : IDisposable
     }
 
     [Fact]
-    public void A_folder_with_too_many_files_is_no_plugin() =>
+    public void A_folder_with_too_many_files_is_refused() =>
         Assert.StartsWith($"{_plugin} has more than 3 files", FolderTrust.FindProblem(_plugin, maxFiles: 3), StringComparison.Ordinal);
 
     private static void Chown(string owner, string path)

@@ -12,7 +12,7 @@ public sealed class ManifestReaderTests
     [InlineData("FFFE7B007D00")]
     [InlineData("FEFF007B007D")]
     [InlineData("7B007D00")]
-    public void UTF16_is_named(string bytes) => Assert.Equal(
+    public void A_UTF16_manifest_is_refused_with_its_encoding(string bytes) => Assert.Equal(
         "plugin.json is saved as UTF-16; save it as UTF-8", Assert.Single(ManifestReader.Read(Convert.FromHexString(bytes)).Problems));
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class ManifestReaderTests
     }
 
     [Fact]
-    public void A_short_manifest_gets_the_defaults_and_Python_one_command_at_a_time()
+    public void A_minimal_manifest_gets_the_defaults_including_a_concurrency_of_one_for_Python()
     {
         var (python, _) = Read("""{"name": "a", "language": "python"}""");
         var (script, _) = Read("""{"name": "a", "language": "javascript"}""");
@@ -110,7 +110,7 @@ public sealed class ManifestReaderTests
     }
 
     [Fact]
-    public void All_that_is_wrong_is_said_at_once()
+    public void All_problems_are_reported_together()
     {
         var (_, problems) = Read("""{"nmae": "a", "limits": {"memory_mib": 1}}""");
 
@@ -123,7 +123,7 @@ public sealed class ManifestReaderTests
     [InlineData("", "plugin.json is empty")]
     [InlineData("[]", "plugin.json must contain a JSON object")]
     [InlineData("""{"name": "\ud800"}""", "plugin.json contains a string that is not valid Unicode; save it as UTF-8")]
-    public void What_is_no_manifest_is_named(string text, string problem) => Assert.Equal([problem], Read(text).Problems);
+    public void A_malformed_manifest_is_reported(string text, string problem) => Assert.Equal([problem], Read(text).Problems);
 
     [Fact]
     public void A_whole_number_may_have_a_decimal_point()
@@ -147,7 +147,7 @@ public sealed class ManifestReaderTests
         Assert.Equal(["plugin.json is longer than 262144 bytes"], ManifestReader.Read(new byte[300 * 1024]).Problems);
 
     [Fact]
-    public void The_schema_knows_the_same_fields_and_bounds()
+    public void The_JSON_schema_has_the_same_fields_and_bounds_as_the_reader()
     {
         var schema = JsonNode.Parse(File.ReadAllText(RepositoryFolder.File("plugin-sdk/protocol/manifest.schema.json")))!;
         foreach (var (section, prefix) in new[] { ("", ""), ("capabilities", "capabilities."), ("limits", "limits.") })

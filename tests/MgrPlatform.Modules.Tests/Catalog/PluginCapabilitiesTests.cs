@@ -18,7 +18,7 @@ public sealed class PluginCapabilitiesTests
     [InlineData("osd_map_crush", false)]
     [InlineData("device WDC_1", true)]
     [InlineData("devices", false)]
-    public void Documents_are_named_one_by_one(string name, bool allowed) => Assert.Equal(allowed, Some.AllowsDocument(name));
+    public void Documents_are_allowed_by_name(string name, bool allowed) => Assert.Equal(allowed, Some.AllowsDocument(name));
 
     [Theory]
     [InlineData("osd pool", true)]
@@ -26,7 +26,7 @@ public sealed class PluginCapabilitiesTests
     [InlineData("osd poolx", false)]
     [InlineData("osd", false)]
     [InlineData("status", true)]
-    public void A_commands_first_words_allow_all_that_begin_so(string prefix, bool allowed) =>
+    public void A_command_prefix_allows_all_commands_that_start_with_it(string prefix, bool allowed) =>
         Assert.Equal(allowed, Some.AllowsCommand(prefix));
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class PluginCapabilitiesTests
         Assert.Equal(allowed, Some.AllowsRemote(module, method));
 
     [Fact]
-    public void Nothing_is_allowed_to_who_asks_for_nothing()
+    public void A_plugin_that_requests_no_capabilities_is_allowed_nothing()
     {
         var none = new PluginCapabilities();
 
@@ -54,7 +54,7 @@ public sealed class PluginCapabilitiesTests
     }
 
     [Fact]
-    public void Everything_is_allowed_to_a_plugin_of_Ceph()
+    public void A_Ceph_module_is_allowed_everything()
     {
         var all = PluginCapabilities.Unrestricted;
 

@@ -11,7 +11,7 @@ public sealed class PluginCatalogTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Of_two_with_one_name_the_first_path_wins()
+    public void The_first_path_wins_when_two_plugins_have_the_same_name()
     {
         Write("one/hello", "1");
         Write("two/hello", "2");
@@ -35,7 +35,7 @@ public sealed class PluginCatalogTests : IDisposable
     }
 
     [Fact]
-    public void Folders_of_ceph_mgr_are_plugins_and_may_do_everything()
+    public void Ceph_mgr_module_folders_are_plugins_with_all_capabilities()
     {
         _folder.Write("status/__init__.py", "from .module import Module\n");
         _folder.Write("status/module.py", "");
@@ -51,7 +51,7 @@ public sealed class PluginCatalogTests : IDisposable
     }
 
     [Fact]
-    public void What_is_no_plugin_is_passed_over()
+    public void Entries_that_are_not_plugins_are_skipped()
     {
         _folder.Write("package/__init__.py", "VERSION = 5\n");
         _folder.Write("docs/readme.md", "");
@@ -63,7 +63,7 @@ public sealed class PluginCatalogTests : IDisposable
     }
 
     [Fact]
-    public void A_wrong_manifest_is_a_plugin_with_a_problem()
+    public void A_plugin_with_an_invalid_manifest_is_listed_with_its_problem()
     {
         var file = _folder.Write("hello/plugin.json", """{"name": "bye", "language": "python"}""");
         var broken = _folder.Write("broken/plugin.json", "{");
@@ -80,7 +80,7 @@ public sealed class PluginCatalogTests : IDisposable
     [InlineData("truncate -s 100G", "plugin.json", "plugin.json is longer than 262144 bytes")]
     [InlineData("mkfifo", "__init__.py", null)]
     [InlineData("truncate -s 100G", "__init__.py", null)]
-    public void What_a_module_makes_of_its_own_folder_holds_nobody_up(string command, string file, string? problem)
+    public void An_abnormal_file_in_one_plugin_folder_does_not_block_the_scan(string command, string file, string? problem)
     {
         Write("other", "1");
         Directory.CreateDirectory(_folder.At("evil"));
@@ -94,7 +94,7 @@ public sealed class PluginCatalogTests : IDisposable
     }
 
     [Fact]
-    public void A_folder_that_is_gone_is_a_problem_and_no_exception() =>
+    public void A_missing_folder_is_reported_as_a_problem_without_throwing() =>
         Assert.Contains("cannot be read", PluginCatalog.Read(_folder.At("gone")).Problem, StringComparison.Ordinal);
 
     private void Write(string folder, string version) =>

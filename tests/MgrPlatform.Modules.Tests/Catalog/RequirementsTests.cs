@@ -12,7 +12,7 @@ public sealed class RequirementsTests
     [InlineData(">18", "19.0.0 99999999999999999999", "18.2.7")]
     [InlineData("18.2", "18.2 18.2.7", "18 18.1.9 18.20")]
     [InlineData("==1.2.0 !=1.2.0.1", "1.2", "1.2.1 1.2.0.1")]
-    public void A_range_compares_as_many_numbers_as_its_bound_has(string text, string inside, string outside)
+    public void A_version_range_compares_only_the_components_that_its_bound_has(string text, string inside, string outside)
     {
         var range = VersionRange.Parse(text)!;
 

@@ -28,7 +28,7 @@ public sealed class DebuggingTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_run_that_was_attached_stands_at_a_breakpoint_for_longer_than_it_takes_to_kill_another()
+    public async Task A_module_paused_in_a_debugger_is_not_killed_by_the_watchdog()
     {
         await using var test = await StartAsync(1, "mine", "clock");
         var line = (await test.CallAsync("module attach", ("module", "mine"))).OutputText;

@@ -37,7 +37,7 @@ public sealed class DisabledModuleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Its_options_are_known_and_its_command_says_what_to_enable()
+    public async Task A_disabled_module_has_known_options_and_its_command_names_the_module_to_enable()
     {
         await using var test = await StartAsync(static plugins => TestModules.Copy("greeter_py", plugins));
         var report = await UntilDescribedAsync(test, "greeter_py");
@@ -81,7 +81,7 @@ public sealed class DisabledModuleTests
     }
 
     [Fact]
-    public async Task It_is_not_constructed_and_may_say_that_it_cannot_run()
+    public async Task A_disabled_module_is_not_constructed_and_can_report_that_it_cannot_run()
     {
         await using var test = await StartAsync(static plugins => TestModuleHost.WriteFile(plugins, "picky", "module.py", Picky));
         var report = await UntilDescribedAsync(test, "picky");
@@ -91,7 +91,7 @@ public sealed class DisabledModuleTests
     }
 
     [Fact]
-    public async Task New_code_is_looked_at_again_and_code_that_does_not_load_harms_nobody()
+    public async Task A_disabled_module_that_fails_to_load_raises_no_check_and_is_inspected_again_on_change()
     {
         await using var test = await StartAsync(static plugins =>
         {
@@ -112,7 +112,7 @@ public sealed class DisabledModuleTests
     }
 
     [Fact]
-    public async Task Its_commands_go_to_a_running_module_that_has_them_too()
+    public async Task A_running_module_wins_a_command_that_a_disabled_module_also_declares()
     {
         await using var test = await StartAsync(static plugins =>
         {
@@ -141,7 +141,7 @@ public sealed class DisabledModuleTests
     }
 
     [Fact]
-    public async Task Who_sends_a_command_right_after_enabling_its_module_can_wait_for_it()
+    public async Task A_command_sent_right_after_enabling_its_module_can_wait_for_it()
     {
         using var door = new TcpListener(IPAddress.Loopback, 0);
         door.Start();

@@ -16,7 +16,7 @@ public sealed class ExecutablePluginTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_example_answers_is_replaced_live_and_is_held_to_its_manifest()
+    public async Task The_example_handles_commands_reloads_and_is_restricted_by_its_manifest()
     {
         Require.Runtime("c");
         await using var test = await StartAsync(Block("json"));
@@ -54,7 +54,7 @@ public sealed class ExecutablePluginTests
     [InlineData("""["./hello"], "language": "go" """, "remove one of the two fields")]
     [InlineData("""["cat", "-", "/dev/null/x"]""", "/dev/null/x")]
     [InlineData("""["tail", "-f", "/dev/null"], "limits": {"start_timeout_s": 1}""", "did not connect to the manager within 1 s")]
-    public async Task A_command_that_gives_no_module_is_told_with_the_reason(string command, string reason)
+    public async Task An_executable_that_does_not_start_a_module_is_reported_with_the_reason(string command, string reason)
     {
         await using var test = await StartAsync($$"""{"name": "hello", "command": {{command}} }""");
 

@@ -13,7 +13,7 @@ public sealed class GreeterTests
     [InlineData("greeter_js", "greet js")]
     [InlineData("greeter_net", "greet net", Traits = ["tier", "slow"])]
     [InlineData("greeter_inhost", "greet inhost", Traits = ["matrix", "full"])]
-    public async Task A_module_answers_reads_the_cluster_and_is_notified(string module, string prefix)
+    public async Task A_module_handles_commands_reads_the_cluster_and_is_notified(string module, string prefix)
     {
         await using var test = await StartAsync(module);
 
@@ -30,7 +30,7 @@ public sealed class GreeterTests
     [InlineData("greeter_js", "greet js")]
     [InlineData("greeter_net", "greet net")]
     [InlineData("greeter_inhost", "greet inhost", Traits = ["matrix", "full"])]
-    public async Task A_saved_change_answers_soon(string module, string prefix)
+    public async Task A_saved_change_is_reloaded_automatically(string module, string prefix)
     {
         await using var test = await StartAsync(module);
 
@@ -44,7 +44,7 @@ public sealed class GreeterTests
     [InlineData("greeter_js", "greet js")]
     [InlineData("greeter_net", "greet net", Traits = ["matrix", "full"])]
     [InlineData("greeter_inhost", "greet inhost", Traits = ["matrix", "full"])]
-    public async Task A_broken_change_leaves_the_old_code_answering_and_names_file_and_line(string module, string prefix)
+    public async Task A_broken_change_keeps_the_old_code_running_and_reports_file_and_line(string module, string prefix)
     {
         await using var test = await StartAsync(module);
 

@@ -33,7 +33,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(Languages))]
-    public Task A_crash_in_native_code(string language) => AttackAsync(language, "crash", async (test, evil) =>
+    public Task A_crash_in_native_code_restarts_the_module(string language) => AttackAsync(language, "crash", async (test, evil) =>
     {
         var result = await test.CallAsync($"evil {language} crash");
         Assert.False(result.IsSuccess);
@@ -43,7 +43,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(OneLanguageInCi))]
-    public Task An_exit_in_a_command(string language) => AttackAsync(language, "exit", async (test, evil) =>
+    public Task An_exit_in_a_command_restarts_the_module(string language) => AttackAsync(language, "exit", async (test, evil) =>
     {
         Assert.False((await test.CallAsync($"evil {language} exit")).IsSuccess);
         await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, language == "net" ? "signal 9" : "exited with code 3");
@@ -52,7 +52,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(OneLanguageInCi))]
-    public Task Failing_too_often(string language) => AttackAsync(language, "exit", async (test, evil) =>
+    public Task Repeated_failures_mark_the_module_as_failed(string language) => AttackAsync(language, "exit", async (test, evil) =>
     {
         for (var failure = 0; failure < 4; failure++)
         {
@@ -72,7 +72,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(Languages))]
-    public Task An_endless_loop_in_a_command(string language)
+    public Task An_endless_loop_in_a_command_times_out_and_restarts_the_module(string language)
     {
         var token = TestContext.Current.CancellationToken;
         var deadline = new EarlyTimeout(TimeSpan.FromSeconds(DeadlineSeconds));
@@ -99,7 +99,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(OneLanguageInCi))]
-    public Task An_endless_loop_in_serve(string language) => AttackAsync(
+    public Task An_endless_loop_in_serve_raises_a_health_check(string language) => AttackAsync(
         language,
         "serve_loop",
         (test, evil) => language == "js"
@@ -108,7 +108,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(Languages))]
-    public Task Memory_past_the_limit(string language) => AttackAsync(language, "leak", async (test, evil) =>
+    public Task Exceeding_the_memory_limit_restarts_the_module(string language) => AttackAsync(language, "leak", async (test, evil) =>
     {
         var leak = test.CallAsync($"evil {language} leak");
         await test.UntilAsync(evil, status => status.Restarts > 0, "ended for its memory");
@@ -118,7 +118,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(OneLanguageInCi))]
-    public Task A_hundred_megabytes_of_log(string language) => AttackAsync(language, "log", async (test, evil) =>
+    public Task A_log_flood_is_dropped_and_raises_a_health_check(string language) => AttackAsync(language, "log", async (test, evil) =>
     {
         var flood = test.CallAsync($"evil {language} log");
         await NamedAsync(test, "MGR_MODULE_LIMIT", evil, "log");
@@ -130,7 +130,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(Languages))]
-    public Task Notifications_that_are_never_handled(string language) => AttackAsync(language, "deaf", async (test, evil) =>
+    public Task Unhandled_notifications_are_dropped_and_reported(string language) => AttackAsync(language, "deaf", async (test, evil) =>
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);
         for (var i = 0; i < 100_000; i++)
@@ -146,7 +146,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(OneLanguageInCi))]
-    public Task An_answer_that_is_not_json(string language) => AttackAsync(language, "garbage", async (test, evil) =>
+    public Task A_reply_that_is_not_JSON_restarts_the_module(string language) => AttackAsync(language, "garbage", async (test, evil) =>
     {
         Assert.False((await test.CallAsync($"evil {language} garbage")).IsSuccess);
         await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "not JSON");
@@ -154,7 +154,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(Languages))]
-    public Task An_answer_of_forty_megabytes(string language) => AttackAsync(language, "huge", async (test, evil) =>
+    public Task A_reply_of_40_MB_fails_only_its_command(string language) => AttackAsync(language, "huge", async (test, evil) =>
     {
         var result = await test.CallAsync($"evil {language} huge");
         Assert.Equal(-Errno.Invalid, result.Code);
@@ -164,7 +164,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(OneLanguageInCi))]
-    public Task A_line_of_a_gigabyte(string language) => AttackAsync(language, "huge line", async (test, evil) =>
+    public Task A_line_of_one_gigabyte_restarts_the_module(string language) => AttackAsync(language, "huge line", async (test, evil) =>
     {
         var before = GC.GetTotalMemory(forceFullCollection: true); // With what earlier tests have left in the pool of arrays.
         Assert.False((await test.CallAsync($"evil {language} huge line")).IsSuccess);
@@ -174,7 +174,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(OneLanguageInCi))]
-    public Task Children_that_detach_themselves(string language) => AttackAsync(language, "fork", async (test, evil) =>
+    public Task Detached_children_are_killed_with_their_module(string language) => AttackAsync(language, "fork", async (test, evil) =>
     {
         Assert.Equal("forked", (await test.CallAsync($"evil {language} fork")).OutputText);
         await Eventually.SeeAsync( // In the middle of an exec, /proc shows no environment.
@@ -185,7 +185,7 @@ public sealed class HostileModuleTests
     });
 
     [Fact]
-    public Task A_child_that_carries_no_mark() => AttackAsync("py", "orphan", async (test, evil) =>
+    public Task An_unmarked_child_process_is_killed_when_its_module_exits() => AttackAsync("py", "orphan", async (test, evil) =>
     {
         var child = (await test.CallAsync("evil py orphan")).OutputText;
         Assert.True(Lives(child));
@@ -196,7 +196,7 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(OneLanguageInCi))]
-    public Task A_shutdown_that_is_ignored(string language) => AttackAsync(language, "ignore_shutdown", async (test, evil) =>
+    public Task A_module_that_ignores_shutdown_is_killed(string language) => AttackAsync(language, "ignore_shutdown", async (test, evil) =>
     {
         test.Backend.Disable(evil);
         await test.UntilAsync(evil, status => status.State == ModuleState.Disabled, "disabled");

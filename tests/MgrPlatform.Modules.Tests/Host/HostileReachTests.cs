@@ -28,12 +28,12 @@ public sealed class HostileReachTests
     [Theory]
     [Trait("matrix", "full")]
     [MemberData(nameof(Cells), false)]
-    public Task So_it_is_in_every_cell(string attack, string runtime, string reach) =>
-        It_reaches_whom_the_guide_says(attack, runtime, reach);
+    public Task Every_fault_has_its_documented_impact_on_every_runtime(string attack, string runtime, string reach) =>
+        A_module_fault_has_the_impact_that_the_guide_documents(attack, runtime, reach);
 
     [Theory]
     [MemberData(nameof(Cells), true)]
-    public async Task It_reaches_whom_the_guide_says(string attack, string runtime, string reach)
+    public async Task A_module_fault_has_the_impact_that_the_guide_documents(string attack, string runtime, string reach)
     {
         var evil = $"evil_{runtime.Split(' ')[1]}";
         await using var test = await StartAsync(attack, runtime);
@@ -72,7 +72,7 @@ public sealed class HostileReachTests
     }
 
     [Fact]
-    public async Task Who_breaks_the_group_twice_is_moved_out_and_the_others_are_not_charged()
+    public async Task A_module_that_crashes_the_shared_process_twice_is_isolated_and_others_are_not_blamed()
     {
         await using var test = await StartAsync("fault", "shared py");
         for (var time = 1; time <= 3; time++)

@@ -44,7 +44,7 @@ public sealed class LateCommandTests
     [Theory]
     [InlineData("python", "module.py", Python)]
     [InlineData("javascript", "index.js", JavaScript)]
-    public async Task What_comes_after_it_is_answered_by_the_same_run(string language, string file, string code)
+    public async Task The_command_after_a_timed_out_one_is_handled_without_a_restart(string language, string file, string code)
     {
         await using var test = await TestModuleHost.StartAsync(
             (plugins, backend) =>

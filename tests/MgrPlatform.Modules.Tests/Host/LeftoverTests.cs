@@ -17,7 +17,7 @@ public sealed class LeftoverTests
     private const int Hosts = 4;
 
     [Fact]
-    public async Task Managers_that_start_at_once_and_find_the_same_leftovers_all_start_and_none_is_left()
+    public async Task Managers_that_clean_up_the_same_leftovers_concurrently_all_start_and_leave_none()
     {
         var mark = Path.GetRandomFileName();
         var left = Enumerable.Range(0, Folders).Select(i => Path.Combine("/dev/shm", $"mgrp-{Owner}-{mark}.{i}")).ToArray();
@@ -54,7 +54,7 @@ public sealed class LeftoverTests
     }
 
     [Fact]
-    public async Task What_belongs_to_a_manager_in_another_container_is_left_alone()
+    public async Task Resources_of_a_manager_in_another_container_are_not_cleaned_up()
     {
         // Its process has a number of its own world; /dev/shm is shared, as among Ceph's containers.
         var folder = Path.Combine("/dev/shm", $"mgrp-{Owner}-{Path.GetRandomFileName()}");
@@ -74,7 +74,7 @@ public sealed class LeftoverTests
     }
 
     [Fact]
-    public async Task A_child_that_another_manager_left_behind_is_ended_without_a_warning()
+    public async Task A_child_that_another_manager_left_behind_is_killed_without_a_warning()
     {
         var folder = Path.Combine("/dev/shm", $"mgrp-{Owner}-{Path.GetRandomFileName()}");
         using var child = Process.Start(new ProcessStartInfo("cat")
@@ -96,7 +96,7 @@ public sealed class LeftoverTests
     }
 
     [Fact]
-    public async Task When_the_manager_dies_the_reaper_kills_the_groups_of_its_last_list_whatever_their_environment()
+    public async Task When_the_manager_dies_the_reaper_kills_the_last_listed_process_groups()
     {
         var token = TestContext.Current.CancellationToken;
         using var module = OwnProcess.Spawn("/bin/sh", ["-c", "env -i /bin/sleep 600 & echo started"], OwnProcess.Inherited, "/");

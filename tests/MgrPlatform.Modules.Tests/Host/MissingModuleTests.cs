@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 public sealed class MissingModuleTests
 {
     [Fact]
-    public async Task A_module_of_another_manager_is_no_error_where_the_host_is_told_to_skip_what_it_lacks_and_runs_once_it_is_there()
+    public async Task With_SkipsMissing_a_missing_module_is_no_error_and_runs_once_it_is_installed()
     {
         await using var test = await TestModuleHost.StartAsync(
             static (_, backend) => backend.Enable("greeter_py"), static options => options with { SkipsMissing = true });
@@ -24,7 +24,7 @@ public sealed class MissingModuleTests
     }
 
     [Fact]
-    public async Task One_that_an_operator_misses_is_named_in_health_and_to_who_sends_its_command_until_it_is_there()
+    public async Task A_missing_module_is_reported_in_health_and_command_errors_until_it_is_installed()
     {
         await using var test = await TestModuleHost.StartAsync(
             static (_, backend) => backend.Enable("greeter_py", "balancer"),
@@ -87,7 +87,7 @@ public sealed class MissingModuleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_command_that_the_monitors_have_is_not_taken_from_them_and_the_module_is_told(bool areKnownFirst)
+    public async Task A_module_cannot_override_a_monitor_command_and_the_conflict_is_reported(bool areKnownFirst)
     {
         await using var test = await TestModuleHost.StartAsync(static (plugins, _) => TestModules.Copy("greeter_py", plugins));
         if (areKnownFirst)

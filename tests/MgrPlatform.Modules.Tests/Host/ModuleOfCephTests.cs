@@ -25,7 +25,7 @@ public sealed class ModuleOfCephTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_gets_arguments_as_they_came_and_a_store_of_more_than_one_message()
+    public async Task A_Ceph_module_gets_unconverted_arguments_and_a_store_larger_than_one_message()
     {
         await using var test = await StartAsync();
         await test.Backend.SetStoreAsync("mgr/plain/large", new string('x', 20_000_000), Token);
@@ -35,7 +35,7 @@ public sealed class ModuleOfCephTests
     }
 
     [Fact]
-    public async Task An_exception_is_reported_once_and_waits_for_the_module_that_takes_reports()
+    public async Task A_crash_report_is_delivered_once_when_the_module_that_receives_it_starts()
     {
         await using var test = await StartAsync();
         test.WriteFile("faulty", "module.py", "from mgr_module import MgrModule\nclass Module(MgrModule):\n    def serve(self): 1 / 0\n");
@@ -53,7 +53,7 @@ public sealed class ModuleOfCephTests
     }
 
     [Fact]
-    public async Task Its_log_is_read_on_from_where_the_last_answer_ended()
+    public async Task Module_logs_continue_from_the_cursor_of_the_previous_reply()
     {
         await using var test = await StartAsync();
         await EnableAsync(test);
@@ -69,7 +69,7 @@ public sealed class ModuleOfCephTests
     }
 
     [Fact]
-    public async Task Its_options_are_shown_and_what_it_has_stored_is_purged_only_when_that_is_meant()
+    public async Task Module_options_are_shown_and_a_purge_needs_a_disabled_module_and_confirmation()
     {
         await using var test = await StartAsync();
         await EnableAsync(test);

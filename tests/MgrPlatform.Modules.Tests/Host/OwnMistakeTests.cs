@@ -8,7 +8,7 @@ public sealed class OwnMistakeTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_failure_at_a_change_of_a_module_costs_that_step_alone()
+    public async Task An_exception_in_a_ModuleChanged_handler_does_not_stop_the_module()
     {
         await using var test = await TestModuleHost.StartAsync(static (plugins, _) => TestModules.Copy("greeter_py", plugins));
         var failures = 0;
@@ -22,7 +22,7 @@ public sealed class OwnMistakeTests
     }
 
     [Fact]
-    public async Task A_host_that_looks_after_its_modules_no_more_says_so_and_still_ends()
+    public async Task An_exception_in_the_host_loop_faults_its_task_and_the_host_can_still_stop()
     {
         await using var test = await TestModuleHost.StartAsync(static (_, backend) =>
             backend.Trouble = new InvalidOperationException("on purpose"));

@@ -19,26 +19,28 @@ public sealed class ReloadUnderLoadTests
     private const int Clients = 1;
 
     [Fact]
-    public Task Python() => ReloadAsync("greeter_py", "greet py", (test, version) => Edit(test, "greeter_py", "module.py", version));
+    public Task Python_reloads_fail_no_call_and_leak_nothing() =>
+        ReloadAsync("greeter_py", "greet py", (test, version) => Edit(test, "greeter_py", "module.py", version));
 
     [Fact]
     [Trait("matrix", "full")]
-    public Task JavaScript() => ReloadAsync("greeter_js", "greet js", (test, version) => Edit(test, "greeter_js", "index.js", version));
+    public Task JavaScript_reloads_fail_no_call_and_leak_nothing() =>
+        ReloadAsync("greeter_js", "greet js", (test, version) => Edit(test, "greeter_js", "index.js", version));
 
     [Fact]
     [Trait("matrix", "full")]
-    public Task DotNet_in_a_child() => ReloadBuiltAsync("greeter_net", "greet net");
+    public Task DotNet_reloads_in_a_child_process_fail_no_call_and_leak_nothing() => ReloadBuiltAsync("greeter_net", "greet net");
 
     [Fact]
     [Trait("matrix", "full")]
-    public Task DotNet_in_the_host() => ReloadBuiltAsync("greeter_inhost", "greet inhost");
+    public Task DotNet_reloads_in_the_host_fail_no_call_and_leak_nothing() => ReloadBuiltAsync("greeter_inhost", "greet inhost");
 
     [Theory]
     [Trait("matrix", "full")]
     [InlineData("py", "module.py", "shared")]
     [InlineData("js", "index.js", "shared")]
     [InlineData("js", "index.js", "host")]
-    public Task Without_a_process_of_its_own(string language, string file, string isolation) => ReloadAsync(
+    public Task Shared_and_hosted_reloads_fail_no_call_and_leak_nothing(string language, string file, string isolation) => ReloadAsync(
         $"greeter_{language}",
         $"greet {language}",
         (test, version) =>

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 public sealed class ReportOrderTests
 {
     [Fact]
-    public async Task No_report_overtakes_one_that_is_on_its_way()
+    public async Task A_report_does_not_overtake_one_that_is_in_progress()
     {
         var token = TestContext.Current.CancellationToken;
         await using var test = await TestModuleHost.StartAsync(static (_, _) => { });

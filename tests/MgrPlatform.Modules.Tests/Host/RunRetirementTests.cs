@@ -37,7 +37,7 @@ public sealed class RunRetirementTests
     }
 
     [Fact]
-    public async Task Disabling_the_module_ends_that_wait_and_the_error_names_the_reload()
+    public async Task Disabling_a_module_ends_the_wait_of_its_reload_and_the_error_names_the_reload()
     {
         await using var test = await StartAsync(Slow);
         var command = await ReloadDuringCommandAsync(test);

@@ -33,7 +33,7 @@ public sealed class RuntimeTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Without_node_a_module_runs_on_jint_and_finds_there_what_it_finds_on_node()
+    public async Task Without_node_a_module_runs_on_Jint_with_the_same_platform_APIs()
     {
         Require.Program("node");
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -59,7 +59,7 @@ public sealed class RuntimeTests
     }
 
     [Fact]
-    public async Task A_forked_module_outlives_its_parent_and_the_next_is_started_without_one()
+    public async Task A_forked_module_survives_the_fork_server_and_its_next_run_starts_without_one()
     {
         await using var test = await StartAsync(null, "greeter_py");
         var first = test.Module("greeter_py").ProcessId!.Value;
@@ -76,7 +76,7 @@ public sealed class RuntimeTests
     }
 
     [Fact]
-    public async Task Python_modules_that_share_have_their_own_files_commands_logs_and_rights_and_one_document()
+    public async Task Python_modules_in_a_shared_process_are_separate_but_share_one_copy_of_a_document()
     {
         string[] names = ["one", "two", "blind"];
         await using var test = await TestModuleHost.StartAsync((plugins, backend) =>
@@ -113,7 +113,7 @@ public sealed class RuntimeTests
 
     [Fact]
     [Trait("tier", "slow")]
-    public async Task A_dotnet_module_with_a_native_library_that_has_used_the_serializer_is_unloaded_in_the_host_and_in_the_group()
+    public async Task A_dotnet_module_with_a_native_library_unloads_in_host_and_shared_isolation()
     {
         Require.Program("cc");
         var built = await BuiltGreeter.BuildAsync("native_net", "v1");
@@ -165,7 +165,7 @@ public sealed class RuntimeTests
     }
 
     [Fact]
-    public void What_jint_lacks_is_named_with_its_line_unless_the_manifest_asks_for_node()
+    public void A_feature_that_Jint_lacks_is_reported_with_its_line_unless_the_manifest_requires_node()
     {
         var plugins = Directory.CreateTempSubdirectory("mgrp-").FullName;
         TestModules.Copy("greeter_js", plugins);

@@ -98,7 +98,7 @@ public sealed class ScheduledModuleTests
     }
 
     [Fact]
-    public async Task A_Python_route_that_hangs_is_found_like_a_command_that_does()
+    public async Task A_hanging_Python_route_is_detected_like_a_hanging_command()
     {
         await using var host = await PlannerHost.StartAsync();
         await host.SetAsync("command_deadline_s", "0.2");

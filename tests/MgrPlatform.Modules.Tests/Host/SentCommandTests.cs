@@ -50,7 +50,7 @@ public sealed class SentCommandTests
     }
 
     [Fact]
-    public async Task A_command_with_half_a_character_is_refused_and_does_not_occupy_the_module()
+    public async Task A_command_with_a_lone_surrogate_is_refused_and_does_not_occupy_the_module()
     {
         await using var test = await StartAsync("asker_py", null);
         var command = JsonNode.Parse("""{"prefix": "asker nested", "depth": 1, "x": ["\ud800"]}""")!.AsObject();

@@ -102,7 +102,7 @@ public sealed class StallTests
     [InlineData("mgr/.stalls/y", Format1, false)]
     [InlineData(Key, "{", false)]
     [InlineData(Key, null, true)]
-    public async Task A_host_exits_despite_another_managers_record_a_damaged_one_or_an_outage(string key, string? record, bool isStoreDown)
+    public async Task A_stalled_host_exits_despite_a_foreign_or_damaged_record_or_an_outage(string key, string? record, bool isStoreDown)
     {
         _backend.SetStore([key], record);
         _backend.IsStoreDown = isStoreDown;

@@ -16,7 +16,7 @@ public sealed class StandbyAndQueryTests
     [InlineData("deputy_py")]
     [InlineData("deputy_js")]
     [InlineData("deputy_net", Traits = ["tier", "slow"])]
-    public async Task A_standbys_run_gives_way_to_one_that_asks_the_osds_whose_query_ends_with_it(string module)
+    public async Task The_active_run_replaces_the_standby_run_and_its_OSD_query_is_removed_when_it_stops(string module)
     {
         var queries = new OneQuery();
         await using var test = await TestModuleHost.StandByAsync((plugins, backend) =>
@@ -83,7 +83,7 @@ public sealed class StandbyAndQueryTests
     [InlineData("pool_id", "(.)", """{"order_by": "bytes", "max_count": 1}""", "one of the query's counters")]
     [InlineData("pool_id", "(.)", """{"order_by": "ops", "max_count": 0}""", "1 or more")]
     [InlineData("pool_id", "(.)", "7", "expected an object")]
-    public void A_query_that_a_daemon_might_trip_over_is_refused(string type, string regex, string limit, string reason)
+    public void A_query_that_could_crash_a_daemon_is_refused(string type, string regex, string limit, string reason)
     {
         var query = JsonElement.Parse($$"""
             {"key_descriptor": [{"type": "{{type}}", "regex": "{{regex}}"}], "performance_counter_descriptors": ["ops"],

@@ -10,7 +10,7 @@ public sealed class StatusTests
     private const int CommandRefused = 4010;
 
     [Fact]
-    public async Task A_state_is_never_told_with_the_reason_of_the_next_one()
+    public async Task A_state_is_never_reported_with_the_reason_of_the_next_state()
     {
         // A command is refused, and that is logged, while the run that follows a failure takes charge.
         const string Module = """

@@ -35,7 +35,7 @@ public sealed class WarmModuleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task On_a_standby_warm_modules_load_and_wait_and_the_same_processes_answer_when_it_becomes_active()
+    public async Task Warm_modules_load_on_a_standby_and_the_same_processes_serve_after_a_failover()
     {
         await using var test = await TestModuleHost.StandByAsync(static (plugins, backend) =>
         {
@@ -60,7 +60,7 @@ public sealed class WarmModuleTests
     }
 
     [Fact]
-    public async Task A_module_that_is_kept_warm_may_look_but_change_nothing_and_serves_only_when_it_is_in_charge()
+    public async Task A_warm_module_is_read_only_and_serves_only_once_the_manager_is_active()
     {
         await using var test = await TestModuleHost.StandByAsync(static (plugins, backend) =>
         {
@@ -89,7 +89,7 @@ public sealed class WarmModuleTests
     }
 
     [Fact]
-    public async Task A_module_that_is_disabled_on_a_standby_goes_and_new_code_takes_the_place_of_what_is_warm()
+    public async Task A_warm_module_stops_when_disabled_and_reloads_when_its_code_changes()
     {
         await using var test = await TestModuleHost.StandByAsync(static (plugins, backend) =>
         {

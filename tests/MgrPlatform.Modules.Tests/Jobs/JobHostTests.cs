@@ -261,7 +261,7 @@ public sealed class JobHostTests
     }
 
     [Fact]
-    public async Task No_package_command_takes_the_code_of_an_unfinished_job_without_naming_the_job()
+    public async Task No_package_command_removes_the_code_of_an_unfinished_job_without_naming_the_job()
     {
         const string Job = "the unfinished job 'work'";
         await using var host = await PackageHost.StartAsync();

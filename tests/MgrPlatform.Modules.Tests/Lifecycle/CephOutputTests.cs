@@ -11,6 +11,6 @@ public sealed class CephOutputTests
     [InlineData("one\n", "one\n")]
     [InlineData("\none\n\n\ntwo\n\n", "one\ntwo\n")]
     [InlineData("\n\n", "")]
-    public void Empty_lines_are_dropped_and_the_last_line_ends(string given, string expected) =>
+    public void Empty_lines_are_dropped_and_the_output_ends_with_a_newline(string given, string expected) =>
         Assert.Equal(expected, Encoding.UTF8.GetString(CephOutput.Normalize(Encoding.UTF8.GetBytes(given)).Span));
 }

@@ -15,7 +15,7 @@ public sealed class MachineScenarioTests
 
     [Theory]
     [MemberData(nameof(Scenarios))]
-    public void A_life_goes_as_it_is_written(string scenario)
+    public void The_module_lifecycle_matches_each_scenario_file(string scenario)
     {
         var path = Path.Combine(Folder, scenario);
         var written = File.ReadAllText(path);

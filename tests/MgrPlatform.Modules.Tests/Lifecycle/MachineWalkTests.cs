@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Tests.Lifecycle;
 public sealed class MachineWalkTests
 {
     [Fact]
-    public void Whatever_happens_in_whatever_order_the_promises_hold()
+    public void Lifecycle_invariants_hold_for_random_input_sequences()
     {
         for (var seed = 1; seed <= 500; seed++)
         {

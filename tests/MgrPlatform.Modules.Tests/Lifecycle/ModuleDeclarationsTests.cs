@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Tests.Lifecycle;
 public sealed class ModuleDeclarationsTests
 {
     [Fact]
-    public void Read_takes_the_example_of_the_protocol()
+    public void Read_accepts_the_example_from_the_protocol()
     {
         var declarations = FakeHost.Declare(Json("""
             {
@@ -28,7 +28,7 @@ public sealed class ModuleDeclarationsTests
     }
 
     [Fact]
-    public void Read_takes_a_module_that_declares_nothing()
+    public void Read_accepts_a_module_that_declares_nothing()
     {
         var declarations = FakeHost.Declare(Json("{}"));
 
@@ -51,14 +51,14 @@ public sealed class ModuleDeclarationsTests
         """{"options": [{"name": "a", "enum_allowed": [1]}]}""", "'options[0] ('a').enum_allowed' has an entry that is not a string")]
     [InlineData("""{"notify_types": "osd_map"}""", "'notify_types' is not a list")]
     [InlineData("""{"can_run": 3}""", "'can_run' is neither true nor false")]
-    public void Read_names_what_is_wrong(string json, string part)
+    public void Read_reports_an_invalid_declaration(string json, string part)
     {
         var error = Assert.Throws<FormatException>(() => FakeHost.Declare(Json(json))).Message;
         Assert.StartsWith(part, error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Read_refuses_more_than_it_can_mean()
+    public void Read_refuses_more_than_2000_commands()
     {
         var json = JsonSerializer.SerializeToElement(new { commands = Enumerable.Range(0, 2001).Select(i => new { cmd = $"c{i}" }) });
 
@@ -67,7 +67,7 @@ public sealed class ModuleDeclarationsTests
     }
 
     [Fact]
-    public void What_does_no_harm_is_a_warning()
+    public void A_harmless_declaration_problem_is_only_a_warning()
     {
         var declarations = FakeHost.Declare(Json("""
             {"notify_types": ["osd_map", "weather"],

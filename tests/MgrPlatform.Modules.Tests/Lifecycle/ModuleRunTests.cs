@@ -36,7 +36,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _runner.DisposeAsync();
 
     [Fact]
-    public async Task A_command_is_sent_with_its_input_session_and_deadline_and_answered()
+    public async Task A_command_is_sent_with_its_input_session_and_deadline_and_returns_the_reply()
     {
         var result = _run.ExecuteAsync(Request("hello", Encoding.UTF8.GetBytes("in")), session: 7, CancellationToken.None);
         var sent = _runner.Calls.Single();
@@ -54,7 +54,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Bytes_that_are_no_text_go_both_ways()
+    public async Task Binary_input_and_output_round_trip()
     {
         var result = _run.ExecuteAsync(Request("hello", new byte[] { 0xFF, 0 }), 1, CancellationToken.None);
         var sent = _runner.Calls.Single();
@@ -71,7 +71,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     [InlineData("""{"retval": 0, "stdout": ""}""")]
     [InlineData("""{"retval": 1e99, "stdout": "", "stderr": ""}""")]
     [InlineData("""{"retval": 0, "stdout_base64": "???", "stderr": ""}""")]
-    public async Task An_answer_that_is_no_command_result_is_EINVAL_and_counts_as_a_failure(string reply)
+    public async Task A_malformed_command_result_returns_EINVAL_and_counts_as_a_failure(string reply)
     {
         var result = _run.ExecuteAsync(Request("hello"), 1, CancellationToken.None);
         _runner.Calls.Single().Reply(reply);
@@ -93,7 +93,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Past_its_deadline_a_command_is_ETIMEDOUT_and_keeps_its_place_until_the_module_answers()
+    public async Task A_timed_out_command_returns_ETIMEDOUT_and_keeps_its_slot_until_the_module_replies()
     {
         var slow = _run.ExecuteAsync(Request("slow"), 1, CancellationToken.None);
         _time.Advance(TimeSpan.FromSeconds(31));
@@ -117,7 +117,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Commands_wait_their_turn_and_too_many_are_EAGAIN()
+    public async Task Commands_are_queued_and_those_over_the_limit_get_EAGAIN()
     {
         var commands = Enumerable.Range(0, 3)
             .Select(number => _run.ExecuteAsync(Request($"c{number}"), 1, CancellationToken.None))
@@ -140,7 +140,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_command_whose_turn_never_comes_is_ETIMEDOUT_too()
+    public async Task A_command_that_times_out_in_the_queue_gets_ETIMEDOUT()
     {
         var first = _run.ExecuteAsync(Request("first"), 1, CancellationToken.None);
         _time.Advance(TimeSpan.FromSeconds(20));
@@ -156,7 +156,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_caller_that_goes_away_leaves_its_place()
+    public async Task Cancellation_fails_both_a_running_and_a_queued_command_with_ECANCELED()
     {
         using var gone = new CancellationTokenSource();
         var first = _run.ExecuteAsync(Request("first"), 1, gone.Token);
@@ -171,7 +171,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task When_the_run_ends_the_command_under_way_is_EIO_and_those_that_wait_are_EAGAIN_at_once()
+    public async Task When_the_run_exits_the_running_command_gets_EIO_and_queued_ones_get_EAGAIN()
     {
         var first = _run.ExecuteAsync(Request("first"), 1, CancellationToken.None);
         var second = _run.ExecuteAsync(Request("second"), 1, CancellationToken.None);
@@ -187,7 +187,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_command_that_does_not_end_long_after_its_deadline_is_a_fault()
+    public void A_command_still_running_long_after_its_deadline_is_a_fault()
     {
         _ = _run.ExecuteAsync(Request("slow"), 1, CancellationToken.None);
 
@@ -199,7 +199,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_module_of_ceph_may_answer_after_hours_as_long_as_it_answers_pings()
+    public async Task A_Ceph_module_may_take_hours_for_a_command_while_it_responds_to_pings()
     {
         var run = CephRun();
         var slow = run.ExecuteAsync(Request("orch upgrade check"), 1, CancellationToken.None);
@@ -220,7 +220,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_module_of_ceph_that_answers_no_ping_for_a_minute_of_a_command_is_dead()
+    public void A_Ceph_module_that_misses_pings_for_a_minute_during_a_command_counts_as_dead()
     {
         var run = CephRun();
         _ = run.ExecuteAsync(Request("orch ls"), 1, CancellationToken.None);
@@ -247,7 +247,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Silence_is_a_fault_and_the_stacks_are_taken_before()
+    public void An_unresponsive_module_is_faulted_after_its_stacks_are_captured()
     {
         Assert.Null(_run.FindFault(Options));
         Assert.Equal("ping", _runner.Calls.Single().Method);
@@ -261,7 +261,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Who_answers_pings_is_asked_again_only_after_the_interval()
+    public void A_responsive_module_is_pinged_again_only_after_the_interval()
     {
         _run.FindFault(Options);
         _runner.Calls[0].Reply("{}");
@@ -294,7 +294,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_drain_waits_for_those_inside_and_lets_nobody_in()
+    public async Task A_drain_waits_for_running_calls_and_admits_no_new_ones()
     {
         Assert.True(_run.TryEnter());
         var drained = _run.DrainAsync(TimeSpan.FromSeconds(30));
@@ -309,7 +309,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_drain_ends_with_its_patience_or_with_the_run(bool runEnds)
+    public async Task A_drain_completes_at_its_timeout_or_when_the_run_exits(bool runEnds)
     {
         Assert.True(_run.TryEnter());
         var drained = _run.DrainAsync(TimeSpan.FromSeconds(30));

@@ -19,7 +19,7 @@ public sealed class NotificationPumpTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _runner.DisposeAsync();
 
     [Fact]
-    public void One_of_a_type_is_under_way_and_what_happens_meanwhile_becomes_the_latest()
+    public void Notifications_of_one_type_are_coalesced_while_one_is_in_flight()
     {
         for (var version = 1; version <= 5; version++)
         {
@@ -45,7 +45,7 @@ public sealed class NotificationPumpTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Events_of_the_log_are_all_sent_in_order_up_to_a_bound_and_the_oldest_are_lost_and_counted()
+    public void Log_events_are_sent_in_order_and_the_oldest_are_dropped_and_counted_on_overflow()
     {
         for (var entry = 1; entry <= 260; entry++)
         {
@@ -62,7 +62,7 @@ public sealed class NotificationPumpTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_notify_that_fails_is_told_and_the_next_is_sent()
+    public void A_failed_notification_is_reported_and_the_next_is_sent()
     {
         Offer("osd_map", 1);
         Offer("osd_map", 2);

@@ -26,7 +26,7 @@ public sealed class ModuleLogTests
     }
 
     [Fact]
-    public void A_long_line_is_cut_and_says_how_long_it_was()
+    public void A_long_line_is_truncated_and_shows_its_original_length()
     {
         Write(new string('x', 10_000));
 
@@ -34,7 +34,7 @@ public sealed class ModuleLogTests
     }
 
     [Fact]
-    public void Who_writes_too_much_loses_lines_counted_and_announced_once_there_is_room()
+    public void Lines_over_the_rate_limit_are_dropped_and_their_count_is_logged_later()
     {
         var line = new string('x', ModuleLog.LineLength - 64);
         for (var count = 0; count < ModuleLog.Burst / ModuleLog.LineLength; count++)
@@ -70,7 +70,7 @@ public sealed class ModuleLogTests
     }
 
     [Fact]
-    public void A_second_gives_back_a_seconds_share_and_no_more_than_the_burst()
+    public void The_log_budget_refills_each_second_up_to_the_burst_size()
     {
         Assert.Equal(ModuleLog.Burst / 8192, WriteUntilDropped());
         _time.Advance(TimeSpan.FromSeconds(1));
@@ -80,7 +80,7 @@ public sealed class ModuleLogTests
     }
 
     [Fact]
-    public void What_the_runner_dropped_counts_too()
+    public void Lines_dropped_by_the_runner_are_counted()
     {
         _log.CountDropped(5);
         _log.CountDropped(-3);

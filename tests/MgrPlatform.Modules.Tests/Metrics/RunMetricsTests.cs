@@ -54,7 +54,7 @@ public sealed class RunMetricsTests
     [InlineData("""{"name": "flaps", "labels": ["1"], "value": 1e999}""")]
     [InlineData("""{"name": "wait", "counts": [1, 2], "sum": 1}""")]
     [InlineData("""{"name": "wait", "counts": [1, 2, 0.5], "sum": 1}""")]
-    public void An_invalid_update_is_logged_once_and_costs_no_other(string update)
+    public void An_invalid_update_is_logged_once_and_does_not_affect_other_updates(string update)
     {
         Declare(Declared);
 

@@ -72,14 +72,14 @@ public sealed class OptionTableTests
     [InlineData("addr", "")]
     [InlineData("addrvec", "[v2:abc]")]
     [InlineData("uuid", "abc")]
-    public void Parse_refuses_what_is_not_of_the_type(string type, string text)
+    public void Parse_refuses_a_value_of_the_wrong_type(string type, string text)
     {
         Assert.Null(Table(Option("x", type)).Parse("x", text, out var error));
         Assert.StartsWith($"option 'x' of module hello cannot be '{text}'; expected ", error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Errors_say_what_is_allowed()
+    public void Errors_list_the_allowed_values()
     {
         var table = Table(
             Option("count", "uint") with { Min = 1, Max = 10 },

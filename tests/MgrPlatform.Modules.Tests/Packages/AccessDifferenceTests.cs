@@ -17,7 +17,7 @@ public sealed class AccessDifferenceTests
     [InlineData("'options': ['a'], 'health': true", "'options': ['b'], 'rados': true", "options: b|rados", "options: a|health")]
     [InlineData("", "'progress': true, 'cluster_log': true", "progress|cluster_log", "")]
     [InlineData("", @"'commands': ['a\n  - rados']", "commands: a   - rados", "")]
-    public void Only_what_the_other_version_does_not_cover_is_a_change(string before, string after, string added, string removed)
+    public void Only_access_that_the_other_version_lacks_counts_as_a_change(string before, string after, string added, string removed)
     {
         var difference = AccessDifference.Between(Access(before), Access(after));
 

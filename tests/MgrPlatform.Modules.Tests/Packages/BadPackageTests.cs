@@ -38,7 +38,7 @@ public sealed class BadPackageTests : IDisposable
     [InlineData("zeros as a name", "not a complete tar.gz")]
     [InlineData("zeros as attributes", "not a complete tar.gz")]
     [InlineData("text", "not a complete tar.gz")]
-    public async Task It_is_refused_with_little_memory_and_nothing_is_left(string kind, string reason)
+    public async Task A_bad_package_is_refused_with_little_allocation_and_leaves_no_files(string kind, string reason)
     {
         var package = kind switch
         {
@@ -75,7 +75,7 @@ public sealed class BadPackageTests : IDisposable
     }
 
     [Fact]
-    public void A_long_path_is_no_fault()
+    public void A_long_path_is_accepted()
     {
         var path = string.Join('/', Enumerable.Repeat("node_modules", 12));
         File.WriteAllBytes($"{_folder}/long.mgrp", Archive([Empty with { Path = path }], Entry($"hello/{path}", [])));
@@ -87,7 +87,7 @@ public sealed class BadPackageTests : IDisposable
     }
 
     [Fact]
-    public async Task Whichever_byte_is_changed_it_is_refused_or_its_files_are_the_same()
+    public async Task A_package_with_any_byte_changed_is_refused_or_unpacks_to_the_same_files()
     {
         using var original = PackageReader.Open(TestPackage.Make(_folder, "1.0.0"));
         var tar = Inflate(await File.ReadAllBytesAsync(Path.Combine(_folder, "hello-1.0.0.mgrp"), TestContext.Current.CancellationToken));
@@ -123,7 +123,7 @@ public sealed class BadPackageTests : IDisposable
     [InlineData(
         "a.deps.json", """{"runtimeTarget": {"name": ".NETCoreApp,Version=v11.0"}}""", "is built for .NET 11.0, but this host has 10.0")]
     [InlineData("runtimes/linux-arm64/native/b.so", "arm", null)]
-    public void What_is_built_for_another_machine_is_named(string file, string text, string? reason)
+    public void A_binary_built_for_another_platform_is_reported(string file, string text, string? reason)
     {
         const string Fitting = "runtimes/linux-x64/native/b.so";
         Write(Fitting, Elf(62));

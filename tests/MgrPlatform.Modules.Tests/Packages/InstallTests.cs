@@ -13,7 +13,7 @@ public sealed class InstallTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Each_step_may_be_sent_twice_and_the_last_leaves_nothing()
+    public async Task Package_commands_are_idempotent_and_removal_leaves_nothing_behind()
     {
         await using var host = await PackageHost.StartAsync();
 
@@ -63,7 +63,7 @@ public sealed class InstallTests
     }
 
     [Fact]
-    public async Task An_upload_that_is_cut_off_leaves_the_old_version_and_is_swept_when_it_is_old()
+    public async Task An_interrupted_upload_keeps_the_old_version_and_is_cleaned_up_later()
     {
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("1.0.0"));
@@ -79,7 +79,7 @@ public sealed class InstallTests
     }
 
     [Fact]
-    public async Task Pieces_fit_the_monitors_limit_and_a_damaged_one_is_named_while_the_version_before_runs()
+    public async Task Chunks_fit_the_monitor_limit_and_a_corrupt_one_is_reported_while_the_old_version_runs()
     {
         await using var host = await PackageHost.StartAsync();
         host.Refuse = static (_, length) => length > 4096 ? Errno.FileTooBig : 0;
@@ -118,7 +118,7 @@ public sealed class InstallTests
     }
 
     [Fact]
-    public async Task A_package_goes_before_a_folder_which_is_back_when_it_is_removed()
+    public async Task A_package_overrides_a_plugin_folder_until_it_is_removed()
     {
         await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "0.9.0"));
         await host.RefusesAsync("module remove hello", null, "not a package");
@@ -147,7 +147,7 @@ public sealed class InstallTests
     }
 
     [Fact]
-    public async Task A_record_of_a_later_format_is_left_alone_and_its_module_runs_on()
+    public async Task A_record_of_a_later_format_is_left_unchanged_and_its_module_keeps_running()
     {
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("1.0.0"));
@@ -160,7 +160,7 @@ public sealed class InstallTests
     }
 
     [Fact]
-    public async Task A_module_whose_folder_is_removed_stops_and_says_so_until_it_is_back()
+    public async Task A_module_whose_folder_is_removed_stops_and_is_reported_until_the_folder_returns()
     {
         await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "1.0.0"));
         host.Test.Backend.Enable("hello");
@@ -178,7 +178,7 @@ public sealed class InstallTests
     }
 
     [Fact]
-    public async Task A_module_that_failed_for_an_option_starts_when_that_is_changed()
+    public async Task A_module_that_failed_because_of_an_option_starts_when_the_option_changes()
     {
         const string Picky = """
             MODULE_OPTIONS = [{'name': 'port', 'default': 'none'}]

@@ -41,7 +41,7 @@ public sealed class SourceAndTrustTests
     }
 
     [Fact]
-    public async Task Only_what_a_trusted_key_has_signed_gets_in_or_comes_back()
+    public async Task Only_packages_signed_by_a_trusted_key_can_be_installed_or_restored()
     {
         await using var host = await PackageHost.StartAsync();
         using ECDsa ours = ECDsa.Create(ECCurve.NamedCurves.nistP256), other = ECDsa.Create(ECCurve.NamedCurves.nistP384);

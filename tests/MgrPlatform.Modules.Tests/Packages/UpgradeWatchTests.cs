@@ -136,7 +136,7 @@ public sealed class UpgradeWatchTests : IDisposable
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task A_package_that_failed_once_is_judged_afresh_and_a_disabled_module_is_not_watched()
+    public async Task A_package_that_failed_once_is_evaluated_again_and_a_disabled_module_is_not_watched()
     {
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("1.0.0"));

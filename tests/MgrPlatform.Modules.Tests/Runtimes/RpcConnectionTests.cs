@@ -35,7 +35,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_request_of_ours_is_answered()
+    public async Task An_outgoing_request_gets_its_response()
     {
         var connection = Start();
         var call = connection.Begin("command", writer => writer.WriteNumber("x", 1));
@@ -65,7 +65,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Answers_may_come_out_of_order()
+    public async Task Responses_may_arrive_out_of_order()
     {
         var connection = Start();
         var first = connection.Begin("a", static _ => { });
@@ -99,7 +99,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [InlineData("""{"id":1,"error":{"code":"x"}}""", -22, "no reason given")]
     [InlineData("""{"id":1,"error":5}""", -22, "the response has neither result nor error")]
     [InlineData("""{"id":1}""", -22, "the response has neither result nor error")]
-    public async Task Poor_errors_are_errors_too(string reply, int errno, string message)
+    public async Task An_incomplete_error_response_fails_only_its_call(string reply, int errno, string message)
     {
         var connection = Start();
         var call = connection.Begin("ping", static _ => { });
@@ -124,7 +124,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [InlineData(
         """{"id":7,"method":"break"}""",
         """{"jsonrpc":"2.0","id":7,"error":{"code":-32000,"message":"the manager failed to handle break: no space left","data":{"errno":-5}}}""")]
-    public async Task Requests_of_theirs_are_answered(string request, string reply)
+    public async Task Incoming_requests_get_responses(string request, string reply)
     {
         Start();
 
@@ -141,7 +141,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [InlineData("""{"number":"five"}""")]
     [InlineData("""{"number":5.5}""")]
     [InlineData("[1]")]
-    public async Task Bad_params_are_answered_as_such(string parameters)
+    public async Task Bad_params_get_an_invalid_params_error(string parameters)
     {
         Start();
 
@@ -153,7 +153,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_line_that_is_not_JSON_is_answered_and_ends_the_connection()
+    public async Task A_line_that_is_not_JSON_gets_an_error_and_closes_the_connection()
     {
         var connection = Start();
         var call = connection.Begin("ping", static _ => { });
@@ -193,7 +193,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [InlineData("[1,2]", "it sent a line that is not JSON (a message must be an object)")]
     [InlineData("""{"id":3}""", "it sent a line that is not JSON (a message must be a request, a notification or a response)")]
     [InlineData("""{"method":"log"}""", "it violated the runner protocol: ")]
-    public async Task What_is_no_message_ends_the_connection(string line, string reason)
+    public async Task An_invalid_message_closes_the_connection(string line, string reason)
     {
         var connection = Start();
 
@@ -209,7 +209,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [InlineData("""\ud83c\ud83c\udf89""", "\ufffd🎉")]
     [InlineData("""\ud83c\n\udf89""", "\ufffd\n\ufffd")]
     [InlineData("""C:\\ud83c\\udf89 \ud83c\udf89""", "C:\\ud83c\\udf89 🎉")]
-    public async Task A_text_that_was_cut_inside_a_character_is_a_text(string sent, string text)
+    public async Task A_string_cut_inside_a_character_is_still_decoded(string sent, string text)
     {
         var connection = Start();
         var call = connection.Begin("command", static _ => { });
@@ -226,7 +226,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_line_that_is_not_UTF8_ends_the_connection()
+    public async Task A_line_that_is_not_UTF8_closes_the_connection()
     {
         var connection = Start();
 
@@ -241,7 +241,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_line_above_the_limit_ends_the_connection(bool isWhole)
+    public async Task A_line_above_the_limit_closes_the_connection(bool isWhole)
     {
         var connection = Start(new RpcLimits { MessageBytes = 1000 });
         var line = $$"""{"method":"x","params":"{{new string('a', 1200)}}"}""" + (isWhole ? "\n" : "");
@@ -270,7 +270,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task More_requests_than_the_limit_are_answered_EAGAIN()
+    public async Task Requests_over_the_limit_get_EAGAIN()
     {
         Start(new RpcLimits { RequestsInFlight = 2 });
 
@@ -286,7 +286,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_call_that_nobody_waits_for_is_cancelled_by_its_number()
+    public async Task An_abandoned_call_is_cancelled_by_its_id()
     {
         var connection = Start();
         using var gone = new CancellationTokenSource();
@@ -301,7 +301,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Every_call_under_way_ends_when_the_other_side_closes()
+    public async Task Every_pending_call_fails_when_the_peer_closes()
     {
         var connection = Start();
         var calls = Enumerable.Range(0, 5).Select(_ => connection.Begin("ping", static _ => { })).ToList();
@@ -321,7 +321,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [Theory]
     [InlineData(4, 1_000_000)]
     [InlineData(1_000, 100_000)]
-    public async Task Who_does_not_read_loses_the_connection(int messages, long bytes)
+    public async Task A_peer_that_does_not_read_is_disconnected(int messages, long bytes)
     {
         var connection = Start(new RpcLimits { OutboxMessages = messages, OutboxBytes = bytes });
         var text = new string('x', 10_000);
@@ -337,7 +337,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Large_results_wait_for_a_slow_reader_and_do_not_end_its_connection()
+    public async Task Large_results_wait_for_a_slow_reader_and_do_not_close_its_connection()
     {
         var connection = Start(new RpcLimits { OutboxBytes = 300_000 });
         await SendAsync([.. Enumerable.Range(1, 20).Select(static id => $$"""{"id":{{id}},"method":"bulk"}"""), """{"method":"heard"}"""]);
@@ -356,7 +356,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_message_of_ours_above_the_limit_fails_alone()
+    public async Task An_oversized_outgoing_message_fails_only_its_own_call()
     {
         var connection = Start(new RpcLimits { MessageBytes = 1000 });
 
@@ -371,7 +371,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_handler_under_way_is_cancelled_when_the_connection_ends()
+    public async Task A_running_handler_is_cancelled_when_the_connection_closes()
     {
         var connection = Start();
         await SendAsync("""{"id":1,"method":"hold"}""", """{"method":"heard"}""");

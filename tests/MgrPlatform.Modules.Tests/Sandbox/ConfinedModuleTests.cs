@@ -30,7 +30,7 @@ public sealed class ConfinedModuleTests
     }
 
     [Fact]
-    public async Task Large_documents_and_a_large_store_arrive_as_files_of_its_own()
+    public async Task A_confined_module_gets_large_documents_and_a_large_store_as_private_files()
     {
         var document = JsonSerializer.Serialize(new { osds = new string('x', 200_000) });
         await using var probe = await ProbeHost.StartAsync("python", prepare: (_, backend) =>
@@ -61,7 +61,7 @@ public sealed class ConfinedModuleTests
     }
 
     [Fact]
-    public async Task It_cannot_change_its_sandbox_or_send_pickles()
+    public async Task A_confined_module_cannot_change_its_sandbox_or_send_pickles()
     {
         await using var probe = await ProbeHost.StartAsync(
             "python", change: static manifest => manifest["sandbox"] = JsonNode.Parse("""{"files": {"read": ["option:file"]}}"""));
@@ -81,7 +81,7 @@ public sealed class ConfinedModuleTests
     [Theory]
     [InlineData(null)]
     [InlineData(2)]
-    public async Task Grants_do_not_let_it_truncate_link_detach_or_slow_down_others(int? abi)
+    public async Task Grants_do_not_let_a_module_truncate_link_detach_or_slow_down_others(int? abi)
     {
         using var targets = new ProbeTargets();
         await using var probe = await ProbeHost.StartAsync("python", abi, static manifest => manifest["sandbox"]!["programs"] = true);
@@ -116,7 +116,7 @@ public sealed class ConfinedModuleTests
     }
 
     [Fact]
-    public async Task Its_own_interpreter_never_runs_outside_the_sandbox()
+    public async Task An_interpreter_supplied_by_the_module_never_runs_outside_the_sandbox()
     {
         var marker = Path.Combine(Path.GetTempPath(), $"mgrp-marker-{Guid.NewGuid():N}");
         await using var probe = await ProbeHost.StartAsync("python", prepare: (plugins, _) =>

@@ -22,7 +22,7 @@ public sealed class DiagnosisTests
     [Trait("matrix", "full")]
     [InlineData("jint")]
     [InlineData("dotnet")]
-    public Task So_it_does_on_the_other_runtimes(string runtime) => CheckAsync(runtime);
+    public Task A_failed_command_names_the_grant_on_additional_runtimes(string runtime) => CheckAsync(runtime);
 
     [Theory]
     [InlineData("open('FILE')")]

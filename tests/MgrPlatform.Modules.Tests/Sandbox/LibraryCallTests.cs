@@ -19,7 +19,7 @@ public sealed partial class LibraryCallTests
     [InlineData("python-unforked", 2)]
     [InlineData("node", 2)]
     [InlineData("dotnet", null)]
-    public Task Nor_do_they_on_the_other_runtimes(string runtime, int? abi) => CheckWithoutGrantAsync(runtime, abi);
+    public Task Copies_and_locks_need_no_grant_on_additional_runtimes(string runtime, int? abi) => CheckWithoutGrantAsync(runtime, abi);
 
     [Fact]
     public async Task The_metadata_of_other_files_stays_protected()
@@ -51,7 +51,7 @@ public sealed partial class LibraryCallTests
     }
 
     [Fact]
-    public async Task No_grant_is_advised_where_none_is_right()
+    public async Task No_grant_is_suggested_when_none_is_appropriate()
     {
         await using var probe = await ProbeHost.StartAsync("python");
         var file = probe.CreateFile("file");
@@ -73,7 +73,7 @@ public sealed partial class LibraryCallTests
     [InlineData("node", "read write chmod move_to remove connect listen program")]
     [InlineData("jint", "read write")]
     [InlineData("dotnet", "read write chmod copy_to remove connect program")]
-    public Task So_do_the_other_calls(string runtime, string operations) => FollowAdviceAsync(runtime, operations);
+    public Task More_calls_succeed_with_the_advised_grant(string runtime, string operations) => FollowAdviceAsync(runtime, operations);
 
     private static async Task CheckWithoutGrantAsync(string runtime, int? abi)
     {

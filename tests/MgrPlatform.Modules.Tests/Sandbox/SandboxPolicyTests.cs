@@ -36,7 +36,7 @@ public sealed class SandboxPolicyTests
     [InlineData(NeedsRados, "sandbox", "on", "confined: ")]
     [InlineData(""" "capabilities": {"rados": true}""", "sandbox", "on", "refused: mgr/a/sandbox cannot be enforced, because the cap")]
     [InlineData(""" "isolation": "shared" """, "sandbox", "{}", "refused: mgr/a/sandbox cannot be enforced, because \"isolation\"")]
-    public void The_manifest_and_the_options_decide(string fields, string option, string value, string expected)
+    public void The_manifest_and_the_options_determine_the_sandbox_policy(string fields, string option, string value, string expected)
     {
         var plugin = new Plugin("a", "/plugins/a", Read(fields).Manifest, null, 0);
 

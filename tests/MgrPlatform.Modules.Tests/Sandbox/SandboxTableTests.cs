@@ -25,7 +25,7 @@ public sealed partial class SandboxTableTests
     [InlineData("c", Debian12)]
     [InlineData("c", Without)]
     [InlineData("c", Unconfined)]
-    public Task A_module_can_do_what_the_security_page_says_and_no_more(string runtime, string column) => CheckAsync(runtime, column);
+    public Task The_sandbox_allows_exactly_what_the_security_page_lists(string runtime, string column) => CheckAsync(runtime, column);
 
     [Theory]
     [Trait("matrix", "full")]
@@ -42,7 +42,7 @@ public sealed partial class SandboxTableTests
     [InlineData("dotnet", Debian12)]
     [InlineData("dotnet", Without)]
     [InlineData("dotnet", Unconfined)]
-    public Task So_can_a_module_on_every_other_runtime(string runtime, string column) => CheckAsync(runtime, column);
+    public Task The_sandbox_matches_the_security_page_on_additional_runtimes(string runtime, string column) => CheckAsync(runtime, column);
 
     private static async Task CheckAsync(string runtime, string column)
     {

@@ -19,7 +19,7 @@ public sealed class SecretTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_secret_reaches_its_module_and_nothing_that_an_operator_reads()
+    public async Task A_secret_reaches_its_module_and_appears_in_no_operator_output()
     {
         await using var host = await PlannerHost.StartAsync();
         var backend = host.Test.Backend;
@@ -160,7 +160,7 @@ public sealed class SecretTests
     [Theory]
     [InlineData("""{"commands": [{"cmd": "a name=pin,type=CephString", "secret_args": ["pim"]}]}""", "marks 'pim' as secret")]
     [InlineData("""{"options": [{"name": "sandbox", "secret": true}]}""", "'sandbox' cannot be secret")]
-    public void A_wrong_mark_fails_the_load(string declarations, string problem) => Assert.Contains(
+    public void An_invalid_secret_declaration_fails_the_load(string declarations, string problem) => Assert.Contains(
         problem,
         Assert.Throws<FormatException>(() => FakeHost.Declare(JsonElement.Parse(declarations))).Message,
         StringComparison.Ordinal);

@@ -31,14 +31,14 @@ public sealed class DocumentDifferenceTests
     [InlineData("[1]", "[2]")]
     [InlineData("{}", "null")]
     [InlineData("""{ "a": 1 }""", """{"a":1}""")]
-    public void Other_members_or_no_object_at_all_are_told_whole(string before, string after) => Assert.Null(Find(before, after, NoLimit));
+    public void Changed_keys_or_non_objects_produce_no_diff(string before, string after) => Assert.Null(Find(before, after, NoLimit));
 
     [Fact]
-    public void Changes_longer_than_the_bound_are_told_whole() =>
+    public void A_diff_over_the_size_limit_is_not_produced() =>
         Assert.Null(Find("""{"a":"x","b":1}""", $$"""{"a":"{{new string('y', 100)}}","b":1}""", 50));
 
     [Fact]
-    public void What_the_changes_make_of_the_older_version_is_the_newer_one()
+    public void Applying_the_diff_to_the_old_version_gives_the_new_version()
     {
         for (var seed = 1; seed <= 2000; seed++)
         {
@@ -59,7 +59,7 @@ public sealed class DocumentDifferenceTests
     }
 
     [Fact]
-    public void A_reader_of_the_version_before_is_told_the_changes_and_any_other_gets_the_whole()
+    public void A_reader_of_the_previous_version_gets_a_diff_and_others_get_the_full_document()
     {
         var history = new DocumentHistory(TimeProvider.System);
         var padding = new string('x', 1000);

@@ -37,7 +37,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     [InlineData("cluster_log", """{"message": "a"}""", "write to the cluster log", "\"cluster_log\": true")]
     [InlineData("send_command", """{"target": "mon", "cmd": {"prefix": "osd tree"}}""", "send 'osd tree'", "\"commands\": [\"osd tree\"]")]
     [InlineData("remote", """{"module": "other", "method": "go"}""", "call other.go", "\"remote\": [\"other.go\"]")]
-    public async Task What_the_manifest_does_not_name_is_denied_counted_and_told(string method, string parameters, string what, string add)
+    public async Task A_call_without_its_capability_is_denied_and_counted(string method, string parameters, string what, string add)
     {
         var agent = _host.Add("hello");
 
@@ -50,7 +50,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_small_document_comes_inline_an_unchanged_one_not_at_all_and_an_unknown_one_as_nothing()
+    public async Task Get_returns_a_small_document_inline_and_no_content_for_an_unchanged_or_unknown_one()
     {
         var agent = Unrestricted();
         _host.Backend.Publish("osd_map", """{"epoch":5}""");
@@ -63,7 +63,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_reader_that_can_is_told_only_what_changed_in_a_large_document()
+    public async Task A_reader_that_supports_diffs_gets_only_the_changes_of_a_large_document()
     {
         var agent = Unrestricted();
         var names = string.Join(',', Enumerable.Range(0, 20_000).Select(index => $"\"osd.{index}\""));
@@ -78,7 +78,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_large_document_comes_as_one_file_for_all_that_stays_while_it_is_handed_out()
+    public async Task A_large_document_is_one_shared_file_that_is_kept_while_it_is_in_use()
     {
         var agent = Unrestricted();
         var large = $"\"{new string('x', 200)}\"";
@@ -184,7 +184,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Keys_are_stored_below_the_module_and_checked()
+    public async Task Store_keys_are_validated_and_prefixed_with_the_module_name()
     {
         var agent = _host.Add("hello", new PluginCapabilities { Store = ["a/"] });
 
@@ -250,7 +250,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Progress_is_bounded_clamped_and_each_modules_own()
+    public async Task Progress_events_are_bounded_clamped_and_separate_for_each_module()
     {
         var (agent, other) = (Unrestricted(), Unrestricted("other"));
         await _host.CallAsync(agent, "progress_update", """{"id":"e0","message":"m","fraction":7,"add_to_ceph_s":true}""");
@@ -274,7 +274,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_a_run_told_the_cluster_goes_with_it_unless_a_later_run_has_said_it_too()
+    public async Task State_published_by_a_run_is_removed_on_exit_unless_a_later_run_republished_it()
     {
         var agent = await _host.RunAsync("all", "{}", static _ => { }, PluginCapabilities.Unrestricted);
         await _host.CallAsync(agent, "set_health_checks", """{"checks":{"BAD":{}}}""", run: 1);
@@ -295,7 +295,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_module_names_up_to_eight_services_and_none_of_another()
+    public async Task A_module_registers_up_to_eight_services_and_none_owned_by_another_module()
     {
         var agent = await _host.RunAsync("one", "{}", static _ => { }, PluginCapabilities.Unrestricted);
         var other = await _host.RunAsync("other", "{}", static _ => { }, PluginCapabilities.Unrestricted);
@@ -316,7 +316,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_modules_clients_of_the_cluster_are_told_with_their_names()
+    public async Task RADOS_clients_of_a_module_are_registered_with_their_names()
     {
         var (agent, other) = (Unrestricted(), Unrestricted("other"));
         await _host.CallAsync(agent, "register_client", """{"name":null,"addresses":"10.0.0.1:0/1","replace":false}""");
@@ -332,7 +332,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     [Theory]
     [InlineData("get_rados", "{}")]
     [InlineData("register_client", """{"name":null,"addresses":"10.0.0.1:0/1","replace":false}""")]
-    public async Task A_module_is_a_client_of_the_cluster_only_when_its_manifest_says_so(string method, string parameters)
+    public async Task RADOS_client_calls_require_the_rados_capability(string method, string parameters)
     {
         var agent = _host.Add("meek", new PluginCapabilities());
 
@@ -343,7 +343,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Whether_a_caller_may_more_is_asked_for_what_his_command_needs()
+    public async Task Is_authorized_uses_the_permission_of_the_running_command_even_after_a_reload()
     {
         var agent = await _host.RunAsync("all", """{"commands":[{"cmd":"look","desc":"","perm":"r"}]}""", static _ => { });
         var reader = new CommandCaller("client.reader", static asked => asked.Permission == "r");
@@ -358,7 +358,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Commands_go_to_the_cluster_or_to_the_host_and_a_tag_is_told()
+    public async Task Commands_are_routed_to_the_cluster_or_the_host_and_a_tag_triggers_a_notification()
     {
         var notified = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
         await _host.RunAsync("fs", """{"commands": [{"cmd": "fs status", "perm": "r"}], "notify_types": ["command"]}""", call =>
@@ -386,7 +386,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_remote_call_reaches_the_other_module_or_says_why_not()
+    public async Task A_remote_call_reaches_the_other_module_or_fails_with_the_matching_errno()
     {
         var agent = Unrestricted();
         var other = await _host.RunAsync("other", "{}", static call =>
@@ -428,7 +428,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     [InlineData("register_client", """{"addresses":"10.0.0.1:0/1","name":""}""", -22)]
     [InlineData("get_rados", "{}", -95)]
     [InlineData("nonsense", "{}", -38)]
-    public async Task What_makes_no_sense_is_refused(string method, string parameters, int errno) =>
+    public async Task An_invalid_call_is_refused_with_its_errno(string method, string parameters, int errno) =>
         Assert.Equal(errno, await ErrnoAsync(Unrestricted(), method, parameters));
 
     private static async Task<JsonNode> ValueAsync(JsonNode reply) =>

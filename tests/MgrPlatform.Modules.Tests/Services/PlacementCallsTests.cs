@@ -17,7 +17,7 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
     [Fact]
-    public async Task Where_groups_lie_is_answered_by_number_with_the_modules_own_changes()
+    public async Task Get_placement_returns_the_PG_mappings_of_a_pool_for_a_draft_map()
     {
         var agent = Add(_placement);
 
@@ -80,7 +80,7 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     [InlineData("get_what_if", """{"change": {"reweights": {"1": 2}}}""", "'reweights' must be from 0 to 1")]
     [InlineData("get_what_if", """{"change": {"rules": {"a": null}}}""", "'rules' must map pool names to rule names")]
     [InlineData("get_what_if", """{"change": {"mapped": {"1.0": ["a"]}}}""", "'mapped' must map each PG to a list of OSD ids")]
-    public async Task Nonsense_gets_a_sentence(string method, string parameters, string message)
+    public async Task Invalid_parameters_get_an_error_message(string method, string parameters, string message)
     {
         var error = await FailAsync(Add(_placement), method, parameters);
 
@@ -88,7 +88,7 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Whoever_may_not_read_the_map_may_not_reckon_with_it_and_a_recorded_cluster_has_none()
+    public async Task Placement_needs_the_OSD_map_capability_and_is_unsupported_on_a_recorded_cluster()
     {
         Assert.Equal(-13, (await FailAsync(_host.Add("hello"), "get_placement", """{"pool": 1}""")).Errno);
         Assert.Equal(-95, (await FailAsync(Add(null), "get_placement", """{"pool": 1}""")).Errno);

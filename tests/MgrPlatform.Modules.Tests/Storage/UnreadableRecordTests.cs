@@ -16,7 +16,7 @@ public sealed class UnreadableRecordTests
     [InlineData("mgr/.schedules/m/s/7", """{"format":1}""", "is damaged. The schedule counts from now")]
     [InlineData("mgr/.packages/modules/m", """{"format":1,"current":{"version":"1","sha256":"../x"}}""", "is damaged")]
     [InlineData("mgr/.packages/managers/y", """{"format":1e99}""", "is damaged")]
-    public async Task Health_names_the_key_and_not_its_value_until_it_is_removed(string key, string value, string problem)
+    public async Task Health_names_an_unreadable_key_without_its_value_until_it_is_removed(string key, string value, string problem)
     {
         await using var test = await TestModuleHost.StartAsync(static (_, _) => { });
 
