@@ -10,7 +10,7 @@ namespace MgrPlatform.Monitor.Tests.Caps;
 public sealed class CapabilityTableTests
 {
     [Fact]
-    public void Every_capability_is_taken_or_refused_as_by_ceph()
+    public void Every_capability_is_accepted_or_refused_as_by_Ceph()
     {
         List<string> different = [];
         var rows = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "commands", "capabilities-16.2.15.tsv"));
@@ -28,7 +28,7 @@ public sealed class CapabilityTableTests
     }
 
     [Fact]
-    public void Who_keeps_a_lock_may_shut_out_one_dead_client_and_no_host()
+    public void The_blocklist_profile_may_blocklist_one_client_but_not_a_whole_host()
     {
         var caps = MonitorCaps.Parse("profile simple-rados-client-with-blocklist");
 

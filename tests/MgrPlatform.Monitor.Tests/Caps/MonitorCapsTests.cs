@@ -43,7 +43,7 @@ public sealed class MonitorCapsTests
     [InlineData("profile rbd-mirror-peer", "osd", "osd stat", "r", true)]
     [InlineData("profile simple-rados-client-with-blocklist", "osd", "osd dump", "r", true)]
     [InlineData("profile simple-rados-client-with-blocklist", "osd", "osd in", "rw", false)]
-    public void Caps_allow_what_they_say_and_nothing_else(string caps, string service, string command, string needed, bool isAllowed)
+    public void Caps_allow_only_what_they_grant(string caps, string service, string command, string needed, bool isAllowed)
     {
         var request = new CapRequest(Mgr, service, command, Permissions(needed), IPAddress.Parse("10.1.2.3"));
 
@@ -59,7 +59,7 @@ public sealed class MonitorCapsTests
     [InlineData("allow command \"auth get-or-create\" with entity regex \"mds\\.[a-z]+\"", "entity", "mds.abc", true)]
     [InlineData("allow command \"auth get-or-create\" with entity regex \"mds\\.[a-z]+\"", "entity", "xmds.abc", false)]
     [InlineData("allow command \"auth get-or-create\" with entity regex \"(a+)+\\1\"", "entity", "aaaa", false)]
-    public void A_restricted_argument_must_be_there_and_must_fit(string caps, string name, string value, bool isAllowed)
+    public void A_restricted_argument_must_be_present_and_must_match(string caps, string name, string value, bool isAllowed)
     {
         var request = new CapRequest(Mgr, "auth", "auth get-or-create", CapPermissions.All, null)
         {
@@ -96,7 +96,7 @@ public sealed class MonitorCapsTests
     }
 
     [Fact]
-    public void A_daemon_has_a_corner_of_the_key_value_store_to_itself()
+    public void A_daemon_has_a_private_prefix_in_the_config_key_store()
     {
         var caps = MonitorCaps.Parse("allow profile osd");
         var osd = new EntityName(EntityType.Osd, "3");
@@ -120,7 +120,7 @@ public sealed class MonitorCapsTests
     [InlineData("allow command \"osd new")]
     [InlineData("allow command x with")]
     [InlineData("allow command x with a")]
-    public void What_is_not_of_the_grammar_is_refused_whole(string caps) => Assert.False(MonitorCaps.TryParse(caps, out _));
+    public void Caps_with_a_syntax_error_are_refused_entirely(string caps) => Assert.False(MonitorCaps.TryParse(caps, out _));
 
     // Each was tried on a monitor of 16.2.15.
     [Theory]
@@ -133,7 +133,7 @@ public sealed class MonitorCapsTests
     [InlineData("allow rwx;;allow r", ";;allow r")]
     [InlineData("allow r, foo", ", foo")]
     [InlineData("allow", "allow")]
-    public void Where_the_grammar_is_left_is_known(string caps, string rest)
+    public void A_parse_failure_returns_the_unparsed_remainder(string caps, string rest)
     {
         Assert.False(MonitorCaps.TryParse(caps, out _, out var left));
         Assert.Equal(rest, left);
@@ -149,7 +149,7 @@ public sealed class MonitorCapsTests
     [InlineData("allow class-read object_prefix rbd_children, allow rwx pool=rbd", "rbd", true)]
     [InlineData("allow class-read object_prefix rbd_children, allow rwx pool=rbd", "a", false)]
     [InlineData("allow r network 1.2.3.0/24", "a", false)]
-    public void Of_the_caps_for_osds_it_is_known_where_they_let_one_write(string caps, string pool, bool mayWrite)
+    public void OSD_caps_determine_which_pools_are_writable(string caps, string pool, bool mayWrite)
     {
         Assert.True(OsdCaps.TryParse(caps, out _));
         Assert.Equal(mayWrite, OsdCaps.MayWrite(caps, pool));
@@ -160,14 +160,14 @@ public sealed class MonitorCapsTests
     [InlineData("allow r, foo", ", foo")]
     [InlineData("allow r;", ";")]
     [InlineData("", "")]
-    public void What_no_osd_could_read_is_refused(string caps, string rest)
+    public void Invalid_OSD_caps_are_refused(string caps, string rest)
     {
         Assert.False(OsdCaps.TryParse(caps, out var left));
         Assert.Equal(rest, left);
     }
 
     [Fact]
-    public void A_pattern_that_would_run_for_ever_elsewhere_is_judged_in_no_time()
+    public void A_regex_does_not_cause_catastrophic_backtracking()
     {
         var caps = MonitorCaps.Parse("allow command x with key regex \"(a|aa)+b\"");
         var request = new CapRequest(Mgr, "mon", "x", CapPermissions.Read, null)

@@ -10,7 +10,7 @@ public sealed class ClientInboxTests
     private int _woken;
 
     [Fact]
-    public async Task Clients_take_turns_however_much_one_of_them_says()
+    public async Task Clients_are_served_in_turn_however_much_one_of_them_sends()
     {
         var inbox = New();
         for (var i = 0; i < 10; i++)
@@ -27,7 +27,7 @@ public sealed class ClientInboxTests
     }
 
     [Fact]
-    public async Task Whose_lane_is_full_waits_until_half_of_it_is_taken_and_keeps_nobody_else_waiting()
+    public async Task A_client_with_a_full_queue_waits_until_it_is_half_empty_and_blocks_no_other()
     {
         var inbox = New(perClient: 4);
         for (var i = 0; i < 4; i++)
@@ -45,7 +45,7 @@ public sealed class ClientInboxTests
     }
 
     [Fact]
-    public async Task All_together_hold_no_more_bytes_than_the_limit_but_one_message_may_be_larger()
+    public async Task Total_queued_bytes_stay_within_the_limit_except_for_a_single_large_message()
     {
         var inbox = New(bytes: 100);
         await inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1000);
@@ -59,7 +59,7 @@ public sealed class ClientInboxTests
     }
 
     [Fact]
-    public async Task Nobody_waits_for_an_inbox_that_is_closed()
+    public async Task A_closed_inbox_blocks_no_caller()
     {
         var inbox = New(messages: 2, perClient: 1);
         await inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1);
@@ -76,7 +76,7 @@ public sealed class ClientInboxTests
     }
 
     [Fact]
-    public async Task What_many_say_at_once_arrives_once_and_in_the_order_of_each()
+    public async Task Concurrent_messages_arrive_once_and_in_order_for_each_client()
     {
         var inbox = New(messages: 50, bytes: 500, perClient: 7);
         var lanes = Enumerable.Range(1, 20).Select(static id => new ClientLane(id)).ToList();

@@ -22,7 +22,7 @@ public sealed class MonitorConnectionsTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_monitor_whose_process_ended_is_known_to_be_lost_whoever_had_opened_the_connection(bool isOpenedByIt)
+    public async Task A_peer_exit_is_detected_whichever_side_opened_the_connection(bool isOpenedByIt)
     {
         await using var survivor = await ConnectedMonitor.StartAsync(_network, _key, Lower);
         await using var other = await ConnectedMonitor.StartAsync(_network, _key, Higher);
@@ -34,7 +34,7 @@ public sealed class MonitorConnectionsTests
     }
 
     [Fact]
-    public async Task A_monitor_that_came_back_and_ended_again_is_known_to_be_lost_before_the_next_attempt_was_due()
+    public async Task A_second_peer_exit_is_detected_before_the_next_reconnect_attempt()
     {
         await using var survivor = await ConnectedMonitor.StartAsync(_network, _key, Higher, Never);
         survivor.Say(Lower);
@@ -48,7 +48,7 @@ public sealed class MonitorConnectionsTests
     }
 
     [Fact]
-    public async Task A_monitor_that_is_told_to_wait_for_the_attempt_of_the_other_does_not_wait_for_its_pause()
+    public async Task A_monitor_that_loses_a_connection_race_is_not_delayed_by_the_backoff_of_its_peer()
     {
         await using var first = await ConnectedMonitor.StartAsync(_network, _key, Lower, Never);
         first.Say(Higher);

@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 public sealed class AddedMonitorsTests
 {
     [Fact]
-    public void One_monitor_becomes_two_and_two_become_three()
+    public void A_cluster_grows_from_one_monitor_to_two_and_then_three()
     {
         var cluster = new TestCluster(1).Start();
         cluster.Connect("a").Run("config-key set", "key", "k", "val", "v");
@@ -27,7 +27,7 @@ public sealed class AddedMonitorsTests
 
     /// <summary>Whichever of the two has more changes, the other would copy them on top of its own.</summary>
     [Fact]
-    public void One_that_has_begun_a_cluster_of_its_own_under_the_same_fsid_is_not_taken_in()
+    public void A_monitor_that_formed_its_own_cluster_with_the_same_fsid_cannot_join()
     {
         var cluster = new TestCluster(1).Start();
         cluster.Pass(TimeSpan.FromSeconds(1));
@@ -53,7 +53,7 @@ public sealed class AddedMonitorsTests
     }
 
     [Fact]
-    public void A_member_is_not_added_when_those_that_run_would_be_no_quorum_any_more()
+    public void Adding_a_monitor_is_refused_if_it_would_break_the_quorum()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));

@@ -19,7 +19,7 @@ public sealed class CallersRightsTests
     [Theory]
     [InlineData("a")]
     [InlineData("c")]
-    public void Who_may_only_read_cannot_put_a_monitor_into_the_map(string at)
+    public void A_read_only_client_cannot_add_a_monitor_to_the_monmap(string at)
     {
         var cluster = new TestCluster(3).Start();
         var reader = cluster.Connect(at, "client.reader", "allow r");
@@ -54,7 +54,7 @@ public sealed class CallersRightsTests
     [InlineData("profile rbd pool=q", -1)]
     [InlineData("profile rbd-read-only pool=p", -1)]
     [InlineData("allow r", -1)]
-    public void Who_writes_to_a_pool_may_make_snapshots_of_its_own_there(string osdCaps, int code)
+    public void A_client_that_can_write_to_a_pool_can_create_self_managed_snapshots_in_it(string osdCaps, int code)
     {
         var cluster = new TestCluster(1).Start();
         var admin = cluster.Connect("a");
@@ -80,7 +80,7 @@ public sealed class CallersRightsTests
     [InlineData("bootstrap-rgw", "client.rgw.q", 0, "mon", "allow rw", "osd", "allow rwx")]
     [InlineData("bootstrap-rbd", "client.q", 0, "mon", "profile rbd", "osd", "profile rbd pool=x")]
     [InlineData("bootstrap-rbd", "client.q", -13, "mon", "profile rbd", "osd", "allow *")]
-    public void A_bootstrap_key_makes_the_keys_that_it_is_for(string profile, string entity, int code, params string[] caps)
+    public void A_bootstrap_key_creates_only_the_keys_of_its_profile(string profile, string entity, int code, params string[] caps)
     {
         var cluster = new TestCluster(1).Start();
         var client = cluster.Connect("a", $"client.{profile}", $"allow profile {profile}");
@@ -96,7 +96,7 @@ public sealed class CallersRightsTests
     [Theory]
     [InlineData("allow r", false)]
     [InlineData("allow profile mgr", true)]
-    public void Secrets_are_sent_to_no_subscriber_that_could_not_ask_for_them(string caps, bool mayRead)
+    public void Secrets_are_not_sent_to_subscribers_without_permission_to_read_them(string caps, bool mayRead)
     {
         var cluster = new TestCluster(1).Start();
         cluster.Connect("a").Run("config-key set", "key", "mgr/password", "val", "secret");
@@ -108,7 +108,7 @@ public sealed class CallersRightsTests
     }
 
     [Fact]
-    public void A_client_of_one_file_system_sees_that_one()
+    public void A_client_restricted_to_one_file_system_sees_only_that_one()
     {
         var cluster = new TestCluster(1).Start();
         var admin = cluster.Connect("a");

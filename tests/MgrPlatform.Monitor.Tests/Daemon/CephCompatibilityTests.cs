@@ -184,7 +184,7 @@ public sealed class CephCompatibilityTests
     }
 
     [Fact]
-    public void The_report_has_the_sections_of_cephs()
+    public void The_report_has_the_same_sections_as_in_Ceph()
     {
         var report = JsonNode.Parse(_admin.Run("report").Output)!;
 

@@ -10,7 +10,7 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 public sealed class FullDiskTests
 {
     [Fact]
-    public async Task A_monitor_without_room_does_not_begin_to_disturb_the_others()
+    public async Task A_monitor_refuses_to_start_below_mon_data_avail_crit()
     {
         using var folder = new NewMonitorFolder();
         var options = new MonitorDaemonOptions

@@ -22,7 +22,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
     private static readonly string[] Names = ["client.admin", "osd.0", "osd.3", "mgr.x", "mds.a", "client.x"];
 
     [Fact]
-    public void No_message_of_a_client_ends_a_monitor_or_keeps_others_from_writing()
+    public void No_client_message_crashes_a_monitor_or_blocks_other_writers()
     {
         var seed = TestSeed.Choose();
         output.WriteLine($"MGRP_SEED={seed}");
@@ -65,7 +65,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void No_arguments_of_any_command_end_a_monitor()
+    public void No_command_arguments_crash_a_monitor()
     {
         var seed = TestSeed.Choose();
         output.WriteLine($"MGRP_SEED={seed}");
@@ -101,7 +101,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
     [InlineData(Blocklist + "9223372036854775807}", "bad or missing field 'expire'")]
     [InlineData(Blocklist + "\"nan\"}", "bad or missing field 'expire'")]
     [InlineData(Blocklist + "1e999}", "bad or missing field 'expire'")]
-    public void A_command_that_ended_a_monitor_once_is_refused(string command, string status)
+    public void Commands_that_used_to_crash_a_monitor_are_refused(string command, string status)
     {
         var (cluster, client) = Inhabited();
         var transaction = client.Send(new Wire.Messages.Commands.MMonCommand(0, TestCluster.Fsid, [command]));
@@ -113,7 +113,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void The_number_of_an_osd_is_given_up_an_epoch_after_the_osd()
+    public void Setmaxosd_succeeds_when_pipelined_after_the_purge_of_the_last_OSD()
     {
         var (cluster, client) = Inhabited();
 

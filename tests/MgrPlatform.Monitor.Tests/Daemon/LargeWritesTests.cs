@@ -11,7 +11,7 @@ public sealed class LargeWritesTests
     private const int WritesPerClient = 60;
 
     [Fact]
-    public void Many_large_writes_are_proposed_in_pieces_and_all_answered()
+    public void Many_large_writes_are_split_across_proposals_and_all_complete()
     {
         var cluster = new TestCluster(3).Start();
         var clients = cluster.Monitors.Keys.Select(name => cluster.Connect(name)).ToList();
@@ -28,7 +28,7 @@ public sealed class LargeWritesTests
     }
 
     [Fact]
-    public void A_long_line_of_the_log_is_cut_wherever_it_comes_from()
+    public void A_long_log_line_is_truncated_whatever_its_source()
     {
         var cluster = new TestCluster(3).Start();
         var client = cluster.Connect("b");

@@ -125,7 +125,7 @@ public sealed class LaterCommandTests
     }
 
     [Fact]
-    public void Flags_work_as_booleans_and_as_the_words_that_older_clients_send()
+    public void Flags_work_as_booleans_and_as_the_strings_that_older_clients_send()
     {
         _admin.TypeAll($"osd new {Guid.AllBitsSet}", "osd crush add 0 1 root=default", "osd crush set-device-class a.b 0");
 

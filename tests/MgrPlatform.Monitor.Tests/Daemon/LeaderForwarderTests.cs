@@ -43,7 +43,7 @@ public sealed class LeaderForwarderTests
         [.. _peon.Effects.OfType<MonitorEffect.SendToMonitor>().Select(static send => send.Message).OfType<MForward>()];
 
     [Fact]
-    public void Only_a_limited_number_is_under_way_and_the_rest_follows_as_answers_come()
+    public void Forwarded_requests_in_flight_are_limited_and_the_rest_follow_as_replies_arrive()
     {
         const int Requests = 10_000;
         for (var i = 0; i < Requests; i++)
@@ -62,7 +62,7 @@ public sealed class LeaderForwarderTests
     }
 
     [Fact]
-    public void Reports_that_the_leader_keeps_without_an_answer_hold_no_command_up()
+    public void Failure_reports_without_a_reply_do_not_block_forwarded_commands()
     {
         for (var i = 0; i < LeaderForwarder.MaxInFlight; i++)
         {

@@ -21,7 +21,7 @@ public sealed class ManagerForwarderTests
     private TestMonitor Monitor => _cluster.Monitors[Peon];
 
     [Fact]
-    public void Each_monitor_hands_them_to_the_active_manager_itself_and_gives_its_answer_back()
+    public void A_peon_forwards_a_command_directly_to_the_active_manager_and_relays_the_reply()
     {
         Activate("x", 6800);
         var client = _cluster.Connect(Peon);
@@ -45,7 +45,7 @@ public sealed class ManagerForwarderTests
     [InlineData("pg stat", "allow command \"pg dump\"", false)]
     [InlineData("pg scrub", "allow r", false)]
     [InlineData("pg scrub", "allow *", true)]
-    public void A_clients_capabilities_are_looked_at_as_for_a_monitors_own_command(string prefix, string caps, bool isAllowed)
+    public void Client_caps_are_checked_before_a_command_is_forwarded(string prefix, string caps, bool isAllowed)
     {
         Activate("x", 6800);
         var client = _cluster.Connect(Peon, "client.x", caps);
@@ -58,7 +58,7 @@ public sealed class ManagerForwarderTests
     }
 
     [Fact]
-    public void One_that_waits_too_long_is_a_slow_operation_until_it_is_answered()
+    public void A_delayed_manager_command_counts_as_a_slow_op_until_its_reply_arrives()
     {
         Activate("x", 6800);
         var admin = _cluster.Connect("a");
@@ -82,7 +82,7 @@ public sealed class ManagerForwarderTests
     [InlineData("mon_op_complaint_time", "2m")]
     [InlineData("mon_warn_older_version_delay", "abc")]
     [InlineData("mon_warn_older_version_delay", "2m")]
-    public void No_text_that_is_forced_on_a_time_ends_a_monitor(string name, string value)
+    public void An_invalid_value_forced_into_a_time_option_crashes_no_monitor(string name, string value)
     {
         var admin = _cluster.Connect("a");
         Assert.Equal(0, admin.Run(new { prefix = "config set", who = "mon", name, value, force = true }).Code);
@@ -93,7 +93,7 @@ public sealed class ManagerForwarderTests
     }
 
     [Fact]
-    public void They_wait_for_a_manager_and_are_sent_again_to_the_next_one()
+    public void Commands_wait_for_a_manager_and_are_resent_to_the_next_one()
     {
         var client = _cluster.Connect(Peon);
         var asked = client.Ask("pg stat");
@@ -112,7 +112,7 @@ public sealed class ManagerForwarderTests
     }
 
     [Fact]
-    public void They_are_sent_again_when_the_connection_breaks_but_not_at_once()
+    public void Commands_are_resent_after_a_delay_when_the_connection_breaks()
     {
         Activate("x", 6800);
         var client = _cluster.Connect(Peon);
@@ -130,7 +130,7 @@ public sealed class ManagerForwarderTests
     }
 
     [Fact]
-    public void Those_of_a_client_that_has_gone_are_forgotten()
+    public void Commands_of_a_disconnected_client_are_dropped()
     {
         Activate("x", 6800);
         var client = _cluster.Connect(Peon);
@@ -148,7 +148,7 @@ public sealed class ManagerForwarderTests
     }
 
     [Fact]
-    public void More_than_a_monitor_keeps_are_told_to_come_back_and_answers_make_room()
+    public void Commands_over_the_limit_are_refused_until_replies_free_a_slot()
     {
         Activate("x", 6800);
         var client = _cluster.Connect(Peon);
@@ -164,7 +164,7 @@ public sealed class ManagerForwarderTests
     }
 
     [Fact]
-    public void One_client_leaves_places_for_the_others()
+    public void One_client_cannot_take_all_forwarding_slots()
     {
         var greedy = _cluster.Connect(Peon);
         for (var i = 0; i < 3000; i++)

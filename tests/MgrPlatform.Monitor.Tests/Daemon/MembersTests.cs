@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 public sealed class MembersTests
 {
     [Fact]
-    public void Every_member_is_in_the_metadata_also_one_that_came_later()
+    public void The_metadata_lists_every_monitor_including_one_that_joined_later()
     {
         var cluster = new TestCluster(3);
         cluster.Monitors["c"].IsRunning = false;
@@ -23,7 +23,7 @@ public sealed class MembersTests
     }
 
     [Fact]
-    public void A_full_disk_is_told_of_whosever_it_is_and_whoever_leads()
+    public void A_full_disk_on_any_monitor_is_reported_before_and_after_a_leader_change()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Give("b", new MonitorInput.SpaceMeasured(new StoreSpace(0, 100, 4)));
@@ -44,7 +44,7 @@ public sealed class MembersTests
     }
 
     [Fact]
-    public void A_muted_check_that_got_better_and_then_worse_again_is_heard_again()
+    public void A_muted_check_is_unmuted_when_it_improves_and_then_worsens()
     {
         var cluster = new TestCluster(5).Start();
         cluster.Kill("d");
@@ -89,7 +89,7 @@ public sealed class MembersTests
     }
 
     [Fact]
-    public void More_requests_than_a_connection_holds_are_all_answered_by_the_leader()
+    public void The_leader_replies_to_more_forwarded_requests_than_a_connection_can_queue()
     {
         var cluster = new TestCluster(3).Start();
         var clients = Enumerable.Range(0, 6).Select(_ => cluster.Connect("c")).ToList();
@@ -100,7 +100,7 @@ public sealed class MembersTests
     }
 
     [Fact]
-    public void A_client_that_asks_the_leader_without_end_through_another_member_is_closed()
+    public void A_client_that_floods_the_leader_through_a_peon_is_disconnected()
     {
         var cluster = new TestCluster(3).Start();
         var flooding = cluster.Connect("c");

@@ -31,7 +31,7 @@ public sealed class MgrpPeersTests
     };
 
     [Fact]
-    public void Who_has_not_shown_what_it_is_is_sent_nothing_but_probes()
+    public void An_unidentified_peer_is_sent_only_probes()
     {
         var cluster = new TestCluster(2);
         var sent = Run(cluster, "a", TimeSpan.FromSeconds(5)).OfType<MonitorEffect.SendToMonitor>().ToList();
@@ -41,7 +41,7 @@ public sealed class MgrpPeersTests
     }
 
     [Fact]
-    public void Who_finds_no_quorum_names_those_it_misses_and_the_way_out_once()
+    public void A_monitor_without_a_quorum_logs_the_missing_peers_and_the_recovery_command_once()
     {
         var cluster = new TestCluster(3);
 
@@ -58,7 +58,7 @@ public sealed class MgrpPeersTests
     [InlineData(Release.Pacific, MonProbeOperation.Reply)]
     [InlineData(Release.Reef, MonProbeOperation.Reply)]
     [InlineData(Release.Reef, MonProbeOperation.MissingFeatures)]
-    public void A_new_monitor_that_finds_a_cluster_of_Cephs_own_monitors_ends_and_says_so(Release release, MonProbeOperation operation)
+    public void A_new_monitor_that_finds_ceph_mon_peers_exits_with_the_reason(Release release, MonProbeOperation operation)
     {
         var cluster = new TestCluster(2);
         Run(cluster, "a", TimeSpan.FromSeconds(1));
@@ -72,7 +72,7 @@ public sealed class MgrpPeersTests
     }
 
     [Fact]
-    public void A_quorum_of_ours_neither_answers_one_of_Cephs_nor_ends()
+    public void An_mgrp_quorum_ignores_a_ceph_mon_peer_and_keeps_running()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
@@ -106,7 +106,7 @@ public sealed class MgrpPeersTests
     [InlineData("b")]
     [InlineData("a,b")]
     [InlineData("b,c")]
-    public void Monitors_of_the_first_release_and_of_this_one_form_a_quorum_and_take_in_who_lost_its_store(string first)
+    public void Monitors_of_the_first_and_current_releases_form_a_quorum_and_accept_a_wiped_member(string first)
     {
         var cluster = new TestCluster(3);
         var unmarked = first.Split(',').Select(name => cluster.Monitors[name].Address).ToHashSet();

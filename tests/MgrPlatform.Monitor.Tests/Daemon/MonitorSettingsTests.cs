@@ -13,7 +13,7 @@ public sealed class MonitorSettingsTests
     [InlineData("mon_allow_pool_delete=true", true)]
     [InlineData("mon_allow_pool_delete=1", true)]
     [InlineData("mon_allow_pool_delete=false", false)]
-    public void A_switch_is_written_as_in_cephs_configuration(string setting, bool expected)
+    public void Booleans_are_parsed_as_in_the_Ceph_configuration(string setting, bool expected)
     {
         Assert.True(Defaults.TryApply(setting, out var changed, out var error), error);
         Assert.Equal(expected, changed.Monitor.Osds.AllowPoolDelete);
@@ -25,7 +25,7 @@ public sealed class MonitorSettingsTests
     [InlineData("mon_max_pool_pg_num", "4K")]
     [InlineData("mon_mgr_beacon_grace", "2m")]
     [InlineData("osd_pool_default_pg_autoscale_mode", "warn")]
-    public void The_command_line_takes_what_config_set_takes(string name, string value)
+    public void The_command_line_accepts_the_same_values_as_config_set(string name, string value)
     {
         Assert.True(ConfigValue.TryParse(ConfigSchema.Find(name)!, value, out var stored, out var error), error);
 
@@ -62,7 +62,7 @@ public sealed class MonitorSettingsTests
     [Theory]
     [InlineData("mon_allow_pool_delete=perhaps", "'mon_allow_pool_delete=perhaps': the value must be a number, 'true' or 'false'")]
     [InlineData("mon_lease=true", "'mon_lease=true': the value must be a number")]
-    public void What_is_no_value_is_refused_with_what_would_be(string setting, string expected)
+    public void An_invalid_value_is_refused_with_the_expected_form(string setting, string expected)
     {
         Assert.False(Defaults.TryApply(setting, out _, out var error));
         Assert.Equal(expected, error);

@@ -16,7 +16,7 @@ public sealed class OperatorToolTests
     private readonly TestCluster _cluster = new TestCluster(3).Start();
 
     [Fact]
-    public void An_option_that_is_told_holds_for_that_monitor_before_the_clusters()
+    public void An_option_set_by_tell_overrides_the_cluster_value_on_that_monitor_only()
     {
         _cluster.Tell("b", "config set mon_data_avail_warn 7");
         _cluster.Connect("a").Type("config set mon mon_data_avail_warn 9");
@@ -29,7 +29,7 @@ public sealed class OperatorToolTests
     }
 
     [Fact]
-    public void A_command_waits_in_sight_while_its_monitor_is_withdrawn_without_its_secret()
+    public void A_command_that_waits_for_a_quorum_is_listed_in_ops_without_its_secret()
     {
         var client = _cluster.Connect("c");
         _cluster.Tell("c", "quorum exit");
@@ -44,7 +44,7 @@ public sealed class OperatorToolTests
     }
 
     [Fact]
-    public void A_busy_machine_waits_longer_for_a_silent_member_but_not_for_ever()
+    public void A_loaded_machine_extends_the_timeout_for_a_silent_member_up_to_a_limit()
     {
         _cluster.Monitors.Keys.ToList().ForEach(name => _cluster.Give(name, new MonitorInput.Slowed(10)));
         _cluster.Pass(TimeSpan.FromSeconds(3));
@@ -57,7 +57,7 @@ public sealed class OperatorToolTests
     }
 
     [Fact]
-    public void A_disallowed_monitor_stays_in_the_quorum_and_hands_on_to_another_leader()
+    public void A_disallowed_leader_stays_in_the_quorum_and_another_monitor_leads()
     {
         _cluster.Connect("a").Type("mon add disallowed_leader a", Errno.Invalid);
         _cluster.Connect("a").TypeAll(
@@ -74,7 +74,7 @@ public sealed class OperatorToolTests
     [Theory]
     [InlineData("a")]
     [InlineData("c")]
-    public void A_forced_sync_mends_a_store(string name)
+    public void A_forced_sync_repairs_a_store(string name)
     {
         var monitor = _cluster.Monitors[name].Context;
         _cluster.Connect("b").Type("config-key set k whole");
@@ -108,7 +108,7 @@ public sealed class OperatorToolTests
     }
 
     [Fact]
-    public void The_new_format_waits_for_the_last_member()
+    public void A_new_quorum_format_is_enabled_only_after_the_last_member_joins()
     {
         var cluster = new TestCluster(0);
         string[] names = ["a", "b", "c"];
@@ -131,7 +131,7 @@ public sealed class OperatorToolTests
     }
 
     [Fact]
-    public void Xml_has_Cephs_names_and_keeps_users_text_text()
+    public void XML_output_uses_the_Ceph_element_names_and_escapes_user_text()
     {
         var admin = _cluster.Connect("a");
         admin.Type("osd pool create <a&b> 1");

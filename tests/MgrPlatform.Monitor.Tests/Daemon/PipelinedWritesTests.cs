@@ -35,7 +35,7 @@ public sealed class PipelinedWritesTests
     [InlineData("", $"{OtherOption}; {SetOption} 3; config reset 1; config set osd osd_max_scrubs 5")]
     [InlineData("", $"{OtherOption}; {SetOption} 3; config assimilate-conf")]
     [InlineData("", "auth add client.x; auth add client.y; auth rm client.y; auth add client.z; auth rm client.x; auth add client.x")]
-    public void Keys_and_options(string setup, string commands) => Compare(setup, commands);
+    public void Pipelined_key_and_option_commands_act_like_sequential_ones(string setup, string commands) => Compare(setup, commands);
 
     [Theory]
     [InlineData("", "osd set noout; osd create; osd out 3")]
@@ -54,7 +54,7 @@ public sealed class PipelinedWritesTests
     [InlineData("", "osd set noout; osd down 2; osd out 2")]
     [InlineData($"{AddRack}; osd set-group noout r", $"osd set noout; osd crush rm r; {AddRack}")]
     [InlineData(AddRack, "osd set noout; osd set-group noout r; osd crush rm r")]
-    public void Osds(string setup, string commands) => Compare(setup, commands);
+    public void Pipelined_OSD_commands_act_like_sequential_ones(string setup, string commands) => Compare(setup, commands);
 
     [Theory]
     [InlineData("", "osd set noout; osd blocklist add 10.0.0.1:0/1 72000; osd blocklist add 10.0.0.1:0/1 60")]
@@ -63,7 +63,7 @@ public sealed class PipelinedWritesTests
     [InlineData("osd pool create p 8; osd pool create m 8", $"osd set noout; fs new f m p; {RemovePool}")]
     [InlineData("osd pool create p 8; osd pool create m 8", "osd set noout; fs new f m p; fs set f max_mds 2")]
     [InlineData("", "osd set noout; osd crush reweight osd.0 2; osd setcrushmap; osd crush reweight osd.1 3")]
-    public void Pools_and_maps(string setup, string commands) => Compare(setup, commands);
+    public void Pipelined_pool_and_map_commands_act_like_sequential_ones(string setup, string commands) => Compare(setup, commands);
 
     [Theory]
     [InlineData("osd pg-upmap 1.0 0 1; osd pg-upmap 1.0 1 0; osd rm-pg-upmap 1.0; osd rm-pg-upmap 1.1; osd pg-upmap 1.1 2 1")]

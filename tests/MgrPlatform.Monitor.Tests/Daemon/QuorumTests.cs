@@ -9,7 +9,7 @@ public sealed class QuorumTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public void Monitors_form_a_quorum_and_all_of_them_answer(int members)
+    public void Monitors_form_a_quorum_and_all_of_them_serve_commands(int members)
     {
         var cluster = new TestCluster(members).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
@@ -23,7 +23,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void A_write_at_a_peon_outlives_the_leader()
+    public void A_write_sent_to_a_peon_survives_the_loss_of_the_leader()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
@@ -38,7 +38,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void Whoever_asks_while_there_is_no_quorum_waits_and_hears_no_error()
+    public void A_request_without_a_quorum_waits_instead_of_failing()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
@@ -57,7 +57,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void A_monitor_without_a_quorum_sends_its_clients_away()
+    public void A_monitor_without_a_quorum_disconnects_its_clients()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
@@ -72,7 +72,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void Clients_may_log_in_at_a_new_quorum_before_it_may_write()
+    public void Clients_can_authenticate_with_a_new_quorum_before_it_is_writable()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Core.Keys.IsReady));
@@ -142,7 +142,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void Who_subscribes_while_a_commit_is_under_way_is_told_when_it_is_done()
+    public void A_client_that_subscribes_during_a_commit_is_notified_when_it_completes()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
@@ -173,7 +173,7 @@ public sealed class QuorumTests
             new TestCluster(1).Start().Connect("a").Run("mon rm", "name", "a"));
 
     [Fact]
-    public void A_monitor_without_which_the_others_would_be_no_quorum_is_not_removed()
+    public void Removing_a_monitor_is_refused_if_it_would_break_the_quorum()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));

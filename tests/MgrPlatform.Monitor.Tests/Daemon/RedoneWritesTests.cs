@@ -12,7 +12,7 @@ public sealed class RedoneWritesTests
     private const ulong GlobalId = 77;
 
     [Fact]
-    public void A_client_that_comes_back_after_its_leader_died_does_not_undo_what_others_wrote_since()
+    public void A_write_resent_after_the_leader_died_does_not_undo_later_writes()
     {
         var cluster = Start();
         var client = cluster.Connect("c", globalId: GlobalId);
@@ -32,7 +32,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void A_monitor_that_forwards_again_after_an_election_does_not_undo_what_others_wrote_since()
+    public void A_write_forwarded_again_after_an_election_does_not_undo_later_writes()
     {
         var cluster = Start();
         var client = cluster.Connect("c", globalId: GlobalId);
@@ -45,7 +45,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void What_was_answered_is_known_after_all_monitors_were_killed()
+    public void Completed_requests_are_remembered_after_all_monitors_are_killed()
     {
         var cluster = Start();
         var client = cluster.Connect("c", globalId: GlobalId);
@@ -69,7 +69,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void Two_copies_of_a_request_are_done_once_and_both_are_answered()
+    public void A_duplicate_request_is_executed_once_and_both_copies_get_a_reply()
     {
         var cluster = Start();
         var versions = Versions(cluster);
@@ -85,7 +85,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void A_copy_that_was_held_back_changes_nothing_even_if_the_request_had_nothing_to_change()
+    public void A_delayed_duplicate_changes_nothing_even_if_the_original_had_no_effect()
     {
         var cluster = Start();
         var client = cluster.Connect("b", globalId: GlobalId);
@@ -102,7 +102,7 @@ public sealed class RedoneWritesTests
     [Theory]
     [InlineData("config-key rm", "key", "config-key set", "config-key get")]
     [InlineData("auth rm", "entity", "auth add", "auth get")]
-    public void What_had_nothing_to_remove_removes_nothing_under_the_next_leader(string remove, string argument, string add, string get)
+    public void A_resent_no_op_removal_removes_nothing_under_the_next_leader(string remove, string argument, string add, string get)
     {
         var cluster = Start();
         var reply = cluster.Connect("c", globalId: GlobalId).Run(remove, argument, "client.k");
@@ -117,7 +117,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void Another_command_under_a_number_that_was_used_before_is_done()
+    public void A_different_command_with_a_reused_transaction_id_is_executed()
     {
         var cluster = Start();
         Assert.Equal(0, Set(cluster.Connect("b", globalId: GlobalId), "tried"));
@@ -130,7 +130,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void Librados_is_told_again_that_its_pool_was_made()
+    public void A_resent_librados_pool_creation_succeeds_again()
     {
         var cluster = Start();
 
@@ -139,7 +139,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void A_pool_that_was_there_is_not_made_under_the_next_leader()
+    public void A_resent_creation_of_an_existing_pool_creates_nothing_under_the_next_leader()
     {
         var cluster = Start();
         Assert.Equal(0, cluster.Connect("b").Run("osd pool create", "pool", "data").Code);
@@ -154,7 +154,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void No_more_answers_are_kept_than_allowed_and_all_members_keep_the_same()
+    public void Stored_replies_are_bounded_and_identical_on_all_members()
     {
         var cluster = new TestCluster(3, options: new() { RepliesKept = 100 }).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
@@ -172,7 +172,7 @@ public sealed class RedoneWritesTests
     }
 
     [Fact]
-    public void Old_answers_are_dropped_with_the_writes_that_follow()
+    public void Old_stored_replies_are_trimmed_by_later_writes()
     {
         var cluster = new TestCluster(1, options: new() { ReplyLifetime = TimeSpan.FromSeconds(5) }).Start();
         var client = cluster.Connect("a");

@@ -23,7 +23,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void A_restarted_monitor_knows_what_it_knew()
+    public void A_restarted_monitor_keeps_its_state()
     {
         var cluster = new TestCluster(1).Start();
         cluster.Connect("a").Run("config-key set", "key", "a", "val", "b");
@@ -39,7 +39,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void Every_client_is_sent_one_config_even_if_nothing_is_set_and_another_when_something_is()
+    public void Every_client_gets_an_initial_config_even_if_empty_and_an_update_on_change()
     {
         var cluster = new TestCluster(1).Start();
         var client = cluster.Connect("a", "osd.3");
@@ -54,7 +54,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void A_subscription_is_answered_now_when_there_is_something_new_and_later_when_there_is_not()
+    public void A_subscriber_gets_a_newer_version_immediately_or_waits_for_the_next_one()
     {
         var cluster = new TestCluster(1).Start();
         var client = cluster.Connect("a");
@@ -67,7 +67,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void A_subscriber_of_a_prefix_gets_all_of_it_first_and_then_what_changes()
+    public void A_prefix_subscriber_gets_all_keys_first_and_then_the_changes()
     {
         var cluster = new TestCluster(1).Start();
         var client = cluster.Connect("a");
@@ -108,11 +108,11 @@ public sealed class SingleMonitorTests
     [Theory]
     [InlineData("nosuch command", -22)]
     [InlineData("config-key get", -22)]
-    public void What_cannot_be_done_is_answered(string prefix, int code) =>
+    public void A_command_that_cannot_be_executed_returns_an_errno(string prefix, int code) =>
         Assert.Equal(code, new TestCluster(1).Start().Connect("a").Run(prefix).Code);
 
     [Fact]
-    public void A_client_may_do_what_its_caps_say_and_no_more()
+    public void A_client_can_do_only_what_its_caps_allow()
     {
         var cluster = new TestCluster(1).Start();
         var reader = cluster.Connect("a", "client.reader", "allow r");
@@ -135,7 +135,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void Many_writers_share_a_round()
+    public void Concurrent_writes_share_a_Paxos_round()
     {
         var cluster = new TestCluster(1).Start();
         var clients = Enumerable.Range(0, 16).Select(_ => cluster.Connect("a")).ToList();
@@ -150,7 +150,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void A_client_that_speaks_as_a_monitor_is_cut_off()
+    public void A_client_that_sends_monitor_messages_is_disconnected()
     {
         var cluster = new TestCluster(1).Start();
         var client = cluster.Connect("a");
@@ -162,7 +162,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void The_services_keys_rotate_and_the_ones_in_use_stay_known()
+    public void Service_keys_rotate_and_those_in_use_stay_valid()
     {
         var cluster = new TestCluster(1, KeyType.Aes, new() { ServiceTicketLifetime = TimeSpan.FromSeconds(60) }).Start();
         var before = cluster.Leader.Core.Keys.Rotating[EntityType.Osd];
@@ -177,7 +177,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void Keys_that_replace_wiped_ones_have_numbers_that_no_ticket_names()
+    public void Keys_that_replace_wiped_ones_get_new_ids()
     {
         var cluster = new TestCluster(1, KeyType.Aes).Start();
 
@@ -187,7 +187,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void After_days_of_sleep_new_keys_are_in_use_and_daemons_that_ran_on_can_still_show_who_they_are()
+    public void After_a_long_suspend_keys_rotate_and_running_daemons_can_still_authenticate()
     {
         var cluster = new TestCluster(1, KeyType.Aes).Start();
         var keys = cluster.Leader.Core.Keys;
@@ -211,7 +211,7 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
-    public void Keys_of_a_type_that_is_not_allowed_may_not_log_in_and_health_says_what_is_weak()
+    public void Keys_of_a_disallowed_type_cannot_authenticate_and_health_reports_weak_keys()
     {
         var cluster = new TestCluster(1, KeyType.Aes256k).Start();
         var admin = cluster.Connect("a");

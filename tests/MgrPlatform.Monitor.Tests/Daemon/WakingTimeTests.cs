@@ -6,7 +6,7 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 public sealed class WakingTimeTests
 {
     [Fact]
-    public void Timestamps_count_the_time_since_the_machine_started_its_sleep_included()
+    public void Timestamps_count_the_time_since_boot_including_suspend()
     {
         var before = Uptime();
         var seconds = WakingTime.Instance.GetTimestamp() / (double)WakingTime.Instance.TimestampFrequency;

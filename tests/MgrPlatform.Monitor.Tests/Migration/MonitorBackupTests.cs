@@ -35,7 +35,7 @@ public sealed class MonitorBackupTests : IDisposable
     }
 
     [Fact]
-    public void An_archive_made_with_tar_restores_and_skips_more_the_older_it_is()
+    public void A_tar_archive_restores_and_skips_more_global_ids_the_older_it_is()
     {
         var original = Sample("original");
         File.SetLastWriteTimeUtc(original.Store, DateTime.UtcNow.AddDays(-1));

@@ -96,7 +96,7 @@ public sealed class StoreConversionTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public void No_version_goes_back(string release)
+    public void No_version_decreases_in_a_conversion(string release)
     {
         var ceph = CephSample.Load(release);
         var mgrp = CephSample.Convert(ceph);

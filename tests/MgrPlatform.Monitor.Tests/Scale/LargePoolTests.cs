@@ -35,7 +35,7 @@ public sealed class LargePoolTests : IDisposable
     }
 
     [Fact]
-    public void No_more_than_mon_osd_max_creating_pgs_are_ordered_at_a_time_across_pools_and_a_restart()
+    public void At_most_mon_osd_max_creating_pgs_are_created_at_a_time_across_pools_and_a_restart()
     {
         var osds = Subscribed(new OsdMapOptions { MaxInitialPgs = 0, MaxCreatingPgs = 100 });
         osds.RunAll([new { prefix = "osd pool create", pool = "p", pg_num = 256 }]);

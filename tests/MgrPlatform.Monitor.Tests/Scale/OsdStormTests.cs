@@ -20,7 +20,7 @@ public sealed class OsdStormTests
     private const long MessagesPerStep = StepBudget.BytesPerStep / StepBudget.BytesPerMessage;
 
     [Fact]
-    public void Failed_hosts_take_one_epoch_and_their_reporters_are_answered_in_bounded_steps()
+    public void Failed_hosts_take_one_epoch_and_their_reporters_get_replies_in_bounded_steps()
     {
         var osds = new ManyOsds(200).BootAll();
         var (epoch, election) = (osds.Map.Epoch, osds.Cluster.Leader.Context.ElectionEpoch);
@@ -60,7 +60,7 @@ public sealed class OsdStormTests
     }
 
     [Fact]
-    public void OSDs_that_start_where_they_were_reach_the_leader_only_with_their_boot()
+    public void OSDs_that_restart_in_the_same_CRUSH_location_send_only_their_boot_to_the_leader()
     {
         var osds = new ManyOsds(120);
         var epoch = osds.Map.Epoch;

@@ -30,7 +30,7 @@ public sealed class SlowReadTests
     [InlineData("osd versions")]
     [InlineData("osd numa-status")]
     [InlineData("osd utilization")]
-    public void A_slow_read_shows_the_state_of_its_arrival_although_the_monitor_goes_on(string prefix)
+    public void A_slow_read_shows_the_state_at_its_arrival_despite_later_changes(string prefix)
     {
         var expected = _osds.Admin.Run(prefix);
         _osds.Cluster.Leader.Core.Pressure = new Relaxed();

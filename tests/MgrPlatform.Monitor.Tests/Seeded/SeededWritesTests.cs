@@ -17,7 +17,7 @@ public sealed class SeededWritesTests(ITestOutputHelper output)
     private static readonly TimeSpan Repaired = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public void Whatever_breaks_a_write_is_done_once_and_every_key_is_linearizable()
+    public void Under_random_faults_each_write_is_applied_once_and_every_key_is_linearizable()
     {
         var first = TestSeed.Choose();
         List<string> broken = [];
@@ -36,7 +36,7 @@ public sealed class SeededWritesTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("matrix", "full")]
-    public void Monitors_that_forget_what_they_answered_are_found_out()
+    public void The_simulation_detects_monitors_that_forget_completed_requests()
     {
         var (operations, faults) = (0, 0);
         var found = Enumerable.Range(1, 200)

@@ -35,7 +35,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_cluster_misses_a_manager_when_it_had_one_or_has_osds()
+    public void Health_warns_of_no_active_manager_only_once_a_new_cluster_has_OSDs()
     {
         var cluster = new TestCluster(1, KeyType.Aes, new MonitorOptions { ManagerMkfsGrace = TimeSpan.FromSeconds(3) }).Start();
         var admin = cluster.Connect("a");
@@ -48,7 +48,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_manager_that_is_active_and_never_serves_is_told_of()
+    public void An_active_manager_that_never_becomes_available_is_reported()
     {
         var options = new MonitorOptions { ManagerBeaconGrace = TimeSpan.FromSeconds(5) };
         var cluster = new TestCluster(1, KeyType.Aes, options).Start();
@@ -67,7 +67,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void The_commands_of_an_available_manager_are_listed_with_the_monitors_own()
+    public void Commands_of_an_available_manager_are_listed_with_the_monitor_commands()
     {
         var cluster = new TestCluster(3).Start();
         var manager = Connect(cluster, "a", "x", First);
@@ -90,7 +90,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_changed_command_table_is_taken_from_any_beacon_of_the_active_manager_and_once()
+    public void A_changed_command_table_is_accepted_once_from_any_beacon_of_the_active_manager()
     {
         var cluster = new TestCluster(3).Start();
         var manager = Connect(cluster, "a", "x", First);
@@ -110,12 +110,12 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_monitors_metadata_tell_managers_that_it_takes_their_tables() =>
+    public void Monitor_metadata_advertises_live_command_table_updates() =>
         // Spelled out: a contract between two rooms that do not know each other.
         Assert.Equal("any beacon", MonitorMetadata.OfThisHost(EntityAddressVector.Empty, [])["mgrp_command_table"]);
 
     [Fact]
-    public void The_command_table_of_a_standby_is_not_the_clusters()
+    public void The_command_table_of_a_standby_is_ignored()
     {
         var cluster = new TestCluster(1).Start();
         Beat(cluster, Connect(cluster, "a", "x", First), "x", First);
@@ -129,7 +129,7 @@ public sealed class MgrServiceTests
     [Theory]
     [InlineData("a")]
     [InlineData("c")]
-    public void An_active_manager_whose_session_ends_is_replaced_when_its_second_is_over_and_no_tick_later(string monitor)
+    public void An_active_manager_is_replaced_one_second_after_its_session_closes(string monitor)
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static one => one.Context.IsReadable));
@@ -157,7 +157,7 @@ public sealed class MgrServiceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void With_a_manager_its_modules_clients_are_locked_out_even_when_it_was_not_available_yet(bool isAvailable)
+    public void Module_clients_are_blocklisted_with_their_manager_even_if_it_was_not_yet_available(bool isAvailable)
     {
         var cluster = new TestCluster(1).Start();
         var client = new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, 4711, new IPEndPoint(IPAddress.Loopback, 0))]);
@@ -174,7 +174,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_session_that_comes_back_at_another_monitor_keeps_the_manager_active()
+    public void A_manager_that_reconnects_to_another_monitor_stays_active()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static one => one.Context.IsReadable));
@@ -191,7 +191,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_manager_that_is_silent_is_replaced_but_not_by_a_monitor_that_slept_itself()
+    public void A_silent_manager_is_replaced_unless_the_monitor_itself_was_paused()
     {
         var cluster = new TestCluster(1).Start();
         var active = Connect(cluster, "a", "x", First);
@@ -219,7 +219,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_manager_that_comes_back_under_its_name_with_a_new_id_takes_its_own_place()
+    public void A_manager_that_restarts_with_a_new_id_replaces_its_previous_instance()
     {
         var cluster = new TestCluster(1).Start();
         Beat(cluster, Connect(cluster, "a", "x", First), "x", First);
@@ -232,7 +232,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_client_that_is_no_manager_is_not_heard()
+    public void A_beacon_from_a_client_that_is_not_a_manager_is_ignored()
     {
         var cluster = new TestCluster(1).Start();
 
@@ -270,7 +270,7 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
-    public void A_report_that_breaks_the_format_costs_nobody_the_monitor()
+    public void A_malformed_report_does_not_crash_the_monitor()
     {
         var cluster = new TestCluster(1).Start();
         var manager = Connect(cluster, "a", "x", First);

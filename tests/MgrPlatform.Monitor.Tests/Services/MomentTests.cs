@@ -16,7 +16,7 @@ public sealed class MomentTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Status_reads_as_a_real_monitor_prints_it(string name)
+    public void Status_text_matches_ceph_mon(string name)
     {
         var moment = new Moment(name);
 
@@ -25,7 +25,7 @@ public sealed class MomentTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Status_has_the_json_of_a_real_monitor(string name)
+    public void Status_JSON_matches_ceph_mon(string name)
     {
         var moment = new Moment(name);
 
@@ -34,7 +34,7 @@ public sealed class MomentTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Space_reads_as_a_real_monitor_prints_it(string name)
+    public void Df_output_matches_ceph_mon(string name)
     {
         var moment = new Moment(name);
 
@@ -46,7 +46,7 @@ public sealed class MomentTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_osd_map_reads_as_a_real_monitor_prints_it(string name)
+    public void OSD_map_output_matches_ceph_mon(string name)
     {
         var moment = new Moment(name);
         var map = moment.OsdMap;
@@ -69,7 +69,7 @@ public sealed class MomentTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void File_systems_read_as_a_real_monitor_prints_them(string name)
+    public void File_system_output_matches_ceph_mon(string name)
     {
         var moment = new Moment(name);
 
@@ -80,7 +80,7 @@ public sealed class MomentTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_monitors_own_checks_are_those_of_a_real_monitor(string name)
+    public void Health_checks_raised_by_the_monitor_match_ceph_mon(string name)
     {
         var moment = new Moment(name);
         var recorded = moment.Json("health.json").GetProperty("checks");

@@ -13,7 +13,7 @@ public sealed class ManyEpochsTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public void A_store_stops_growing_when_what_is_old_is_trimmed_and_starts_up_as_fast_as_a_young_one()
+    public void A_trimmed_store_stops_growing_and_still_starts_quickly()
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-epochs-");
         try

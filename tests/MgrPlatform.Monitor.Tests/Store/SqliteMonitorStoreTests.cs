@@ -12,7 +12,7 @@ public sealed class SqliteMonitorStoreTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void A_store_that_another_monitor_has_open_is_refused_with_a_question()
+    public void Opening_a_store_in_use_fails_and_asks_whether_the_monitor_is_running()
     {
         var path = Path.Combine(_folder.FullName, "store");
         using var running = SqliteMonitorStore.Create(path);
@@ -23,7 +23,7 @@ public sealed class SqliteMonitorStoreTests : IDisposable
     }
 
     [Fact]
-    public void Whatever_is_applied_synced_and_lost_reads_as_from_a_store_in_memory()
+    public void Random_writes_syncs_and_crashes_give_the_same_contents_as_an_in_memory_store()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
@@ -75,7 +75,7 @@ public sealed class SqliteMonitorStoreTests : IDisposable
     }
 
     [Fact]
-    public void More_than_memory_is_meant_for_is_still_undone_as_a_whole()
+    public void Unsynced_writes_over_the_memory_limit_are_still_rolled_back_completely()
     {
         var path = Path.Combine(_folder.FullName, "large");
         using (var store = SqliteMonitorStore.Create(path))

@@ -53,7 +53,7 @@ public sealed class StoppedMonitorTests : IDisposable
 
     /// <summary>What <c>mgrp mon map --keep a</c> leaves in the store of the last of three.</summary>
     [Fact]
-    public void The_last_monitor_leads_alone_with_the_map_that_it_was_given_and_commits_it()
+    public void A_surviving_monitor_leads_alone_with_an_edited_monmap_and_commits_it()
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));

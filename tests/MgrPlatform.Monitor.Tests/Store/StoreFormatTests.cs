@@ -21,7 +21,7 @@ public sealed class StoreFormatTests : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void A_store_of_each_format_is_opened_and_goes_on(int format)
+    public void A_store_of_each_format_opens_and_serves_reads_and_writes(int format)
     {
         File.Copy(Path.Combine(AppContext.BaseDirectory, "stores", $"format-{format}.db"), Folder.Store, overwrite: true);
         var cluster = new TestCluster(1);
@@ -67,7 +67,7 @@ public sealed class StoreFormatTests : IDisposable
     }
 
     [Fact]
-    public void A_store_of_a_later_release_is_left_as_it_is_and_named()
+    public void A_store_of_a_later_release_is_refused_and_left_unchanged()
     {
         using (var connection = new SqliteConnection($"Data Source={Folder.Store};Pooling=false"))
         {
@@ -88,7 +88,7 @@ public sealed class StoreFormatTests : IDisposable
     }
 
     [Fact]
-    public void What_was_deleted_is_given_back_to_the_disk_while_the_monitor_runs()
+    public void Deleted_data_frees_disk_space_while_the_monitor_runs()
     {
         var path = Path.Combine(_folder.FullName, "large");
         using var store = SqliteMonitorStore.Create(path);

@@ -20,7 +20,7 @@ public sealed class FsAuthorizeTests
     [InlineData("cephfs", "/ rws rw", "allow rws fsname=cephfs", "allow r fsname=cephfs", "allow rw tag cephfs data=cephfs")]
     [InlineData("all", "/ rw", "allow rw", "allow r", "allow rw tag cephfs data=all")]
     [InlineData("*", "/ rw", "allow rw", "allow r", "allow rw tag cephfs data=*")]
-    public void Paths_and_permissions_become_caps_at_three_kinds_of_daemons(
+    public void Paths_and_permissions_become_MDS_monitor_and_OSD_caps(
         string filesystem, string words, string mds, string mon, string osd)
     {
         var caps = FsAuthorize.Caps(["cephfs"], filesystem, words.Split(' '));
@@ -37,7 +37,7 @@ public sealed class FsAuthorizeTests
     [InlineData("cephfs", "/ rwpp", "mds capability parse failed, stopped at 'p fsname=cephfs' of 'allow rwpp fsname=cephfs'")]
     [InlineData("cephfs", " rw", "mds capability parse failed, stopped at 'path=' of 'allow rw fsname=cephfs path='")]
     [InlineData("cephfs", "/", "mds capability parse failed, stopped at '' of ''")]
-    public void What_is_no_permission_is_refused_in_cephs_words(string filesystem, string words, string told)
+    public void An_invalid_permission_is_refused_with_the_Ceph_error_message(string filesystem, string words, string told)
     {
         var refused = Assert.Throws<CommandException>(() => FsAuthorize.Caps(["cephfs"], filesystem, words.Split(' ')));
 

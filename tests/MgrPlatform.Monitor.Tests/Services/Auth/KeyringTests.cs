@@ -43,7 +43,7 @@ public sealed class KeyringTests
     }
 
     [Fact]
-    public void What_is_exported_is_read_again()
+    public void An_exported_keyring_can_be_parsed_again()
     {
         const string Caps = """allow command "auth get" with entity regex "mds\.[a-z]+"; allow r""";
         var entry = Assert.Single(AuthKeyring.Parse($"[client.t]\nkey = {Key}"));
@@ -54,7 +54,7 @@ public sealed class KeyringTests
     }
 
     [Fact]
-    public void Capabilities_that_cannot_be_read_are_imported_with_an_alarm_but_not_for_oneself()
+    public void Invalid_caps_are_imported_with_a_health_check_unless_they_belong_to_the_caller()
     {
         var client = new TestCluster(1).Start().Connect("a");
         int Import(string name) => client.Run(

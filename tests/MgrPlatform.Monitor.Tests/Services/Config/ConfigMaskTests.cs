@@ -39,7 +39,7 @@ public sealed class ConfigMaskTests
     [InlineData("osd/nosuch:x=8", "1 1")]
     [InlineData("osd.0/class:ssd=8 osd=6", "6 6")]
     [InlineData("osd/host:h0=3 osd.0=4", "4 1")] // So that one daemon can be excepted.
-    public void An_option_holds_for_the_daemons_that_its_mask_fits(string settings, string held)
+    public void An_option_applies_to_the_daemons_that_match_its_mask(string settings, string held)
     {
         foreach (var setting in settings.Split(' '))
         {
@@ -52,7 +52,7 @@ public sealed class ConfigMaskTests
     }
 
     [Fact]
-    public void A_daemon_is_told_when_its_device_gets_another_class()
+    public void A_daemon_gets_new_config_when_its_device_class_changes()
     {
         _client.Run("config set", "who", "osd/class:ssd", "name", Option, "value", "9");
         var osd = _cluster.Connect("a", "osd.0");
@@ -67,7 +67,7 @@ public sealed class ConfigMaskTests
     }
 
     [Fact]
-    public void A_daemon_that_is_no_osd_is_found_by_the_host_it_names()
+    public void A_daemon_other_than_an_OSD_is_matched_by_its_reported_host()
     {
         _client.Run("config set", "who", "mds/host:host", "name", "mds_cache_memory_limit", "value", "5G"); // As the test's clients say.
         _client.Run("config set", "who", "mds/host:other", "name", "mds_max_caps_per_client", "value", "7");

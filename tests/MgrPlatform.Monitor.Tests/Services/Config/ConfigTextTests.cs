@@ -8,7 +8,7 @@ namespace MgrPlatform.Monitor.Tests.Services.Config;
 public sealed class ConfigTextTests
 {
     [Fact]
-    public void Sections_come_sorted_and_the_last_of_an_options_values_holds()
+    public void Sections_are_sorted_and_the_last_value_of_an_option_wins()
     {
         var sections = ConfigText.Parse(
             "; comment\nearly = 1\n[osd.0]\nhost = n1\n[global]\n  mon host = v2:1.2.3.4:3300\n\tmon_lease = 7  # so far\nmon lease=8\n"
@@ -21,7 +21,7 @@ public sealed class ConfigTextTests
     }
 
     [Fact]
-    public void A_section_that_does_not_end_is_named_as_ceph_names_it()
+    public void An_unterminated_section_header_gets_the_Ceph_error_message()
     {
         var refused = Assert.Throws<FormatException>(() => ConfigText.Parse("[global\nx = 1\n"));
 
@@ -29,7 +29,7 @@ public sealed class ConfigTextTests
     }
 
     [Fact]
-    public void A_file_from_windows_is_read_as_one_from_here()
+    public void A_Windows_file_is_parsed_like_a_Unix_file()
     {
         var sections = ConfigText.Parse(
             "\ufeff[global]\r\nlog-file = /var/log/a\\#b.log\r\nosd_crush_location = root=default \\\r\nhost=h1\r\n"u8);
@@ -52,5 +52,5 @@ public sealed class ConfigTextTests
     }
 
     [Fact]
-    public void An_empty_file_leaves_an_empty_one() => Assert.Equal("", ConfigText.Write(ConfigText.Parse("")));
+    public void An_empty_file_produces_empty_output() => Assert.Equal("", ConfigText.Write(ConfigText.Parse("")));
 }

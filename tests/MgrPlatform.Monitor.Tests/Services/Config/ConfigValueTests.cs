@@ -24,7 +24,7 @@ public sealed class ConfigValueTests
     [InlineData("public_addrv", "[v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]", "[v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]")]
     [InlineData("debug_mon", "99/99", "99/99")]
     [InlineData("debug_mon", "20/x", "20/x")]
-    public void A_value_is_kept_in_one_form(string name, string text, string kept)
+    public void A_value_is_stored_in_canonical_form(string name, string text, string kept)
     {
         Assert.True(ConfigValue.TryParse(Option(name), text, out var value, out var error), error);
         Assert.Equal(kept, value);
@@ -54,7 +54,7 @@ public sealed class ConfigValueTests
     [InlineData("public_addr", "host1", "value is not an address such as 10.0.0.1 or v2:10.0.0.1:3300/0")]
     [InlineData("public_addr", "", "value is not an address such as 10.0.0.1 or v2:10.0.0.1:3300/0")]
     [InlineData("debug_mon", "x", "value must take the form N or N/M, where N and M are integers")]
-    public void What_the_option_does_not_take_is_refused_in_cephs_words(string name, string text, string error)
+    public void An_invalid_value_is_refused_with_the_Ceph_error_message(string name, string text, string error)
     {
         Assert.False(ConfigValue.TryParse(Option(name), text, out _, out var said));
         Assert.Equal(error, said);
@@ -64,7 +64,7 @@ public sealed class ConfigValueTests
     [InlineData("0", "Value '0' is below minimum 1")]
     [InlineData("101", "Value '101' exceeds maximum 100")]
     [InlineData("100", "")]
-    public void The_limits_that_a_module_declares_are_held(string text, string error)
+    public void The_limits_that_a_module_declares_are_enforced(string text, string error)
     {
         var declared = new MgrModuleOption { Name = "n", Type = MgrOptionType.UnsignedInteger, Min = "1", Max = "100" };
         var module = new MgrModule("wert", true, "", new Dictionary<string, MgrModuleOption> { ["n"] = declared });
@@ -75,10 +75,10 @@ public sealed class ConfigValueTests
     }
 
     [Fact]
-    public void A_part_that_no_daemon_has_has_no_level_of_its_own() => Assert.Null(ConfigSchema.Find("debug_nosuch", new MgrMap()));
+    public void An_unknown_subsystem_has_no_debug_option() => Assert.Null(ConfigSchema.Find("debug_nosuch", new MgrMap()));
 
     [Fact]
-    public void An_option_that_is_set_under_its_key_holds_at_once()
+    public void An_option_set_through_config_key_applies_immediately()
     {
         var cluster = new TestCluster(1).Start();
         var client = cluster.Connect("a");
@@ -91,7 +91,7 @@ public sealed class ConfigValueTests
     }
 
     [Fact]
-    public void A_mask_that_is_empty_is_no_mask()
+    public void A_config_target_with_an_empty_mask_is_refused()
     {
         var client = new TestCluster(1).Start().Connect("a");
 

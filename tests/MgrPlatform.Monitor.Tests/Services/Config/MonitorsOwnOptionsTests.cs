@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Tests.Services.Config;
 public sealed class MonitorsOwnOptionsTests
 {
     [Fact]
-    public void An_option_holds_at_every_monitor_while_it_runs_and_no_longer_than_it_is_set()
+    public void An_option_applies_to_every_running_monitor_until_it_is_removed()
     {
         var cluster = new TestCluster(3).Start();
         var client = cluster.Connect("b");
@@ -31,7 +31,7 @@ public sealed class MonitorsOwnOptionsTests
     [InlineData(ConfigLevel.File, 1)]
     [InlineData(ConfigLevel.Environment, 1)]
     [InlineData(ConfigLevel.CommandLine, 1)]
-    public void Config_set_overrides_only_defaults_and_dash_o_and_tell_overrides_everything(ConfigLevel level, int afterConfigSet)
+    public void Config_set_overrides_only_defaults_and_the_o_flag_while_tell_overrides_everything(ConfigLevel level, int afterConfigSet)
     {
         var cluster = Start(MonitorSettings.Unset.With(level, "mon_data_avail_warn", "1"));
         Assert.Equal(1, cluster.Leader.Context.Options.DataAvailableWarn);
@@ -47,7 +47,7 @@ public sealed class MonitorsOwnOptionsTests
     }
 
     [Fact]
-    public void Forbidding_pool_deletion_in_the_file_is_a_lock()
+    public void Config_set_cannot_allow_pool_deletion_that_the_config_file_forbids()
     {
         var client = Start(MonitorSettings.Unset.With(ConfigLevel.File, "mon_allow_pool_delete", "false")).Connect("a");
         client.Run("osd pool create", "pool", "p");
@@ -90,7 +90,7 @@ public sealed class MonitorsOwnOptionsTests
     [InlineData("0")]
     [InlineData("nan")]
     [InlineData("nonsense")]
-    public void No_value_of_any_option_ends_a_monitor(string value)
+    public void No_option_value_crashes_a_monitor(string value)
     {
         var cluster = new TestCluster(1).Start();
         var client = cluster.Connect("a");

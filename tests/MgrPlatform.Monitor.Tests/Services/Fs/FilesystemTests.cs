@@ -10,7 +10,7 @@ namespace MgrPlatform.Monitor.Tests.Services.Fs;
 public sealed class FilesystemTests : MdsScenario
 {
     [Fact]
-    public void A_server_stands_by_then_creates_the_file_system_then_serves_it()
+    public void An_MDS_goes_from_standby_to_creating_to_active()
     {
         Boot(11, "m");
         Assert.Equal(MdsState.Standby, Map.Standbys[11].State);
@@ -26,7 +26,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void Every_beacon_is_sent_back()
+    public void Every_beacon_is_acknowledged()
     {
         var reply = Assert.IsType<MMDSBeacon>(Assert.Single(Boot(11, "m")));
         Assert.Equal(1ul, reply.Sequence);
@@ -35,7 +35,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void A_server_that_falls_silent_is_locked_out_and_replaced_by_one_that_stands_by()
+    public void A_silent_MDS_is_blocklisted_and_replaced_by_a_standby()
     {
         Boot(11, "m");
         MakeFilesystem();
@@ -58,7 +58,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void A_silent_server_that_nobody_can_replace_keeps_its_rank_and_is_called_laggy()
+    public void A_silent_MDS_without_a_standby_keeps_its_rank_and_is_marked_laggy()
     {
         Boot(11, "m");
         MakeFilesystem();
@@ -76,7 +76,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void A_monitor_that_was_away_itself_judges_nobody_by_what_it_did_not_hear()
+    public void A_monitor_that_was_paused_does_not_fail_an_MDS_for_missed_beacons()
     {
         Boot(11, "m");
         MakeFilesystem();
@@ -90,7 +90,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void A_restarted_server_takes_the_place_of_its_former_self()
+    public void A_restarted_MDS_replaces_its_previous_instance()
     {
         Boot(11, "m");
         Boot(13, "m", port: 6901);
@@ -99,7 +99,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void A_restarted_server_waits_until_its_former_self_can_be_locked_out()
+    public void A_restarted_MDS_waits_until_its_previous_instance_can_be_blocklisted()
     {
         Boot(11, "m");
         MakeFilesystem();
@@ -118,7 +118,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void A_server_that_the_map_does_not_know_is_sent_an_empty_map()
+    public void An_unknown_MDS_is_sent_an_empty_map()
     {
         Boot(11, "m");
         Leader.Command("mds fail", ("role_or_gid", "m"));
@@ -129,7 +129,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void A_server_that_stands_by_is_shown_itself()
+    public void A_standby_MDS_gets_a_map_that_lists_itself()
     {
         Boot(11, "m");
         Leader.Context.Effects = [];
@@ -142,7 +142,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void Fewer_ranks_are_wanted_and_the_last_one_is_told_to_stop()
+    public void Lowering_max_mds_stops_the_highest_rank()
     {
         Boot(11, "m");
         Boot(12, "n");
@@ -165,7 +165,7 @@ public sealed class FilesystemTests : MdsScenario
     }
 
     [Fact]
-    public void A_failed_file_system_has_no_servers_and_can_be_removed()
+    public void A_failed_file_system_has_no_MDS_and_can_be_removed()
     {
         Boot(11, "m");
         MakeFilesystem();

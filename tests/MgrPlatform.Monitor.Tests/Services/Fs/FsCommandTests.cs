@@ -16,7 +16,7 @@ public sealed class FsCommandTests : MdsScenario
     [InlineData("mdsmap.cephfs", "cephfs")]
     [InlineData("mdsmap.3", null)]
     [InlineData("mdsmap.nosuch", null)]
-    public void A_client_gets_the_file_system_whose_number_it_found_under_the_name(string subscription, string? name)
+    public void A_client_can_subscribe_to_a_file_system_by_the_id_that_it_looked_up_by_name(string subscription, string? name)
     {
         MakeFilesystem();
         MakeFilesystem("1", "meta2", "data2");
@@ -25,7 +25,7 @@ public sealed class FsCommandTests : MdsScenario
     }
 
     [Fact]
-    public void The_names_of_file_systems_are_told_when_there_are_none()
+    public void The_file_system_list_is_sent_even_when_it_is_empty()
     {
         Assert.Empty(Assert.IsType<MFSMapUser>(Assert.Single(Received("fsmap.user"))).Map.Filesystems);
 
@@ -40,7 +40,7 @@ public sealed class FsCommandTests : MdsScenario
     [InlineData("other", false, -22, " pool 'other' (id '6') has a non-CephFS application enabled.")]
     [InlineData("ec", true, -22, "Use of an EC pool for the default data pool is discouraged")]
     [InlineData("ecw", true, -22, "Use --force to override.")]
-    public void A_pool_that_cannot_hold_files_is_refused(string pool, bool isNew, int code, string said)
+    public void A_pool_that_is_unsuitable_for_CephFS_is_refused(string pool, bool isNew, int code, string said)
     {
         MakeFilesystem();
         Leader.Command("osd erasure-code-profile set", ("name", "e"), ("profile", new[] { "k=2", "m=1", "crush-failure-domain=osd" }));
@@ -88,7 +88,7 @@ public sealed class FsCommandTests : MdsScenario
     [InlineData("joinable", "false", 0, "cephfs marked not joinable; MDS cannot join as newly active.")]
     [InlineData("down", "true", 0, "cephfs marked down. ")]
     [InlineData("down", "false", 0, "cephfs is already online")]
-    public void A_setting_takes_what_it_takes_in_ceph(string variable, string value, int code, string said)
+    public void A_setting_accepts_the_same_values_as_in_Ceph(string variable, string value, int code, string said)
     {
         MakeFilesystem();
 
@@ -98,7 +98,7 @@ public sealed class FsCommandTests : MdsScenario
     }
 
     [Fact]
-    public void A_server_is_safe_to_stop_when_another_follows_its_rank()
+    public void An_MDS_is_ok_to_stop_when_its_rank_has_a_standby_replay_daemon()
     {
         Boot(11, "m");
         MakeFilesystem();
@@ -114,7 +114,7 @@ public sealed class FsCommandTests : MdsScenario
     }
 
     [Fact]
-    public void A_damaged_rank_and_complaints_of_newer_servers_are_all_told()
+    public void Health_reports_a_damaged_rank_and_the_metrics_of_newer_MDS_releases()
     {
         Boot(11, "m");
         Boot(12, "n", port: 6810);

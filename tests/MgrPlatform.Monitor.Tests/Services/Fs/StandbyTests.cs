@@ -17,7 +17,7 @@ public sealed class StandbyTests : MdsScenario
             new CompatFeatures(1 << 11, new SortedDictionary<ulong, string> { [11] = "minor log segments" })));
 
     [Fact]
-    public void An_older_server_does_not_take_over_what_a_newer_one_has_written()
+    public void An_older_MDS_does_not_take_a_rank_that_a_newer_one_has_written()
     {
         Boot(11, "new", compat: Newer);
         MakeFilesystem();
@@ -56,7 +56,7 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
-    public void A_newer_server_takes_no_rank_beside_older_ones_that_serve()
+    public void A_newer_MDS_takes_no_rank_while_older_ones_are_active()
     {
         Boot(11, "m");
         Boot(12, "n", port: 6810);
@@ -78,7 +78,7 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
-    public void A_server_may_wait_for_a_file_system_that_is_not_made_yet()
+    public void An_MDS_can_wait_for_a_file_system_that_does_not_exist_yet()
     {
         Boot(11, "m");
         JoinFilesystem = "later";
@@ -93,7 +93,7 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
-    public void A_server_that_is_too_old_to_say_what_it_knows_can_serve()
+    public void An_MDS_with_an_empty_compat_set_can_take_a_rank()
     {
         Boot(11, "m", compat: CompatSet.Empty);
         MakeFilesystem();
@@ -103,7 +103,7 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
-    public void Who_stands_by_follows_a_rank_where_that_is_wanted_and_takes_it_over()
+    public void With_standby_replay_a_standby_follows_a_rank_and_takes_it_on_failover()
     {
         MakeFollowed();
         Assert.Equal((MdsState.StandbyReplay, 0), (Fs.Daemons[12].State, Fs.Daemons[12].Rank));
@@ -122,7 +122,7 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
-    public void A_follower_that_is_silent_is_dropped_and_the_rank_loses_nothing()
+    public void A_silent_standby_replay_MDS_is_dropped_without_affecting_the_rank()
     {
         MakeFollowed();
 
@@ -135,7 +135,7 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
-    public void Followers_begin_anew_when_nobody_is_to_follow_any_more()
+    public void Disabling_standby_replay_removes_its_daemons_from_the_map()
     {
         MakeFollowed();
 
@@ -146,7 +146,7 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
-    public void A_follower_that_finds_damage_has_the_ranks_holder_locked_out()
+    public void Damage_found_in_standby_replay_blocklists_the_active_MDS()
     {
         MakeFollowed();
 
@@ -159,7 +159,7 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
-    public void A_server_may_hand_over_directories_to_the_ranks_it_names()
+    public void Valid_export_targets_of_an_MDS_are_stored_in_the_map()
     {
         Boot(11, "m");
         MakeFilesystem();

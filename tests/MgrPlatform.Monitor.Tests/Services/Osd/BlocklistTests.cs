@@ -14,7 +14,7 @@ public sealed class BlocklistTests
     private OsdMapDaemonPart Map => _cluster.Map.Daemons;
 
     [Fact]
-    public void A_network_is_locked_out_until_its_time_is_over_or_it_is_let_in_again()
+    public void A_range_is_blocklisted_until_it_expires_or_is_removed()
     {
         Assert.StartsWith("blocklisting cidr:10.0.0.0:0/24 until ", Range("add", "10.0.0.0/24").Status, StringComparison.Ordinal);
         Assert.StartsWith("blocklisting cidr:[fd00::]:0/8 until ", Range("add", "fd00::/8", 100).Status, StringComparison.Ordinal);
@@ -31,7 +31,7 @@ public sealed class BlocklistTests
     }
 
     [Fact]
-    public void The_changes_say_to_the_byte_what_the_map_has_or_every_osd_must_fetch_it_whole()
+    public void Incrementals_for_range_changes_reproduce_the_full_map_checksum()
     {
         foreach (var operation in (string[])["add", "rm"])
         {
@@ -44,7 +44,7 @@ public sealed class BlocklistTests
     }
 
     [Fact]
-    public void Locked_out_networks_are_listed()
+    public void Blocklisted_ranges_are_listed()
     {
         Range("add", "10.0.0.0/24");
         One("add", "10.1.0.1:0/77");
@@ -59,7 +59,7 @@ public sealed class BlocklistTests
     }
 
     [Fact]
-    public void Clearing_lets_everybody_in_again()
+    public void Clear_removes_all_blocklist_entries()
     {
         Range("add", "10.0.0.0/24");
         One("add", "10.1.0.1:0/77");
@@ -75,7 +75,7 @@ public sealed class BlocklistTests
     [InlineData("10.0.0.1", "does not parse as a CIDR range")]
     [InlineData("10.0.0.1:6800/24", "does not parse as a CIDR range")]
     [InlineData("host1/24", "unable to parse address host1/24")]
-    public void What_is_no_network_is_refused(string range, string reason)
+    public void An_invalid_range_is_refused(string range, string reason)
     {
         var result = Range("add", range);
 
@@ -84,7 +84,7 @@ public sealed class BlocklistTests
     }
 
     [Fact]
-    public void A_network_is_not_taken_for_an_address_that_nobody_has()
+    public void A_CIDR_range_is_not_mistaken_for_an_address_with_a_nonce()
     {
         var result = One("add", "10.0.0.0/24");
 
@@ -96,7 +96,7 @@ public sealed class BlocklistTests
     }
 
     [Fact]
-    public void A_lock_lasts_as_long_as_anybody_wanted()
+    public void An_entry_lasts_until_its_latest_requested_expiry()
     {
         One("add", "10.0.0.1:0/5", 100);
         One("add", "10.0.0.1:0/5", 5000);
@@ -110,7 +110,7 @@ public sealed class BlocklistTests
     }
 
     [Fact]
-    public void Where_an_osd_does_not_know_ranges_none_is_promised()
+    public void A_range_is_refused_if_an_OSD_does_not_support_range_blocklisting()
     {
         _cluster.Leader.Command("osd down", ("ids", new[] { "0" }));
         var session = _cluster.Leader.Connect("osd.0", "v2:127.0.0.1:6800/2");

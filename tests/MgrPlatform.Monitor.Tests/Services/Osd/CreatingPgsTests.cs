@@ -34,7 +34,7 @@ public sealed class CreatingPgsTests
     }
 
     [Fact]
-    public void The_history_of_a_group_is_what_a_real_monitor_tells_to_the_byte()
+    public void PG_histories_match_those_of_ceph_mon_byte_for_byte()
     {
         var histories = New();
 
@@ -52,7 +52,7 @@ public sealed class CreatingPgsTests
     [InlineData(20)]
     [InlineData(27)]
     [InlineData(34)]
-    public void A_monitor_that_starts_anew_knows_the_same(uint epoch)
+    public void A_restarted_monitor_computes_the_same_PG_histories(uint epoch)
     {
         var before = New();
         var stored = OrderedBy(epoch);
@@ -72,7 +72,7 @@ public sealed class CreatingPgsTests
     }
 
     [Fact]
-    public void Orders_that_a_release_stored_without_histories_get_them()
+    public void PG_creations_stored_without_histories_get_them()
     {
         var writer = new WireWriter();
         var scope = writer.BeginStruct(1, 1);

@@ -59,7 +59,7 @@ public sealed class ErasureCodeProfileTests
     }
 
     [Fact]
-    public void A_profile_and_the_pool_made_from_it_are_what_a_real_monitor_makes_of_them()
+    public void A_profile_and_its_pool_match_those_that_ceph_mon_creates()
     {
         List<string> differences = [];
         var lines = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "commands/erasure-profiles-16.2.15.tsv"));
@@ -80,11 +80,11 @@ public sealed class ErasureCodeProfileTests
     }
 
     [Fact]
-    public void Blaum_and_roths_code_has_a_width_with_which_all_comes_back() => Assert.Equal(
+    public void The_blaum_roth_technique_defaults_to_a_word_size_of_6() => Assert.Equal(
         "6", ErasureCodeProfile.Read(ErasureCodeProfile.Parse(["technique=blaum_roth"], new())).Parameters["w"]);
 
     [Fact]
-    public void Health_tells_of_profiles_and_pools_that_an_older_release_has_stored()
+    public void Health_reports_bad_profiles_and_pools_that_an_older_release_stored()
     {
         Assert.Empty(ErasureCodeHealth.Check(_cluster.Map));
         var usual = _cluster.Map.Client.ErasureCodeProfiles["default"];

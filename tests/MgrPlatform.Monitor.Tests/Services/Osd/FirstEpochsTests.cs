@@ -13,7 +13,7 @@ public sealed class FirstEpochsTests
     private static readonly OsdMapOptions AsRecorded = new() { ChooseLeafType = 0, PoolDefaultSize = 2 };
 
     [Fact]
-    public void What_a_real_cluster_did_gives_the_same_maps_to_the_byte()
+    public void Replaying_a_real_cluster_gives_the_same_maps_byte_for_byte()
     {
         var leader = new LoneLeader(
             static context => [new OsdMapService(context)],

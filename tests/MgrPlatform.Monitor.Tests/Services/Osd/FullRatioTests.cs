@@ -7,7 +7,7 @@ public sealed class FullRatioTests
     [Theory]
     [InlineData(85)]
     [InlineData(-0.5)]
-    public void A_ratio_is_no_percentage(double ratio)
+    public void A_ratio_out_of_range_is_refused(double ratio)
     {
         var cluster = new OsdCluster(1);
 
@@ -16,7 +16,7 @@ public sealed class FullRatioTests
     }
 
     [Fact]
-    public void Ratios_that_contradict_each_other_are_an_error_that_says_what_holds()
+    public void Out_of_order_ratios_raise_a_health_error_with_the_effective_values()
     {
         var cluster = new OsdCluster(1);
         Assert.DoesNotContain("OSD_OUT_OF_ORDER_FULL", cluster.Service.HealthChecks.Keys);

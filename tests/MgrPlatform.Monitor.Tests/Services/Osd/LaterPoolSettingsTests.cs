@@ -32,7 +32,7 @@ public sealed class LaterPoolSettingsTests
     [InlineData("plain", "read_ratio", "70")]
     [InlineData("plain", "pct_update_delay", "5")]
     [InlineData("coded", "allow_ec_optimizations", "true")]
-    public void A_setting_waits_for_the_release_that_knows_it(string pool, string name, string value)
+    public void A_setting_requires_the_release_that_introduced_it(string pool, string name, string value)
     {
         Assert.Matches("require-osd-release", _admin.Type($"osd pool set {pool} {name} {value}", Errno.Invalid));
         Assert.DoesNotMatch(name, _admin.Type($"osd pool get {pool} all"));
@@ -44,7 +44,7 @@ public sealed class LaterPoolSettingsTests
     }
 
     [Fact]
-    public void Optimizations_are_for_ever_and_for_one_technique()
+    public void EC_optimizations_need_a_supported_technique_and_cannot_be_disabled()
     {
         _admin.TypeAll(
             Upgrade, "config set mon osd_pool_default_flag_ec_optimizations true", "osd erasure-code-profile set wide k=4",
@@ -78,7 +78,7 @@ public sealed class LaterPoolSettingsTests
     [InlineData(Features.Pacific, PgPool.PacificVersion)]
     [InlineData(Features.Client, PgPool.TentacleVersion)]
     [InlineData(Features.Tentacle, PgPool.TentacleVersion)]
-    public void Each_client_gets_pools_in_a_form_that_it_reads(Features client, byte version)
+    public void Each_client_gets_pools_in_an_encoding_that_it_supports(Features client, byte version)
     {
         _admin.Type(Upgrade);
 
@@ -91,7 +91,7 @@ public sealed class LaterPoolSettingsTests
     [Theory]
     [InlineData("plugin=isa k=5 m=3")]
     [InlineData("""{"plugin": "isa", "k": 5, "m":"3"}""")]
-    public void A_profile_takes_what_it_leaves_unsaid_from_the_option(string value)
+    public void A_profile_takes_its_missing_keys_from_the_default_profile_option(string value)
     {
         _admin.Run(new { prefix = "config set", who = "mon", name = "osd_pool_default_erasure_code_profile", value });
         _admin.Type("osd erasure-code-profile set mine m=1");

@@ -17,7 +17,7 @@ public sealed class MergeTests
     private PgPool Pool => _cluster.Map.Client.Pools[1];
 
     [Fact]
-    public void A_pool_has_one_group_less_when_the_OSDs_say_that_both_are_at_rest()
+    public void Pg_num_drops_by_one_when_the_OSDs_report_ready_to_merge()
     {
         BeginMerge();
         var epoch = _cluster.Map.Epoch;
@@ -32,7 +32,7 @@ public sealed class MergeTests
     }
 
     [Fact]
-    public void A_group_that_cannot_be_merged_serves_on_in_its_old_pool()
+    public void A_merge_is_cancelled_when_the_PG_is_not_ready()
     {
         BeginMerge();
 
@@ -42,7 +42,7 @@ public sealed class MergeTests
     }
 
     [Fact]
-    public void What_is_said_of_a_merge_that_is_over_changes_nothing()
+    public void A_ready_message_without_a_pending_merge_changes_nothing()
     {
         BeginMerge();
         Say(isReady: true);
@@ -55,7 +55,7 @@ public sealed class MergeTests
     }
 
     [Fact]
-    public void Exceptions_of_a_merged_group_are_not_there_for_a_later_one_of_its_number()
+    public void A_merge_removes_the_upmap_of_the_source_PG()
     {
         MakePgs();
         Set("pgp_num_actual", "4");
@@ -70,7 +70,7 @@ public sealed class MergeTests
     [Theory]
     [InlineData("7", -22, "specified pg_num 7 < pgp_num 8")]
     [InlineData("6", -22, "specified pg_num 6 < pgp_num 8")]
-    public void Groups_that_lie_apart_are_not_merged(string count, int code, string refusal)
+    public void PGs_that_are_not_colocated_are_not_merged(string count, int code, string refusal)
     {
         MakePgs();
 
@@ -78,7 +78,7 @@ public sealed class MergeTests
     }
 
     [Fact]
-    public void The_number_of_groups_stands_while_they_are_being_made()
+    public void Pg_num_cannot_change_while_the_initial_PGs_are_being_created()
     {
         var refusal = (-16, "cannot adjust pg_num while initial PGs are being created");
         Assert.Equal(refusal, Set("pg_num_actual", "9"));
@@ -86,7 +86,7 @@ public sealed class MergeTests
     }
 
     [Fact]
-    public void A_merge_that_an_older_release_began_for_groups_that_lie_apart_is_given_up()
+    public void A_merge_that_an_older_release_began_for_PGs_that_are_not_colocated_is_cancelled()
     {
         MakePgs();
         _cluster.Service.Pending.NewPools[1] = Pool with { PgCountPending = 7 };

@@ -14,7 +14,7 @@ public sealed class OsdCreationTests
     private readonly TestClient _client = new TestCluster(1).Start().Connect("a");
 
     [Fact]
-    public void The_same_secrets_again_are_the_same_osd_and_others_are_refused()
+    public void Osd_new_is_idempotent_with_the_same_secrets_and_refuses_different_ones()
     {
         var secrets = new { cephx_secret = Key, cephx_lockbox_secret = Key, dmcrypt_key = "d" };
         Assert.Equal((0, "", "0\n"), New(Uuid, secrets));
@@ -28,7 +28,7 @@ public sealed class OsdCreationTests
     }
 
     [Fact]
-    public void Who_gives_a_key_to_an_osd_that_has_none_is_not_told_that_it_was_stored()
+    public void Osd_new_refuses_a_key_for_an_existing_OSD_that_has_none()
     {
         New(Uuid, null);
 
@@ -38,7 +38,7 @@ public sealed class OsdCreationTests
     }
 
     [Fact]
-    public void Secrets_that_are_none_make_no_osd_and_are_not_repeated()
+    public void Invalid_secrets_create_no_OSD_and_are_not_shown_in_the_error()
     {
         const string Secret = "hidden";
         Invalid(
@@ -59,7 +59,7 @@ public sealed class OsdCreationTests
     }
 
     [Fact]
-    public void The_class_that_the_disks_tool_says_is_the_osds()
+    public void Osd_new_sets_the_given_device_class()
     {
         New(Uuid, new { crush_device_class = "nvme" });
 

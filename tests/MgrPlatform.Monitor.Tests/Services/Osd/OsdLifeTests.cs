@@ -23,7 +23,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void An_osd_that_starts_again_was_down_in_between()
+    public void A_restarted_OSD_is_marked_down_before_it_is_marked_up()
     {
         var cluster = new OsdCluster(1);
         var before = cluster.Map.Epoch;
@@ -38,7 +38,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void An_osd_that_nobody_made_does_not_get_up()
+    public void An_OSD_that_was_never_created_cannot_boot()
     {
         var cluster = new OsdCluster(1);
 
@@ -47,7 +47,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void Another_disk_does_not_pass_for_an_osd()
+    public void An_OSD_with_the_wrong_uuid_cannot_boot()
     {
         var cluster = new OsdCluster(2);
         cluster.Leader.Command("osd down", ("ids", new[] { "1" }));
@@ -63,7 +63,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void Two_reporters_and_the_grace_mark_an_osd_down_and_one_does_not()
+    public void Marking_an_OSD_down_takes_two_reporters_and_the_grace_period()
     {
         var cluster = new OsdCluster(4);
 
@@ -89,7 +89,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void A_reporter_that_hears_the_osd_again_takes_its_report_back()
+    public void A_reporter_can_cancel_its_failure_report()
     {
         var cluster = new OsdCluster(4);
         cluster.Report(0, 3, seconds: 25);
@@ -102,7 +102,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void Where_nodown_is_set_nobody_is_marked_down()
+    public void With_nodown_no_OSD_is_marked_down()
     {
         var cluster = new OsdCluster(4);
         cluster.Leader.Command("osd set", ("key", "nodown"));
@@ -113,7 +113,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void An_osd_that_stays_away_is_marked_out_and_comes_back_in_by_itself_with_its_weight()
+    public void An_OSD_that_stays_down_is_marked_out_and_regains_its_weight_when_it_boots()
     {
         var cluster = new OsdCluster(5);
         cluster.Leader.Command("osd reweight", ("id", 4), ("weight", 0.5));
@@ -144,7 +144,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void An_osd_that_stops_is_sent_its_own_message_when_it_is_down()
+    public void A_mark_me_down_request_is_acknowledged_once_the_OSD_is_down()
     {
         var cluster = new OsdCluster(2);
         var message = new MOSDMarkMeDown(
@@ -164,7 +164,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void An_osd_that_was_alive_is_told_so_and_asking_again_changes_nothing()
+    public void An_alive_message_sets_up_thru_and_a_repeat_changes_nothing()
     {
         var cluster = new OsdCluster(2);
         var epoch = cluster.Map.Epoch;
@@ -178,7 +178,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void Whole_maps_and_changes_are_sent_again_by_their_epochs_to_whoever_cannot_make_them()
+    public void Full_and_incremental_maps_are_sent_for_the_requested_epochs()
     {
         var cluster = new OsdCluster(2);
         var newest = cluster.Map.Epoch;
@@ -192,7 +192,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void An_osd_that_is_already_what_it_is_to_be_costs_no_epoch()
+    public void A_command_that_changes_no_OSD_state_creates_no_epoch()
     {
         var cluster = new OsdCluster(2);
         var epoch = cluster.Map.Epoch;
@@ -207,7 +207,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void A_removed_osd_leaves_the_list_of_affinities_that_ceph_makes_then()
+    public void Removing_an_OSD_creates_the_primary_affinity_list_as_in_Ceph()
     {
         var cluster = new OsdCluster(1);
         cluster.Leader.Command("osd new", ("uuid", OsdCluster.Uuid(1).ToString()));
@@ -219,7 +219,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void A_manager_that_is_locked_out_is_so_whatever_the_protocol_of_its_address()
+    public void A_blocklisted_manager_address_has_the_type_any()
     {
         var cluster = new OsdCluster(1);
 
@@ -230,7 +230,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void Groups_that_osds_assign_for_a_while_are_in_the_map_until_they_take_it_back()
+    public void A_pg_temp_stays_in_the_map_until_an_OSD_clears_it()
     {
         var cluster = new OsdCluster(2);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 4));
@@ -245,7 +245,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void A_full_osd_makes_the_pools_full_that_may_lie_on_it_until_it_has_room_again()
+    public void A_full_OSD_marks_its_pools_full_until_it_has_space_again()
     {
         var cluster = new OsdCluster(2);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 4));
@@ -259,7 +259,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void A_purged_osd_leaves_nothing_behind_and_its_number_is_free()
+    public void A_purged_OSD_leaves_nothing_behind_and_its_id_is_free()
     {
         var cluster = new OsdCluster(2);
         cluster.Leader.Command("osd down", ("ids", new[] { "1" }));
@@ -274,7 +274,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void A_lock_on_an_address_ends_by_itself()
+    public void A_blocklist_entry_expires()
     {
         var cluster = new OsdCluster(1);
         cluster.Leader.Command("osd blocklist", ("blocklistop", "add"), ("addr", "1.2.3.4:0/5"), ("expire", 60.0));
@@ -305,7 +305,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void What_an_osd_has_reported_outlives_an_election()
+    public void An_OSD_failure_report_survives_an_election()
     {
         var cluster = new OsdCluster(4);
         List<MonitorOperation> again = [];
@@ -318,7 +318,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void A_monitor_that_was_away_itself_marks_no_osd_down_for_its_silence()
+    public void A_monitor_that_was_paused_marks_no_OSD_down_for_missed_beacons()
     {
         var cluster = new OsdCluster(3);
         cluster.Leader.Pass(TimeSpan.FromSeconds(1));
@@ -329,7 +329,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void A_bucket_takes_its_flags_with_it()
+    public void Removing_a_bucket_removes_its_flags()
     {
         var cluster = new OsdCluster(1);
         cluster.Leader.Command("osd crush add-bucket", ("name", "a"), ("type", "host"));
@@ -343,7 +343,7 @@ public sealed class OsdLifeTests
     }
 
     [Fact]
-    public void Every_stored_map_follows_from_the_stored_changes()
+    public void Every_stored_full_map_follows_from_the_stored_incrementals()
     {
         var cluster = new OsdCluster(3);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 8));

@@ -8,7 +8,7 @@ public sealed class PgLimitsTests
     [Theory]
     [InlineData("pg_num", "376", "pool id 1 pg_num 376 size 2 would mean 752 total pgs, which exceeds max 750 ")]
     [InlineData("size", "10", "pool id 1 pg_num 128 size 10 would mean 1280 total pgs, which exceeds max 750 ")]
-    public void A_pool_gets_no_more_groups_or_copies_than_its_OSDs_can_bear(string variable, string value, string refusal)
+    public void Pg_num_and_size_cannot_exceed_the_PG_limit_per_OSD(string variable, string value, string refusal)
     {
         var cluster = new OsdCluster(1);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 128), ("size", 2));
@@ -20,7 +20,7 @@ public sealed class PgLimitsTests
     }
 
     [Fact]
-    public void Operators_set_how_many_groups_an_OSD_may_have()
+    public void The_PG_limit_per_OSD_is_configurable()
     {
         var cluster = new OsdCluster(4);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 8), ("size", 1));

@@ -16,7 +16,7 @@ public sealed class PgOrdersTests
     }
 
     [Fact]
-    public void Each_group_is_ordered_with_its_history_as_of_the_map_that_comes_with_it()
+    public void Each_PG_create_message_has_the_history_as_of_the_accompanying_map()
     {
         var order = Assert.Single(Tell(Subscribe(0)));
 
@@ -30,7 +30,7 @@ public sealed class PgOrdersTests
     }
 
     [Fact]
-    public void The_OSD_that_takes_a_group_over_before_it_was_made_is_told_who_had_it()
+    public void The_new_primary_of_an_uncreated_PG_gets_its_past_intervals()
     {
         var session = Subscribe(1);
         Tell(session);
@@ -52,7 +52,7 @@ public sealed class PgOrdersTests
     }
 
     [Fact]
-    public void An_OSD_that_subscribes_anew_hears_of_groups_again_that_an_older_monitor_has_ordered()
+    public void An_OSD_that_resubscribes_is_sent_its_pending_PG_creations_again()
     {
         var told = Assert.Single(Tell(Subscribe(0, _cluster.Map.Epoch)));
 

@@ -14,7 +14,7 @@ public sealed class PoolMakingTests
     [Theory]
     [InlineData("yes_i_really_really_mean_it")]
     [InlineData("yes_i_really_really_mean_it_not_faking")]
-    public void Whoever_removes_a_pool_says_its_name_twice_with_either_flag(string flag)
+    public void Deleting_a_pool_needs_its_name_twice_and_either_confirmation_flag(string flag)
     {
         var cluster = new OsdCluster(3, new OsdMapOptions { AllowPoolDelete = true });
         Make(cluster, "p");
@@ -28,7 +28,7 @@ public sealed class PoolMakingTests
     }
 
     [Fact]
-    public void A_pool_that_exists_is_made_again_only_as_what_it_is()
+    public void Creating_an_existing_pool_succeeds_only_with_the_same_type()
     {
         var cluster = new OsdCluster(4);
         Make(cluster, "w");
@@ -45,7 +45,7 @@ public sealed class PoolMakingTests
     [InlineData("5000", 0, 5000)]
     [InlineData("-5", Invalid, 0)]
     [InlineData("many", Invalid, 0)]
-    public void The_word_after_a_replicated_pools_rule_is_how_many_objects_are_expected(string word, int code, int objects)
+    public void The_argument_after_the_rule_of_a_replicated_pool_is_the_expected_object_count(string word, int code, int objects)
     {
         var cluster = new OsdCluster(3);
 
@@ -59,7 +59,7 @@ public sealed class PoolMakingTests
     }
 
     [Fact]
-    public void A_rule_places_pools_of_its_own_type_and_size()
+    public void A_rule_must_match_the_type_and_size_of_a_new_pool()
     {
         var cluster = new OsdCluster(6);
         Make(cluster, "four", ("pool_type", "erasure"));
@@ -73,7 +73,7 @@ public sealed class PoolMakingTests
     }
 
     [Fact]
-    public void A_pool_has_no_more_groups_than_its_osds_may_hold()
+    public void A_new_pool_cannot_exceed_the_PG_limit_per_OSD()
     {
         var cluster = new OsdCluster(3);
 
@@ -94,7 +94,7 @@ public sealed class PoolMakingTests
     }
 
     [Fact]
-    public void A_profile_by_which_objects_are_stored_is_not_replaced_by_another_code_even_by_force()
+    public void A_profile_in_use_cannot_change_its_erasure_code_even_with_force()
     {
         var cluster = new OsdCluster(4);
         Profile(cluster, "e", "k=2", "m=2");

@@ -51,7 +51,7 @@ public sealed class PoolSettingsTests
     [Theory]
     [InlineData("min_size", "1", "pool min_size must be between 2 and size, which is set to 3")]
     [InlineData("allow_ec_overwrites", "false", "ec overwrites cannot be disabled once enabled")]
-    public void An_erasure_coded_pool_is_not_set_so_that_nobody_can_read_it(string variable, string value, string refusal)
+    public void Settings_that_would_make_an_erasure_coded_pool_unreadable_are_refused(string variable, string value, string refusal)
     {
         var cluster = new OsdCluster(3);
         cluster.Leader.Command(

@@ -11,7 +11,7 @@ namespace MgrPlatform.Monitor.Tests.Services.Osd;
 public sealed class PoolTests
 {
     [Fact]
-    public void The_groups_of_a_new_pool_are_ordered_from_their_primaries_and_the_pool_is_whole_when_all_are_made()
+    public void Primaries_are_asked_to_create_new_PGs_and_the_pool_is_ready_when_all_exist()
     {
         var cluster = new OsdCluster(3);
         Assert.Equal("pool 'p' created", cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 8)).Status);
@@ -50,7 +50,7 @@ public sealed class PoolTests
     [InlineData("compression_mode", "unset", 0, "unset pool 1 compression_mode")]
     [InlineData("fast_read", "1", -22, "fast read is not supported in replication pool")]
     [InlineData("blah", "1", -22, "unrecognized variable 'blah'")]
-    public void Settings_of_pools_are_taken_and_refused_in_the_words_of_a_real_monitor(
+    public void Pool_settings_are_accepted_and_refused_with_the_messages_of_ceph_mon(
         string variable, string value, int code, string status)
     {
         var cluster = new OsdCluster(1);
@@ -62,7 +62,7 @@ public sealed class PoolTests
     }
 
     [Fact]
-    public void A_pool_is_removed_only_by_who_says_its_name_twice_where_that_is_allowed()
+    public void A_pool_is_deleted_only_if_deletion_is_allowed_and_its_name_is_given_twice()
     {
         var careful = new OsdCluster(1);
         careful.Leader.Command("osd pool create", ("pool", "p"));
@@ -79,7 +79,7 @@ public sealed class PoolTests
     }
 
     [Fact]
-    public void A_number_is_never_used_for_two_pools()
+    public void A_pool_id_is_never_reused()
     {
         var cluster = new OsdCluster(1, new OsdMapOptions { AllowPoolDelete = true });
         cluster.Leader.Command("osd pool create", ("pool", "a"));
@@ -91,7 +91,7 @@ public sealed class PoolTests
     }
 
     [Fact]
-    public void Librados_numbers_its_own_snapshots()
+    public void Self_managed_snapshots_get_increasing_ids()
     {
         var cluster = new OsdCluster(1);
         cluster.Leader.Command("osd pool create", ("pool", "p"));

@@ -25,7 +25,7 @@ public sealed class QuotaTests
     [Theory]
     [InlineData("max_objects", "5")]
     [InlineData("max_bytes", "20k")]
-    public void Writes_stop_when_a_pool_has_reached_its_quota_and_go_on_below_it(string field, string value)
+    public void Writes_stop_when_a_pool_reaches_its_quota_and_resume_below_it(string field, string value)
     {
         _cluster.Leader.Command("osd pool set-quota", ("pool", "p"), ("field", field), ("val", value));
         Write(objects: 4);
@@ -43,7 +43,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void A_quota_that_is_taken_away_lets_writes_go_on()
+    public void Removing_a_quota_lets_writes_resume()
     {
         _cluster.Leader.Command("osd pool set-quota", ("pool", "p"), ("field", "max_objects"), ("val", "5"));
         Write(objects: 6);
@@ -57,7 +57,7 @@ public sealed class QuotaTests
     [Theory]
     [InlineData("8E")]
     [InlineData("99999999T")]
-    public void A_quota_beyond_all_numbers_is_refused_and_not_taken_for_none(string value)
+    public void A_quota_that_overflows_is_refused_and_not_treated_as_unlimited(string value)
     {
         var result = _cluster.Leader.Command("osd pool set-quota", ("pool", "p"), ("field", "max_bytes"), ("val", value));
 

@@ -34,7 +34,7 @@ public sealed class SnapshotTests
     private OsdMap Map => _cluster.Map;
 
     [Fact]
-    public void A_self_managed_snapshot_that_is_removed_again_changes_nothing_before_and_after_it_is_purged()
+    public void Removing_a_self_managed_snapshot_again_changes_nothing_before_or_after_its_purge()
     {
         var snap = Make();
         Assert.Equal(0, Ask(DeleteSelfManaged, snap));
@@ -47,7 +47,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void Two_removals_in_one_epoch_remove_once_and_are_answered_when_that_is_committed()
+    public void Two_removals_of_a_snapshot_in_one_epoch_remove_it_once()
     {
         var snap = Make();
         var removal = Operation(DeleteSelfManaged, snap);
@@ -60,7 +60,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void What_was_never_made_is_not_removed_as_it_may_be_made_yet()
+    public void Removing_a_snapshot_that_was_never_created_is_refused()
     {
         Assert.Equal(-95, Ask(DeleteSelfManaged, 999));
         var snap = Make();
@@ -72,7 +72,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void Snapshots_leave_the_map_as_the_managers_report_them_and_no_more_than_were_removed()
+    public void Only_removed_snapshots_are_purged_when_the_manager_reports_them()
     {
         ulong[] snaps = [Make(), Make(), Make()];
         Ask(DeleteSelfManaged, snaps[0]);
@@ -88,7 +88,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void One_epoch_purges_no_more_than_osds_can_work_through_at_once()
+    public void One_epoch_purges_at_most_100_snapshot_intervals()
     {
         var snaps = Enumerable.Range(0, 300).Select(_ => Make()).ToList();
         foreach (var snap in snaps.Where(static snap => snap % 2 == 0))
@@ -105,7 +105,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void An_osd_that_was_away_is_told_what_was_purged_and_up_to_which_epoch()
+    public void A_returning_OSD_gets_the_purged_snapshots_and_their_last_epoch()
     {
         var osd = _cluster.SessionOf(0);
         ulong[] snaps = [Make(), Make()];
@@ -134,7 +134,7 @@ public sealed class SnapshotTests
     [Theory]
     [InlineData("a")]
     [InlineData("c")]
-    public void An_osd_that_is_not_up_yet_is_told_by_whatever_monitor_it_asks(string monitor)
+    public void An_OSD_that_is_not_up_yet_gets_purged_snapshots_from_any_monitor(string monitor)
     {
         var cluster = new TestCluster(3).Start();
         cluster.Until(() => cluster.Monitors[monitor].Context.IsReadable);
@@ -150,7 +150,7 @@ public sealed class SnapshotTests
     [InlineData("a", "allow profile mds", 1)]
     [InlineData("c", "allow profile mds", 1)]
     [InlineData("c", "allow r", 0)]
-    public void A_metadata_server_removes_snapshots_by_its_profile(string monitor, string caps, int replies)
+    public void The_mds_profile_allows_removing_snapshots(string monitor, string caps, int replies)
     {
         var cluster = new TestCluster(3).Start();
         cluster.Connect("a").Run("osd pool create", "pool", "p");
@@ -180,7 +180,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_pool_that_ever_had_snapshots_of_its_own_takes_none_of_clients()
+    public void A_pool_that_ever_had_pool_snapshots_refuses_self_managed_ones()
     {
         Assert.Equal(0, Ask(CreateSnap, name: "a"));
         Assert.Equal(0, Ask(CreateSnap, name: "a"));
@@ -193,7 +193,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_pool_with_snapshots_of_clients_takes_none_of_its_own()
+    public void A_pool_with_self_managed_snapshots_refuses_pool_snapshots()
     {
         var snap = Make();
         Ask(DeleteSelfManaged, snap);
@@ -204,7 +204,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void Pools_of_file_systems_take_snapshots_of_their_metadata_servers_alone()
+    public void A_CephFS_pool_refuses_pool_snapshots_and_librados_snapshots()
     {
         _cluster.Service.FilesystemUses = static pool => pool == 1;
 
@@ -220,7 +220,7 @@ public sealed class SnapshotTests
     [InlineData(PoolFlags.PoolSnaps | PoolFlags.SelfManagedSnaps, false)] // "osd pool mksnap", "rmsnap", "rbd snap create"
     [InlineData(PoolFlags.PoolSnaps, true)] // The first two on a file system's pool
     [InlineData(PoolFlags.None, false)] // Removing what was never made
-    public void Pools_that_an_earlier_release_left_in_the_wrong_mode_keep_data_for_clients_again(PoolFlags flags, bool isOfFilesystem)
+    public void Pools_that_an_earlier_release_left_in_the_wrong_snapshot_mode_become_self_managed(PoolFlags flags, bool isOfFilesystem)
     {
         _cluster.Service.FilesystemUses = _ => isOfFilesystem;
         Store(pool => pool with { Flags = pool.Flags | flags, SnapSequence = 3 });
@@ -234,7 +234,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_number_that_an_earlier_release_removed_before_it_was_made_is_given_to_nobody()
+    public void A_snapshot_id_that_an_earlier_release_removed_before_its_creation_is_skipped()
     {
         Store(static pool => pool with { Flags = pool.Flags | PoolFlags.SelfManagedSnaps, SnapSequence = 3 }, new SnapInterval(5, 2));
 
@@ -242,7 +242,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_metadata_server_that_deletes_snapshots_is_told_when_they_are_removed_and_each_is_removed_once()
+    public void Snapshot_removals_from_an_MDS_are_acknowledged_and_applied_once()
     {
         var server = _cluster.Leader.Connect("mds.a", "v2:127.0.0.1:9100/1");
         var removal = new MRemoveSnaps(0, new SortedDictionary<int, ulong[]> { [1] = [4, 6], [99] = [2] });
@@ -261,7 +261,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_pool_is_as_safe_from_librados_as_from_the_command()
+    public void Pool_deletion_through_librados_has_the_same_guards_as_the_command()
     {
         _cluster.Leader.Command("osd pool set", ("pool", "p"), ("var", "nodelete"), ("val", "true"));
         Assert.Equal(-1, Ask(DeletePool));
@@ -282,7 +282,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void What_librados_sends_again_is_no_error_and_makes_no_epoch()
+    public void A_resent_librados_request_succeeds_and_creates_no_epoch()
     {
         Assert.Equal(0, Ask(CreatePool, name: "q"));
         var epoch = Map.Epoch;
@@ -309,7 +309,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void What_nobody_does_is_refused()
+    public void A_pool_operation_with_an_unsupported_code_or_a_wrong_fsid_is_refused()
     {
         Assert.Equal(-95, Ask(3));
         Assert.Equal(-22, Result(new MPoolOp(0, Guid.NewGuid(), 1, DeletePool, 0, "", -1)));

@@ -12,7 +12,7 @@ namespace MgrPlatform.Monitor.Tests.Services.Osd;
 public sealed class StrayOsdTests
 {
     [Fact]
-    public void Osds_that_are_marked_down_at_once_are_told_of_that_epoch_although_no_other_osd_can_tell_them()
+    public void OSDs_that_are_all_marked_down_together_get_that_epoch_from_the_monitor()
     {
         var cluster = new OsdCluster(3);
         cluster.Leader.Context.Effects = [];
@@ -30,7 +30,7 @@ public sealed class StrayOsdTests
 
     [Theory]
     [MemberData(nameof(SaidByWhoIsUp))]
-    public void Whatever_an_osd_that_is_down_says_is_answered_with_the_maps_that_it_lacks(string what)
+    public void Any_message_from_a_down_OSD_gets_the_missing_maps_in_reply(string what)
     {
         var cluster = new OsdCluster(3);
         var old = cluster.Map.Epoch;
@@ -43,7 +43,7 @@ public sealed class StrayOsdTests
 
     [Theory]
     [MemberData(nameof(SaidByWhoIsUp))]
-    public void An_older_start_of_an_osd_is_told_the_map_and_speaks_not_for_the_one_that_is_up(string what)
+    public void A_previous_instance_of_an_OSD_is_sent_the_map_and_cannot_change_it(string what)
     {
         var cluster = new OsdCluster(3);
         var former = cluster.SessionOf(1);
@@ -58,7 +58,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void An_osd_that_is_not_up_yet_says_how_full_it_is_for_it_boots_only_when_the_map_agrees()
+    public void An_OSD_can_update_its_full_state_before_it_is_up()
     {
         var cluster = new OsdCluster(3);
         cluster.Leader.Send(cluster.SessionOf(1), new MOSDFull(cluster.Map.Epoch, cluster.Map.Epoch, OsdState.Full));
@@ -72,7 +72,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void An_osd_that_starts_again_before_it_has_heard_that_it_was_up_is_up_again()
+    public void An_OSD_that_restarts_before_it_has_seen_itself_up_is_marked_up_again()
     {
         var cluster = new OsdCluster(2);
         var next = cluster.Leader.Connect("osd.1", "v2:127.0.0.1:6801/2");
@@ -95,7 +95,7 @@ public sealed class StrayOsdTests
     [Theory]
     [InlineData(Features.ServerPacific, false)]
     [InlineData(Features.RangeBlocklist, true)]
-    public void An_osd_that_would_not_do_what_the_map_says_does_not_get_up(Features missing, bool areRangesLockedOut)
+    public void An_OSD_that_lacks_a_feature_required_by_the_map_cannot_boot(Features missing, bool areRangesLockedOut)
     {
         var cluster = new OsdCluster(2);
         if (areRangesLockedOut)
@@ -113,7 +113,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void Nobody_waits_for_the_read_leases_of_an_osd_whose_connection_is_refused()
+    public void An_OSD_that_refuses_connections_is_marked_dead_immediately()
     {
         var cluster = new OsdCluster(3);
 
@@ -123,7 +123,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void Osds_of_a_rack_that_returns_have_all_their_time_to_start()
+    public void OSDs_of_a_returning_rack_get_the_full_down_out_interval_to_start()
     {
         var cluster = new OsdCluster(8);
         cluster.Leader.Command("osd crush add-bucket", ("name", "r"), ("type", "rack"), ("args", new[] { "root=default" }));
@@ -148,7 +148,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void How_often_an_osd_was_only_slow_is_written_as_osds_write_it_again()
+    public void Laggy_statistics_are_stored_in_a_form_that_survives_reencoding()
     {
         var cluster = new OsdCluster(2);
         cluster.Leader.Command("osd down", ("ids", new[] { "1" }));
@@ -173,7 +173,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void What_is_said_of_an_osd_that_is_down_already_counts()
+    public void An_OSD_that_is_already_down_can_be_marked_dead_or_stopped()
     {
         var cluster = new OsdCluster(2);
         cluster.Leader.Command("osd down", ("ids", new[] { "1" }));
@@ -187,7 +187,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void Groups_are_not_given_to_fewer_or_more_osds_than_their_pool_allows()
+    public void A_pg_temp_with_more_OSDs_than_the_pool_size_is_refused()
     {
         var cluster = new OsdCluster(3);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 4), ("size", 2));
@@ -197,7 +197,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void Groups_are_not_left_to_an_osd_that_goes_down()
+    public void Temp_mappings_are_removed_when_their_OSDs_go_down()
     {
         var cluster = new OsdCluster(3);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 4), ("size", 2));
@@ -214,7 +214,7 @@ public sealed class StrayOsdTests
     }
 
     [Fact]
-    public void A_restriction_that_is_set_and_lifted_at_once_does_not_mark_the_osd_down()
+    public void Setting_and_clearing_noout_in_one_epoch_does_not_mark_the_OSD_down()
     {
         var cluster = new OsdCluster(2);
 

@@ -24,7 +24,7 @@ public sealed class TiersAndWeightsTests
     private OsdMap Map => _cluster.Leader.Context.Service<OsdMapService>().Map;
 
     [Fact]
-    public void A_cache_has_the_snapshots_of_its_pool_and_none_of_its_own()
+    public void A_cache_tier_has_the_snapshots_of_its_base_pool_and_none_of_its_own()
     {
         _admin.TypeAll(
             "osd pool mksnap slow one", "osd tier add-cache slow fast 1000", "osd pool mksnap slow two", "osd pool rmsnap slow one");
@@ -36,7 +36,7 @@ public sealed class TiersAndWeightsTests
     }
 
     [Fact]
-    public void A_cache_is_taken_away_in_order()
+    public void The_steps_to_remove_a_cache_tier_must_be_run_in_order()
     {
         _admin.Type("osd tier add slow slow", Errno.Invalid);
         _admin.Type("osd tier add-cache slow fast 1000");
@@ -48,7 +48,7 @@ public sealed class TiersAndWeightsTests
     }
 
     [Fact]
-    public void A_devices_other_weight_moves_with_it_into_every_sum_and_shadow()
+    public void The_compat_weight_of_a_moved_device_is_summed_in_its_host_and_shadow_bucket()
     {
         _admin.TypeAll(
             "osd crush weight-set create-compat", "osd crush weight-set reweight-compat osd.0 0.25",
@@ -62,7 +62,7 @@ public sealed class TiersAndWeightsTests
     }
 
     [Fact]
-    public void A_device_in_two_trees_leaves_only_the_one_that_is_named()
+    public void A_device_in_two_trees_is_removed_only_from_the_named_one()
     {
         _admin.TypeAll("osd crush add 0 1 root=second host=twin", "osd crush rm osd.0 second");
 
@@ -80,7 +80,7 @@ public sealed class TiersAndWeightsTests
     }
 
     [Fact]
-    public void The_weights_of_a_managers_reweight_by_utilization_are_taken()
+    public void Osd_reweightn_applies_the_given_weights()
     {
         _admin.Type("osd reweightn {'1':'62260'}");
 
@@ -88,7 +88,7 @@ public sealed class TiersAndWeightsTests
     }
 
     [Fact]
-    public void Older_clients_that_are_connected_are_not_left_behind_unasked()
+    public void Raising_min_compat_client_is_refused_while_older_clients_are_connected()
     {
         _cluster.Connect("a", "client.old", globalId: 77);
 
@@ -96,7 +96,7 @@ public sealed class TiersAndWeightsTests
     }
 
     [Fact]
-    public void A_later_release_brings_its_form_of_the_map_and_its_options_and_stays()
+    public void Raising_require_osd_release_changes_the_encoding_and_defaults_and_cannot_be_undone()
     {
         _admin.Type("osd require-osd-release reef", Errno.PermissionDenied);
         Assert.Equal("wpq\n", _admin.Type("config get osd osd_op_queue"));

@@ -22,7 +22,7 @@ public sealed class UpmapTests
     private OsdMap Map => _cluster.Map;
 
     [Fact]
-    public void An_upmap_goes_with_the_epoch_in_which_both_copies_would_be_on_one_host()
+    public void An_upmap_is_dropped_in_the_epoch_that_would_put_both_replicas_on_one_host()
     {
         foreach (var pg in All.Where(pg => !Place(pg).Contains(0)))
         {
@@ -39,7 +39,7 @@ public sealed class UpmapTests
     }
 
     [Fact]
-    public void An_upmap_goes_with_the_epoch_that_marks_its_osd_out_or_removes_it()
+    public void An_upmap_is_dropped_in_the_epoch_that_marks_its_OSD_out_or_removes_it()
     {
         var (pg, _, from, to) = Choose(0);
         SetItems(pg, from, to);
@@ -57,7 +57,7 @@ public sealed class UpmapTests
     }
 
     [Fact]
-    public void An_upmap_goes_when_its_pool_gets_a_rule_that_does_not_reach_it()
+    public void An_upmap_is_dropped_when_its_OSD_moves_out_of_the_root_of_the_rule()
     {
         Run("osd crush add-bucket", ("name", "other"), ("type", "root"));
         Run("osd crush move", ("name", "h4"), ("args", new[] { "root=other" }));
@@ -77,7 +77,7 @@ public sealed class UpmapTests
     }
 
     [Fact]
-    public void What_breaks_the_pools_rule_is_refused_with_the_reason_and_what_changes_nothing_as_in_ceph()
+    public void An_upmap_that_breaks_the_rule_or_is_invalid_is_refused_with_the_reason()
     {
         var (pg, from) = BesideOsd1();
         var epoch = Map.Epoch;
@@ -92,7 +92,7 @@ public sealed class UpmapTests
     }
 
     [Fact]
-    public void What_an_older_release_left_in_the_map_is_looked_through_by_the_next_leader()
+    public void A_full_check_drops_invalid_upmaps_that_an_older_release_left()
     {
         var (pg, from) = BesideOsd1();
         var faulty = OsdMapUpdate.Apply(Map, new OsdMapIncremental(

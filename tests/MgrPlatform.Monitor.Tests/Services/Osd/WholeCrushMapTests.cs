@@ -32,7 +32,7 @@ public sealed class WholeCrushMapTests
     [Theory]
     [InlineData("osd setcrushmap")]
     [InlineData("osd crush set")]
-    public void A_map_takes_the_place_of_the_one_that_it_was_made_from(string prefix)
+    public void Setting_a_CRUSH_map_with_the_current_prior_version_succeeds_and_is_idempotent(string prefix)
     {
         var version = Version;
         var map = Current() with { Tunables = CrushTunables.Jewel with { ChooseTotalTries = 100 } };
@@ -56,7 +56,7 @@ public sealed class WholeCrushMapTests
     }
 
     [Fact]
-    public void A_map_that_somebody_has_changed_since_is_kept()
+    public void Setting_a_CRUSH_map_with_a_stale_prior_version_is_refused()
     {
         var version = Version;
         var old = Current();
@@ -88,7 +88,7 @@ public sealed class WholeCrushMapTests
     }
 
     [Fact]
-    public void Weights_that_would_come_out_as_others_are_refused()
+    public void Weights_that_would_overflow_are_refused()
     {
         foreach (var prefix in (string[])["osd crush reweight", "osd crush reweight-subtree", "osd crush set", "osd crush add"])
         {
@@ -111,7 +111,7 @@ public sealed class WholeCrushMapTests
     [InlineData("h0~ssd")]
     [InlineData("my host")]
     [InlineData("")]
-    public void A_bucket_has_a_name_that_every_tool_reads_again(string name)
+    public void An_invalid_bucket_name_is_refused(string name)
     {
         var map = WireWriter.Encode(Current());
 
