@@ -6,7 +6,7 @@ namespace MgrPlatform.PluginSdk.Tests;
 public sealed class CommandTests
 {
     [Fact]
-    public async Task A_method_is_declared_in_Cephs_words()
+    public async Task A_method_is_declared_with_a_Ceph_command_signature()
     {
         await using var host = await TestHost.StartAsync<Sample>();
 
@@ -84,7 +84,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public async Task A_CommandException_answers_without_a_traceback_and_any_other_with_one()
+    public async Task Only_exceptions_other_than_CommandException_return_a_traceback()
     {
         await using var host = await TestHost.StartAsync<Sample>();
 
@@ -111,7 +111,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public async Task Words_without_a_method_go_to_HandleCommandAsync()
+    public async Task A_command_without_a_method_goes_to_HandleCommandAsync()
     {
         await using var host = await TestHost.StartAsync<Sample>();
 
@@ -119,7 +119,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public async Task A_call_that_the_manifest_denies_answers_the_command_with_EACCES()
+    public async Task A_call_that_the_manifest_denies_fails_the_command_with_EACCES()
     {
         await using var host = await TestHost.StartAsync<Sample>(setup => setup.Denied.Add("get"));
 

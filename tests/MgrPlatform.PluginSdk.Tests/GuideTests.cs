@@ -14,7 +14,7 @@ public sealed class GuideTests : IDisposable
     public void Dispose() => File.Delete(_manifest);
 
     [Fact]
-    public async Task It_exports_the_size_of_the_largest_pool()
+    public async Task The_example_module_exports_the_size_of_the_largest_pool()
     {
         await using var host = await TestHost.StartAsync<PoolSizes>(setup =>
         {

@@ -12,7 +12,7 @@ public sealed class LogBatchTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task The_log_goes_on_after_a_thread_was_held_up_for_longer_than_a_batch_waits()
+    public async Task Logging_continues_after_a_thread_stalls_for_longer_than_the_batch_delay()
     {
         var host = new Host();
         await using var log = new LogBatch(host, new OverdueTime());
@@ -26,7 +26,7 @@ public sealed class LogBatchTests
     }
 
     [Fact]
-    public async Task No_batch_begins_while_the_one_before_is_being_sent()
+    public async Task No_batch_starts_while_the_previous_one_is_being_sent()
     {
         var (host, time) = (new Host(), new OverdueTime());
         await using var log = new LogBatch(host, time);

@@ -21,7 +21,7 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public async Task The_stored_value_for_this_manager_is_for_localized_options_only()
+    public async Task A_per_manager_value_applies_only_to_localized_options()
     {
         await using var host = await TestHost.StartAsync<Sample>(setup => setup.Options["x/place"] = "moon");
 
@@ -30,7 +30,7 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public async Task The_stored_value_for_this_manager_wins()
+    public async Task A_per_manager_value_overrides_the_global_value()
     {
         await using var host = await TestHost.StartAsync<Sample>(setup =>
         {
@@ -46,7 +46,7 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public async Task A_changed_option_reaches_the_property_before_the_module_is_told()
+    public async Task A_changed_option_reaches_the_property_before_the_module_is_notified()
     {
         await using var host = await TestHost.StartAsync<Sample>();
 
@@ -57,7 +57,7 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public async Task A_command_after_a_changed_option_sees_the_new_value_however_slow_the_module_is_to_take_it()
+    public async Task A_command_sees_a_changed_option_even_if_the_change_handler_is_slow()
     {
         await using var host = await TestHost.StartAsync<SlowToTakeOptions>();
 
@@ -120,7 +120,7 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public async Task Only_what_was_asked_for_is_notified()
+    public async Task Only_subscribed_notifications_are_delivered()
     {
         await using var host = await TestHost.StartAsync<Sample>();
 
@@ -147,7 +147,7 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public void The_host_is_not_there_in_the_constructor()
+    public void The_host_is_not_available_in_the_constructor()
     {
         var error = Assert.Throws<InvalidOperationException>(() => new Sample().Host);
 

@@ -66,7 +66,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task A_child_says_hello_loads_its_plugin_answers_and_leaves()
+    public async Task A_runner_sends_hello_loads_its_plugin_handles_a_command_and_exits()
     {
         await using var child = await ChildRunner.StartAsync(Folder);
 
@@ -90,7 +90,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task The_end_of_the_connection_ends_a_child_whose_pool_threads_are_all_taken()
+    public async Task A_runner_exits_on_disconnect_even_if_its_thread_pool_is_exhausted()
     {
         await using var child = await StartedAsync();
         for (var i = 0; i < 32; i++)
@@ -104,7 +104,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task An_exit_that_takes_too_long_is_cut_off_and_keeps_its_code()
+    public async Task A_slow_exit_is_forced_and_keeps_its_exit_code()
     {
         await using var child = await StartedAsync();
         await child.AskAsync("command", Command("block exit"));
@@ -115,7 +115,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task A_cancelled_command_answers_with_ECANCELED()
+    public async Task A_cancelled_command_returns_ECANCELED()
     {
         await using var child = await StartedAsync();
 
@@ -160,7 +160,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task A_reply_beyond_the_limit_is_answered_as_a_bug_of_the_module()
+    public async Task An_oversized_reply_is_reported_as_a_module_error()
     {
         await using var child = await StartedAsync(new JsonObject { ["reply_bytes"] = 20 });
 
@@ -171,7 +171,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task A_plugin_that_was_not_built_fails_with_a_sentence()
+    public async Task A_plugin_that_was_not_built_fails_with_an_error_message()
     {
         await using var child = await ChildRunner.StartAsync(Folder);
 
@@ -186,7 +186,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task What_is_no_request_of_the_protocol_is_answered_as_JSON_RPC_asks()
+    public async Task An_invalid_request_gets_the_standard_JSON_RPC_error()
     {
         await using var child = await StartedAsync();
 
@@ -199,7 +199,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task A_document_in_a_file_is_read_from_there()
+    public async Task A_document_passed_as_a_file_is_read_from_that_file()
     {
         var path = Path.GetTempFileName();
         await File.WriteAllTextAsync(path, """{"osds": [1, 2, 3, 4]}""", TestContext.Current.CancellationToken);
@@ -217,7 +217,7 @@ public sealed class RunnerTests
     }
 
     [Fact]
-    public async Task What_the_module_prints_comes_out_of_the_process()
+    public async Task Console_output_of_a_module_goes_to_stdout_and_stderr_of_the_runner()
     {
         await using var child = await StartedAsync();
 

@@ -56,7 +56,7 @@ public sealed class SnapshotTests : IDisposable
     [InlineData(0.1, 1.0, "is not a snapshot")]
     [InlineData(0.0, 0.5, "is truncated or damaged")]
     [InlineData(0.0, 0.95, "is truncated or damaged")]
-    public async Task A_part_of_a_snapshot_is_refused(double from, double to, string message)
+    public async Task A_partial_snapshot_is_refused(double from, double to, string message)
     {
         var whole = File.ReadAllBytes(TestFiles.Find(Sample));
         File.WriteAllBytes(_file, whole[(int)(whole.Length * from)..(int)(whole.Length * to)]);
@@ -68,7 +68,7 @@ public sealed class SnapshotTests : IDisposable
     [InlineData("version https://git-lfs.github.com/spec/v1\n", "is a Git LFS pointer")]
     [InlineData("snapshot.json\0", "has been decompressed")]
     [InlineData("PK\u0003\u0004", "is a zip archive")]
-    public async Task A_file_that_arrived_in_place_of_a_snapshot_is_named(string start, string message)
+    public async Task A_file_that_is_not_a_snapshot_is_refused_with_its_type(string start, string message)
     {
         File.WriteAllText(_file, start);
 

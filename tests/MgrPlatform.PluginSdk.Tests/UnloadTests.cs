@@ -11,7 +11,7 @@ namespace MgrPlatform.PluginSdk.Tests;
 public sealed class UnloadTests
 {
     [Fact]
-    public async Task A_context_is_gone_after_its_module_has_used_all_of_the_SDK()
+    public async Task A_load_context_is_collected_after_its_module_has_used_all_of_the_SDK()
     {
         var contexts = new List<WeakReference>();
         for (var i = 0; i < 5; i++)
