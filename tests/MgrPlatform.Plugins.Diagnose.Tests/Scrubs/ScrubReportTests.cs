@@ -66,7 +66,7 @@ public sealed class ScrubReportTests
     }
 
     [Fact]
-    public void A_cycle_beyond_the_limit_gets_a_longer_interval_and_a_tiny_pool_joins_it()
+    public void A_scrub_cycle_over_the_limit_gets_a_longer_interval_that_also_covers_a_tiny_pool()
     {
         var report = Report(Steady(cycleDays: 18.5, Scrubbing), new ScrubPool(".mgr", [new ScrubPg(Clean, [0, 1, 2], Day, 15 * Day)]));
 
@@ -122,7 +122,7 @@ public sealed class ScrubReportTests
     [Theory]
     [InlineData("false", "SCRUB_PG_NOT_CLEAN SCRUB_RECOVERY")]
     [InlineData("true", "SCRUB_PG_NOT_CLEAN")]
-    public void Recovery_stops_its_own_pg_and_by_default_the_others_on_its_osds(string duringRecovery, string ids)
+    public void Recovery_blocks_scrubs_of_its_PG_and_by_default_of_other_PGs_on_its_OSDs(string duringRecovery, string ids)
     {
         Set("osd", "osd_scrub_during_recovery", duringRecovery);
         ScrubPg[] pgs = [new("active+remapped+backfilling", [0, 1], Day, 20 * Day) { Targets = [2] }, new(Clean, [3, 2], Day, 20 * Day)];

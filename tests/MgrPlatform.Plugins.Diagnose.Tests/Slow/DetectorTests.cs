@@ -86,7 +86,7 @@ public sealed class DetectorTests
         Assert.Equal([], Run(400, static reading => reading.Osd == 2 ? reading with { Latency = 100, IsBusy = true } : reading));
 
     [Fact]
-    public void A_verdict_outlasts_missing_samples_for_a_week_but_not_the_osd()
+    public void A_verdict_expires_after_a_week_without_samples_or_when_its_OSD_is_removed()
     {
         Run(12, Slower(3, 30));
 

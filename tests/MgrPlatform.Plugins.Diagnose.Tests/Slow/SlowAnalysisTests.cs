@@ -32,7 +32,7 @@ public sealed class SlowAnalysisTests
     }
 
     [Fact]
-    public async Task An_alert_of_bluestore_is_evidence_and_no_cause()
+    public async Task A_BlueStore_alert_counts_as_evidence_and_not_as_a_cause()
     {
         _cluster.Latency = static (osd, _) => osd == 5 ? 146 : 10;
         _cluster.Raise("BLUESTORE_SLOW_OP_ALERT", "2 OSD(s)", " osd.5 observed slow operation indications", " osd.9 observed slow");
@@ -100,7 +100,7 @@ public sealed class SlowAnalysisTests
     [InlineData(Queued)]
     [InlineData("64 slow requests (by type [ 'started' : 37 'waiting for sub ops' : 27 ] most affected pool [ 'p' : 64 ])")]
     [InlineData("slow request osd_repop(client.41.0:5 1.1f e20/18) initiated 2026-12-30T09:30:50.1+0000 currently started")]
-    public async Task The_log_tells_the_culprit_from_its_victims(string line)
+    public async Task The_log_distinguishes_the_slow_OSD_from_those_that_wait_for_it(string line)
     {
         _cluster.RaiseSlowOps();
         _cluster.AddLog(0, Queued, secondsAgo: 40);
