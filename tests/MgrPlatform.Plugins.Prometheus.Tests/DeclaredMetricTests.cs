@@ -43,7 +43,7 @@ public sealed class DeclaredMetricTests
     [Theory]
     [InlineData("true", "hrgsea")]
     [InlineData("false", "14200")]
-    public async Task A_gateway_has_the_instance_id_of_whoever_exports_its_counters(string excludeCounters, string expected)
+    public async Task A_gateway_has_the_instance_id_used_by_the_exporter_of_its_counters(string excludeCounters, string expected)
     {
         await using var exporter = await ExporterFixture.StartAsync(setup =>
         {

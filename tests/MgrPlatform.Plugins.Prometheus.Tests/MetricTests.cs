@@ -155,7 +155,7 @@ public sealed class MetricTests
         Assert.Equal(isIncluded, new PoolSelection(option).Includes("rbd", space));
 
     [Fact]
-    public async Task A_selected_pool_that_is_no_RBD_pool_is_logged()
+    public async Task A_selected_pool_that_is_not_an_RBD_pool_is_logged()
     {
         await using var exporter = await ExporterFixture.StartAsync(static setup => setup.Options["rbd_stats_pools"] = "typo/a coded *");
 
