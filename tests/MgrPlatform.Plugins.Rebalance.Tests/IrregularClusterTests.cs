@@ -104,7 +104,7 @@ public sealed class IrregularClusterTests
     }
 
     [Fact]
-    public void An_osd_that_is_down_neither_gives_nor_takes()
+    public void A_down_OSD_is_neither_a_source_nor_a_target()
     {
         var before = AddData().Used(3);
         _cluster.Osds[3].IsUp = false;

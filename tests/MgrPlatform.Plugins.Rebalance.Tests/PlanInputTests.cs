@@ -19,7 +19,7 @@ public sealed class PlanInputTests
     [InlineData("-1")]
     [InlineData("5X")]
     [InlineData("1.2.3G")]
-    public void Other_text_is_not_a_size(string text) =>
+    public void An_invalid_size_is_refused(string text) =>
         Assert.Equal(-22, Assert.Throws<CommandException>(() => ByteSize.Parse(text)).Errno);
 
     [Theory]

@@ -45,7 +45,7 @@ public sealed class WaitTests
     }
 
     [Fact]
-    public void A_closed_window_is_no_stall()
+    public void A_closed_time_window_does_not_count_as_a_stall()
     {
         var job = new SimulatedJob(_cluster) { Limits = new StepLimits(2, 0.05, TimeWindow.Parse("22:00-23:00")) };
         job.Step();
@@ -139,7 +139,7 @@ public sealed class WaitTests
     }
 
     [Fact]
-    public void A_cancellation_that_keeps_disappearing_blocks_the_job_too()
+    public void A_cancellation_that_keeps_disappearing_blocks_the_job()
     {
         var drained = _cluster.AddHost(0, "hdd", 4)[0];
         var pg = _cluster.Pgs[0];
