@@ -11,7 +11,7 @@ namespace MgrPlatform.Plugins.Rest.Tests;
 public sealed class AccessTests
 {
     [Fact]
-    public async Task Without_a_key_nothing_is_answered()
+    public async Task Requests_without_a_key_are_refused()
     {
         await using var rest = await RestFixture.StartAsync(withKey: false);
 
@@ -42,7 +42,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task A_bearer_token_is_name_and_key_and_a_deleted_key_is_worth_nothing()
+    public async Task A_bearer_token_combines_name_and_key_and_a_deleted_key_is_refused()
     {
         await using var rest = await RestFixture.StartAsync(withKey: false);
         var key = (await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "ada" })).Output;
@@ -54,7 +54,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task Authentication_can_be_switched_off_and_that_is_a_warning_where_others_can_reach_it()
+    public async Task Disabled_authentication_raises_a_warning_if_the_API_is_reachable_remotely()
     {
         await using var rest = await RestFixture.StartAsync(options => options.Options["server_addr"] = "0.0.0.0", withKey: false);
         using var client = new HttpClient { BaseAddress = new UriBuilder(rest.Host.PublishedUri!) { Host = "127.0.0.1" }.Uri };
@@ -96,7 +96,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task A_certificate_that_cannot_be_read_is_a_health_check_and_a_change_of_the_option_heals_it()
+    public async Task An_unreadable_certificate_raises_a_health_check_until_the_option_is_fixed()
     {
         await using var host = await TestHost.StartAsync<RestModule>(options =>
         {
@@ -128,7 +128,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task Clusters_that_find_their_port_take_each_another_one_at_the_same_moment_and_keep_it()
+    public async Task Clusters_that_pick_a_port_concurrently_get_different_ones_and_keep_them()
     {
         var setups = new TestHostSetup[3];
         var hosts = await Task.WhenAll(setups.Select((_, i) => StartFindingAsync(options => setups[i] = options)));

@@ -24,7 +24,7 @@ public sealed class ChangeTests
     }
 
     [Fact]
-    public async Task A_request_is_complete_only_when_our_own_map_shows_the_change()
+    public async Task A_request_completes_only_when_the_map_of_the_manager_shows_the_change()
     {
         await using var rest = await RestFixture.StartAsync(options => options.AnswerCommand = Accept(epoch: 41));
 
@@ -45,7 +45,7 @@ public sealed class ChangeTests
     }
 
     [Fact]
-    public async Task A_change_that_is_there_already_answers_304()
+    public async Task A_change_that_is_already_applied_returns_304()
     {
         await using var rest = await RestFixture.StartAsync();
 
@@ -84,7 +84,7 @@ public sealed class ChangeTests
     }
 
     [Fact]
-    public async Task A_command_that_fails_completes_the_request_with_its_sentence()
+    public async Task A_failed_command_completes_the_request_with_its_error_message()
     {
         await using var rest = await RestFixture.StartAsync(options => options.AnswerCommand = static (_, _) =>
             CommandReply.Failure(
@@ -115,7 +115,7 @@ public sealed class ChangeTests
     [InlineData("PATCH", "cluster/osd/0", """[1]""", 400, "the body must be a JSON object: {\"name\": value}")]
     [InlineData("POST", "cluster/osd/1/command/scrub", "{}", 403, "osd.1 is down; it cannot scrub now")]
     [InlineData("POST", "cluster/osd/0/command/dance", "{}", 404, "unknown OSD command 'dance'; valid commands: scrub, deep_scrub, repair")]
-    public async Task A_change_that_cannot_be_is_refused_before_anything_is_sent(
+    public async Task An_invalid_change_is_refused_before_anything_is_sent(
         string method, string path, string body, int status, string detail)
     {
         await using var rest = await RestFixture.StartAsync();

@@ -5,7 +5,7 @@ namespace MgrPlatform.Plugins.Rest.Tests;
 public sealed class ClusterTests
 {
     [Fact]
-    public async Task Pools_have_Krakens_shape()
+    public async Task Pools_have_the_JSON_format_of_the_Kraken_API()
     {
         await using var rest = await RestFixture.StartAsync();
 
@@ -28,7 +28,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
-    public async Task An_OSD_knows_its_machine_its_pools_and_what_it_can_be_told()
+    public async Task An_OSD_lists_its_host_its_pools_and_its_valid_commands()
     {
         await using var rest = await RestFixture.StartAsync();
 
@@ -94,7 +94,7 @@ public sealed class ClusterTests
     [InlineData("GET", "request?state=odd", 400, "invalid state 'odd'; use complete or submitted")]
     [InlineData("GET", "nowhere", 404, "path /api/v2/nowhere not found; see /api/v2/openapi.json for all paths")]
     [InlineData("DELETE", "cluster/mon", 405, "DELETE is not allowed for this path; allowed methods: GET, HEAD")]
-    public async Task An_error_is_problem_JSON_with_a_sentence(string method, string path, int status, string detail)
+    public async Task An_error_is_problem_JSON_with_a_message(string method, string path, int status, string detail)
     {
         await using var rest = await RestFixture.StartAsync();
 

@@ -45,7 +45,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public async Task Words_may_be_given_as_a_parameter_and_unknown_ones_are_not_sent()
+    public async Task A_command_prefix_can_be_a_parameter_and_an_unknown_one_is_not_sent()
     {
         await using var rest = await StartAsync();
 
@@ -76,7 +76,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public async Task Every_reference_of_the_OpenAPI_document_leads_somewhere()
+    public async Task Every_reference_in_the_OpenAPI_document_resolves()
     {
         await using var rest = await StartAsync();
 

@@ -43,7 +43,7 @@ public sealed class ConsoleRouteTests
     [InlineData("Origin", "null")]
     [InlineData("Sec-Fetch-Site", "cross-site")]
     [InlineData("Sec-Fetch-Site", "same-site")]
-    public async Task Another_site_is_refused_with_a_key_too(string header, string value)
+    public async Task A_cross_site_request_is_refused_even_with_a_key(string header, string value)
     {
         await using var rest = await StartAsync();
         rest.Client.DefaultRequestHeaders.Add(header, value);
@@ -52,7 +52,7 @@ public sealed class ConsoleRouteTests
     }
 
     [Fact]
-    public async Task The_monitors_get_arguments_of_the_declared_types_and_limits_and_no_question_for_keys()
+    public async Task Monitor_commands_are_validated_and_those_that_handle_keys_are_forbidden()
     {
         await using var rest = await StartAsync();
         async Task<HttpStatusCode> PostAsync(string body) => (await rest.SendAsync("POST", "cluster/command", body)).Status;
@@ -88,7 +88,7 @@ public sealed class ConsoleRouteTests
     [Theory]
     [InlineData(0, 10)]
     [InlineData(700, 4)]
-    public async Task A_pool_is_full_when_its_growth_meets_its_room_or_its_quota(int quota, int days)
+    public async Task A_pool_is_forecast_to_be_full_when_it_reaches_its_free_space_or_its_quota(int quota, int days)
     {
         const long Day = 86400;
         var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
@@ -116,7 +116,7 @@ public sealed class ConsoleRouteTests
     [Theory]
     [InlineData("pool 'images' has no replicas configured", "images")]
     [InlineData("pool 'a; reboot' has no replicas configured", "NAME")]
-    public void Advice_takes_only_plain_words_into_its_command(string detail, string word) =>
+    public void Advice_inserts_only_shell_safe_names_into_its_command(string detail, string word) =>
         Assert.Equal($"ceph osd pool set {word} size 3", HealthAdvice.For("POOL_NO_REDUNDANCY", detail).Command);
 
     private static Task<RestFixture> StartAsync(bool withKey = true) => RestFixture.StartAsync(

@@ -9,7 +9,7 @@ namespace MgrPlatform.Plugins.Rest.Tests;
 public sealed class EventStreamTests
 {
     [Fact]
-    public async Task A_stream_that_is_written_to_while_the_module_stops_ends_whole()
+    public async Task An_event_stream_closes_cleanly_if_the_module_stops_during_a_write()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var time = TimeProvider.System;

@@ -18,7 +18,7 @@ public sealed class ReadOnlyKeyTests
     [InlineData("balancer status", false, HttpStatusCode.OK)]
     [InlineData("pg stat", false, HttpStatusCode.OK)]
     [InlineData("greet", true, HttpStatusCode.OK)]
-    public async Task A_read_only_key_runs_only_listed_commands_and_those_that_a_module_with_a_manifest_declares_as_reading(
+    public async Task A_read_only_key_runs_only_listed_commands_and_read_commands_of_manifest_modules(
         string prefix, bool hasManifest, HttpStatusCode expected)
     {
         var words = string.Join(',', prefix.Split(' ').Select(static word => $"\"{word}\""));
@@ -117,7 +117,7 @@ public sealed class ReadOnlyKeyTests
     }
 
     [Fact]
-    public async Task Of_all_GET_routes_a_read_only_key_is_refused_only_the_configuration_the_cluster_log_and_action_logs()
+    public async Task A_read_only_key_can_GET_all_but_config_events_the_cluster_log_and_action_logs()
     {
         await using var rest = await RestFixture.StartAsync();
         var guest = await rest.NewKeyAsync("guest", isReadOnly: true);
