@@ -18,7 +18,7 @@ public sealed class LinearizabilityCheckerTests
         Assert.NotNull(LinearizabilityChecker.Check([Set("1", 0, 1), Get(null, 2, 3)]));
 
     [Fact]
-    public void A_set_without_an_answer_may_take_effect_at_any_time_or_never()
+    public void A_set_without_a_reply_may_take_effect_at_any_time_or_never()
     {
         Assert.Null(LinearizabilityChecker.Check([Set("1", 0, long.MaxValue), Get(null, 2, 3), Get("1", 4, 5)]));
         Assert.Null(LinearizabilityChecker.Check([Set("1", 0, long.MaxValue), Get(null, 2, 3)]));
@@ -26,7 +26,7 @@ public sealed class LinearizabilityCheckerTests
     }
 
     [Fact]
-    public void A_get_that_began_before_a_set_may_be_answered_after_it_with_the_old_value() =>
+    public void A_get_that_began_before_a_set_may_return_the_old_value_after_it() =>
         Assert.Null(LinearizabilityChecker.Check([Set("1", 0, 1), Get("1", 2, 9), Set("2", 3, 4)]));
 
     [Fact]

@@ -8,7 +8,7 @@ public sealed class SeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("tier", "slow")]
-    public void Two_hundred_seeds_keep_every_promise_and_pass_every_failpoint()
+    public void Two_hundred_seeds_keep_every_invariant_and_reach_every_failpoint()
     {
         var options = new SimulationOptions { Duration = TimeSpan.FromMinutes(2), FaultInterval = TimeSpan.FromSeconds(5) };
         var first = Environment.GetEnvironmentVariable("MGRP_SEED") is { } word
@@ -38,7 +38,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void The_other_election_strategies_keep_them_too()
+    public void The_invariants_hold_with_varied_election_strategies()
     {
         var options = new SimulationOptions { Duration = TimeSpan.FromMinutes(2), VariesStrategy = true };
 
@@ -49,7 +49,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(3)]
     [InlineData(41)]
     [InlineData(88)]
-    public void A_seed_is_the_same_run_each_time(ulong seed)
+    public void A_seed_always_produces_the_same_run(ulong seed)
     {
         var options = new SimulationOptions { Duration = TimeSpan.FromMinutes(1) };
         var once = Simulator.Run(seed, options);
@@ -71,7 +71,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(132, "a lost store was replaced by one that knew only itself")]
     [InlineData(1594, "a lying disk that was also full lost what it had synced, and its store was not replaced")]
     [InlineData(2806, "the same, seconds after the cluster began")]
-    public void A_seed_that_was_broken_once_is_not_any_more(ulong seed, string why)
+    public void Seeds_that_once_failed_now_pass(ulong seed, string why)
     {
         var report = Simulator.Run(seed, new SimulationOptions { AreFaultsAimed = false });
 

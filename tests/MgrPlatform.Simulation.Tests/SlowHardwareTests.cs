@@ -14,7 +14,7 @@ public sealed class SlowHardwareTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public void That_holds_for_many_seeds() => Assert.Empty(Violations(26, 500, Slow));
+    public void A_quorum_on_slow_hardware_keeps_its_invariants_for_many_seeds() => Assert.Empty(Violations(26, 500, Slow));
 
     [Fact]
     public void A_quorum_that_ignores_long_leases_is_caught_with_a_stale_read()

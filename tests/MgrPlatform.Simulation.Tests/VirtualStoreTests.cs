@@ -9,7 +9,7 @@ public sealed class VirtualStoreTests
     [InlineData(0, "1", null)]
     [InlineData(1, "2", null)]
     [InlineData(2, "2", "x")]
-    public void A_crash_keeps_what_was_synced_and_the_first_so_many_of_the_rest(int kept, string value, string? other)
+    public void A_crash_keeps_the_synced_writes_and_a_prefix_of_the_unsynced_ones(int kept, string value, string? other)
     {
         var store = new VirtualStore();
         store.Write(1, Put("a", "1"));
@@ -24,7 +24,7 @@ public sealed class VirtualStoreTests
     }
 
     [Fact]
-    public void Equal_contents_have_equal_hashes_however_they_came_about()
+    public void Equal_contents_have_equal_hashes_regardless_of_write_history()
     {
         var one = new VirtualStore();
         one.Write(1, Put("a", "1"));
