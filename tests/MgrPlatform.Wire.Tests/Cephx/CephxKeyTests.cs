@@ -10,7 +10,7 @@ public sealed class CephxKeyTests
     [Theory]
     [InlineData(KeyType.Aes, "AQ")]
     [InlineData(KeyType.Aes256k, "Ag")]
-    public void A_keyrings_key_comes_back(KeyType type, string prefix)
+    public void A_keyring_key_round_trips(KeyType type, string prefix)
     {
         var key = CephxKey.Create(type, new UTime(1_700_000_000, 5), static bytes => bytes.Fill(0x42));
 
@@ -28,7 +28,7 @@ public sealed class CephxKeyTests
     [InlineData("AAAAAAAAAAAAAAAA")]
     [InlineData("AwAAAAAAAAAAABAAQkJCQkJCQkJCQkJCQkJCQg==")]
     [InlineData("AQAAAAAAAAAAACAAQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkI=")]
-    public void What_is_no_key_of_a_known_type_is_refused(string text) => Assert.False(CephxKey.TryParse(text, out _));
+    public void A_malformed_key_or_an_unknown_key_type_is_refused(string text) => Assert.False(CephxKey.TryParse(text, out _));
 
     [Fact]
     public void A_secret_does_not_show_in_text()
@@ -45,7 +45,7 @@ public sealed class CephxKeyTests
     [Theory]
     [InlineData(KeyType.Aes)]
     [InlineData(KeyType.Aes256k)]
-    public void Rotating_keys_travel_under_the_daemons_own_key(KeyType type)
+    public void Rotating_keys_are_encrypted_with_the_key_of_the_daemon(KeyType type)
     {
         var random = new Random(1);
         var own = CephxKey.Create(type, default, random.NextBytes);
@@ -70,7 +70,7 @@ public sealed class CephxKeyTests
     [InlineData(KeyType.Aes, true)]
     [InlineData(KeyType.Aes256k, false)]
     [InlineData(KeyType.Aes256k, true)]
-    public void A_ticket_that_we_grant_opens_at_its_holder_and_at_its_service(KeyType type, bool hasOldTicket)
+    public void A_granted_ticket_can_be_decrypted_by_its_holder_and_its_service(KeyType type, bool hasOldTicket)
     {
         var random = new Random(2);
         var holder = CephxKey.Create(type, default, random.NextBytes);
@@ -102,7 +102,7 @@ public sealed class CephxKeyTests
     }
 
     [Fact]
-    public void Damaged_rotating_keys_are_values_or_format_errors()
+    public void Corrupt_rotating_keys_decode_or_throw_a_format_error()
     {
         var key = CephxKey.Create(KeyType.Aes, default, static bytes => bytes.Fill(1));
         var keys = new RotatingKeys(new OrderedDictionary<ulong, RotatingKey> { [1] = new(key, default), [2] = new(key, default) }, 2);

@@ -8,7 +8,7 @@ public sealed class CryptTranscriptTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Every_captured_encryption_is_undone_and_every_one_without_randomness_repeated(string name)
+    public void Captured_ciphertexts_decrypt_and_deterministic_ones_are_reproduced(string name)
     {
         using var transcript = Transcript.Load(name);
 

@@ -28,7 +28,7 @@ public sealed class LoginTranscriptTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_answer_to_the_challenge_is_the_one_that_the_monitor_accepted(string name)
+    public void The_challenge_response_matches_the_one_that_the_monitor_accepted(string name)
     {
         using var transcript = Transcript.Load(name);
         var challenge = Vectors.Read<Challenge>(transcript.First(FrameTag.AuthReplyMore).Frame.Payload<AuthReplyMore>().Payload);
@@ -44,7 +44,7 @@ public sealed class LoginTranscriptTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_tickets_and_the_connection_secret_open(string name)
+    public void The_tickets_and_the_connection_secret_decrypt(string name)
     {
         using var transcript = Transcript.Load(name);
         var done = transcript.First(FrameTag.AuthDone).Frame.Payload<AuthDone>();
@@ -76,7 +76,7 @@ public sealed class LoginTranscriptTests
     }
 
     [Fact]
-    public void A_login_with_the_old_ticket_gets_its_new_one_under_the_old_session_key()
+    public void A_renewed_ticket_is_encrypted_with_the_old_session_key()
     {
         using var first = Transcript.Load("20_client_aes256k_first");
         using var again = Transcript.Load("20_client_aes256k_relogin_old_ticket");
@@ -94,7 +94,7 @@ public sealed class LoginTranscriptTests
     }
 
     [Fact]
-    public void A_wrong_key_opens_nothing()
+    public void A_wrong_key_decrypts_nothing()
     {
         using var transcript = Transcript.Load("16_mon_crc");
         using var other = Transcript.Load("20_client_aes256k_mon_mode1");
@@ -105,7 +105,7 @@ public sealed class LoginTranscriptTests
     }
 
     [Fact]
-    public void Damaged_answers_are_values_or_format_errors()
+    public void Corrupt_replies_decode_or_throw_a_format_error()
     {
         foreach (var name in new[] { "16_mon_secure", "20_client_aes256k_relogin_old_ticket" })
         {

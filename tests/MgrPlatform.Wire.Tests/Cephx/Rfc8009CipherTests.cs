@@ -15,7 +15,7 @@ public sealed class Rfc8009CipherTests
 
     [Theory]
     [MemberData(nameof(RfcSamples))]
-    public void The_samples_of_the_RFC_come_out(int index)
+    public void The_RFC_test_vectors_match(int index)
     {
         var rfc = Root.GetProperty("rfc8009_usage2");
         var sample = rfc.GetProperty("samples")[index];
@@ -29,7 +29,7 @@ public sealed class Rfc8009CipherTests
 
     [Theory]
     [MemberData(nameof(Usages))]
-    public void Every_usage_of_Ceph_has_its_own_keys(string name)
+    public void Each_Ceph_key_usage_derives_its_own_keys(string name)
     {
         var vector = Root.GetProperty("cephx_usages").GetProperty(name);
         var sample = vector.GetProperty("sample");
@@ -45,7 +45,7 @@ public sealed class Rfc8009CipherTests
     }
 
     [Fact]
-    public void Every_length_comes_back()
+    public void Plaintext_of_every_length_round_trips()
     {
         var confounder = new byte[16];
         for (var length = 0; length < 100; length++)
@@ -73,7 +73,7 @@ public sealed class Rfc8009CipherTests
     }
 
     [Fact]
-    public void The_answer_to_a_challenge_is_the_one_of_20_2_4()
+    public void The_challenge_response_matches_Ceph_20_2_4()
     {
         var challenge = Root.GetProperty("challenge");
         var key = new CephxKey(KeyType.Aes256k, default, new Secret(Key));

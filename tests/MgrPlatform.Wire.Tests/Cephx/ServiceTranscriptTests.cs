@@ -18,7 +18,7 @@ public sealed class ServiceTranscriptTests
 
     [Theory]
     [MemberData(nameof(ToUs))]
-    public void The_ticket_opens_with_the_rotating_key_that_it_names(string name)
+    public void The_ticket_decrypts_with_the_rotating_key_that_it_names(string name)
     {
         using var transcript = Transcript.Load(name);
         var authorizer = Vectors.Read<Authorizer>(transcript.First(FrameTag.AuthRequest).Frame.Payload<AuthRequest>().Payload);
@@ -91,7 +91,7 @@ public sealed class ServiceTranscriptTests
     }
 
     [Fact]
-    public void Damaged_authorizers_are_values_or_format_errors()
+    public void Corrupt_authorizers_decode_or_throw_a_format_error()
     {
         using var transcript = Transcript.Load("20_server_osd.0_mode2");
         var payload = transcript.First(FrameTag.AuthRequest).Frame.Payload<AuthRequest>().Payload;

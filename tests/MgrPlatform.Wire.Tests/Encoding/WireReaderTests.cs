@@ -100,7 +100,7 @@ public sealed class WireReaderTests
     }
 
     [Fact]
-    public void A_map_keeps_its_order_and_the_last_of_two_values()
+    public void A_map_keeps_its_order_and_the_last_value_of_a_duplicate_key()
     {
         var writer = new WireWriter();
         writer.WriteUInt32(3);
@@ -122,7 +122,7 @@ public sealed class WireReaderTests
     [InlineData(128UL)]
     [InlineData(510UL)]
     [InlineData(ulong.MaxValue)]
-    public void A_variable_length_number_comes_back(ulong value)
+    public void A_variable_length_number_round_trips(ulong value)
     {
         var writer = new WireWriter();
         writer.WriteVarUInt64(value);

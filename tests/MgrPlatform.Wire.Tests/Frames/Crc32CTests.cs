@@ -5,14 +5,14 @@ namespace MgrPlatform.Wire.Tests.Frames;
 public sealed class Crc32CTests
 {
     [Fact]
-    public void The_well_known_check_value_comes_out_after_inversion() =>
+    public void The_inverted_CRC_matches_the_standard_check_value() =>
         Assert.Equal(0xE3069283, ~Crc32C.Append(Crc32C.SegmentSeed, "123456789"u8));
 
     [Fact]
-    public void No_bytes_leave_the_seed() => Assert.Equal(Crc32C.SegmentSeed, Crc32C.Append(Crc32C.SegmentSeed, []));
+    public void Empty_input_returns_the_seed() => Assert.Equal(Crc32C.SegmentSeed, Crc32C.Append(Crc32C.SegmentSeed, []));
 
     [Fact]
-    public void Pieces_give_the_same_as_the_whole()
+    public void An_incremental_CRC_equals_the_CRC_of_the_whole_input()
     {
         var bytes = new byte[100];
         new Random(1).NextBytes(bytes);
@@ -25,7 +25,7 @@ public sealed class Crc32CTests
     }
 
     [Fact]
-    public void Every_length_gives_what_one_bit_after_the_other_gives()
+    public void Every_length_matches_a_bitwise_reference_implementation()
     {
         var bytes = new byte[20_000];
         new Random(2).NextBytes(bytes);

@@ -70,7 +70,7 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void A_frame_that_its_sender_gave_up_is_passed_over()
+    public void An_aborted_frame_is_skipped()
     {
         var aborted = Written(new Frame(FrameTag.Message, new byte[41], "front"u8.ToArray()));
         aborted[^13] = 0x01;
@@ -89,7 +89,7 @@ public sealed class FrameDecoderTests
     [InlineData(49, 0, 0, 0)]
     [InlineData(64, 5, 0, 0)]
     [InlineData(65, 0, 0, 1)]
-    public void Segments_of_every_shape_come_back_in_both_modes(int head, int front, int middle, int data)
+    public void Segments_of_every_shape_round_trip_in_both_modes(int head, int front, int middle, int data)
     {
         var random = new Random(head);
         var frame = new Frame(FrameTag.Message, Bytes(head), Bytes(front), Bytes(middle), Bytes(data));
@@ -155,7 +155,7 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void Damaged_frames_are_values_or_format_errors()
+    public void Corrupt_frames_decode_or_throw_a_format_error()
     {
         var bytes = Written(new Frame(FrameTag.Message, new byte[41], "front"u8.ToArray(), "middle"u8.ToArray(), new byte[200]));
 
@@ -163,7 +163,7 @@ public sealed class FrameDecoderTests
     }
 
     [Fact]
-    public void The_counter_of_a_cipher_goes_on_at_zero_after_its_last_value()
+    public void Frames_still_decrypt_after_the_nonce_counter_overflows()
     {
         byte[] nonce = [1, 2, 3, 4, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff];
         using var writer = new FrameCipher(Key, nonce);

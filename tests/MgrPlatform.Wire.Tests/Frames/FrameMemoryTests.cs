@@ -11,7 +11,7 @@ public sealed class FrameMemoryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Memory_that_is_given_back_holds_the_next_frame(bool secure)
+    public void Returned_memory_is_reused_for_the_next_frame(bool secure)
     {
         var fronts = Read(secure, returnEach: true, 5000, 6000);
 
@@ -21,7 +21,7 @@ public sealed class FrameMemoryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_frame_that_is_not_given_back_stays_as_it_is(bool secure)
+    public void A_frame_that_is_not_returned_keeps_its_contents(bool secure)
     {
         var fronts = Read(secure, returnEach: false, 5000, 6000, 7000);
 
@@ -38,7 +38,7 @@ public sealed class FrameMemoryTests
     [InlineData(5000, false)]
     [InlineData(256 * 1024, true)]
     [InlineData(512 * 1024, false)]
-    public void Only_memory_of_a_size_that_is_borrowed_goes_back_to_the_pool(int length, bool isPooled)
+    public void Only_buffers_of_a_pooled_size_return_to_the_pool(int length, bool isPooled)
     {
         var memory = new byte[length];
 

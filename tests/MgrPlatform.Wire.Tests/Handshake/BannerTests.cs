@@ -10,7 +10,7 @@ public sealed class BannerTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Captured_banners_are_read_and_ours_is_the_captured_one(string name)
+    public void Captured_banners_are_parsed_and_the_mgrp_banner_matches_the_capture(string name)
     {
         using var transcript = Transcript.Load(name);
         var input = new ReadOnlySequence<byte>(transcript.ReceivedBanner);
@@ -43,7 +43,7 @@ public sealed class BannerTests
     [InlineData("H")]
     [InlineData("ceph v2\n\u0001\u0000")]
     [InlineData("ceph v2\n\u007f\u007f")]
-    public void What_is_no_banner_is_refused_at_the_first_byte_that_differs(string text)
+    public void An_invalid_banner_is_refused_at_the_first_wrong_byte(string text)
     {
         var bytes = System.Text.Encoding.ASCII.GetBytes(text);
 

@@ -23,7 +23,7 @@ public sealed class PayloadTranscriptTests
     }
 
     [Fact]
-    public void Damaged_payloads_are_values_or_format_errors()
+    public void Corrupt_payloads_decode_or_throw_a_format_error()
     {
         var samples = Transcript.Names.SelectMany(name =>
         {

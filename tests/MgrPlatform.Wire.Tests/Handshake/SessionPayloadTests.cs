@@ -24,7 +24,7 @@ public sealed class SessionPayloadTests
     }
 
     [Fact]
-    public void The_answers_to_a_reconnect_come_back()
+    public void Reconnect_replies_round_trip()
     {
         Assert.Equal(new SessionReset(Full: true), new SessionReset(Full: true).ToFrame().Payload<SessionReset>());
         Assert.Equal(new SessionRetry(9), new SessionRetry(9).ToFrame().Payload<SessionRetry>());
@@ -36,7 +36,7 @@ public sealed class SessionPayloadTests
     }
 
     [Fact]
-    public void Compression_is_asked_for_and_refused_in_the_bytes_that_20_2_4_sent()
+    public void The_compression_request_and_refusal_match_the_bytes_of_Ceph_20_2_4()
     {
         Assert.Equal("0000000000", Convert.ToHexString(WireWriter.Encode(new CompressionRequest(false, []))));
         Assert.Equal("010100000001000000", Convert.ToHexString(WireWriter.Encode(new CompressionRequest(true, [1]))));

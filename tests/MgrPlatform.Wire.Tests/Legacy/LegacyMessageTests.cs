@@ -22,7 +22,7 @@ public sealed class LegacyMessageTests
         + "5bef0000000000000000000000000000000001");
 
     [Fact]
-    public void A_greeting_is_read_when_it_is_whole()
+    public void A_greeting_is_parsed_only_when_it_is_complete()
     {
         var greeting = LegacyGreeting.Read(Greeting)!;
 
@@ -32,7 +32,7 @@ public sealed class LegacyMessageTests
     }
 
     [Fact]
-    public void A_login_is_read_and_written_to_the_byte()
+    public void An_auth_message_round_trips_byte_for_byte()
     {
         var message = Read(Login)!;
         var written = new ArrayBufferWriter<byte>();
@@ -44,7 +44,7 @@ public sealed class LegacyMessageTests
     }
 
     [Fact]
-    public void Half_a_message_is_waited_for_and_a_damaged_or_overlong_one_refused()
+    public void A_partial_message_waits_for_more_data_and_a_corrupt_or_oversized_one_is_refused()
     {
         Assert.Throws<WireFormatException>(static () => Read(Login[..60], limit: 10));
         for (var at = 1; at < Login.Length - 9; at++) // The signature and the flags have no checksum.

@@ -30,7 +30,7 @@ public sealed class CapturedVectorTests
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void A_message_comes_back_as_the_same_bytes(string file)
+    public void A_captured_message_round_trips_byte_for_byte(string file)
     {
         var captured = CapturedMessage.Of(file);
 
@@ -45,7 +45,7 @@ public sealed class CapturedVectorTests
 
     [Theory]
     [MemberData(nameof(MessagesWithJson))]
-    public void A_message_says_what_its_json_says(string file)
+    public void A_decoded_message_matches_its_JSON(string file)
     {
         using var json = JsonDocument.Parse(Vectors.Text($"{file}.json"));
 
@@ -56,7 +56,7 @@ public sealed class CapturedVectorTests
 
     [Theory]
     [MemberData(nameof(MessagesToDamage))]
-    public void A_damaged_message_ends_in_a_value_or_a_format_error(string file)
+    public void A_corrupt_message_decodes_or_throws_a_format_error(string file)
     {
         var captured = CapturedMessage.Of(file);
 
@@ -68,7 +68,7 @@ public sealed class CapturedVectorTests
     }
 
     [Fact]
-    public void Every_captured_file_is_one_of_these()
+    public void Every_captured_file_is_covered_by_a_test_case()
     {
         var taken = CapturedMessage.All.SelectMany(static message => new[] { message.Name, Path.ChangeExtension(message.Name, "data") })
             .Concat(CapturedMessage.All.SelectMany(static message => new[] { $"{message.Name}.bin", $"{message.Name}.data" }))
@@ -85,7 +85,7 @@ public sealed class CapturedVectorTests
 
     [Theory]
     [MemberData(nameof(Structs))]
-    public void A_structure_comes_back_as_the_same_bytes(string name)
+    public void A_captured_structure_round_trips_byte_for_byte(string name)
     {
         var captured = CapturedStruct.All.First(vector => vector.Name == name);
         var reader = new WireReader(captured.Bytes);
@@ -98,7 +98,7 @@ public sealed class CapturedVectorTests
 
     [Theory]
     [MemberData(nameof(Structs))]
-    public void A_structure_says_what_its_json_says(string name)
+    public void A_decoded_structure_matches_its_JSON(string name)
     {
         var captured = CapturedStruct.All.First(vector => vector.Name == name);
         using var json = JsonDocument.Parse(Vectors.Text($"enc/{name}.json"));
@@ -111,7 +111,7 @@ public sealed class CapturedVectorTests
 
     [Theory]
     [MemberData(nameof(Structs))]
-    public void A_damaged_structure_ends_in_a_value_or_a_format_error(string name)
+    public void A_corrupt_structure_decodes_or_throws_a_format_error(string name)
     {
         var captured = CapturedStruct.All.First(vector => vector.Name == name);
 

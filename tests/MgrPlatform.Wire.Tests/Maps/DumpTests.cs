@@ -24,7 +24,7 @@ public sealed class DumpTests
     [InlineData("wire/golden_mon_mon_dump.json", "wire/", Release.Pacific)]
     [InlineData("releases/golden_18.2.7_mon_dump_e1.json", "releases/MMonMap_18.2.7", Release.Reef)]
     [InlineData("releases/golden_20.2.4_mon_dump_e8.json", "releases/MMonMap_20.2.4", Release.Tentacle)]
-    public void A_monmap(string golden, string vectors, Release release)
+    public void A_monmap_dump_matches_Ceph(string golden, string vectors, Release release)
     {
         var expected = JsonElement.Parse(Vectors.Text(golden));
         var maps = Messages<MMonMap>(vectors).Select(static message => message.Map).Append(Struct<MonMap>("MonMap"));
@@ -39,7 +39,7 @@ public sealed class DumpTests
     [InlineData("wire/golden_mon_mgr_dump.json", "wire/MMgrMap_mon", Release.Pacific)]
     [InlineData("releases/golden_18.2.7_mgr_dump_e24.json", "releases/MMgrMap_18.2.7", Release.Reef)]
     [InlineData("releases/golden_20.2.4_mgr_dump_e51.json", "releases/MMgrMap_20.2.4", Release.Tentacle)]
-    public void A_mgrmap(string golden, string vectors, Release release)
+    public void A_mgrmap_dump_matches_Ceph(string golden, string vectors, Release release)
     {
         var expected = JsonElement.Parse(Vectors.Text(golden));
 
@@ -53,7 +53,7 @@ public sealed class DumpTests
     [InlineData("wire/golden_mon_fs_dump.json", "wire/MFSMap_mon", Release.Pacific)]
     [InlineData("releases/golden_18.2.7_fs_dump_e6.json", "releases/MFSMap_18.2.7", Release.Reef)]
     [InlineData("releases/golden_20.2.4_fs_dump_e6.json", "releases/MFSMap_20.2.4", Release.Tentacle)]
-    public void An_fsmap(string golden, string vectors, Release release)
+    public void An_fsmap_dump_matches_Ceph(string golden, string vectors, Release release)
     {
         var expected = JsonElement.Parse(Vectors.Text(golden));
 
@@ -63,7 +63,7 @@ public sealed class DumpTests
     }
 
     [Fact]
-    public void An_fsmap_with_a_mirror_and_a_standby() =>
+    public void An_fsmap_dump_with_a_mirror_and_a_standby_matches_Ceph() =>
         AssertSame(
             JsonElement.Parse(Vectors.Text("enc/FSMap.mirror_peer.ceph.json")),
             static json => Struct<FsMap>("FSMap.mirror_peer").Dump(json, Release.Pacific));
@@ -71,7 +71,7 @@ public sealed class DumpTests
     [Theory]
     [InlineData("enc/MServiceMap.rgw.1.ceph.json", "enc/MServiceMap.rgw.1")]
     [InlineData("wire/golden_mon_service_dump.json", "wire/MServiceMap_mon")]
-    public void A_service_map(string golden, string vectors)
+    public void A_service_map_dump_matches_Ceph(string golden, string vectors)
     {
         var expected = JsonElement.Parse(Vectors.Text(golden));
 
@@ -86,7 +86,7 @@ public sealed class DumpTests
     [InlineData("wire/golden_mon_osd_dump.json", "wire/MOSDMap_mon", Release.Pacific)]
     [InlineData("releases/golden_18.2.7_osd_dump_e35.json", "releases/MOSDMap_18.2.7", Release.Reef)]
     [InlineData("releases/golden_20.2.4_osd_dump_e64.json", "releases/MOSDMap_20.2.4", Release.Tentacle)]
-    public void An_osdmap(string golden, string vectors, Release release)
+    public void An_osdmap_dump_matches_Ceph(string golden, string vectors, Release release)
     {
         var expected = JsonElement.Parse(Vectors.Text(golden));
         var epoch = Epoch(expected);
@@ -103,11 +103,11 @@ public sealed class DumpTests
     [Theory]
     [InlineData("enc/CrushMap.ceph.json", "CrushMap")]
     [InlineData("enc/CrushMap.uniform_list_tree_straw.ceph.json", "CrushMap.uniform_list_tree_straw")]
-    public void A_crush_map(string golden, string vector) =>
+    public void A_CRUSH_map_dump_matches_Ceph(string golden, string vector) =>
         AssertSame(JsonElement.Parse(Vectors.Text(golden)), json => Struct<CrushMap>(vector).Dump(json, Release.Pacific));
 
     [Fact]
-    public void The_crush_map_inside_an_osdmap()
+    public void The_dump_of_the_CRUSH_map_inside_an_osdmap_matches_Ceph()
     {
         var map = Messages<MOSDMap>("wire/MOSDMap_mon").SelectMany(static message => message.Maps.Values).First();
 
@@ -120,7 +120,7 @@ public sealed class DumpTests
     [InlineData("wire/golden_realx_pg_dump.json", "wire/MPGStats_realmgr2", Release.Pacific, 10, 1)]
     [InlineData("releases/golden_18.2.7_pg_dump.json", "releases/MPGStats_18.2.7", Release.Reef, 0, 0)]
     [InlineData("releases/golden_20.2.4_pg_dump.json", "releases/MPGStats_20.2.4", Release.Tentacle, 0, 0)]
-    public void Placement_groups_and_osds_of_reports(string golden, string vectors, Release release, int minPgs, int minOsds)
+    public void Dumps_of_PG_and_OSD_stats_match_Ceph(string golden, string vectors, Release release, int minPgs, int minOsds)
     {
         var expected = JsonElement.Parse(Vectors.Text(golden));
         expected = expected.TryGetProperty("pg_map", out var inner) ? inner : expected;
@@ -162,7 +162,7 @@ public sealed class DumpTests
     [InlineData("enc/MServiceMap.rgw.1.bin")]
     [InlineData("releases/MMgrMap_20.2.4_mon.a-0.front")]
     [InlineData("enc/MPGStats.1.bin")]
-    public void A_damaged_map_that_is_still_a_map_dumps(string vector)
+    public void A_corrupt_map_that_still_decodes_can_be_dumped(string vector)
     {
         var original = Vectors.Bytes(vector);
         var dumped = 0;

@@ -12,13 +12,13 @@ public sealed class OldKernelTests
     private const Features Kernel = (Features)0x27018fb87aa42a9a;
 
     [Fact]
-    public void The_monmap_is_what_cephs_monitor_sends() => Assert.Equal(
+    public void The_monmap_for_an_old_kernel_matches_that_of_ceph_mon() => Assert.Equal(
         Vectors.Bytes("kernel/monmap-first-form.bin"),
         WireWriter.Encode(new WireReader(Vectors.Bytes("kernel/monmap.bin")).Read<MonMap>(), Kernel));
 
     [Theory]
     [MemberData(nameof(OsdMapTests.Maps), MemberType = typeof(OsdMapTests))]
-    public void Osds_have_their_v1_address_alone(string file)
+    public void An_old_kernel_gets_only_the_v1_addresses_of_OSDs(string file)
     {
         var stored = (MOSDMap)CapturedMessage.Of(file).Decode();
 

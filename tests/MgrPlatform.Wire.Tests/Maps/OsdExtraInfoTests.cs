@@ -15,7 +15,7 @@ public sealed class OsdExtraInfoTests
     [InlineData(0xffffff7f, 0xffffff00)]
     [InlineData(0xffffff80, 0x00000000)]
     [InlineData(0xffffffff, 0x00000000)]
-    public void A_fraction_is_written_again_as_cephs_daemons_write_it(uint read, uint written)
+    public void The_laggy_probability_is_reencoded_as_by_Ceph_daemons(uint read, uint written)
     {
         var bytes = WireWriter.Encode(OsdExtraInfo.None with { LaggyProbability = read });
 

@@ -16,7 +16,7 @@ public sealed class OsdMapTests
 
     [Theory]
     [MemberData(nameof(Maps))]
-    public void Every_map_in_a_message_comes_back_as_the_same_bytes_with_the_right_checksum(string file)
+    public void Every_map_in_a_message_round_trips_byte_for_byte_with_the_right_checksum(string file)
     {
         var message = (MOSDMap)CapturedMessage.Of(file).Decode();
 
@@ -36,7 +36,7 @@ public sealed class OsdMapTests
     }
 
     [Fact]
-    public void Changes_that_a_monitor_sent_lead_to_the_map_whose_checksum_they_announce()
+    public void Captured_incrementals_produce_a_map_with_their_announced_checksum()
     {
         var messages = Enumerable.Range(0, 4)
             .Select(static i => (MOSDMap)CapturedMessage.Of($"wire/MOSDMap_mon_mon.a-{i}.front").Decode())
@@ -58,7 +58,7 @@ public sealed class OsdMapTests
     /// and go.
     /// </summary>
     [Fact]
-    public void Every_epoch_of_a_clusters_life_follows_from_the_one_before_it()
+    public void Every_recorded_epoch_follows_from_the_previous_one()
     {
         var reader = new WireReader(Vectors.Bytes("osdmaps/16.2.15.bin"));
         var map = new WireReader(reader.ReadBlobSpan()).Read<OsdMap>();
@@ -75,7 +75,7 @@ public sealed class OsdMapTests
     }
 
     [Fact]
-    public void An_osd_that_comes_up_is_no_longer_told_to_stop()
+    public void The_stop_flag_is_cleared_when_an_OSD_comes_up()
     {
         var map = new WireReader(Vectors.Bytes("enc/OSDMap.full.bin")).Read<OsdMap>();
         var stopped = Next(
@@ -96,7 +96,7 @@ public sealed class OsdMapTests
     }
 
     [Fact]
-    public void Changes_of_another_epoch_are_refused()
+    public void An_incremental_for_the_wrong_epoch_is_refused()
     {
         var map = new WireReader(Vectors.Bytes("enc/OSDMap.full.bin")).Read<OsdMap>();
         var changes = new WireReader(Vectors.Bytes("enc/OSDMap.incremental.e49.bin")).Read<OsdMapIncremental>();
@@ -105,7 +105,7 @@ public sealed class OsdMapTests
     }
 
     [Fact]
-    public void Changes_to_an_osd_that_cannot_be_are_refused()
+    public void An_incremental_with_an_OSD_id_out_of_range_is_refused()
     {
         var map = new WireReader(Vectors.Bytes("enc/OSDMap.full.bin")).Read<OsdMap>();
         var client = new OsdIncrementalClientPart
@@ -132,7 +132,7 @@ public sealed class OsdMapTests
     }
 
     [Fact]
-    public void A_pool_of_tentacle_is_written_to_a_pacific_peer_as_that_knows_it()
+    public void A_Tentacle_pool_is_encoded_in_the_Pacific_format_for_a_Pacific_peer()
     {
         var pool = new PgPool { StructVersion = PgPool.TentacleVersion, NonPrimaryShards = 0b1111111110 };
 
@@ -142,7 +142,7 @@ public sealed class OsdMapTests
     }
 
     [Fact]
-    public void Sets_of_snapshots_grow_together_and_lose_their_middle()
+    public void Snapshot_intervals_merge_on_union_and_split_on_subtraction()
     {
         SnapInterval[] removed = [new(1, 2), new(6, 1)];
 

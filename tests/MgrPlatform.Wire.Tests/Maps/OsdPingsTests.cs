@@ -7,7 +7,7 @@ public sealed class OsdPingsTests
     private const int Seed = 20261201;
 
     [Fact]
-    public void Whatever_is_put_in_comes_out_in_its_order()
+    public void Packed_pings_round_trip_in_order()
     {
         var random = new Random(Seed);
         OsdPing[] pings =
@@ -32,7 +32,7 @@ public sealed class OsdPingsTests
     }
 
     [Fact]
-    public void The_longest_average_is_that_of_any_peer_period_and_network()
+    public void The_longest_average_is_the_maximum_over_all_peers_periods_and_networks()
     {
         OsdPings pings =
         [

@@ -8,7 +8,7 @@ public sealed class PoolSpaceTests
     private static readonly OsdMap Map = new(new OsdMapClientPart(), new OsdMapDaemonPart(), 0);
 
     [Fact]
-    public void Stores_that_do_not_account_by_pool_use_what_objects_and_hit_sets_hold()
+    public void Without_per_pool_stats_usage_is_computed_from_objects_and_hit_sets()
     {
         var stat = PoolStat.Zero with { Stats = ObjectStatSum.Of((ObjectStat.Bytes, 1000), (ObjectStat.BytesHitSetArchive, 24)) };
 

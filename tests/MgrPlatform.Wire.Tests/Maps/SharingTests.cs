@@ -15,12 +15,12 @@ public sealed class SharingTests
 
     [Theory]
     [MemberData(nameof(GroupProperties))]
-    public void A_group_that_shares_with_an_earlier_report_keeps_what_is_new(string name) =>
+    public void PG_stats_that_share_memory_with_an_earlier_report_keep_their_new_values(string name) =>
         KeepsWhatIsNew<PgStat>(Newest, name, ReadAfter);
 
     [Theory]
     [MemberData(nameof(OsdProperties))]
-    public void An_OSD_that_shares_with_an_earlier_report_keeps_what_is_new(string name) =>
+    public void OSD_stats_that_share_memory_with_an_earlier_report_keep_their_new_values(string name) =>
         KeepsWhatIsNew<OsdStat>(new OsdStat(), name, static (now, earlier) =>
         {
             now.Share(earlier);
@@ -28,7 +28,7 @@ public sealed class SharingTests
         });
 
     [Fact]
-    public void What_has_not_changed_is_in_memory_once()
+    public void Unchanged_PG_info_is_shared_between_reports()
     {
         var earlier = Again(Newest with { Up = [1, 2], Acting = [2, 1], Stats = ObjectStatSum.Of((ObjectStat.Objects, 3)) });
         var cache = new PgInfoCache();
@@ -41,7 +41,7 @@ public sealed class SharingTests
     }
 
     [Fact]
-    public void A_change_to_one_of_two_that_share_is_its_own()
+    public void Changing_shared_PG_stats_does_not_affect_other_copies()
     {
         var earlier = Again(Newest with { Created = 5 });
         var now = ReadAfter(earlier, earlier);

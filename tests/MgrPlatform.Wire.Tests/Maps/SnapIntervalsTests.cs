@@ -8,7 +8,7 @@ public sealed class SnapIntervalsTests
     private const int Ids = 8;
 
     [Fact]
-    public void Runs_say_the_same_as_the_sets_that_they_stand_for()
+    public void Interval_operations_match_the_equivalent_set_operations()
     {
         for (var left = 0; left < 1 << Ids; left++)
         {
@@ -26,7 +26,7 @@ public sealed class SnapIntervalsTests
     }
 
     [Fact]
-    public void A_run_that_a_peer_lets_end_nowhere_ends_with_the_last_number()
+    public void An_interval_that_overflows_is_clamped_to_the_largest_id()
     {
         SnapInterval[] endless = [new(5, ulong.MaxValue)];
 

@@ -50,7 +50,7 @@ public sealed class MessageCodecTests
 
     [Theory]
     [MemberData(nameof(Made))]
-    public void A_message_that_was_made_comes_back(string name, Message message)
+    public void A_constructed_message_round_trips(string name, Message message)
     {
         var front = MessageCodec.EncodeFront(message);
 
@@ -62,7 +62,7 @@ public sealed class MessageCodecTests
     }
 
     [Fact]
-    public void Every_kind_was_captured_or_made()
+    public void Every_message_type_has_a_captured_or_constructed_sample()
     {
         var tried = CapturedMessage.All.Select(static message => message.Type).Concat(Made.Select(static row => row.Data.Item2.Kind.Type));
 
@@ -74,7 +74,7 @@ public sealed class MessageCodecTests
         Assert.Equal("0300000000000000FFFF000000000000000003000000", Convert.ToHexString(MessageCodec.EncodeFront(new MOSDAlive(3, 3))));
 
     [Fact]
-    public void A_kind_that_nobody_knows_is_kept_as_it_came()
+    public void A_message_of_an_unknown_type_is_kept_unchanged()
     {
         var message = MessageCodec.Decode((MessageType)999, 3, 2, new byte[] { 1, 2 }, default, new byte[] { 3 });
 
@@ -99,7 +99,7 @@ public sealed class MessageCodecTests
     }
 
     [Fact]
-    public void A_peer_of_an_older_version_sends_less()
+    public void An_older_message_version_decodes_without_the_newer_fields()
     {
         var front = MessageCodec.EncodeFront(new MMgrBeacon { Name = "x", Gid = 7 });
 
@@ -121,7 +121,7 @@ public sealed class MessageCodecTests
     }
 
     [Fact]
-    public void An_enclosed_message_opens()
+    public void An_enclosed_message_decodes()
     {
         var command = new MMonCommand(0, Fsid, ["{\"prefix\":\"status\"}"]);
 
@@ -133,7 +133,7 @@ public sealed class MessageCodecTests
     [Theory]
     [InlineData("quorum/2e-0.front", MessageType.Log)]
     [InlineData("quorum/2e-1.front", MessageType.MonCommand)]
-    public void A_forwarded_request_opens_and_has_the_checksum_of_its_sender(string file, MessageType type)
+    public void A_forwarded_request_decodes_and_has_the_checksum_of_its_sender(string file, MessageType type)
     {
         var request = ((MForward)CapturedMessage.Of(file).Decode()).Request;
 

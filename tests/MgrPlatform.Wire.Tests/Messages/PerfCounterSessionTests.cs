@@ -12,7 +12,7 @@ public sealed class PerfCounterSessionTests
     [InlineData("enc/MMgrReport.session_d.a_")]
     [InlineData("enc/MMgrReport.session_d.n_")]
     [InlineData("enc/MMgrReport.session_rgw.gw.demo_")]
-    public void Reports_of_a_session_bring_the_values_that_their_json_says(string prefix)
+    public void Counter_values_decoded_from_a_session_match_their_JSON(string prefix)
     {
         var session = new PerfCounterSession();
 

@@ -11,7 +11,7 @@ public sealed class EntityAddressParserTests
     [InlineData("v2:[::1]:6800/123")]
     [InlineData("cidr:10.9.0.0:0/16")]
     [InlineData("-")]
-    public void What_Ceph_prints_comes_back(string text)
+    public void An_address_printed_by_Ceph_round_trips(string text)
     {
         Assert.True(EntityAddressParser.TryParse(text, EntityAddressType.Any, out EntityAddress? address));
         Assert.Equal(text, address.ToString());
@@ -24,7 +24,7 @@ public sealed class EntityAddressParserTests
     [InlineData("[fe80::1]:3300", "v2:[fe80::1]:3300/0")]
     [InlineData("[v2:10.0.0.1:3300,v1:10.0.0.1:6789]", "[v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]")]
     [InlineData("[v2:[::1]:3300/5,v1:[::1]:6789]", "[v2:[::1]:3300/5,v1:[::1]:6789/0]")]
-    public void What_operators_write_is_understood(string text, string expected)
+    public void Address_forms_that_operators_type_are_parsed(string text, string expected)
     {
         Assert.True(EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses));
         Assert.Equal(expected, addresses.ToString());
@@ -41,6 +41,6 @@ public sealed class EntityAddressParserTests
     [InlineData("10.0.0.1:3300/x")]
     [InlineData("[v2:10.0.0.1:3300,")]
     [InlineData("v2:10.0.0.1:3300,v1:10.0.0.1:6789")]
-    public void What_is_no_address_is_refused(string text) =>
+    public void An_invalid_address_is_refused(string text) =>
         Assert.False(EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? _));
 }

@@ -39,7 +39,7 @@ public sealed class EntityAddressTests
     }
 
     [Fact]
-    public void A_family_that_is_no_IP_address_is_refused()
+    public void An_address_family_other_than_IP_is_refused()
     {
         var bytes = Convert.FromHexString("0101011C000000020000000000000010000000" + "0300B8967F0000010000000000000000");
 

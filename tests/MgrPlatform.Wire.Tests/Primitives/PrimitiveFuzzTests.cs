@@ -7,7 +7,7 @@ namespace MgrPlatform.Wire.Tests.Primitives;
 public sealed class PrimitiveFuzzTests
 {
     [Fact]
-    public void Damaged_addresses_are_values_or_format_errors()
+    public void Corrupt_addresses_decode_or_throw_a_format_error()
     {
         var addresses = Convert.FromHexString(
             "0203000000"
@@ -19,7 +19,7 @@ public sealed class PrimitiveFuzzTests
     }
 
     [Fact]
-    public void Damaged_nested_collections_are_values_or_format_errors()
+    public void Corrupt_nested_collections_decode_or_throw_a_format_error()
     {
         var codec = Codecs.Map(Codecs.String, Codecs.List(Codecs.Pair(Codecs.Int32, Codecs.Blob)));
         var writer = new WireWriter();

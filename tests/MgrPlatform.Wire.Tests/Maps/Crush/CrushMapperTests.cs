@@ -13,7 +13,7 @@ public sealed class CrushMapperTests
 
     [Theory]
     [MemberData(nameof(Maps))]
-    public void Numbers_lead_to_the_devices_that_crushtool_names(string file)
+    public void CRUSH_mappings_match_crushtool(string file)
     {
         var map = Vectors.Read<CrushMap>(Vectors.Bytes(file));
         var mapper = new CrushMapper(map);
@@ -31,7 +31,7 @@ public sealed class CrushMapperTests
     }
 
     [Fact]
-    public void Buckets_in_a_circle_are_refused()
+    public void A_bucket_cycle_is_refused()
     {
         var map = new CrushMap
         {
@@ -47,7 +47,7 @@ public sealed class CrushMapperTests
     }
 
     [Fact]
-    public void A_rule_that_is_not_there_places_nothing()
+    public void A_missing_rule_maps_to_no_devices()
     {
         var mapper = new CrushMapper(new CrushMap());
 

@@ -7,7 +7,7 @@ public sealed class PgMapperTests
 {
     /// <summary>A map with an erasure-coded pool, an upmap, temporary assignments, affinities and an OSD that is down.</summary>
     [Fact]
-    public void Every_group_of_a_real_map_lies_where_osdmaptool_says()
+    public void Every_PG_of_a_real_map_is_mapped_as_by_osdmaptool()
     {
         var mapper = new PgMapper(Vectors.Read<OsdMap>(Vectors.Bytes("enc/OSDMap.full.bin")));
         var lines = Vectors.Text("crush/OSDMap.full.pgs.txt").Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -27,7 +27,7 @@ public sealed class PgMapperTests
     }
 
     [Fact]
-    public void A_group_that_no_pool_has_lies_nowhere()
+    public void A_nonexistent_PG_maps_to_no_OSDs()
     {
         var mapper = new PgMapper(Vectors.Read<OsdMap>(Vectors.Bytes("enc/OSDMap.full.bin")));
 
@@ -36,7 +36,7 @@ public sealed class PgMapperTests
     }
 
     [Fact]
-    public void Groups_split_when_their_number_grows_and_none_mixes_with_another()
+    public void Raising_pg_num_splits_PGs_without_mixing_their_objects()
     {
         for (var number = 0u; number < 100; number++)
         {
