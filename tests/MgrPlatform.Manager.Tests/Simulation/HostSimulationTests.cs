@@ -8,6 +8,7 @@ public sealed class HostSimulationTests
     private const int Rounds = 10;
 
     [Fact]
+    [Trait("tier", "slow")]
     public void No_write_or_job_is_lost_no_ended_term_has_an_effect_and_the_command_table_converges() => RunSeeds(6);
 
     [Fact]

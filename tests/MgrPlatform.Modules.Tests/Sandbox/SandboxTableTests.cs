@@ -6,6 +6,7 @@ using MgrPlatform.TestKit;
 namespace MgrPlatform.Modules.Tests.Sandbox;
 
 /// <summary>Every cell of the security page's table, for every runtime.</summary>
+[Trait("tier", "slow")]
 public sealed partial class SandboxTableTests
 {
     private const string Current = "Landlock ABI 10", Debian12 = "Landlock ABI 2", Without = "No Landlock", Unconfined = "No sandbox";
