@@ -89,6 +89,55 @@ public sealed class SyncTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_interrupted_sync_continues_from_a_member_that_is_behind_the_first_provider(bool restarts)
+    {
+        var rig = Away(200);
+        rig.Advance(TimeSpan.FromMilliseconds(20));
+        rig["a"].Crash(kept: 0); // It has accepted the last value, but loses the lazy write that commits it.
+        var copier = rig["c"];
+        copier.HoldsDisk = true;
+        copier.Start();
+        rig.Settle();
+        copier.FinishWrites();
+        Assert.NotNull(copier.Store.Get(StoreKeys.MonSync, StoreKeys.InSync));
+        var committed = rig["b"].Machine.LastCommitted;
+        var hash = rig["b"].Store.Hash;
+
+        rig.Kill(rig["b"]);
+        copier.HoldsDisk = false;
+        if (restarts)
+        {
+            copier.Crash();
+            copier.Start();
+        }
+
+        rig["a"].Start();
+        Assert.Equal(committed - 1, rig["a"].Machine.LastCommitted);
+        rig.Settle();
+        rig.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.Equal([0, 2], rig.Leader.Machine.Quorum);
+        Assert.Equal((committed, hash), (copier.Machine.LastCommitted, copier.Store.Hash));
+    }
+
+    [Fact]
+    public void The_sync_floor_covers_the_value_that_the_member_may_have_accepted()
+    {
+        var rig = Away(200);
+        var copier = rig["c"];
+        copier.HoldsDisk = true;
+        copier.Start();
+        var committed = copier.Machine.LastCommitted;
+        rig.Settle();
+        copier.FinishWrites();
+
+        Assert.True(rig.Codec.TryDecodeNumber(copier.Store.Get(StoreKeys.MonSync, StoreKeys.LastCommittedFloor)!, out var floor));
+        Assert.Equal(committed + 1, floor);
+    }
+
+    [Theory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]

@@ -18,6 +18,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log, Quorum
     private TimeSpan _backoff = FirstBackoff;
     private string _provider = "";
     private bool _isFull;
+    private bool _isStoreTrusted;
     private ulong _cookie;
     private ulong _start;
     private TimeSpan? _forcedUntil;
@@ -54,6 +55,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log, Quorum
     {
         _provider = provider;
         _isFull = isFull;
+        _isStoreTrusted = known > 0;
         _cookie = 0;
         context.Pass(Failpoint.SyncRequester1Start);
         context.SendTo(provider, new SyncMessage
@@ -127,15 +129,29 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log, Quorum
 
     private void WriteSyncFlag()
     {
-        // The floor includes the provider's last version. Values that this member accepted and is about to discard are committed on
-        // the provider, but another provider may lack them.
         context.Write(new StoreTransactionBuilder()
             .Put(StoreKeys.MonSync, StoreKeys.LatestMonMap, context.Map.Encoded)
             .Put(StoreKeys.MonSync, StoreKeys.InSync, context.EncodeNumber(1))
-            .Put(StoreKeys.MonSync, StoreKeys.LastCommittedFloor, context.EncodeNumber(Math.Max(Math.Max(Floor, log.Last), _start)))
+            .Put(StoreKeys.MonSync, StoreKeys.LastCommittedFloor, context.EncodeNumber(NextFloor()))
             .Build());
         context.Pass(Failpoint.SyncRequester4Flagged);
         context.Emit(new QuorumEffect.Cleared());
+    }
+
+    /// <summary>
+    /// If this provider fails, the next one must have committed every value that this member accepted and is about to discard. A higher
+    /// floor could exclude all running members, and a majority would then form no quorum.
+    /// </summary>
+    private ulong NextFloor()
+    {
+        var highestKnown = Math.Max(Floor, log.Last);
+        if (!_isStoreTrusted || (IsInFullSync && highestKnown == 0))
+        {
+            return Math.Max(highestKnown, _start); // It is unknown what this member accepted.
+        }
+
+        var highestAccepted = Math.Min(log.Last + 1, _start);
+        return Math.Max(highestKnown, highestAccepted);
     }
 
     private void Clear()
