@@ -27,10 +27,16 @@ public static class PgEstimates
             return 1;
         }
 
-        var text = map.Client.ErasureCodeProfiles.GetValueOrDefault(pool.ErasureCodeProfile)?.GetValueOrDefault("k");
-        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var k) && k > 0
-            ? k
-            : Math.Max(1, pool.MinSize - 1); // A layered LRC profile has no k.
+        const int DefaultStripeUnit = 4096;
+        var profile = map.Client.ErasureCodeProfiles.GetValueOrDefault(pool.ErasureCodeProfile);
+        if (int.TryParse(profile?.GetValueOrDefault("k"), CultureInfo.InvariantCulture, out var k) && k > 0)
+        {
+            return k;
+        }
+
+        // An LRC profile may have a mapping instead of k.
+        var count = profile?.GetValueOrDefault("mapping")?.Count(static chunk => chunk == 'D');
+        return Math.Max(1, count ?? (int)(pool.StripeWidth / DefaultStripeUnit));
     }
 
     /// <summary>Maps PGs as before the OSDs that are down were marked out. An inactive PG's data has not moved since.</summary>

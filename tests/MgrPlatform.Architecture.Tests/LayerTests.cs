@@ -13,7 +13,7 @@ public sealed class LayerTests
         ["Manager"] =
         [
             "Hosting", "Sidecar", "Term", "Settings", "Role",
-            "Server", "Tell", "Backend", "Commands", "Placement", "State", "Daemons", "Pg", "Caps", "Basics",
+            "Server", "Tell", "Backend", "Commands", "State", "Daemons", "Pg", "Caps", "Basics",
         ],
         ["Modules"] =
         [

@@ -17,7 +17,9 @@ public sealed class ReferenceTests
         ["Client"] = ["Commands", "Configuration", "Linux", "Messenger", "Wire"],
         ["Consensus"] = [],
         ["Monitor"] = ["Commands", "Configuration", "Consensus", "Linux", "Messenger", "Wire"],
-        ["Manager"] = ["Client", "Commands", "Configuration", "Linux", "Messenger", "Modules", "Monitor", "PluginSdk", "Snapshots", "Wire"],
+        ["Placement"] = ["Commands", "Configuration", "Modules", "Monitor", "PluginSdk", "Snapshots", "Wire"],
+        ["Manager"] =
+            ["Client", "Commands", "Configuration", "Linux", "Messenger", "Modules", "Placement", "PluginSdk", "Snapshots", "Wire"],
         ["Modules"] = ["Commands", "Configuration", "Linux", "PluginSdk", "Script"],
         ["Script"] = [],
         ["Script.Native"] = ["Script"],
@@ -64,6 +66,12 @@ public sealed class ReferenceTests
     [Theory]
     [MemberData(nameof(Plugins))]
     public void A_plugin_sees_the_sdk_only(string project) => Assert.Equal(["MgrPlatform.PluginSdk"], References(project));
+
+    [Fact]
+    public void The_manager_does_not_use_the_monitors_code_directly() =>
+        Assert.DoesNotContain(
+            Repository.Files("src/MgrPlatform.Manager", "*.cs"),
+            path => Repository.Read(path).Contains("MgrPlatform.Monitor", StringComparison.Ordinal));
 
     [Theory]
     [InlineData("*.csproj", "<AllowUnsafeBlocks>")]

@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Daemons;
-using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Storage;
+using MgrPlatform.Placement;
 
 namespace MgrPlatform.Manager.Backend;
 

@@ -3,10 +3,9 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Daemons;
-using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Monitor.Services.Config;
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Backend;
@@ -17,7 +16,7 @@ internal sealed class OsdSettingsSource(ICommandSender sender, ClusterState stat
     private static readonly TimeSpan FirstTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    private volatile ConfigEntry[]? _entries;
+    private volatile StoredOption[]? _entries;
 
     /// <summary>Null until the monitors have replied once.</summary>
     public OsdSettings? Current => _entries is { } entries ? new OsdSettings(entries, state.Config, ReportedBy) : null;
@@ -46,9 +45,9 @@ internal sealed class OsdSettingsSource(ICommandSender sender, ClusterState stat
         }
     }
 
-    private static ConfigEntry ReadEntry(JsonElement row)
+    private static StoredOption ReadEntry(JsonElement row)
     {
-        return new ConfigEntry(Text("section"), Text("mask"), Text("name"), Text("value"));
+        return new StoredOption(Text("section"), Text("mask"), Text("name"), Text("value"));
 
         string Text(string name) => row.TryGetProperty(name, out var value) ? value.ToString() : "";
     }

@@ -5,6 +5,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;

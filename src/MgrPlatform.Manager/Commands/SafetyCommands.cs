@@ -2,6 +2,8 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Placement;
+using MgrPlatform.Placement.Safety;
 
 namespace MgrPlatform.Manager.Commands;
 

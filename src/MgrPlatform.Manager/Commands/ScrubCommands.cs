@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Placement.Safety;
 using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Crush;
 

@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using MgrPlatform.Manager.Pg.Accounting;
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -7,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg;
 
 /// <summary>The PG map after a step, with the OSD map it was checked against. Immutable; expensive values are computed lazily.</summary>
-public sealed class PgMapSnapshot
+public sealed class PgMapSnapshot : IPgStatistics
 {
     public static readonly PgMapSnapshot Empty =
         new(new OsdMap(new OsdMapClientPart(), new OsdMapDaemonPart(), 0), [], new SortedList<int, OsdStat>()) { IsCollecting = true };
@@ -123,6 +124,12 @@ public sealed class PgMapSnapshot
 
         return null;
     }
+
+    IPoolStatistics? IPgStatistics.PoolOf(long id) => PoolOf(id);
+
+    public IEnumerable<PgId> PgsInState(Func<PgState, bool> isWanted) => PgSearch.InState(Pools, isWanted);
+
+    public long? CountStoredPgs(int osd) => Osds.TryGetValue(osd, out var stat) ? PgsOnOutOsds.GetValueOrDefault(osd, stat.PgCount) : null;
 
     public PgStat? Find(PgId id) => PoolOf(id.Pool) is { } pool && id.Seed < pool.Pgs.Count ? pool.Pgs[(int)id.Seed] : null;
 

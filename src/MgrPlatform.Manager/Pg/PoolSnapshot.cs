@@ -1,3 +1,4 @@
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
@@ -16,4 +17,11 @@ public sealed record PoolSnapshot(
     IReadOnlyDictionary<PgState, int> ByState,
     PoolStatDelta? Delta,
     UTime DeltaDuration,
-    IReadOnlyDictionary<int, StoreStatfs> Statfs);
+    IReadOnlyDictionary<int, StoreStatfs> Statfs) : IPoolStatistics
+{
+    int IPoolStatistics.PgCount => Pgs.Count;
+
+    PgInfo IPoolStatistics.Info(int seed) => Pgs.Info(seed);
+
+    PgCounters IPoolStatistics.Counters(int seed) => Pgs.Counters(seed);
+}

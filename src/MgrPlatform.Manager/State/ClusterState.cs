@@ -6,6 +6,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Mgr;

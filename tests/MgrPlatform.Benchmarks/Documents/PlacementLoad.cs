@@ -6,8 +6,8 @@ using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Replicas;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
-using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Benchmarks.Documents;

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
+using MgrPlatform.Placement.Safety;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Tests.Commands;

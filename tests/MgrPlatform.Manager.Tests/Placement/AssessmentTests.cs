@@ -1,9 +1,9 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Manager.Placement;
-using MgrPlatform.Manager.Placement.Assessments;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Placement;
+using MgrPlatform.Placement.Assessments;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Crush;

@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Placement;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Maps.Osd;
 

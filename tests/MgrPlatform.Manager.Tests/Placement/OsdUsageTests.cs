@@ -1,7 +1,7 @@
 using MgrPlatform.Configuration;
-using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Monitor.Services.Config;
+using MgrPlatform.Placement;
 using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -62,7 +62,7 @@ public sealed class OsdUsageTests
     [Fact]
     public void The_pg_limit_follows_the_reported_options_then_the_monitors_then_the_defaults()
     {
-        ConfigEntry[] entries =
+        StoredOption[] entries =
         [
             new("global", "", "mon_max_pg_per_osd", "100"),
             new("osd.1", "", "osd_max_pg_per_osd_hard_ratio", "1.5"),
@@ -96,7 +96,7 @@ public sealed class OsdUsageTests
         var uuid = Guid.NewGuid();
         var history = new OsdMapHistory();
         history.Add(_map with { Daemons = _map.Daemons with { Uuids = [uuid, Guid.NewGuid()] } });
-        ConfigEntry[] entries = [new("osd.0", "", "mgrp_drained", $"{uuid}"), new("osd.1", "", "mgrp_drained", $"{uuid}")];
+        StoredOption[] entries = [new("osd.0", "", "mgrp_drained", $"{uuid}"), new("osd.1", "", "mgrp_drained", $"{uuid}")];
 
         var settings = new OsdSettings(entries, new ConfigSnapshot(ManagerKeys.All));
 

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Placement;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Crush;

@@ -1,4 +1,4 @@
-using MgrPlatform.Manager.Placement.Assessments;
+using MgrPlatform.Placement.Assessments;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Manager.Tests.Placement;

@@ -1,5 +1,5 @@
-using MgrPlatform.Manager.Placement;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;

@@ -2,6 +2,7 @@ using MgrPlatform.DevCluster.Model;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Scaling;
 using MgrPlatform.Manager.State;
+using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;

@@ -1,0 +1,145 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.Wire.Maps.Osd;
+
+namespace MgrPlatform.Placement.Assessments;
+
+/// <summary>What a script would do to the cluster. Each step is judged too, because a safe end can have an unsafe middle.</summary>
+internal sealed class Assessment
+{
+    private Assessment(Baseline baseline)
+    {
+        Baseline = baseline;
+        Before = new Outlook(baseline.Usage.Mapper, baseline);
+        After = Before;
+        Movement = new Movement(baseline.Usage, Before.Mapper, estimatesHold: false);
+    }
+
+    public Baseline Baseline { get; }
+
+    public Outlook Before { get; }
+
+    public Outlook After { get; private set; }
+
+    public Movement Movement { get; private set; }
+
+    public List<Reason> Reasons { get; } = [];
+
+    public List<Step> Steps { get; } = [];
+
+    public int[] NewOsds { get; private set; } = [];
+
+    /// <summary>The PGs whose upmaps the monitors remove without being asked to.</summary>
+    public int DroppedUpmaps { get; private set; }
+
+    /// <exception cref="ModuleCallException">Ceph would refuse a command.</exception>
+    public static Assessment Of(Baseline baseline, AssessmentRequest request, CancellationToken cancellationToken)
+    {
+        var map = baseline.Map;
+        var commands = ScriptReader.Read(request.Script);
+        var assessment = new Assessment(baseline);
+        if (request.UpmapItems.Count > 0)
+        {
+            map = DraftedMap.Of(map, new OsdMapDraft { UpmapItems = request.UpmapItems });
+            map = DraftedMap.DropWrongUpmaps(new PgMapper(map), pg => request.UpmapItems.ContainsKey(pg.ToString())).OsdMap;
+            assessment.Advance(map, removesUpmaps: true);
+        }
+
+        if (commands.Count > 0 || request.NewOsds.Count > 0)
+        {
+            using var simulator = new ScriptSimulator(map, baseline);
+            assessment.Simulate(simulator, commands, request, cancellationToken);
+        }
+
+        assessment.Conclude(request.Rebuilds, cancellationToken);
+        return assessment;
+    }
+
+    private static T Refusable<T>(Func<T> run, string context)
+    {
+        try
+        {
+            return run();
+        }
+        catch (MgrPlatform.Commands.CommandException error)
+        {
+            throw new ModuleCallException(-Math.Abs(error.Errno), context + error.Message);
+        }
+    }
+
+    private void Simulate(
+        ScriptSimulator simulator, List<ScriptCommand> commands, AssessmentRequest request, CancellationToken cancellationToken)
+    {
+        if (request.NewOsds.Count > 0)
+        {
+            NewOsds = Refusable(() => simulator.AddOsds(request.NewOsds), "a new OSD cannot be added: ");
+            Advance(simulator.Map, removesUpmaps: false);
+        }
+
+        var reasons = JudgeState(estimatesHold: false);
+        foreach (var command in commands)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var context = commands.Count > 1 ? $"line {command.Line}, '{command.Text}': " : "";
+            var (gap, reply) = Refusable(() => simulator.Run(command, request.Input), context);
+            if (simulator.Map.Epoch != After.Map.Epoch)
+            {
+                Advance(simulator.Map, command.Words.Any(static word => word.StartsWith("rm-pg-upmap", StringComparison.Ordinal)));
+                reasons = JudgeState(estimatesHold: false);
+            }
+
+            Steps.Add(new Step(command, gap, reply, reasons));
+        }
+    }
+
+    private void Advance(OsdMap map, bool removesUpmaps)
+    {
+        var old = After.Map.Client;
+        var gone = old.PgUpmapItems.Keys.Except(map.Client.PgUpmapItems.Keys).Union(old.PgUpmap.Keys.Except(map.Client.PgUpmap.Keys));
+        DroppedUpmaps += removesUpmaps ? 0 : gone.Count();
+        After = new Outlook(new PgMapper(map, After.Mapper), Baseline);
+    }
+
+    private List<Reason> JudgeState(bool estimatesHold)
+    {
+        if (After == Before)
+        {
+            return [];
+        }
+
+        Movement = new Movement(Baseline.Usage, After.Mapper, estimatesHold);
+        return new Judge(Baseline, Before, After, Movement).FindReasons();
+    }
+
+    private void Conclude(bool rebuilds, CancellationToken cancellationToken)
+    {
+        if (rebuilds)
+        {
+            var recovery = new RecoverySimulator(Before, After, Baseline.Usage, cancellationToken);
+            Before.Failures.AddOverflows(recovery.Before);
+            if (After != Before)
+            {
+                After.Failures.AddOverflows(recovery.After);
+            }
+        }
+
+        var final = JudgeState(estimatesHold: true);
+        var passing = Steps
+            .SelectMany(static step => step.Reasons.Select(reason => (step.Command, Reason: reason)))
+            .Where(static entry => entry.Reason.IsUnsafe)
+            .DistinctBy(static entry => entry.Reason.Code)
+            .Where(entry => !final.Exists(reason => reason.Code == entry.Reason.Code))
+            .Select(static entry => entry.Reason with { Text = $"Temporarily, after '{entry.Command.Text}': {entry.Reason.Text}" });
+        var gaps = Steps.Where(static step => step.Gap is not null)
+            .Select(static step => Reason.Warning("not_simulated", $"'{step.Command.Text}' is not simulated, because {step.Gap}."));
+        Reasons.AddRange(final.Concat(passing).Concat(gaps).Distinct().OrderByDescending(static reason => reason.IsUnsafe));
+    }
+
+    /// <param name="Gap">Why the command is not simulated; null if it is.</param>
+    /// <param name="Reasons">Those of the state after it, without the recovery from failures.</param>
+    internal sealed record Step(ScriptCommand Command, string? Gap, string Reply, List<Reason> Reasons)
+    {
+        public string Verdict => Gap is not null && Reasons.Count == 0 ? "warning" : Reason.VerdictOf(Reasons);
+    }
+}

@@ -1,0 +1,12 @@
+using MgrPlatform.Wire.Maps.Osd;
+
+namespace MgrPlatform.Placement;
+
+/// <summary>The fullness thresholds of an OSD map. One that osdmaptool created has zeros, which stand for Ceph's defaults.</summary>
+internal readonly record struct FullRatios(double NearFull, double BackfillFull, double Full)
+{
+    public static FullRatios Of(OsdMap map) =>
+        new(Or(map.Daemons.NearFullRatio, 0.85), Or(map.Daemons.BackfillFullRatio, 0.90), Or(map.Daemons.FullRatio, 0.95));
+
+    private static double Or(float ratio, double fallback) => ratio > 0 ? ratio : fallback;
+}

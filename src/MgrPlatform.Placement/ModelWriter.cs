@@ -1,0 +1,168 @@
+using System.Text.Json;
+using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Placement;
+
+/// <summary>Writes the result of <c>get_placement_model</c>, once.</summary>
+/// <param name="settings">Null if the OSDs' options are unknown.</param>
+internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterUsage usage, OsdSettings? settings, bool isStale)
+{
+    private const double UnitWeight = 0x10000;
+
+    private readonly OsdMap _map = mapper.OsdMap;
+    private readonly CrushIndex _tree = CrushIndex.Of(mapper.OsdMap.Client.Crush);
+    private readonly UsageProjection _projection = new(usage, mapper);
+    private readonly OrderedDictionary<(int Rule, PoolType Type, int Size), CompiledRule> _rules = [];
+    private readonly OrderedDictionary<PgState, string> _states = [];
+    private bool _isComplete = !isStale && settings is not null;
+
+    public void Write(string? statisticsError)
+    {
+        json.WriteStartObject();
+        json.WriteNumber("epoch", _map.Epoch);
+
+        // The pools come first, because writing them collects the rules and the states.
+        json.WriteObjects("pools", _map.Client.Pools.Keys.Order(), WritePool);
+        json.WriteObjects("rules", _rules.Values, WriteRule);
+        json.WriteObjects("osds", _projection.Osds, WriteOsd);
+        var items = _tree.Roots().SelectMany(root => _tree.Below(root.Id).Prepend(root.Id)).Distinct();
+        json.WriteObjects("buckets", items.Select(_tree.BucketOf).OfType<CrushBucket>(), WriteBucket);
+        json.WriteStartArray("states");
+        foreach (var name in _states.Values)
+        {
+            json.WriteStringValue(name);
+        }
+
+        json.WriteEndArray();
+        json.WriteBoolean("is_complete", _isComplete && statisticsError is null);
+        json.WriteString("statistics_error", statisticsError);
+        json.WriteEndObject();
+    }
+
+    private void WritePool(long id)
+    {
+        var pool = _map.Client.Pools[id];
+        var reports = usage.ReportsOf(id);
+        var key = (pool.CrushRule, pool.Type, pool.Size);
+        if (!_rules.TryGetValue(key, out var rule))
+        {
+            _rules[key] = rule = new CompiledRule(_map, pool);
+        }
+
+        json.WriteNumber("id", id);
+        json.WriteString("name", _map.Client.PoolNames.GetValueOrDefault(id, $"{id}"));
+        json.WriteNumber("size", pool.Size);
+        json.WriteNumber("min_size", pool.MinSize);
+        json.WriteNumber("data_shards", reports.DataShards);
+        json.WriteBoolean("is_erasure", pool.Type == PoolType.Erasure);
+        json.WriteNumber("rule", _rules.IndexOf(key));
+        json.WriteSize("free", _projection.FreeSpace(id));
+        json.WriteStartArray("pgs");
+        var cursor = mapper.OpenPool(id);
+        for (var seed = 0u; seed < cursor.Count; seed++)
+        {
+            cursor.MoveTo(seed);
+            WritePg(new PgId(id, seed), pool, cursor, rule, reports);
+        }
+
+        json.WriteEndArray();
+    }
+
+    private void WritePg(PgId pg, PgPool pool, PgCursor cursor, CompiledRule rule, PoolReports reports)
+    {
+        var mapped = Shards.Mapped(_map, pg, cursor);
+        var acting = reports.Acting(pg.Seed, cursor);
+        var bytes = reports.ShardBytes(pg.Seed);
+        var pin = rule.FindPin(pg, pool, cursor);
+        var objects = reports.ObjectsToCopy(pg.Seed);
+        _isComplete &= bytes is not null;
+
+        json.WriteStartArray();
+        json.WriteNumberValue(StateIndex(reports.Find(pg.Seed), cursor.Up));
+        json.WriteOptional(bytes);
+        json.WriteIds(mapped);
+        var hasOneList = mapped.SequenceEqual(cursor.Crush) && mapped.SequenceEqual(cursor.Up) && mapped.SequenceEqual(acting);
+        if (!hasOneList || pin is not null || objects > 0)
+        {
+            json.WriteIds(cursor.Crush);
+            json.WriteIds(cursor.Up);
+            json.WriteIds(acting);
+            json.WriteBooleanValue(Shards.Moves(pool, acting, cursor.Up).Any(static move => move.Target != Shards.NoOsd));
+            json.WriteStringValue(pin);
+            json.WriteNumberValue(objects);
+        }
+
+        json.WriteEndArray();
+    }
+
+    // A report about an earlier mapping would show a PG as clean that has just been remapped.
+    private int StateIndex(PgStat? report, ReadOnlySpan<int> up)
+    {
+        var state = report is not null && up.SequenceEqual(report.Up as int[] ?? [.. report.Up]) ? report.State : PgState.Unknown;
+        if (!_states.ContainsKey(state))
+        {
+            _states[state] = state.ToName();
+        }
+
+        return _states.IndexOf(state);
+    }
+
+    private void WriteRule(CompiledRule rule)
+    {
+        json.WriteString("name", rule.Name);
+        json.WriteString("unsupported", rule.Unsupported);
+        json.WriteObjects("takes", rule.Takes, take =>
+        {
+            json.WriteNumber("count", take.Count);
+            json.WriteIds("allowed", [.. take.Reached.Where(_map.IsUp).Where(_map.IsIn).Order()]);
+        });
+        json.WriteObjects("limits", rule.Limits, limit =>
+        {
+            json.WriteString("type", limit.Type);
+            json.WriteNumber("first", limit.First);
+            json.WriteNumber("count", limit.Count);
+            json.WriteNumber("max_shards", limit.MaxShards);
+            json.WriteNumber("max_buckets", limit.MaxBuckets);
+            json.WriteIds("bucket_of", limit.BucketOf);
+        });
+    }
+
+    private void WriteOsd(int osd)
+    {
+        var account = usage.Find(osd)!;
+        _isComplete &= account.Size is not null || !_map.IsUp(osd) || !_map.IsIn(osd);
+        json.WriteNumber("id", osd);
+        json.WriteBoolean("is_up", _map.IsUp(osd));
+        json.WriteBoolean("is_in", _map.IsIn(osd));
+        json.WriteNumber("reweight", _map.WeightOf(osd) / UnitWeight);
+        json.WriteNumber("crush_weight", _tree.WeightOf(osd) / UnitWeight);
+        json.WriteString("device_class", _tree.ClassOf(osd));
+        json.WriteSize("size", account.Size);
+        json.WriteSize("used", account.Used);
+        json.WriteSize("projected", _projection.Used(osd));
+        json.WriteSize("fixed", account.Fixed);
+        json.WriteSize("undeleted", account.Undeleted);
+        json.WriteNumber("pg_count", account.PgCount);
+        json.WriteNumber("undeleted_pgs", account.UndeletedPgs);
+        json.WriteSize("max_pgs", settings?.MaxPgs(_map, osd));
+        json.WriteBoolean("is_drained", settings?.IsDrained(_map, osd) ?? false);
+        json.WriteStartObject("location");
+        foreach (var bucket in _tree.AncestorsOf(osd).DistinctBy(bucket => _tree.TypeOf(bucket.Id)))
+        {
+            json.WriteString(_tree.TypeOf(bucket.Id), _tree.NameOf(bucket.Id));
+        }
+
+        json.WriteEndObject();
+    }
+
+    private void WriteBucket(CrushBucket bucket)
+    {
+        json.WriteString("name", _tree.NameOf(bucket.Id));
+        json.WriteString("type", _tree.TypeOf(bucket.Id));
+        json.WriteNumber("crush_weight", bucket.Weight / UnitWeight);
+        json.WriteIds("osds", [.. _tree.DevicesBelow(bucket.Id).Where(_map.Exists).Order()]);
+    }
+}
