@@ -17,13 +17,24 @@ internal sealed class AssessmentText(JsonElement assessment)
 
     private readonly JsonElement _before = assessment.GetProperty("before");
     private readonly JsonElement _after = assessment.GetProperty("after");
+    private readonly bool _isComplete = assessment.GetProperty("complete").GetBoolean();
 
     public string Format()
     {
-        var reasons = ListOf(assessment, "reasons").Select(static reason => $"- {reason.GetProperty("text")}");
-        var verdict = string.Join('\n', reasons.Prepend($"Verdict: {assessment.GetProperty("verdict")}"));
-        var comparison = TextLayout.Table(["", "BEFORE", "AFTER"], [.. StateRows(), .. FailureRows(), .. SpaceRows(), .. PoolRows()]);
-        return TextLayout.Paragraphs(verdict, string.Join('\n', DescribeMovement()), comparison, StepTable()) + "\n";
+        var reasons = ListOf(assessment, "reasons");
+        string[] verdict =
+        [
+            $"Verdict: {assessment.GetProperty("verdict")}{(_isComplete ? "" : " (incomplete)")}",
+            .. ListOf(assessment, "conditions").Select(static condition => $"Now: {condition}"),
+            .. reasons.Select(static reason => $"- {reason.GetProperty("text")}"),
+            .. reasons.Select(static reason => reason.GetProperty("remedy").GetString()).OfType<string>().Distinct(),
+        ];
+
+        // Any figure of an incomplete assessment could be wrong.
+        var comparison = _isComplete
+            ? TextLayout.Table(["", "BEFORE", "AFTER"], [.. StateRows(), .. FailureRows(), .. SpaceRows(), .. PoolRows()])
+            : "";
+        return TextLayout.Paragraphs(string.Join('\n', verdict), string.Join('\n', DescribeMovement()), comparison, StepTable()) + "\n";
     }
 
     private static List<JsonElement> ListOf(JsonElement json, string name) => [.. json.GetProperty(name).EnumerateArray()];
@@ -69,7 +80,20 @@ internal sealed class AssessmentText(JsonElement assessment)
 
         var shards = NumberOf(assessment, "shards_moved");
         var bytes = NumberOf(assessment, "bytes_moved");
-        yield return shards == 0 ? "No data moves." : $"Data to move: {ByteSize.Format(bytes)} in {Count(shards, "shard")}.";
+        var amount = $"{ByteSize.Format(bytes)} in {Count(shards, "shard")}";
+        if (!_isComplete)
+        {
+            yield return shards == 0 ? "It is unknown whether data moves." : $"Data to move, as far as known: {amount}.";
+            yield break;
+        }
+
+        yield return shards == 0 ? DescribeNoMovement() : $"Data to move: {amount}.";
+        if (NumberOf(assessment, "shards_cancelled") is > 0 and var cancelled)
+        {
+            var size = ByteSize.Format(NumberOf(assessment, "bytes_cancelled"));
+            yield return $"It cancels the backfill or recovery of {Count(cancelled, "shard")} ({size}).";
+        }
+
         if (NumberOf(assessment, "bytes_moved_if_held") is { } held && held < MuchLess * bytes)
         {
             yield return held == 0
@@ -81,6 +105,17 @@ internal sealed class AssessmentText(JsonElement assessment)
         {
             yield return $"The monitors drop the upmaps of {Count(upmaps, "PG")}. Reverting the change does not restore them.";
         }
+    }
+
+    private string DescribeNoMovement()
+    {
+        if (NumberOf(assessment, "shards_pending") is > 0 and var pending)
+        {
+            return $"The change adds nothing to the {Count(pending, "shard")} that Ceph still has to copy.";
+        }
+
+        var movesLater = ListOf(assessment, "reasons").Exists(static reason => reason.GetProperty("code").ValueEquals("marked_out"));
+        return movesLater ? "The commands themselves move no data." : "No data moves.";
     }
 
     private string[] Row(string title, Func<JsonElement, string> describe) => [title, describe(_before), describe(_after)];

@@ -1,3 +1,4 @@
+using MgrPlatform.Placement.Copies;
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -13,12 +14,14 @@ internal sealed class ClusterUsage
     private readonly Dictionary<long, PoolReports> _pools;
     private readonly Dictionary<int, OsdAccount> _added = [];
     private readonly Dictionary<long, PgCursor> _cursors = [];
+    private readonly Dictionary<long, PgCopies[]> _copies = [];
     private readonly Dictionary<(long Pool, uint PgCount), long?[]> _sizes = [];
 
     public ClusterUsage(PgMapper mapper, IPgStatistics? statistics)
     {
         mapper.ComputeAll();
         _mapper = mapper;
+        Statistics = statistics is { OsdMap.Epoch: > 0 } ? statistics : null;
         _osds = [.. Enumerable.Range(0, Map.Client.OsdStates.Count).Select(osd => Open(osd, statistics))];
         _pools = Map.Client.Pools.Keys.ToDictionary(static id => id, id => new PoolReports(Map, id, statistics));
 
@@ -40,6 +43,9 @@ internal sealed class ClusterUsage
 
     public PgMapper Mapper => _mapper;
 
+    /// <summary>Null before the first statistics.</summary>
+    public IPgStatistics? Statistics { get; }
+
     public PoolReports ReportsOf(long pool) => _pools[pool];
 
     /// <summary>Null for <see cref="Shards.NoOsd"/> and for IDs beyond the map.</summary>
@@ -52,7 +58,7 @@ internal sealed class ClusterUsage
         _added[osd] = new OsdAccount(new OsdStat { Statfs = space }, isUp: true);
     }
 
-    /// <summary>The OSDs that have the data of a PG, or of its parent if it is yet to split off. Valid until the next call.</summary>
+    /// <summary>The OSDs that use space for a PG, or for its parent if it is yet to split off. Valid until the next call.</summary>
     public ReadOnlySpan<int> HoldersOf(long pool, uint seed)
     {
         if (!_pools.TryGetValue(pool, out var reports))
@@ -73,6 +79,17 @@ internal sealed class ClusterUsage
 
         cursor.MoveTo(parent);
         return cursor.Acting;
+    }
+
+    /// <summary>The copies of a PG, or of its parent if it is yet to split off.</summary>
+    public PgCopies CopiesOf(long pool, uint seed)
+    {
+        if (!_copies.TryGetValue(pool, out var copies))
+        {
+            _copies[pool] = copies = _pools.ContainsKey(pool) ? ReadCopies(pool) : [PgCopies.WhereMapped];
+        }
+
+        return copies[PgMapper.StableModulo(seed, (uint)copies.Length)];
     }
 
     /// <summary>By PG number, the size of a shard if the pool had this many PGs. Those of a new pool are empty.</summary>
@@ -107,6 +124,14 @@ internal sealed class ClusterUsage
         osd.HeldData += data;
         osd.HeldBytes += pool.ShardBytes(seed) ?? 0;
         osd.RecoveringData += pool.IsRecovering(seed) ? data : 0;
+    }
+
+    private PgCopies[] ReadCopies(long pool)
+    {
+        var cursor = _mapper.OpenPool(pool);
+        var rule = new PeeringRule(Map, Map.Client.Pools[pool]);
+        var reports = _pools[pool];
+        return [.. Enumerable.Range(0, (int)cursor.Count).Select(seed => reports.ReadCopies((uint)seed, cursor, rule, OsdStates.Of(Map)))];
     }
 
     private OsdAccount Open(int osd, IPgStatistics? statistics) =>

@@ -45,6 +45,7 @@ public sealed class OsdMapHistory(long memoryLimit = 128 << 20)
             NearFullRatio = map.Daemons.NearFullRatio,
             BackfillFullRatio = map.Daemons.BackfillFullRatio,
             FullRatio = map.Daemons.FullRatio,
+            Stretch = map.Daemons.Stretch,
         };
         var added = new Entry(new OsdMap(client, daemons, map.Crc), AddedBytes(last, client));
         var bytes = added.Bytes;

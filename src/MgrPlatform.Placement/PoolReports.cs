@@ -1,3 +1,4 @@
+using MgrPlatform.Placement.Copies;
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -11,6 +12,7 @@ internal sealed class PoolReports
     private const double MinSample = 0.1;
 
     private readonly IPoolStatistics? _reported;
+    private readonly Sizes?[] _sizes;
     private double _shardBytesPerByte;
 
     public PoolReports(OsdMap map, long id, IPgStatistics? statistics)
@@ -24,6 +26,7 @@ internal sealed class PoolReports
             _reported = reported;
         }
 
+        _sizes = [.. Enumerable.Range(0, (int)pool.PgCount).Select(ReadSizes)];
         _shardBytesPerByte = 1.0 / DataShards;
     }
 
@@ -35,14 +38,14 @@ internal sealed class PoolReports
 
     /// <summary>The space that one shard takes, without omap.</summary>
     public long? ShardData(uint seed) =>
-        Count(seed, ObjectStat.Bytes) is { } bytes ? Math.Max(0, (long)Math.Round(bytes * _shardBytesPerByte)) : null;
+        _sizes[seed]?.Bytes is { } bytes ? Math.Max(0, (long)Math.Round(bytes * _shardBytesPerByte)) : null;
 
-    public long? ShardBytes(uint seed) => ShardData(seed) + Math.Max(0, Count(seed, ObjectStat.OmapBytes) ?? 0);
+    public long? ShardBytes(uint seed) => ShardData(seed) + Math.Max(0, _sizes[seed]?.OmapBytes ?? 0);
 
     /// <summary>The copies of objects that are degraded or misplaced.</summary>
-    public long ObjectsToCopy(uint seed) => (Count(seed, ObjectStat.ObjectsDegraded) + Count(seed, ObjectStat.ObjectsMisplaced)) ?? 0;
+    public long ObjectsToCopy(uint seed) => _sizes[seed]?.ObjectsToCopy ?? 0;
 
-    public bool IsRecovering(uint seed) => FindInfo(seed) is { } pg && (pg.State & (PgState.Recovering | PgState.RecoveryWait)) != 0;
+    public bool IsRecovering(uint seed) => FindInfo(seed) is { } pg && pg.State.NeedsRecovery();
 
     /// <summary>Measures the space that a shard takes for each byte of its PG, with compression and allocation overhead.</summary>
     /// <param name="isSettled">Whether an OSD has only complete shards. Others have allocated more than their shards take.</param>
@@ -78,10 +81,37 @@ internal sealed class PoolReports
 
     public int[]? FindActing(uint seed) => FindInfo(seed) is { Acting: var reported } ? reported as int[] ?? [.. reported] : null;
 
-    private long? Count(uint seed, ObjectStat stat) => FindInfo(seed) is null ? null : _reported!.Counters((int)seed).CountOf(stat);
+    /// <summary>What clients have stored in the PGs that have reported.</summary>
+    public (long Bytes, long Objects) SumContents() =>
+        (_sizes.Sum(static pg => pg?.Bytes ?? 0), _sizes.Sum(static pg => pg?.Objects ?? 0));
 
-    private PgInfo? FindInfo(uint seed) =>
+    /// <summary>A PG that has not reported is assumed to be on its acting OSDs, and to need every OSD that is down.</summary>
+    public PgCopies ReadCopies(uint seed, PgCursor cursor, PeeringRule rule, OsdStates osds)
+    {
+        if (FindInfo(seed) is { } info)
+        {
+            return new PgCopies(info, _reported!.Counters((int)seed), rule, osds);
+        }
+
+        cursor.MoveTo(seed);
+        return new PgCopies(new PgStat { Acting = cursor.Acting.ToArray() }.Info, default, rule, osds);
+    }
+
+    public PgInfo? FindInfo(uint seed) =>
         seed < _reported?.PgCount && _reported.Info((int)seed) is { State: not PgState.Unknown } part ? part : null;
+
+    // A PG's counters are compressed, so they are read only once.
+    private Sizes? ReadSizes(int seed)
+    {
+        if (FindInfo((uint)seed) is null)
+        {
+            return null;
+        }
+
+        var pg = _reported!.Counters(seed);
+        var toCopy = pg.CountOf(ObjectStat.ObjectsDegraded) + pg.CountOf(ObjectStat.ObjectsMisplaced);
+        return new Sizes(pg.CountOf(ObjectStat.Bytes), pg.CountOf(ObjectStat.OmapBytes), pg.CountOf(ObjectStat.Objects), toCopy);
+    }
 
     /// <summary>By OSD, the bytes of the PGs of which it has a shard; null if a PG has not reported.</summary>
     private static Dictionary<int, double>? SumStoredBytes(IPoolStatistics pool)
@@ -108,4 +138,6 @@ internal sealed class PoolReports
 
         return stored;
     }
+
+    private readonly record struct Sizes(long Bytes, long OmapBytes, long Objects, long ObjectsToCopy);
 }

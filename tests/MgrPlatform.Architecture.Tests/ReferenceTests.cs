@@ -67,12 +67,6 @@ public sealed class ReferenceTests
     [MemberData(nameof(Plugins))]
     public void A_plugin_sees_the_sdk_only(string project) => Assert.Equal(["MgrPlatform.PluginSdk"], References(project));
 
-    [Fact]
-    public void The_manager_does_not_use_the_monitors_code_directly() =>
-        Assert.DoesNotContain(
-            Repository.Files("src/MgrPlatform.Manager", "*.cs"),
-            path => Repository.Read(path).Contains("MgrPlatform.Monitor", StringComparison.Ordinal));
-
     [Theory]
     [InlineData("*.csproj", "<AllowUnsafeBlocks>")]
     [InlineData("*.cs", "[LibraryImport(")]

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Placement;
@@ -31,18 +30,9 @@ internal static class SafetyCommands
         }
 
         var max = (int)Math.Clamp(call.Arguments.FindInteger("max") ?? 1, osds.Count, int.MaxValue);
-        var report = new StopCheck(context.Map).ReportLargestSafeSet(osds, max);
+        var report = new StopCheck(context.Map, context.Map.OsdMap).ReportLargestSafeSet(osds, max);
         byte[] output = [.. call.Json(report.Write).Span, (byte)'\n'];
-        if (report.UnknownCount > 0)
-        {
-            return BuiltInReply.Coded(
-                -Errno.TryAgain, output, $"{report.UnknownCount} pgs have unknown state; cannot draw any conclusions");
-        }
-
-        return report.IsSafe
-            ? BuiltInReply.Coded(0, output, "")
-            : BuiltInReply.Coded(
-                -Errno.Busy, output, $"unsafe to stop osd(s) at this time ({report.BadCount} PGs are or would become offline)");
+        return BuiltInReply.Coded(report.Reply.Code, output, report.Reply.Text);
     }
 
     public static BuiltInReply SafeToDestroy(CommandCall call, BuiltInContext context)
@@ -62,7 +52,7 @@ internal static class SafetyCommands
             return BuiltInReply.Refuse(Errno.Invalid, "must specify one or more OSDs");
         }
 
-        var verdict = Judge(context.Map, osds);
+        var verdict = new DestroyCheck(context.Map, context.Map.OsdMap, osds);
         if (verdict.HasUnknownPgs)
         {
             return BuiltInReply.Refuse(-verdict.Code, verdict.Text);
@@ -98,7 +88,7 @@ internal static class SafetyCommands
             return BuiltInReply.Refuse(Errno.Invalid, complaint);
         }
 
-        var verdict = Judge(context.Map, [osd]);
+        var verdict = new DestroyCheck(context.Map, context.Map.OsdMap, [osd]);
         if (verdict.Code != 0 && !call.Arguments.Flag("force") && !call.Arguments.Flag("yes_i_really_mean_it"))
         {
             return BuiltInReply.Refuse(
@@ -116,111 +106,5 @@ internal static class SafetyCommands
                 json.WriteEndObject();
             },
             isPretty: false).Span));
-    }
-
-    private static Verdict Judge(PgMapSnapshot map, SortedSet<int> osds)
-    {
-        var verdict = new Verdict();
-        if (map.UnknownPgCount > 0)
-        {
-            verdict.Unknown = map.UnknownPgCount;
-            return verdict;
-        }
-
-        var clean = map.PgsByState.Where(static pair => pair.Key.IsKnownClean()).Sum(static pair => pair.Value);
-        foreach (var osd in osds)
-        {
-            var count = map.PgsByOsd.TryGetValue(osd, out var found) ? found : default;
-            if (map.OsdMap.Exists(osd) && (count.Acting > 0 || count.UpNotActing > 0))
-            {
-                verdict.Active.Add(osd);
-                verdict.AffectedPgs += count.Acting + count.UpNotActing;
-            }
-            else if (map.OsdMap.Exists(osd) && clean < map.PgCount && (!map.Osds.ContainsKey(osd) || !map.OsdMap.IsUp(osd)))
-            {
-                verdict.MissingStats.Add(osd);
-            }
-            else if (map.OsdMap.Exists(osd) && clean < map.PgCount && map.PgsOnOutOsds.GetValueOrDefault(osd, map.Osds[osd].PgCount) > 0)
-            {
-                verdict.StoredPgs.Add(osd);
-            }
-            else
-            {
-                verdict.Safe.Add(osd);
-            }
-        }
-
-        return verdict;
-    }
-
-    private sealed class Verdict
-    {
-        public int Unknown { get; set; }
-
-        public List<int> Safe { get; } = [];
-
-        public List<int> Active { get; } = [];
-
-        public List<int> MissingStats { get; } = [];
-
-        public List<int> StoredPgs { get; } = [];
-
-        public int AffectedPgs { get; set; }
-
-        /// <summary>No conclusion is possible for any OSD.</summary>
-        public bool HasUnknownPgs => Unknown > 0;
-
-        public int Code =>
-            HasUnknownPgs ? -Errno.TryAgain
-            : Active.Count > 0 || StoredPgs.Count > 0 ? -Errno.Busy
-            : MissingStats.Count > 0 ? -Errno.TryAgain
-            : 0;
-
-        public string Text
-        {
-            get
-            {
-                if (HasUnknownPgs)
-                {
-                    return $"{Unknown} pgs have unknown state; cannot draw any conclusions";
-                }
-
-                var text = new StringBuilder();
-                Append(Safe, " are safe to destroy without reducing data durability. ");
-                Append(Active, $" have {AffectedPgs} pgs currently mapped to them. ");
-                Append(MissingStats, " have no reported stats, and not all PGs are active+clean; we cannot draw any conclusions. ");
-                Append(
-                    StoredPgs,
-                    " last reported they still store some PG data, and not all PGs are active+clean; "
-                    + "we cannot be sure they aren't still needed.");
-                return text.ToString();
-
-                void Append(List<int> osds, string what)
-                {
-                    if (osds.Count > 0)
-                    {
-                        text.Append("OSD(s) ").Append(OsdIds.Join(osds)).Append(what);
-                    }
-                }
-            }
-        }
-
-        public void Write(Utf8JsonWriter json)
-        {
-            json.WriteStartObject();
-            foreach (var (name, osds) in ((string, List<int>)[])
-                [("safe_to_destroy", Safe), ("active", Active), ("missing_stats", MissingStats), ("stored_pgs", StoredPgs)])
-            {
-                json.WriteStartArray(name);
-                foreach (var osd in osds)
-                {
-                    json.WriteNumberValue(osd);
-                }
-
-                json.WriteEndArray();
-            }
-
-            json.WriteEndObject();
-        }
     }
 }

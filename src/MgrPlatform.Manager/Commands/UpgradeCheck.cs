@@ -64,7 +64,7 @@ internal static partial class UpgradeCheck
 
     private static List<int> Choose(List<int> candidates, long max, PgMapSnapshot map)
     {
-        var check = new StopCheck(map);
+        var check = new StopCheck(map, map.OsdMap);
         HashSet<int> safe = [];
         return candidates.FindAll(osd => safe.Count < max && check.TryAdd(safe, osd));
     }

@@ -12,7 +12,4 @@ internal static class PgStateSet
     /// <summary>States with their counts, the most frequent first, as Ceph's status lists them.</summary>
     public static IEnumerable<KeyValuePair<PgState, int>> ByFrequency(this IReadOnlyDictionary<PgState, int> counts) =>
         counts.OrderBy(static pair => pair.Value).ThenBy(static pair => pair.Key).Reverse();
-
-    /// <summary>A stale PG keeps the state that its primary reported before it went down, which proves nothing about the present.</summary>
-    internal static bool IsKnownClean(this PgState state) => state.Has(ActiveClean) && !state.Has(PgState.Stale);
 }

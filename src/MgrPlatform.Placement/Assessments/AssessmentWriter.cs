@@ -10,11 +10,20 @@ internal sealed class AssessmentWriter(Utf8JsonWriter json)
         json.WriteStartObject();
         json.WriteNumber("epoch", assessment.Before.Map.Epoch);
         json.WriteString("verdict", Reason.VerdictOf(assessment.Reasons));
+        json.WriteBoolean("complete", assessment.IsComplete);
+        json.WriteStartArray("conditions");
+        foreach (var condition in assessment.Present.DescribeConditions())
+        {
+            json.WriteStringValue(condition);
+        }
+
+        json.WriteEndArray();
         json.WriteObjects("reasons", assessment.Reasons, reason =>
         {
             json.WriteString("severity", reason.Severity);
             json.WriteString("code", reason.Code);
             json.WriteString("text", reason.Text);
+            json.WriteString("remedy", reason.Remedy);
         });
         json.WriteObjects("steps", assessment.Steps, step =>
         {
@@ -25,13 +34,22 @@ internal sealed class AssessmentWriter(Utf8JsonWriter json)
             json.WriteString("verdict", step.Verdict);
         });
         json.WriteIds("new_osds", assessment.NewOsds);
-        json.WriteNumber("shards_moved", assessment.Movement.ShardCount);
-        json.WriteSize("bytes_moved", assessment.Movement.Bytes);
-        json.WriteSize("bytes_moved_if_held", assessment.Movement.BytesIfHeld);
+        WriteMovement(assessment.Movement, hasSkipped: assessment.Steps.Exists(static step => step.Gap is not null));
         json.WriteNumber("dropped_upmaps", assessment.DroppedUpmaps);
         WriteOutlook("before", assessment.Before, assessment.Baseline.Usage);
         WriteOutlook("after", assessment.After, assessment.Baseline.Usage);
         json.WriteEndObject();
+    }
+
+    private void WriteMovement(Movement movement, bool hasSkipped)
+    {
+        var isKnown = !hasSkipped || movement.ShardCount > 0;
+        json.WriteNumber("shards_moved", movement.ShardCount);
+        json.WriteSize("bytes_moved", isKnown ? movement.Bytes : null);
+        json.WriteSize("bytes_moved_if_held", isKnown ? movement.BytesIfHeld : null);
+        json.WriteNumber("shards_pending", movement.PendingShards);
+        json.WriteNumber("shards_cancelled", movement.CancelledShards);
+        json.WriteSize("bytes_cancelled", movement.CancelledBytes);
     }
 
     private void WriteOutlook(string name, Outlook outlook, ClusterUsage usage)

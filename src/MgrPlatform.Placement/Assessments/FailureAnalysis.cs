@@ -1,11 +1,13 @@
 using System.Runtime.InteropServices;
+using MgrPlatform.Placement.Copies;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Placement.Assessments;
 
 /// <summary>A failure that the cluster does not survive.</summary>
-/// <param name="StoppedPgs">By pool, the PGs that fall below <c>min_size</c>.</param>
+/// <param name="StoppedPgs">By pool, the PGs that stop serving I/O.</param>
 /// <param name="IsExpected">Whether the cluster is meant to survive it. Many record their racks, but no rule uses them.</param>
 internal sealed record Failure(FailureDomain Domain, IReadOnlyDictionary<long, int> StoppedPgs, bool IsExpected)
 {
@@ -13,13 +15,14 @@ internal sealed record Failure(FailureDomain Domain, IReadOnlyDictionary<long, i
     public (int Osd, double Level)? Overflow { get; init; }
 }
 
-/// <summary>Finds the failures that stop I/O, and on request those whose recovery does not fit.</summary>
+/// <summary>Finds the failures that stop I/O, and on request those whose recovery does not fit. OSDs that are down stay down.</summary>
 internal sealed class FailureAnalysis
 {
     private readonly Outlook _outlook;
     private readonly Baseline _baseline;
     private readonly Dictionary<long, HashSet<string>> _ruleTypes = [];
     private readonly Failure?[] _failures;
+    private readonly HashSet<int>?[] _osdsOf;
 
     public FailureAnalysis(Outlook outlook, Baseline baseline)
     {
@@ -27,6 +30,7 @@ internal sealed class FailureAnalysis
         _baseline = baseline;
         Domains = FailureDomain.Of(Map, baseline.HostnameOf);
         _failures = new Failure?[Domains.Count];
+        _osdsOf = new HashSet<int>?[Domains.Count];
         var domainsOf = Domains.SelectMany(static (domain, index) => domain.Osds.Select(osd => (Osd: osd, Domain: index)))
             .ToLookup(static entry => entry.Osd, static entry => entry.Domain);
         DomainsOf = [.. Enumerable.Range(0, Map.Client.OsdStates.Count).Select(osd => domainsOf[osd].ToArray())];
@@ -76,35 +80,35 @@ internal sealed class FailureAnalysis
     private Dictionary<int, int> CountStoppedPgs(long id)
     {
         Dictionary<int, int> stopped = [];
+        List<int> candidates = [];
         List<int> seen = [];
-        var pool = Map.Client.Pools[id];
+        var pool = _outlook.Pools[id];
+        var states = _outlook.States;
+        var reports = _baseline.Map.Client.Pools.ContainsKey(id) ? _baseline.Usage.ReportsOf(id) : null;
         var cursor = _outlook.Mapper.OpenPool(id);
         for (var seed = 0u; seed < cursor.Count; seed++)
         {
             cursor.MoveTo(seed);
 
-            // If CRUSH finds too few OSDs, the PG keeps using earlier ones.
-            var osds = cursor.Upmapped;
-            var present = CountPresent(osds);
-            if (present < pool.Size && _baseline.Usage.HoldersOf(id, seed) is var holders && CountPresent(holders) > present)
+            // If it is mapped to too few running OSDs, the PG keeps using earlier ones.
+            var final = cursor.Up;
+            var running = pool.Rule.Size - pool.Pgs[seed].Missing;
+            if (running < pool.Rule.Size && _baseline.Usage.HoldersOf(id, seed) is var holders && states.CountUp(holders) > running)
             {
-                osds = holders;
-                present = CountPresent(holders);
+                final = holders;
+                running = states.CountUp(holders);
             }
 
-            var spare = present - pool.MinSize;
-            seen.Clear();
-            foreach (var osd in osds)
+            // A PG that lacks copies now is at risk until it has recovered, however good its final placement is.
+            var isDegraded = reports?.FindInfo(seed) is { } pg && (pg.State.HasFlag(PgState.Degraded) || pg.State.NeedsRecovery());
+            var copies = isDegraded ? _baseline.Usage.CopiesOf(id, seed) : PgCopies.WhereMapped;
+            var spare = isDegraded || pool.Rule.IsStretched ? 0 : running - pool.Rule.MinSize;
+            FindDomains(isDegraded ? [.. final, .. copies.Osds] : final, spare, seen, candidates);
+            foreach (var domain in candidates)
             {
-                foreach (var domain in spare >= 0 && (uint)osd < DomainsOf.Length ? DomainsOf[osd] : [])
+                if (Stops(domain, PgCopies.WhereMapped, pool.Rule, final) || (isDegraded && Stops(domain, copies, pool.Rule, cursor.Up)))
                 {
-                    // Each PG counts once, at the shard that is one too many.
-                    if (CollectionsMarshal.AsSpan(seen).Count(domain) == spare)
-                    {
-                        CollectionsMarshal.GetValueRefOrAddDefault(stopped, domain, out _)++;
-                    }
-
-                    seen.Add(domain);
+                    CollectionsMarshal.GetValueRefOrAddDefault(stopped, domain, out _)++;
                 }
             }
         }
@@ -112,15 +116,30 @@ internal sealed class FailureAnalysis
         return stopped;
     }
 
-    private int CountPresent(ReadOnlySpan<int> osds)
+    /// <summary>Lists the domains that have more than <paramref name="spare"/> of the OSDs. No other one can stop the PG.</summary>
+    private void FindDomains(ReadOnlySpan<int> osds, int spare, List<int> seen, List<int> found)
     {
-        var count = 0;
+        seen.Clear();
+        found.Clear();
         foreach (var osd in osds)
         {
-            count += Map.Exists(osd) ? 1 : 0;
-        }
+            foreach (var domain in (uint)osd < DomainsOf.Length ? DomainsOf[osd] : [])
+            {
+                if (CollectionsMarshal.AsSpan(seen).Count(domain) == spare)
+                {
+                    found.Add(domain);
+                }
 
-        return count;
+                seen.Add(domain);
+            }
+        }
+    }
+
+    private bool Stops(int domain, PgCopies copies, PeeringRule rule, ReadOnlySpan<int> up)
+    {
+        var failed = _outlook.States with { Stopped = _osdsOf[domain] ??= [.. Domains[domain].Osds] };
+        return !copies.Judge(rule.AfterLossOf(Domains[domain].Type), failed, up).ServesIo
+            && copies.Judge(rule, _outlook.States, up).ServesIo;
     }
 
     private void AddStops(long pool, Dictionary<int, int> stopped, IReadOnlyList<CrushStep> steps)

@@ -1,6 +1,6 @@
-using System.Globalization;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
+using static MgrPlatform.Placement.Assessments.Wording;
 
 namespace MgrPlatform.Placement.Assessments;
 
@@ -8,6 +8,9 @@ namespace MgrPlatform.Placement.Assessments;
 internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Movement movement)
 {
     private const double MuchData = 0.1;
+
+    // The default of osd_failsafe_full_ratio.
+    private const float FailsafeRatio = 0.97f;
     private const OsdMapFlags Pausing = OsdMapFlags.PauseReads | OsdMapFlags.PauseWrites | OsdMapFlags.Full;
 
     private readonly FullRatios _ratios = FullRatios.Of(after.Map);
@@ -16,97 +19,90 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     public List<Reason> FindReasons()
     {
         var full = FindFull();
+        var pgs = new PgJudge(baseline.Usage, before, after);
         Reason?[] reasons =
         [
-            FindDeletedData(), FindLostData(), FindPause(), FindInactive(), FindUnplaced(), full, FindPgLimit(),
-            FindDegraded(), FindFewerCopies(), FindNewStops(), FindNewOverflows(), full is null ? FindNearFull() : null,
+            FindDeletedData(), FindPause(), .. pgs.FindHarm(), full, FindQuota(), FindPgLimit(),
+            .. pgs.FindWarnings(), FindNewStops(), FindNewOverflows(), full is null ? FindNearFull() : null, FindHighFullRatio(),
             FindMuchData(), FindUnknownSizes(), FindOldBuckets(),
         ];
         return [.. reasons.OfType<Reason>()];
     }
 
-    private static string Percent(double? share) => share?.ToString("0.0%", CultureInfo.InvariantCulture) ?? "unknown";
-
-    private static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
-
-    private static string AndMore(int count, string noun) => count > 1 ? $" (and {Count(count - 1, $"other {noun}")})" : "";
-
     private Reason? FindDeletedData()
     {
-        var pools = before.Pools.Where(pool => !after.Pools.ContainsKey(pool.Key) && pool.Value.Bytes != 0).ToList();
+        var pools = before.Pools.Where(pool => !after.Pools.ContainsKey(pool.Key) && !pool.Value.IsEmpty).ToList();
         return pools is [var first, ..]
             ? Reason.Unsafe("data_deleted", $"The data of pool '{before.NameOf(first.Key)}'{AndMore(pools.Count, "pool")} is deleted.")
             : null;
     }
 
-    private Reason? FindLostData()
+    private Reason? FindPause()
     {
-        var pgs = DataLoss.Find(baseline, after.Map).ToList();
-        var others = AndMore(pgs.Count, "PG");
-        return pgs is [var (pg, osd), ..]
-            ? Reason.Unsafe("data_lost", $"Data can be lost, because osd.{osd} may have the only current copy of PG {pg}{others}.")
+        if ((after.Map.Client.Flags & ~before.Map.Client.Flags & Pausing) != 0)
+        {
+            return Reason.Unsafe("paused", "Client I/O is paused.");
+        }
+
+        return FindPoolsThatBecome(static (_, pool) => pool.Flags.HasFlag(PoolFlags.Eio)) is { } pools
+            ? Reason.Unsafe("paused", $"All I/O to {pools} fails.")
             : null;
     }
 
-    private Reason? FindPause() => (after.Map.Client.Flags & ~before.Map.Client.Flags & Pausing) != 0
-        ? Reason.Unsafe("paused", "Client I/O is paused.")
-        : null;
-
-    private Reason? FindInactive() => FindIncrease(static pool => pool.Inactive) is { } pgs
-        ? Reason.Unsafe("inactive", $"I/O stops for {pgs}, which will have fewer than min_size shards available.")
-        : null;
-
-    private Reason? FindUnplaced() => FindIncrease(static pool => pool.Unplaced) is { } pgs
-        ? Reason.Unsafe("unplaced", $"CRUSH finds fewer than min_size OSDs for {pgs}, so the data has nowhere to go.")
-        : null;
-
-    private Reason? FindDegraded() => FindIncrease(static pool => pool.Degraded) is { } pgs
-        ? Reason.Warning("degraded", $"There are too few OSDs for all shards of {pgs}, even after backfill.")
-        : null;
-
-    /// <returns>Such as "12 PGs of pool 'rbd'"; null if no pool's share of such PGs grows.</returns>
-    private string? FindIncrease(Func<Outlook.PoolHealth, int> count)
+    private Reason? FindQuota()
     {
-        var pools = after.Pools.Keys.Where(pool => ShareIn(after, pool) > ShareIn(before, pool)).ToList();
-        var pgs = pools.Sum(pool => count(after.Pools[pool]));
-        return pools is [var first, ..] ? $"{Count(pgs, "PG")} of pool '{after.NameOf(first)}'{AndMore(pools.Count, "pool")}" : null;
+        return FindPoolsThatBecome(IsOverQuota) is { } pools
+            ? Reason.Unsafe("quota", $"Writes to {pools} stop, because the quota is already reached.")
+            : null;
 
-        double ShareIn(Outlook outlook, long pool) =>
-            outlook.Pools.TryGetValue(pool, out var health) ? (double)count(health) / outlook.Map.Client.Pools[pool].PgCount : 0;
-    }
-
-    private Reason? FindFewerCopies()
-    {
-        foreach (var (id, old) in before.Map.Client.Pools.Where(pool => after.Pools.ContainsKey(pool.Key)))
+        bool IsOverQuota(long id, PgPool pool)
         {
-            var pool = after.Map.Client.Pools[id];
-            var lost = before.Pools[id].Copies - after.Pools[id].Copies;
-            var text = pool switch
+            if (pool is { QuotaMaxBytes: 0, QuotaMaxObjects: 0 })
             {
-                _ when pool.Size < old.Size => $"keeps {pool.Size} copies instead of {old.Size}",
-                _ when pool.MinSize < old.MinSize => $"accepts writes with {Count(pool.MinSize, "shard")} instead of {old.MinSize}",
-                _ when pool.PgCount == old.PgCount && lost > 0 => $"lacks {Count(lost, "shard")} until they are recovered",
-                _ => null,
-            };
-            if (text is not null)
-            {
-                return Reason.Warning("fewer_copies", $"Pool '{after.NameOf(id)}' {text}.");
+                return false;
             }
+
+            var (bytes, objects) = baseline.Usage.ReportsOf(id).SumContents();
+            return IsReached(pool.QuotaMaxBytes, bytes) || IsReached(pool.QuotaMaxObjects, objects);
         }
 
-        return null;
+        static bool IsReached(ulong quota, long used) => quota > 0 && ulong.CreateSaturating(used) >= quota;
+    }
+
+    /// <returns>Such as "pool 'rbd' (and 1 other pool)"; null if the change makes no existing pool match.</returns>
+    private string? FindPoolsThatBecome(Func<long, PgPool, bool> matches)
+    {
+        var pools = before.Pools.Keys.Intersect(after.Pools.Keys)
+            .Where(id => matches(id, after.Map.Client.Pools[id]) && !matches(id, before.Map.Client.Pools[id]))
+            .ToList();
+        return pools is [var first, ..] ? $"pool '{after.NameOf(first)}'{AndMore(pools.Count, "pool")}" : null;
     }
 
     private Reason? FindFull()
     {
         var oldFull = FullRatios.Of(before.Map).Full;
-        var osds = FindOsds(osd => after.UsedBy(osd) > before.UsedBy(osd)
+        var osds = FindOsds(osd => after.UsedBy(osd) > before.UsedBy(osd) && movement.Receives(osd)
             ? after.LevelOf(osd) >= _ratios.BackfillFull
             : after.LevelOf(osd) >= _ratios.Full && before.LevelOf(osd) < oldFull);
         return osds is null
-            ? null
+            ? FindFullNow(oldFull)
             : Reason.Unsafe("full", $"The data does not fit: {osds}, and backfill stops at {Percent(_ratios.BackfillFull)}.");
     }
+
+    // A new ratio applies at once, also to an OSD that backfill would empty later.
+    private Reason? FindFullNow(double oldRatio)
+    {
+        var osds = after.Projection.Osds.Where(osd => after.Map.IsUp(osd) && Level(osd) >= _ratios.Full && Level(osd) < oldRatio).ToList();
+        return osds is [var first, ..]
+            ? Reason.Unsafe("full", $"Writes stop, because osd.{first}{AndMore(osds.Count, "OSD")} is already above the new full ratio.")
+            : null;
+
+        double? Level(int osd) => (double?)baseline.Usage.Find(osd)?.Used / baseline.Usage.Find(osd)?.Size;
+    }
+
+    private Reason? FindHighFullRatio() => after.Map.Daemons.FullRatio > Math.Max(FailsafeRatio, before.Map.Daemons.FullRatio)
+        ? Reason.Warning("full_ratio", $"With a full ratio above {Percent(FailsafeRatio)}, an OSD can fill up and then fail to start.")
+        : null;
 
     private Reason? FindNearFull()
     {
@@ -194,20 +190,20 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
         }
 
         return crush.Buckets.Any(bucket => bucket is { Algorithm: CrushAlgorithm.Straw2 } && old.BucketOf(bucket.Id) is null)
-            ? Reason.Warning("not_simulated", "The CRUSH tunables are older than hammer, so Ceph places data in new buckets differently.")
+            ? Reason.NotSimulated("The CRUSH tunables are older than hammer, so Ceph places data in new buckets differently.")
             : null;
     }
 
     private Reason? FindUnknownSizes()
     {
-        var unknown = after.Osds.Where(osd => after.PgsOn(osd) > before.PgsOn(osd) && after.LevelOf(osd) is null).ToList();
+        var growing = after.Osds.Where(osd => after.PgsOn(osd) > before.PgsOn(osd) && movement.Receives(osd));
+        var unknown = growing.Where(osd => after.LevelOf(osd) is null).ToList();
         var text = unknown switch
         {
-            _ when baseline.IsStale => "The cluster's state is out of date",
             _ when movement.Bytes is null => "The size of some PGs that move is unknown",
             [var osd, ..] => $"The usage of osd.{osd}{AndMore(unknown.Count, "OSD")} is unknown",
             _ => null,
         };
-        return text is null ? null : Reason.Warning("unknown_sizes", $"{text}, so the data may not fit.");
+        return text is null ? null : Reason.NoStatistics($"{text}, so the data may not fit.");
     }
 }

@@ -1,10 +1,15 @@
+using MgrPlatform.Placement.Copies;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Placement.Assessments;
 
-/// <summary>The shards that get a new OSD between two maps. A PG that splits or merges counts once for each of its parts.</summary>
+/// <summary>
+/// The copying that a change starts and cancels, given where the data is. A PG that splits or merges counts once for each of its parts.
+/// </summary>
 internal sealed class Movement
 {
+    private readonly HashSet<int> _receivers = [];
+
     /// <param name="estimatesHold">Whether to compute <see cref="BytesIfHeld"/>, which takes longer than the rest.</param>
     public Movement(ClusterUsage usage, PgMapper after, bool estimatesHold)
     {
@@ -14,21 +19,33 @@ internal sealed class Movement
             var newPgs = after.OpenPool(id);
             var sizes = usage.ShardSizes(id, Math.Max(oldPgs.Count, newPgs.Count));
             var rule = new Lazy<CompiledRule>(() => new CompiledRule(after.OsdMap, pool));
+            var peering = new PeeringRule(after.OsdMap, pool);
             for (var part = 0u; part < sizes.Length; part++)
             {
                 oldPgs.MoveTo(PgMapper.StableModulo(part, oldPgs.Count));
                 newPgs.MoveTo(PgMapper.StableModulo(part, newPgs.Count));
-                var moved = CountMoves(pool, oldPgs.Upmapped, newPgs.Upmapped);
-                if (moved == 0)
+                var copies = usage.CopiesOf(id, part);
+                if (copies.IsClean && oldPgs.Upmapped.SequenceEqual(newPgs.Upmapped))
+                {
+                    continue;
+                }
+
+                var cancelled = FindTargets(copies, peering, oldPgs.Up, except: newPgs.Upmapped).Count;
+                CancelledShards += cancelled;
+                CancelledBytes += cancelled > 0 ? cancelled * sizes[part] : 0;
+                PendingShards += FindTargets(copies, peering, oldPgs.Up, except: []).Count - cancelled;
+                var targets = FindTargets(copies, peering, newPgs.Upmapped, except: oldPgs.Upmapped);
+                if (targets.Count == 0)
                 {
                     continue;
                 }
 
                 var canHold = estimatesHold && newPgs.Count >= oldPgs.Count && rule.Value.Unsupported is null;
-                var left = canHold ? CountMoves(pool, oldPgs.Upmapped, Hold(rule.Value, pool, [.. oldPgs.Upmapped], newPgs)) : moved;
-                ShardCount += moved;
-                Bytes += moved * sizes[part];
-                BytesIfHeld += left * sizes[part];
+                var held = canHold ? Hold(rule.Value, pool, [.. oldPgs.Upmapped], newPgs) : newPgs.Upmapped;
+                _receivers.UnionWith(targets);
+                ShardCount += targets.Count;
+                Bytes += targets.Count * sizes[part];
+                BytesIfHeld += FindTargets(copies, peering, held, except: oldPgs.Upmapped).Count * sizes[part];
             }
         }
     }
@@ -40,19 +57,32 @@ internal sealed class Movement
     /// <summary>What still moves if upmaps pin every shard that the new map allows where it is.</summary>
     public long? BytesIfHeld { get; } = 0;
 
-    private static int CountMoves(PgPool pool, ReadOnlySpan<int> before, ReadOnlySpan<int> after)
+    /// <summary>The shards that had to be copied before the change, and still have to.</summary>
+    public int PendingShards { get; }
+
+    public int CancelledShards { get; }
+
+    public long? CancelledBytes { get; } = 0;
+
+    public bool Receives(int osd) => _receivers.Contains(osd);
+
+    /// <summary>The OSDs of a mapping that lack their shard, unless the other mapping gives them the same shard.</summary>
+    private static List<int> FindTargets(PgCopies copies, PeeringRule rule, ReadOnlySpan<int> mapping, ReadOnlySpan<int> except)
     {
-        var count = 0;
-        for (var position = 0; position < after.Length; position++)
+        List<int> targets = [];
+        for (var position = 0; position < mapping.Length; position++)
         {
-            count += IsNew(pool, before, after[position], position) ? 1 : 0;
+            if (IsNew(rule, except, mapping[position], position) && !copies.IsCompleteOn(mapping[position], position, rule))
+            {
+                targets.Add(mapping[position]);
+            }
         }
 
-        return count;
+        return targets;
     }
 
-    private static bool IsNew(PgPool pool, ReadOnlySpan<int> before, int osd, int position) => osd != Shards.NoOsd
-        && (pool.Type == PoolType.Replicated ? !before.Contains(osd) : position >= before.Length || before[position] != osd);
+    private static bool IsNew(PeeringRule rule, ReadOnlySpan<int> before, int osd, int position) => osd != Shards.NoOsd
+        && (rule.IsErasure ? position >= before.Length || before[position] != osd : !before.Contains(osd));
 
     /// <summary>The old OSDs, with -1 for each shard that the rule does not allow where it is.</summary>
     private static int[] Hold(CompiledRule rule, PgPool pool, int[] old, PgCursor next)

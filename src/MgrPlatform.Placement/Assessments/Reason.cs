@@ -5,11 +5,24 @@ namespace MgrPlatform.Placement.Assessments;
 /// <param name="Text">A sentence.</param>
 internal sealed record Reason(bool IsUnsafe, string Code, string Text)
 {
+    private const string NotSimulatedCode = "not_simulated";
+    private const string NoStatisticsCode = "unknown_sizes";
+
+    /// <summary>What to wait for, if that is enough to remove the reason. One or more sentences.</summary>
+    public string? Remedy { get; init; }
+
+    /// <summary>Whether it reports a lack of knowledge, which makes the assessment incomplete.</summary>
+    public bool IsGap => Code is NotSimulatedCode or NoStatisticsCode;
+
     public string Severity => IsUnsafe ? "unsafe" : "warning";
 
     public static Reason Unsafe(string code, string text) => new(true, code, text);
 
     public static Reason Warning(string code, string text) => new(false, code, text);
+
+    public static Reason NotSimulated(string text) => Warning(NotSimulatedCode, text);
+
+    public static Reason NoStatistics(string text) => Warning(NoStatisticsCode, text);
 
     public static string VerdictOf(IEnumerable<Reason> reasons) => reasons.MaxBy(static reason => reason.IsUnsafe)?.Severity ?? "safe";
 }

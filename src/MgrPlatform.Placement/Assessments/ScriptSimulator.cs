@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Placement.Safety;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Placement.Assessments;
@@ -9,21 +10,6 @@ namespace MgrPlatform.Placement.Assessments;
 /// <summary>Applies the commands of a script to a copy of the OSD map, with the monitors' own code.</summary>
 internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposable
 {
-    /// <summary>These change the map, but what matters about them is not in the placement of PGs.</summary>
-    private static readonly string[] OtherEffects =
-    [
-        "osd lost", "osd force-create-pg", "osd blocklist", "osd blacklist", "osd tier", "osd pg-temp", "osd primary-temp",
-        "osd pool set-quota", "osd pool rmsnap", "osd pool force-remove-snap", "osd pool application disable", "osd pool application rm",
-        "osd set-require-min-compat-client",
-    ];
-
-    /// <summary>The autoscaler acts on most of these later.</summary>
-    private static readonly string[] PoolSettingsWithOtherEffects =
-    [
-        "eio", "pg_autoscale_mode", "pg_autoscale_bias", "pg_num_min", "pg_num_max", "target_size_bytes", "target_size_ratio", "bulk",
-        "allow_ec_overwrites", "allow_ec_optimizations",
-    ];
-
     private readonly ScratchMonitor _monitor = new(map, baseline.Settings.OfMonitors(map));
 
     public OsdMap Map => _monitor.Map;
@@ -61,6 +47,11 @@ internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposab
         _ => Run(command.Words, input),
     };
 
+    /// <inheritdoc cref="ScratchMonitor.PredictAutoOuts"/>
+    public int[] PredictAutoOuts() => _monitor.PredictAutoOuts();
+
+    public void MarkOut(IEnumerable<int> osds) => Run(["osd", "out", .. osds.Select(static osd => $"{osd}")], default);
+
     public void Dispose() => _monitor.Dispose();
 
     /// <summary>Our monitors cannot change the older kinds of bucket, but Ceph's can.</summary>
@@ -86,12 +77,53 @@ internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposab
                 : throw new CommandException(Errno.Invalid, binding.Error);
         }
 
-        if (!entry.Declaration.Traits.HasFlag(CommandTraits.Write))
+        // Such a check is harmless, but its verdict would be read as its answer.
+        if (entry.Prefix == "osd safe-to-destroy" || entry.Prefix.Contains(" ok-to-", StringComparison.Ordinal))
         {
-            return new();
+            return AnswerCheck(entry.Prefix, command);
         }
 
-        var prefix = entry.Prefix;
+        return entry.Declaration.Traits.HasFlag(CommandTraits.Write)
+            ? Change(entry.Prefix, command, input) with { Reason = CommandEffects.FindLockout(entry.Prefix, command) }
+            : new();
+    }
+
+    private Outcome AnswerCheck(string prefix, JsonObject command)
+    {
+        if (prefix is not ("osd ok-to-stop" or "osd safe-to-destroy") || baseline.Usage.Statistics is not { } statistics)
+        {
+            return new(Gap: "only the cluster can answer it");
+        }
+
+        var names = command["ids"]!.AsArray().Select(static id => $"{id}");
+        var osds = OsdIds.ParseList(names, Map, out var error) ?? throw new CommandException(Errno.Invalid, error);
+        var (code, text) = prefix == "osd ok-to-stop" ? new StopCheck(statistics, Map).Report([.. osds]).Reply : CheckDestroy(osds);
+        return new(Reply: text)
+        {
+            Reason = code == 0 ? null : Reason.Unsafe("check_failed", $"'{prefix}' fails: {text.TrimEnd(' ', '.')}."),
+        };
+    }
+
+    private (int Code, string Text) CheckDestroy(SortedSet<int> osds)
+    {
+        var check = new DestroyCheck(baseline.Usage.Statistics!, Map, osds);
+        return (check.Code, check.Text);
+    }
+
+    private Outcome Change(string prefix, JsonObject command, ReadOnlyMemory<byte> input)
+    {
+        if (prefix.Contains("stretch", StringComparison.Ordinal))
+        {
+            return new(Gap: "the simulation cannot change stretch mode");
+        }
+
+        if (prefix == "osd pool create" && Map.Daemons.Stretch.Enabled)
+        {
+            return $"{command["pool_type"]}" == "erasure"
+                ? throw new CommandException(Errno.Invalid, "pools must be replicated in stretch mode")
+                : new(Gap: "stretch mode chooses the pool's size and rule");
+        }
+
         if (prefix is "osd purge" or "osd destroy")
         {
             return new(Reply: Remove(prefix, command));
@@ -110,19 +142,17 @@ internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposab
         var before = Map;
         var reply = _monitor.Run(command, input);
         ReachNewPgTargets(before);
-        var hasOtherEffects = OtherEffects.Any(other => prefix.StartsWith(other, StringComparison.Ordinal))
-            || (prefix == "osd pool set" && PoolSettingsWithOtherEffects.Contains($"{command["var"]}"));
-        return new(hasOtherEffects ? "only its effect on the present placement is known" : null, reply);
+        return new(CommandEffects.AreModelled(prefix, command) ? null : "only its effect on the present placement is known", reply);
     }
 
     /// <summary>The manager checks these commands, and then passes them to the monitors.</summary>
     private string Remove(string prefix, JsonObject command)
     {
         var isForced = command.ContainsKey("force") || command.ContainsKey("yes_i_really_mean_it");
-        var name = $"{command["id"]}";
-        if (!isForced && int.TryParse(name.Split('.')[^1], out var osd) && baseline.Usage.Find(osd) is { HeldPgs: > 0 and var pgs })
+        var osd = OsdIds.Parse($"{command["id"]}", out _);
+        if (!isForced && osd is not null && baseline.Usage.Statistics is not null && CheckDestroy([osd.Value]) is (not 0, var text))
         {
-            throw new CommandException(Errno.Busy, $"osd.{osd} still has {pgs} PGs, so the command needs --force");
+            throw new CommandException(Errno.Busy, $"{text.TrimEnd(' ', '.')}, so the command needs --force");
         }
 
         var id = command["id"]!.DeepClone();
@@ -144,5 +174,9 @@ internal sealed class ScriptSimulator(OsdMap map, Baseline baseline) : IDisposab
 
     /// <param name="Gap">Why the command's effect is not simulated; null if it is.</param>
     /// <param name="Reply">The monitors' status text. It can reveal a typo, because many commands succeed without a change.</param>
-    internal sealed record Outcome(string? Gap = null, string Reply = "");
+    internal sealed record Outcome(string? Gap = null, string Reply = "")
+    {
+        /// <summary>An objection to the command itself, which the map does not show.</summary>
+        public Reason? Reason { get; init; }
+    }
 }

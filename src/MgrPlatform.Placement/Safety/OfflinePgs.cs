@@ -1,4 +1,6 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Placement.Copies;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
@@ -7,23 +9,20 @@ namespace MgrPlatform.Placement.Safety;
 /// <summary>What would become of placement groups if some OSDs stopped.</summary>
 public sealed class OfflinePgs
 {
-    private const int NoOsd = int.MaxValue;
-
     private readonly List<PgId> _unknown = [];
     private readonly List<PgId> _noPool = [];
     private readonly List<PgId> _alreadyInactive = [];
     private readonly List<PgId> _becomeInactive = [];
     private readonly List<PgId> _becomeDegraded = [];
     private readonly List<PgId> _becomeMoreDegraded = [];
-    private readonly HashSet<int> _left = []; // The remaining OSDs of the PG that is being examined.
 
     /// <param name="pgs">The PGs to examine, in the order of the report.</param>
-    public OfflinePgs(IPgStatistics map, IReadOnlySet<int> osds, IEnumerable<PgId> pgs)
+    internal OfflinePgs(ReportedPgs reported, IReadOnlySet<int> osds, IEnumerable<PgId> pgs)
     {
         Osds = osds;
         foreach (var id in pgs)
         {
-            Add(map, id, map.PoolOf(id.Pool)!.Info((int)id.Seed));
+            Add(reported, id, reported.InfoOf(id));
         }
     }
 
@@ -34,6 +33,14 @@ public sealed class OfflinePgs
     public int BadCount { get; private set; }
 
     public bool IsSafe => BadCount == 0 && UnknownCount == 0;
+
+    /// <summary>The return code and status text of <c>osd ok-to-stop</c>.</summary>
+    public (int Code, string Text) Reply => this switch
+    {
+        { UnknownCount: > 0 } => (-Errno.TryAgain, $"{UnknownCount} pgs have unknown state; cannot draw any conclusions"),
+        { BadCount: > 0 } => (-Errno.Busy, $"unsafe to stop osd(s) at this time ({BadCount} PGs are or would become offline)"),
+        _ => (0, ""),
+    };
 
     private int GoodCount => _becomeDegraded.Count + _becomeMoreDegraded.Count;
 
@@ -75,7 +82,7 @@ public sealed class OfflinePgs
         json.WriteEndArray();
     }
 
-    private void Add(IPgStatistics map, PgId id, PgInfo stat)
+    private void Add(ReportedPgs reported, PgId id, PgInfo stat)
     {
         if (stat.State == PgState.Unknown)
         {
@@ -83,30 +90,19 @@ public sealed class OfflinePgs
             return;
         }
 
-        // For a degraded PG, only the OSDs that have no missing objects count.
+        var rule = reported.RuleOf(id);
+        var (hasTooFew, isWorse) = rule is null ? default : Judge(reported.CopiesOf(id), rule, OsdStates.Of(reported.Map), stat);
+
+        // Ceph lists a degraded PG only for the OSDs that have no missing objects. It misses the PGs that need a partial copy.
         var isDegraded = (stat.State & PgState.Degraded) != 0;
         var holders = isDegraded ? stat.AvailableNoMissing.Select(static shard => shard.Osd) : stat.Acting;
-        _left.Clear();
-        var isHit = false;
-        foreach (var osd in holders)
-        {
-            if (Osds.Contains(osd))
-            {
-                isHit = true;
-            }
-            else if (osd != NoOsd && map.OsdMap.IsUp(osd)) // The report can be older than the OSD's failure.
-            {
-                _left.Add(osd);
-            }
-        }
-
-        if (!isHit)
+        if (!holders.Any(Osds.Contains) && !(hasTooFew && isWorse))
         {
             return;
         }
 
         var isBad = false;
-        if (!map.OsdMap.Client.Pools.TryGetValue(id.Pool, out var pool))
+        if (rule is null)
         {
             _noPool.Add(id);
             isBad = true;
@@ -118,7 +114,7 @@ public sealed class OfflinePgs
             isBad = true;
         }
 
-        if (pool is not null && _left.Count < pool.MinSize)
+        if (hasTooFew)
         {
             _becomeInactive.Add(id);
             isBad = true;
@@ -132,5 +128,14 @@ public sealed class OfflinePgs
         {
             (isDegraded ? _becomeMoreDegraded : _becomeDegraded).Add(id);
         }
+    }
+
+    private (bool HasTooFew, bool IsWorse) Judge(PgCopies copies, PeeringRule rule, OsdStates osds, PgInfo stat)
+    {
+        var up = stat.Up as int[] ?? [.. stat.Up];
+        var before = copies.Judge(rule, osds, up);
+        var after = copies.Judge(rule, osds with { Stopped = Osds }, up);
+        var stopsIo = before.ServesIo && !after.ServesIo;
+        return (stopsIo || after.Copies < rule.MinSize, stopsIo || after.Copies < before.Copies);
     }
 }

@@ -1,28 +1,28 @@
 using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Placement.Safety;
 
 /// <summary>Finds out which OSDs can stop together. It examines only the PGs that depend on them.</summary>
-public sealed class StopCheck(IPgStatistics map)
+public sealed class StopCheck(IPgStatistics statistics, OsdMap map)
 {
-    // A degraded PG can depend on a complete copy on an OSD outside its acting set, which IPgStatistics.PgsOf does not return.
-    private readonly ILookup<int, PgId> _strayCopies = StrayCopies(map).ToLookup(static copy => copy.Osd, static copy => copy.Pg);
+    private readonly ReportedPgs _pgs = new(statistics, map);
 
     public OfflinePgs Report(HashSet<int> osds)
     {
-        var unknown = map.PgsInState(static state => state == PgState.Unknown);
+        var unknown = statistics.PgsInState(static state => state == PgState.Unknown);
         var pgs = osds.SelectMany(PgsOf).Union(unknown).ToArray();
         Array.Sort(pgs);
-        return new OfflinePgs(map, osds, pgs);
+        return new OfflinePgs(_pgs, osds, pgs);
     }
 
     /// <summary>Adds another OSD to a safe set, if the set stays safe.</summary>
     public bool TryAdd(HashSet<int> safe, int osd)
     {
         safe.Add(osd);
-        if (map.UnknownPgCount == 0 && new OfflinePgs(map, safe, PgsOf(osd)).IsSafe)
+        if (statistics.UnknownPgCount == 0 && new OfflinePgs(_pgs, safe, PgsOf(osd)).IsSafe)
         {
             return true;
         }
@@ -40,12 +40,12 @@ public sealed class StopCheck(IPgStatistics map)
             return report;
         }
 
-        var tree = CrushIndex.Of(map.OsdMap.Client.Crush);
+        var tree = CrushIndex.Of(map.Client.Crush);
         HashSet<int> chosen = [.. osds];
         foreach (var bucket in tree.AncestorsOf(osds.Min))
         {
             var areAllSafe = true;
-            var candidates = tree.DevicesBelow(bucket.Id).Where(map.OsdMap.IsUp).Except(chosen).Order().ToArray();
+            var candidates = tree.DevicesBelow(bucket.Id).Where(map.IsUp).Except(chosen).Order().ToArray();
             foreach (var osd in candidates.TakeWhile(_ => chosen.Count < max))
             {
                 areAllSafe &= TryAdd(chosen, osd);
@@ -60,20 +60,5 @@ public sealed class StopCheck(IPgStatistics map)
         return Report(chosen);
     }
 
-    private static IEnumerable<(int Osd, PgId Pg)> StrayCopies(IPgStatistics map)
-    {
-        foreach (var id in map.PgsInState(static state => state.HasFlag(PgState.Degraded)))
-        {
-            var pg = map.PoolOf(id.Pool)!.Info((int)id.Seed);
-            foreach (var shard in pg.AvailableNoMissing)
-            {
-                if (!pg.Acting.Contains(shard.Osd))
-                {
-                    yield return (shard.Osd, id);
-                }
-            }
-        }
-    }
-
-    private IEnumerable<PgId> PgsOf(int osd) => map.PgsOf(osd).Concat(_strayCopies[osd]);
+    private IEnumerable<PgId> PgsOf(int osd) => statistics.PgsOf(osd).Concat(_pgs.Strays[osd]);
 }

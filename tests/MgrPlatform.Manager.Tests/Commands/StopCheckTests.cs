@@ -16,12 +16,12 @@ public sealed class StopCheckTests
             var random = new Random(seed);
             var hasUnknown = seed == 0;
             var map = GeneratedCluster.Of(64, pg => hasUnknown && pg == 0 ? new PgStat() : RandomPg(random));
-            var check = new StopCheck(map);
+            var check = new StopCheck(map, map.OsdMap);
             HashSet<int> safe = [];
             for (var osd = 0; osd < GeneratedCluster.OsdCount; osd++)
             {
                 HashSet<int> osds = [.. safe, osd];
-                var expected = new OfflinePgs(map, osds, map.PgInfos.Select(static pg => pg.Key));
+                var expected = new OfflinePgs(new ReportedPgs(map, map.OsdMap), osds, map.PgInfos.Select(static pg => pg.Key));
 
                 Assert.Equal(JsonBytes.Text(expected.Write), JsonBytes.Text(check.Report(osds).Write));
                 Assert.Equal(expected.IsSafe, check.TryAdd(safe, osd));

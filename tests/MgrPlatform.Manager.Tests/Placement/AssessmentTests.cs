@@ -9,6 +9,7 @@ using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Placement;
 
@@ -37,6 +38,18 @@ public sealed class AssessmentTests
     [InlineData("systemctl stop ceph-osd@3", "warning", "not_simulated")]
     [InlineData("config set osd osd_max_backfills 9", "warning", "not_simulated")]
     [InlineData("osd pool set by_host pg_autoscale_mode on", "warning", "not_simulated")]
+    [InlineData("osd pool set by_host compression_mode force", "warning", "not_simulated")]
+    [InlineData("osd unset noup", "warning", "not_simulated")]
+    [InlineData("mon ok-to-stop a", "warning", "not_simulated")]
+    [InlineData("osd ok-to-stop 3", "safe", "")]
+    [InlineData("osd ok-to-stop 0 1 2 3 4 5 6", "unsafe", "check_failed")]
+    [InlineData("osd safe-to-destroy 3", "unsafe", "check_failed")]
+    [InlineData("osd pool set-quota by_host max_bytes 1000", "unsafe", "quota")]
+    [InlineData("osd pool set-quota by_host max_bytes 1000000000", "safe", "")]
+    [InlineData("osd pool rename by_host other", "warning", "locks_out_clients")]
+    [InlineData("osd blocklist add 192.0.2.1", "warning", "locks_out_clients")]
+    [InlineData("auth rm client.admin", "warning", "locks_out_clients")]
+    [InlineData("osd set-full-ratio 1.0", "warning", "full_ratio")]
     [InlineData("for i in 1 2; do ceph osd out $i; done", "warning", "not_simulated")]
     public void A_script_gets_a_verdict_with_its_reason(string script, string verdict, string code)
     {
@@ -114,6 +127,91 @@ public sealed class AssessmentTests
             _statistics = RackReports.Report(_map, static _ => 0, firstPg: pg);
             return Assess(new AssessmentRequest(script)).Reasons.Exists(static reason => reason is { Code: "data_lost", IsUnsafe: true });
         }
+    }
+
+    [Fact]
+    public void Stopping_the_source_of_a_recovery_is_unsafe_until_it_has_finished()
+    {
+        var osds = new PgMapper(_map).Map(new PgId(RackMap.ByHost, 0)).Up;
+        PgShard[] source = [new(osds[0], PgShard.NoShard)];
+        _statistics = RackReports.Report(_map, static _ => 0, firstPg: new PgStat
+        {
+            State = PgState.Active | PgState.Degraded | PgState.RecoveryWait,
+            Up = osds,
+            Acting = osds,
+            AvailableNoMissing = source,
+            ObjectLocations = [new PgLocation(source, 5)],
+            Stats = ObjectStatSum.Of((ObjectStat.Objects, 5)),
+        });
+
+        var stop = Assess($"osd stop {osds[0]}");
+
+        Assert.Equal(("inactive", "Wait until recovery and backfill have finished."), (stop.Reasons[0].Code, stop.Reasons[0].Remedy));
+        Assert.Contains("Recovery has not finished for 1 PG.", stop.Present.DescribeConditions());
+        Assert.Contains(stop.Before.Failures.Found, failure => failure.Domain.Name == $"osd.{osds[0]}");
+        Assert.Equal("data_lost", Assess($"osd down {osds[0]}; osd purge {osds[0]} --force").Reasons[0].Code);
+        Assert.Equal("warning", Reason.VerdictOf(Assess($"osd stop {osds[1]}").Reasons));
+    }
+
+    [Fact]
+    public void A_down_osd_is_named_and_does_not_count_as_a_copy()
+    {
+        var osds = new PgMapper(_map).Map(new PgId(RackMap.ByHost, 0)).Up;
+        Apply($"osd down {osds[0]}");
+
+        var stop = Assess($"osd stop {osds[1]}");
+
+        Assert.Equal($"1 OSD is down: osd.{osds[0]}.", stop.Present.DescribeConditions().First());
+        Assert.Equal($"First start osd.{osds[0]}, and wait until recovery has finished.", stop.Reasons[0].Remedy);
+        Assert.Contains(stop.Before.Failures.Found, failure => failure.Domain.Name == $"osd.{osds[1]}");
+        Assert.Null(Assess("osd down all").Reasons[0].Remedy);
+    }
+
+    [Fact]
+    public void Unsetting_noout_includes_marking_a_down_osd_out()
+    {
+        Assert.Contains(Assess("osd stop 3").Reasons, static reason => reason.Code == "marked_out");
+        Assert.DoesNotContain(Assess("osd set noout; osd stop 3").Reasons, static reason => reason.Code == "marked_out");
+        Apply("osd set noout; osd down 3");
+
+        var assessment = Assess("osd unset noout");
+
+        Assert.Contains(assessment.Reasons, static reason => reason.Code == "marked_out");
+        Assert.Equal(Assess("osd out 3").Movement.ShardCount, assessment.Movement.ShardCount);
+        Assert.Empty(Assess("osd add-noout 3; osd unset noout").Reasons);
+    }
+
+    [Fact]
+    public void Reverting_a_change_before_its_backfill_moves_nothing()
+    {
+        var mistake = Assess("osd out 3");
+        _map = mistake.After.Map;
+
+        var revert = Assess("osd in 3").Movement;
+
+        Assert.Equal(0, revert.ShardCount);
+        Assert.Equal((mistake.Movement.ShardCount, mistake.Movement.Bytes), (revert.CancelledShards, revert.CancelledBytes));
+    }
+
+    [Fact]
+    public void Nothing_is_safe_with_reports_from_an_earlier_mapping_or_with_an_unknown_feature()
+    {
+        var map = _map;
+        OsdMap[] doubtful =
+        [
+            Assess("osd out 3").After.Map,
+            map with { Daemons = map.Daemons with { RequireOsdRelease = Release.Umbrella } },
+            map with { Client = map.Client with { Flags = (OsdMapFlags)(1 << 30) } },
+            map with { Client = map.Client with { Flags = OsdMapFlags.NoDown } },
+        ];
+        Assert.True(Assess("osd set noscrub").IsComplete);
+
+        Assert.All(doubtful, other =>
+        {
+            _map = other;
+            var assessment = Assess("osd set noscrub");
+            Assert.Equal((false, "warning"), (assessment.IsComplete, Reason.VerdictOf(assessment.Reasons)));
+        });
     }
 
     [Fact]
@@ -223,6 +321,12 @@ public sealed class AssessmentTests
     {
         var map = RackMap.Load();
         return map with { Daemons = map.Daemons with { FullRatio = 0.95f, BackfillFullRatio = 0.9f, NearFullRatio = 0.85f } };
+    }
+
+    private void Apply(string script)
+    {
+        _map = Assess(script).After.Map;
+        _statistics = RackReports.Report(_map, static _ => 0);
     }
 
     private Assessment Assess(string script) => Assess(new AssessmentRequest(script) { Rebuilds = true });

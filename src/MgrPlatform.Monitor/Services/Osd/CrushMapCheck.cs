@@ -77,7 +77,7 @@ internal static class CrushMapCheck
                 return $"rule {pool.CrushRule} has the ruleset {rule.Ruleset}; both must be the same";
             }
 
-            if (rule.Type != (byte)pool.Type)
+            if (rule.PoolType != pool.Type)
             {
                 return $"pool {id} type does not match rule {pool.CrushRule}";
             }

@@ -140,6 +140,46 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
         }
     }
 
+    /// <param name="wait">For a prediction, how much longer the OSDs stay down.</param>
+    public bool MarkOutDownOsds(TimeSpan wait = default)
+    {
+        var any = false;
+        OsdCounts? counts = null;
+        var subtrees = new SortedDictionary<int, bool>();
+        for (var osd = 0; osd < Pending.MaxOsd; osd++)
+        {
+            if (Pending.IsUp(osd) || !Pending.IsIn(osd))
+            {
+                _downSince.Remove(osd);
+                continue;
+            }
+
+            // If a whole subtree is down, the cause is probably the network or the power. Its OSDs are not marked out, and each
+            // gets the full interval to start when the first one returns.
+            var isSubtreeDown = IsSubtreeDown(osd, subtrees);
+            if (!_downSince.TryGetValue(osd, out var since) || isSubtreeDown)
+            {
+                _downSince[osd] = since = Monitor.Elapsed;
+            }
+
+            // An OSD that has never been up is not marked out.
+            if (!isSubtreeDown
+                && IsDueOut(osd, Monitor.Elapsed - since + wait)
+                && !Pending.StateOf(osd).HasFlag(OsdState.New)
+                && !Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut)
+                && (counts ??= Pending.CountOsds()).HasInRatio(Options.MinInRatio))
+            {
+                Monitor.Log(
+                    LogLevel.Information, $"Marking osd.{osd} out (has been down for {(Monitor.Elapsed - since).TotalSeconds:F0} seconds)");
+                Pending.MarkOut(osd, automatically: true);
+                counts = counts.Value with { In = counts.Value.In - 1 };
+                any = true;
+            }
+        }
+
+        return any;
+    }
+
     private bool MarkFailed()
     {
         _failures.ForgetReporters(Pending.IsUp);
@@ -176,43 +216,6 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
                 Monitor.Log(
                     LogLevel.Information,
                     $"osd.{osd} marked down after no beacon for {(Monitor.Elapsed - lastBeacon).TotalSeconds:F0} seconds");
-                any = true;
-            }
-        }
-
-        return any;
-    }
-
-    private bool MarkOutDownOsds()
-    {
-        var any = false;
-        OsdCounts? counts = null;
-        var subtrees = new SortedDictionary<int, bool>();
-        for (var osd = 0; osd < Pending.MaxOsd; osd++)
-        {
-            if (Pending.IsUp(osd) || !Pending.IsIn(osd))
-            {
-                _downSince.Remove(osd);
-                continue;
-            }
-
-            // If a whole subtree is down, the cause is probably the network or the power. Its OSDs are not marked out, and each
-            // gets the full interval to start when the first one returns.
-            if (!_downSince.TryGetValue(osd, out var since) || IsSubtreeDown(osd, subtrees))
-            {
-                _downSince[osd] = since = Monitor.Elapsed;
-            }
-
-            // An OSD that has never been up is not marked out.
-            if (IsDueOut(osd, Monitor.Elapsed - since)
-                && !Pending.StateOf(osd).HasFlag(OsdState.New)
-                && !Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut)
-                && (counts ??= Pending.CountOsds()).HasInRatio(Options.MinInRatio))
-            {
-                Monitor.Log(
-                    LogLevel.Information, $"Marking osd.{osd} out (has been down for {(Monitor.Elapsed - since).TotalSeconds:F0} seconds)");
-                Pending.MarkOut(osd, automatically: true);
-                counts = counts.Value with { In = counts.Value.In - 1 };
                 any = true;
             }
         }

@@ -95,6 +95,8 @@ public sealed class OsdMapService : PaxosService
     internal bool AcceptsInvalidUpmaps { get; init; }
 
     /// <summary>The changes for the next epoch. Available only on the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
+    internal FailureDetector FailureDetector => _liveness;
+
     internal PendingOsdMap Pending => _pending ?? throw new InvalidOperationException("the OSD map has no pending changes here");
 
     internal PgCreations PendingCreations { get; private set; } = new();

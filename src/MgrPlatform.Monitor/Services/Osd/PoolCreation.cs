@@ -237,7 +237,7 @@ internal static class PoolCreation
 
     private static void CheckRule(CrushRule rule, int id, PoolType type, int size)
     {
-        if (rule.Type != (byte)type)
+        if (rule.PoolType != type)
         {
             throw new CommandException(
                 Errno.Invalid,

@@ -297,7 +297,7 @@ internal sealed class PoolSetCommands(OsdMapWriter writer)
     {
         var id = Pending.Crush.FindRule(name) ?? throw new CommandException(Errno.NotFound, $"crush rule {name} does not exist");
         var rule = Pending.Crush.Rules[id]!;
-        Refuse.If(rule.Type != (byte)pool.Type, Errno.Invalid, $"crush rule {name} type does not match pool");
+        Refuse.If(rule.PoolType != pool.Type, Errno.Invalid, $"crush rule {name} type does not match pool");
         PoolCreation.CheckRuleSize(rule, id, pool.Size);
         return pool with { CrushRule = (byte)id };
     }

@@ -105,6 +105,16 @@ public sealed class ScratchMonitor : IDisposable
         Commit();
     }
 
+    /// <summary>The OSDs that the monitors would mark out on their own if they stayed down. The map is not changed.</summary>
+    public int[] PredictAutoOuts()
+    {
+        _service.FailureDetector.MarkOutDownOsds(wait: TimeSpan.FromDays(365));
+        int[] osds = [.. Enumerable.Range(0, Map.Client.MaxOsd).Where(osd => Map.IsIn(osd) && !_service.Pending.IsIn(osd))];
+        _service.BeginLeading();
+        _service.Context.Effects.Clear();
+        return osds;
+    }
+
     public void Dispose() => _store.Dispose();
 
     private CommandResult Write(MonitorCommand handler, CommandCall call)

@@ -1,0 +1,62 @@
+using MgrPlatform.Snapshots;
+using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
+
+namespace MgrPlatform.Placement.Copies;
+
+/// <summary>What the PGs of a pool need to become active.</summary>
+internal sealed record PeeringRule
+{
+    private readonly CrushIndex _tree;
+    private readonly bool _isStretchCluster;
+
+    public PeeringRule(OsdMap map, PgPool pool)
+    {
+        _tree = CrushIndex.Of(map.Client.Crush);
+        _isStretchCluster = map.Daemons.Stretch is { Enabled: true, Degraded: 0 };
+        Size = pool.Size;
+        MinSize = pool.MinSize;
+        DataShards = PgEstimates.DataShardsOf(map, pool);
+        IsErasure = pool.Type == PoolType.Erasure;
+        Sites = pool.PeeringCrush ?? PeeringCrush.None;
+    }
+
+    public int Size { get; }
+
+    public int MinSize { get; private init; }
+
+    /// <summary>How many shards are needed to read an object.</summary>
+    public int DataShards { get; }
+
+    public bool IsErasure { get; }
+
+    public bool IsStretched => Sites.BucketCount > 0;
+
+    /// <summary>The CRUSH type of a site, such as <c>datacenter</c>.</summary>
+    public string SiteType => _tree.Map.TypeNames.GetValueOrDefault((int)Sites.BucketBarrier, "site");
+
+    private PeeringCrush Sites { get; init; }
+
+    /// <summary>
+    /// The rule after a failure of this type. If a site fails together with its monitors, Ceph enters degraded stretch mode. It does not
+    /// if only the OSDs stop.
+    /// </summary>
+    public PeeringRule AfterLossOf(string type) =>
+        _isStretchCluster && IsStretched && type == SiteType ? this with { Sites = PeeringCrush.None, MinSize = MinSize / 2 } : this;
+
+    /// <summary>Whether an acting set has OSDs in enough sites, including the mandatory one.</summary>
+    public bool SpansSites(IEnumerable<int> osds)
+    {
+        if (!IsStretched)
+        {
+            return true;
+        }
+
+        var sites = osds.Where(static osd => osd != Shards.NoOsd).Select(SiteOf).ToHashSet();
+        var hasMandatory = Sites.MandatoryMember == PeeringCrush.None.MandatoryMember || sites.Contains(Sites.MandatoryMember);
+        return sites.Count >= Sites.BucketCount && hasMandatory;
+    }
+
+    // As in Ceph, the OSDs outside every site count as one more site.
+    private int SiteOf(int osd) => _tree.AncestorsOf(osd).FirstOrDefault(bucket => bucket.Type == Sites.BucketBarrier)?.Id ?? 0;
+}
