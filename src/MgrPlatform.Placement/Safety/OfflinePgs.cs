@@ -15,6 +15,7 @@ public sealed class OfflinePgs
     private readonly List<PgId> _becomeInactive = [];
     private readonly List<PgId> _becomeDegraded = [];
     private readonly List<PgId> _becomeMoreDegraded = [];
+    private readonly List<PgId> _missedByCeph = [];
 
     /// <param name="pgs">The PGs to examine, in the order of the report.</param>
     internal OfflinePgs(ReportedPgs reported, IReadOnlySet<int> osds, IEnumerable<PgId> pgs)
@@ -23,6 +24,13 @@ public sealed class OfflinePgs
         foreach (var id in pgs)
         {
             Add(reported, id, reported.InfoOf(id));
+        }
+
+        // They are listed only if they decide the answer, so that a refusal reads like Ceph's whenever Ceph refuses too.
+        if (BadCount == 0)
+        {
+            _becomeInactive.AddRange(_missedByCeph);
+            BadCount = _missedByCeph.Count;
         }
     }
 
@@ -96,8 +104,13 @@ public sealed class OfflinePgs
         // Ceph lists a degraded PG only for the OSDs that have no missing objects. It misses the PGs that need a partial copy.
         var isDegraded = (stat.State & PgState.Degraded) != 0;
         var holders = isDegraded ? stat.AvailableNoMissing.Select(static shard => shard.Osd) : stat.Acting;
-        if (!holders.Any(Osds.Contains) && !(hasTooFew && isWorse))
+        if (!holders.Any(Osds.Contains))
         {
+            if (hasTooFew && isWorse)
+            {
+                _missedByCeph.Add(id);
+            }
+
             return;
         }
 

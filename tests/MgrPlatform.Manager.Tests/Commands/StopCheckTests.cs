@@ -47,6 +47,21 @@ public sealed class StopCheckTests
         Assert.StartsWith($$"""{"ok_to_stop":true,"osds":{{expected}},""", result.OutputText, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_osd_that_alone_has_some_objects_can_be_neither_stopped_nor_destroyed()
+    {
+        // No OSD has every object, so ceph-mgr would ignore this PG.
+        var map = GeneratedCluster.Of(1, static _ => GeneratedCluster.On(0, 10, 20) with
+        {
+            State = PgState.Active | PgState.Degraded | PgState.RecoveryWait,
+            ObjectLocations = [new([new(5, PgShard.NoShard)], 3), new([new(0, PgShard.NoShard)], 4)],
+        });
+
+        Assert.Equal(-Errno.Busy, GeneratedCluster.Run(map, """{"prefix":"osd ok-to-stop","ids":["5"]}""").Code);
+        Assert.Equal(0, GeneratedCluster.Run(map, """{"prefix":"osd ok-to-stop","ids":["6"]}""").Code);
+        Assert.NotEqual(0, GeneratedCluster.Run(map, """{"prefix":"osd safe-to-destroy","ids":["5"]}""").Code);
+    }
+
     private static PgStat RandomPg(Random random)
     {
         int[] Osds() => [.. Enumerable.Range(0, 3).Select(_ => random.Next(GeneratedCluster.OsdCount))];

@@ -291,6 +291,7 @@ public sealed class AssessmentTests
         var straws = crush.Buckets.Select(static bucket =>
             bucket is null ? null : bucket with { Algorithm = CrushAlgorithm.Straw, Derived = bucket.Weights });
         _map = _map with { Client = _map.Client with { Crush = crush with { Buckets = [.. straws] } } };
+        _statistics = RackReports.Report(_map, static _ => 0);
 
         Assert.Equal("not_simulated", Assert.Single(Assess("osd crush reweight osd.3 0").Reasons).Code);
     }
