@@ -50,6 +50,11 @@ internal sealed class AssessmentText(JsonElement assessment)
 
     private static string Survived(JsonElement state, string type)
     {
+        if (NumberOf(state, "inactive_pgs") > 0)
+        {
+            return "none (PGs are inactive)";
+        }
+
         var all = NumberOf(state.GetProperty("failures_checked"), type) ?? 0;
         var failures = ListOf(state, "failures").FindAll(failure => failure.GetProperty("type").ValueEquals(type));
         var stopping = failures.Count(static failure => NumberOf(failure, "stopped_pgs") > 0);

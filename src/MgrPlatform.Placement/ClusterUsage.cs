@@ -46,6 +46,9 @@ internal sealed class ClusterUsage
     /// <summary>Null before the first statistics.</summary>
     public IPgStatistics? Statistics { get; }
 
+    public IReadOnlySet<int> OsdsOfDegradedPgs => field ??=
+        _pools.Keys.SelectMany(CopiesOf).Where(static pg => pg.IsDegraded).SelectMany(static pg => pg.Osds).ToHashSet();
+
     public PoolReports ReportsOf(long pool) => _pools[pool];
 
     /// <summary>Null for <see cref="Shards.NoOsd"/> and for IDs beyond the map.</summary>
@@ -84,11 +87,7 @@ internal sealed class ClusterUsage
     /// <summary>The copies of a PG, or of its parent if it is yet to split off.</summary>
     public PgCopies CopiesOf(long pool, uint seed)
     {
-        if (!_copies.TryGetValue(pool, out var copies))
-        {
-            _copies[pool] = copies = _pools.ContainsKey(pool) ? ReadCopies(pool) : [PgCopies.WhereMapped];
-        }
-
+        var copies = CopiesOf(pool);
         return copies[PgMapper.StableModulo(seed, (uint)copies.Length)];
     }
 
@@ -124,6 +123,16 @@ internal sealed class ClusterUsage
         osd.HeldData += data;
         osd.HeldBytes += pool.ShardBytes(seed) ?? 0;
         osd.RecoveringData += pool.IsRecovering(seed) ? data : 0;
+    }
+
+    private PgCopies[] CopiesOf(long pool)
+    {
+        if (!_copies.TryGetValue(pool, out var copies))
+        {
+            _copies[pool] = copies = _pools.ContainsKey(pool) ? ReadCopies(pool) : [PgCopies.WhereMapped];
+        }
+
+        return copies;
     }
 
     private PgCopies[] ReadCopies(long pool)

@@ -12,6 +12,7 @@ public sealed class AssessmentTextTests
 
     private readonly JsonNode _assessment = JsonNode.Parse($$"""
         {"verdict": "safe", "reasons": [], "steps": [], "new_osds": [], "shards_moved": 2, "bytes_moved": 4096, "bytes_moved_if_held": 4096,
+         "complete": true, "conditions": [], "shards_pending": 0, "shards_cancelled": 0, "bytes_cancelled": 0,
          "dropped_upmaps": 0, "before": {{State}}, "after": {{State}} }
         """)!;
 
@@ -28,6 +29,25 @@ public sealed class AssessmentTextTests
         Assert.Matches(@"Fullest OSD +50.0% \(osd.1\) +unknown\n", Text);
         Assert.Matches("Failures survived: host +3 of 3 +at most 3 of 3\n", Text);
         Assert.Matches("Free: rbd +1.0 KiB +unknown\n", Text);
+    }
+
+    [Fact]
+    public void An_incomplete_result_says_so_first_and_has_no_figures()
+    {
+        _assessment["verdict"] = "warning";
+        _assessment["complete"] = false;
+        _assessment["shards_moved"] = 0;
+        _assessment["conditions"] = new JsonArray("1 OSD is down: osd.3.");
+
+        Assert.Equal("Verdict: warning (incomplete)\nNow: 1 OSD is down: osd.3.\n\nIt is unknown whether data moves.\n", Text);
+    }
+
+    [Fact]
+    public void A_cluster_with_inactive_pgs_survives_no_failure()
+    {
+        _assessment["after"]!["inactive_pgs"] = 1;
+
+        Assert.Matches("Failures survived: host +3 of 3 +none", Text);
     }
 
     [Fact]

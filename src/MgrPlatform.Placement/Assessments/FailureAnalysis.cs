@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using MgrPlatform.Placement.Copies;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Placement.Assessments;
 
@@ -28,7 +27,7 @@ internal sealed class FailureAnalysis
     {
         _outlook = outlook;
         _baseline = baseline;
-        Domains = FailureDomain.Of(Map, baseline.HostnameOf);
+        Domains = FailureDomain.Of(Map, baseline.Usage.OsdsOfDegradedPgs, baseline.HostnameOf);
         _failures = new Failure?[Domains.Count];
         _osdsOf = new HashSet<int>?[Domains.Count];
         var domainsOf = Domains.SelectMany(static (domain, index) => domain.Osds.Select(osd => (Osd: osd, Domain: index)))
@@ -84,7 +83,6 @@ internal sealed class FailureAnalysis
         List<int> seen = [];
         var pool = _outlook.Pools[id];
         var states = _outlook.States;
-        var reports = _baseline.Map.Client.Pools.ContainsKey(id) ? _baseline.Usage.ReportsOf(id) : null;
         var cursor = _outlook.Mapper.OpenPool(id);
         for (var seed = 0u; seed < cursor.Count; seed++)
         {
@@ -100,8 +98,8 @@ internal sealed class FailureAnalysis
             }
 
             // A PG that lacks copies now is at risk until it has recovered, however good its final placement is.
-            var isDegraded = reports?.FindInfo(seed) is { } pg && (pg.State.HasFlag(PgState.Degraded) || pg.State.NeedsRecovery());
-            var copies = isDegraded ? _baseline.Usage.CopiesOf(id, seed) : PgCopies.WhereMapped;
+            var copies = _baseline.Usage.CopiesOf(id, seed);
+            var isDegraded = copies.IsDegraded;
             var spare = isDegraded || pool.Rule.IsStretched ? 0 : running - pool.Rule.MinSize;
             FindDomains(isDegraded ? [.. final, .. copies.Osds] : final, spare, seen, candidates);
             foreach (var domain in candidates)

@@ -10,10 +10,13 @@ internal sealed record FailureDomain(string Type, string Name, int[] Osds)
     public const string Machine = "machine";
 
     /// <summary>Leaves out roots and other buckets that hold every OSD.</summary>
-    public static List<FailureDomain> Of(OsdMap map, Func<int, string?> hostnameOf)
+    /// <param name="needed">The OSDs that count even if they are out.</param>
+    public static List<FailureDomain> Of(OsdMap map, IReadOnlySet<int> needed, Func<int, string?> hostnameOf)
     {
         var tree = CrushIndex.Of(map.Client.Crush);
-        var osds = Enumerable.Range(0, map.Client.OsdStates.Count).Where(map.IsIn).ToList();
+        var osds = Enumerable.Range(0, map.Client.OsdStates.Count)
+            .Where(osd => map.IsIn(osd) || (map.IsUp(osd) && needed.Contains(osd)))
+            .ToList();
         var buckets = osds
             .SelectMany(osd => tree.AncestorsOf(osd).SkipLast(1).Select(bucket => (Bucket: bucket.Id, Osd: osd)))
             .GroupBy(static entry => entry.Bucket, static entry => entry.Osd)

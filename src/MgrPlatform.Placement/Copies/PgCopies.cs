@@ -24,6 +24,7 @@ internal readonly struct PgCopies
         _acting = pg.Acting as int[] ?? [.. pg.Acting];
         _hasWholeLog = counters.LogStart.Version == 0 && counters.Version.Version > 0;
         HasUnfound = counters.CountOf(ObjectStat.ObjectsUnfound) > 0;
+        IsDegraded = pg.State.LacksCopies();
         ReportedEpoch = counters.ReportedEpoch;
         if (!pg.State.IsKnownClean())
         {
@@ -40,6 +41,8 @@ internal readonly struct PgCopies
     public static PgCopies WhereMapped => default;
 
     public bool IsEmpty { get; }
+
+    public bool IsDegraded { get; }
 
     public bool HasUnfound { get; }
 

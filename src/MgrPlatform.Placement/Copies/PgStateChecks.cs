@@ -12,5 +12,7 @@ public static class PgStateChecks
     /// <summary>Whether log-based recovery is pending, so that acting OSDs can lack objects.</summary>
     internal static bool NeedsRecovery(this PgState state) => state.HasAny(Recovery);
 
+    internal static bool LacksCopies(this PgState state) => state.HasAny(Recovery | PgState.Degraded);
+
     internal static bool HasAny(this PgState state, PgState wanted) => (state & wanted) != 0;
 }

@@ -15,7 +15,7 @@ internal sealed class ReportedPgs(IPgStatistics statistics, OsdMap map)
     public OsdMap Map => map;
 
     /// <summary>By OSD, the PGs that depend on it although it is not acting.</summary>
-    public ILookup<int, PgId> Strays => field ??= statistics.PgsInState(MayHaveStrays)
+    public ILookup<int, PgId> Strays => field ??= statistics.PgsInState(PgStateChecks.LacksCopies)
         .SelectMany(pg => CopiesOf(pg).Osds.Except(InfoOf(pg).Acting).Select(osd => (Osd: osd, Pg: pg)))
         .ToLookup(static copy => copy.Osd, static copy => copy.Pg);
 
@@ -27,6 +27,4 @@ internal sealed class ReportedPgs(IPgStatistics statistics, OsdMap map)
     public PgCopies CopiesOf(PgId pg) => RuleOf(pg) is { } rule
         ? new PgCopies(InfoOf(pg), statistics.PoolOf(pg.Pool)!.Counters((int)pg.Seed), rule, OsdStates.Of(map))
         : PgCopies.WhereMapped;
-
-    private static bool MayHaveStrays(PgState state) => state.HasFlag(PgState.Degraded) || state.NeedsRecovery();
 }
