@@ -15,6 +15,7 @@ RELEASES = {
 ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
 
 THRASH_SECONDS = 1200
+VERDICT_COMMANDS = 100
 MINUTES_PER_CEPH_RELEASE = 20
 
 UNPACK = '''
@@ -43,6 +44,7 @@ def rows(context: Context) -> list[Row]:
         *upgrades(context, unpack),
         *scripts(context, unpack),
         *thrashers(context, unpack),
+        *verdicts(context, unpack),
     ]
 
 
@@ -87,4 +89,13 @@ def thrashers(context: Context, unpack: Step) -> list[Step]:
     return [
         Step('thrasher/16', [*command, '--release', '16'], 60, ['ceph16'], [unpack]),
         Step('thrasher/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'ceph-test'], [unpack]),
+    ]
+
+
+def verdicts(context: Context, unpack: Step) -> list[Step]:
+    command = ['tests/assets/thrasher/verdicts', '--seed', str(context.seed), '--commands', str(VERDICT_COMMANDS)]
+    return [
+        Step('verdicts/16', [*command, '--release', '16'], 60, ['ceph16'], [unpack]),
+        Step('verdicts/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20'], [unpack]),
+        Step('verdicts/stretch', [*command, '--release', '20', '--stretch'], 60, ['ceph16', 'ceph20'], [unpack]),
     ]

@@ -41,6 +41,11 @@ class Daemons:
         """Requests an orderly shutdown. Like systemd, it kills a daemon that takes too long."""
         self._end(name, signal.SIGTERM)
 
+    def await_exit(self, name: str) -> None:
+        """Waits for a daemon that the cluster has told to exit, and kills it if that takes too long."""
+        if process := self._running.pop(name, None):
+            _reap(process)
+
     def check(self) -> None:
         for name, process in self._running.items():
             if process.poll() is not None:
@@ -59,11 +64,7 @@ class Daemons:
             return
         process.send_signal(first_signal)
         process.send_signal(signal.SIGCONT)
-        try:
-            process.wait(15)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
+        _reap(process)
         del self._running[name]
         if process.returncode in (-signal.SIGABRT, -signal.SIGSEGV):
             raise self._crash(name, process.returncode)
@@ -72,3 +73,11 @@ class Daemons:
         lines = (self._folder / f"{name}.out").read_text(errors="replace").splitlines()
         assertions = [line for line in lines if "FAILED ceph_assert" in line or "ceph_abort_msg" in line]
         return Failure("\n".join([f"{name} crashed with status {status}", *(assertions[:1] or lines[-20:])]))
+
+
+def _reap(process: "subprocess.Popen[bytes]") -> None:
+    try:
+        process.wait(15)
+    except subprocess.TimeoutExpired:
+        process.kill()
+        process.wait()

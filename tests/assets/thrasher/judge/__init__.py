@@ -1,0 +1,1 @@
+"""Compares the verdicts of `preview` with what Ceph does. See ../README.md."""

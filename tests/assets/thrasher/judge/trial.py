@@ -1,0 +1,78 @@
+"""Previews changes, runs them, and records what Ceph did."""
+
+import random
+import shutil
+from pathlib import Path
+from typing import Iterator, Optional
+
+from ..admin import Refused
+from ..cluster import Cluster
+from ..waiting import in_background
+from . import preview
+from .changes import Change, Changes
+from .client import Client
+from .harm import Harm
+from .results import Case
+from .stage import Stage
+from .state import State, StateReader
+
+
+class Trials:
+    def __init__(self, cluster: Cluster, mgrp: Path, chance: random.Random, take_snapshots: bool) -> None:
+        self._topology = cluster.topology
+        self._mgrp = mgrp
+        self._chance = chance
+        self._take_snapshots = take_snapshots
+        self._snapshot = cluster.folder / "before.snapshot"
+        self._reader = StateReader(cluster)
+        client = Client(cluster)
+        self._harm = Harm(cluster, self._reader, client)
+        self._stage = Stage(cluster, self._reader, client, chance)
+        keyring = cluster.create_key("client.reader", "mon 'allow r' mgr 'allow r'")
+        self._source = ["-c", str(cluster.conf), "--id", "reader", "-k", str(keyring)]
+
+    def cases(self, per_state: int) -> Iterator[Case]:
+        """Never ends. The last change in each state removes OSDs, because that cannot be undone."""
+        while True:
+            name = self._stage.prepare_next()
+            for remaining in reversed(range(per_state)):
+                state = self._reader.settled()
+                changes = Changes(self._chance, self._topology, state)
+                change = changes.reversible() if remaining else changes.removal()
+                if case := self._try(change, state):
+                    yield {**case, "stage": name}
+                    if remaining:
+                        self._stage.undo(change)
+
+    def keep_snapshot(self, file: Path) -> None:
+        """Saves the snapshot from before the latest case."""
+        shutil.move(self._snapshot, file)
+
+    def _try(self, change: Change, before: State) -> Optional[Case]:
+        service = self._harm.service(before)
+        previewing = in_background(lambda: preview.assess(self._mgrp, self._source, change.script))
+        if self._take_snapshots:
+            preview.save_snapshot(self._mgrp, self._source, self._snapshot)
+        assessment = previewing.result()
+        try:
+            self._stage.apply(change)
+        except Refused as refusal:
+            print(f"not counted: {refusal}", flush=True)
+            return None
+        after = self._reader.settled()
+        stopped = self._harm.stopped_pgs(service, after)
+        lost = self._harm.lost_pgs(after, change.removed) if change.removed else set()
+        return {
+            "script": change.script,
+            "outcome": "lost_data" if lost else "stopped_io" if stopped else "harmless",
+            "unhealthy": not before.is_healthy,
+            "stopped_pgs": sorted(stopped),
+            "lost_pgs": sorted(lost),
+            **assessment,
+            "pg_states": {pg: [_describe(before, pg), _describe(after, pg)] for pg in sorted(before.pgs)},
+        }
+
+
+def _describe(state: State, pg: str) -> str:
+    report = state.pgs[pg]
+    return f"{report['state']} up {report['up']} acting {report['acting']} unfound {report['stat_sum']['num_objects_unfound']}"
