@@ -180,7 +180,7 @@ internal sealed class Assessment
             .SelectMany(static step => step.Reasons.Select(reason => (step.Command, Reason: reason)))
             .Where(entry => entry.Reason.IsUnsafe && !_sideEffects.Contains(entry.Reason))
             .DistinctBy(static entry => entry.Reason.Code)
-            .Where(entry => !final.Exists(reason => reason.Code == entry.Reason.Code))
+            .Where(entry => !final.Exists(reason => reason.IsUnsafe && reason.Code == entry.Reason.Code))
             .Select(static entry => entry.Reason with { Text = $"Temporarily, after '{entry.Command.Text}': {entry.Reason.Text}" });
         var gaps = Steps.Where(static step => step.Gap is not null)
             .Select(static step => Reason.NotSimulated($"'{step.Command.Text}' is not simulated, because {step.Gap}."));

@@ -32,9 +32,9 @@ internal sealed class PgJudge
         }
     }
 
-    public Reason?[] FindHarm() => [FindLostData(), FindInactive() ?? FindWorseInactive() ?? FindNotRecovered(), FindUnplaced()];
+    public Reason?[] FindHarm() => [FindLostData(), FindInactive() ?? FindWorseInactive() ?? FindNotRecovered(), FindTooFewSites()];
 
-    public Reason?[] FindWarnings() => [FindUnmapped() ?? FindMissing(), FindFewerCopies(), FindUnknownCode()];
+    public Reason?[] FindWarnings() => [FindUnplaced(), FindUnmapped() ?? FindMissing(), FindFewerCopies(), FindUnknownCode()];
 
     private static List<PgId> IdsOf(List<Change> changes) => changes.ConvertAll(static change => change.Pg);
 
@@ -84,18 +84,14 @@ internal sealed class PgJudge
         ? Unsafe("not_recovered", $"Fewer than min_size complete shards remain for {Name(pgs)}, so 'osd ok-to-stop' refuses this.")
         : null;
 
-    private Reason? FindUnplaced()
-    {
-        if (Find(static change => change.New.IsUnplaced && !change.Old.IsUnplaced) is not [var first, ..] pgs)
-        {
-            return null;
-        }
+    private Reason? FindTooFewSites() => Find(static change => change.BecomesUnplaced && change.New.Unmapped == 0) is { } pgs
+        ? Reason.Unsafe("unplaced", $"CRUSH places {Name(pgs)} in too few sites for stretch mode, so I/O stops when the data has moved.")
+        : null;
 
-        var text = first.New.Unmapped > 0
-            ? $"CRUSH finds fewer than min_size OSDs for {Name(pgs)}, so the data has nowhere to go."
-            : $"CRUSH places {Name(pgs)} in too few sites for stretch mode, so I/O stops when the data has moved.";
-        return Reason.Unsafe("unplaced", text);
-    }
+    // The OSDs that have the data keep serving such a PG.
+    private Reason? FindUnplaced() => Find(static change => change.BecomesUnplaced && change.New.Unmapped > 0) is { } pgs
+        ? Reason.Warning("unplaced", $"CRUSH finds fewer than min_size OSDs for {Name(pgs)}, so the data has nowhere to go.")
+        : null;
 
     private Reason? FindUnmapped() =>
         Find(static change => change.New.Unmapped > change.Old.Unmapped && change.New.Missing > change.Old.Missing) is { } pgs
@@ -179,6 +175,8 @@ internal sealed class PgJudge
         public bool StopsIo => Old.Status.ServesIo && !New.Status.ServesIo;
 
         public bool BecomesUnavailable => New.Status.Obstacle == PgObstacle.DataUnavailable && Old.Status.Obstacle != New.Status.Obstacle;
+
+        public bool BecomesUnplaced => New.IsUnplaced && !Old.IsUnplaced;
 
         public bool FallsBelowMinSize => LostCopies > 0 && New.Status.Copies < Rule.MinSize;
 

@@ -15,7 +15,7 @@ public sealed class OfflinePgs
     private readonly List<PgId> _becomeInactive = [];
     private readonly List<PgId> _becomeDegraded = [];
     private readonly List<PgId> _becomeMoreDegraded = [];
-    private readonly List<PgId> _missedByCeph = [];
+    private readonly List<PgId> _harmed = [];
 
     /// <param name="pgs">The PGs to examine, in the order of the report.</param>
     internal OfflinePgs(ReportedPgs reported, IReadOnlySet<int> osds, IEnumerable<PgId> pgs)
@@ -26,11 +26,14 @@ public sealed class OfflinePgs
             Add(reported, id, reported.InfoOf(id));
         }
 
-        // They are listed only if they decide the answer, so that a refusal reads like Ceph's whenever Ceph refuses too.
-        if (BadCount == 0)
+        // The lists are corrected only if that changes the answer, so that they equal Ceph's whenever Ceph refuses too.
+        if (BadCount == 0 && _harmed.Count > 0)
         {
-            _becomeInactive.AddRange(_missedByCeph);
-            BadCount = _missedByCeph.Count;
+            var harmed = _harmed.ToHashSet();
+            _becomeDegraded.RemoveAll(harmed.Contains);
+            _becomeMoreDegraded.RemoveAll(harmed.Contains);
+            _becomeInactive.AddRange(_harmed);
+            BadCount = _harmed.Count;
         }
     }
 
@@ -99,18 +102,17 @@ public sealed class OfflinePgs
         }
 
         var rule = reported.RuleOf(id);
-        var (hasTooFew, isWorse) = rule is null ? default : Judge(reported.CopiesOf(id), rule, OsdStates.Of(reported.Map), stat);
+        var osds = OsdStates.Of(reported.Map) with { Stopped = Osds };
+        if (rule is not null && IsHarmed(reported.CopiesOf(id), rule, osds, stat))
+        {
+            _harmed.Add(id);
+        }
 
-        // Ceph lists a degraded PG only for the OSDs that have no missing objects. It misses the PGs that need a partial copy.
+        // The rest sorts the PG into Ceph's lists, which know neither partial copies nor stretch mode.
         var isDegraded = (stat.State & PgState.Degraded) != 0;
         var holders = isDegraded ? stat.AvailableNoMissing.Select(static shard => shard.Osd) : stat.Acting;
         if (!holders.Any(Osds.Contains))
         {
-            if (hasTooFew && isWorse)
-            {
-                _missedByCeph.Add(id);
-            }
-
             return;
         }
 
@@ -127,7 +129,7 @@ public sealed class OfflinePgs
             isBad = true;
         }
 
-        if (hasTooFew)
+        if (holders.Distinct().Count(osds.IsUp) < rule?.MinSize)
         {
             _becomeInactive.Add(id);
             isBad = true;
@@ -143,12 +145,11 @@ public sealed class OfflinePgs
         }
     }
 
-    private (bool HasTooFew, bool IsWorse) Judge(PgCopies copies, PeeringRule rule, OsdStates osds, PgInfo stat)
+    private static bool IsHarmed(PgCopies copies, PeeringRule rule, OsdStates osds, PgInfo stat)
     {
         var up = stat.Up as int[] ?? [.. stat.Up];
-        var before = copies.Judge(rule, osds, up);
-        var after = copies.Judge(rule, osds with { Stopped = Osds }, up);
-        var stopsIo = before.ServesIo && !after.ServesIo;
-        return (stopsIo || after.Copies < rule.MinSize, stopsIo || after.Copies < before.Copies);
+        var before = copies.Judge(rule, osds with { Stopped = null }, up);
+        var after = copies.Judge(rule, osds, up);
+        return (before.ServesIo && !after.ServesIo) || after.Copies < Math.Min(before.Copies, rule.MinSize);
     }
 }

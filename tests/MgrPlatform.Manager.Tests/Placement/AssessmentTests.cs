@@ -30,7 +30,8 @@ public sealed class AssessmentTests
     [InlineData("osd pause", "unsafe", "paused")]
     [InlineData("osd pause; osd unpause", "unsafe", "paused")]
     [InlineData("osd down 0 1 2 3 4 5 6", "unsafe", "inactive")]
-    [InlineData("osd crush rule create-replicated x h0 host; osd pool set by_host crush_rule x", "unsafe", "unplaced")]
+    [InlineData("osd crush rule create-replicated x h0 host; osd pool set by_host crush_rule x", "warning", "unplaced")]
+    [InlineData("osd out all", "unsafe", "inactive")]
     [InlineData("osd pool set by_host size 2", "warning", "fewer_copies")]
     [InlineData("osd pool set by_host min_size 3", "warning", "failure_stops_io")]
     [InlineData("osd pool set by_host crush_rule hdd", "warning", "much_data")]
@@ -294,6 +295,30 @@ public sealed class AssessmentTests
         _statistics = RackReports.Report(_map, static _ => 0);
 
         Assert.Equal("not_simulated", Assert.Single(Assess("osd crush reweight osd.3 0").Reasons).Code);
+    }
+
+    [Fact]
+    public void An_erasure_coded_pool_can_use_an_msr_rule()
+    {
+        var crush = _map.Client.Crush!;
+        var id = crush.Rules.Count;
+        CrushStep[] steps = [crush.Rules[0]!.Steps[0], new(CrushOperation.ChooseMsr, 6, 0), new(CrushOperation.Emit, 0, 0)];
+        var rule = new CrushRule((byte)id, CrushRule.MsrIndependent, 1, 100, steps);
+        crush = crush with { Rules = [.. crush.Rules, rule], RuleNames = new Dictionary<int, string>(crush.RuleNames) { [id] = "msr" } };
+        _map = _map with { Client = _map.Client with { Crush = crush } };
+
+        Assert.Equal(id, Assess("osd pool set by_rack crush_rule msr").After.Map.Client.Pools[RackMap.ByRack].CrushRule);
+    }
+
+    [Fact]
+    public void Stretch_mode_refuses_an_erasure_coded_pool()
+    {
+        var stretch = new StretchMode(Enabled: true, BucketCount: 2, Degraded: 0, Recovering: 0, Bucket: 3);
+        _map = _map with { Daemons = _map.Daemons with { StructVersion = OsdMapDaemonPart.StretchVersion, Stretch = stretch } };
+
+        var error = Assert.Throws<ModuleCallException>(() => Assess("osd pool create ec 8 8 erasure"));
+
+        Assert.Equal("pools must be replicated in stretch mode", error.Message);
     }
 
     [Fact]
