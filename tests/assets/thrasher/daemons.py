@@ -46,6 +46,15 @@ class Daemons:
         if process := self._running.pop(name, None):
             _reap(process)
 
+    def restart_exited(self) -> None:
+        """Like `check`, but starts a daemon again if it exited with 0."""
+        for name, process in list(self._running.items()):
+            if status := process.poll():
+                raise self._crash(name, status)
+            if status == 0:
+                del self._running[name]
+                self.start(name)
+
     def check(self) -> None:
         for name, process in self._running.items():
             if process.poll() is not None:

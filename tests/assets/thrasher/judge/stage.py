@@ -1,7 +1,6 @@
 """Puts a cluster with new pools into a healthy or damaged state, and applies and undoes changes."""
 
 import random
-import time
 from typing import Callable
 
 from .. import recovery
@@ -13,8 +12,6 @@ from .state import PGS_PER_POOL, StateReader
 
 # More than osd_max_pg_log_entries.
 _WRITES_THAT_TRIM = 15
-# The monitors compare quotas with the usage on their next tick.
-_QUOTA_SECONDS = 2
 _SETUP = (
     "config set global mon_allow_pool_size_one true",
     "osd crush add-bucket spare root",
@@ -77,7 +74,16 @@ class Stage:
     def _send(self, command: str) -> None:
         self._admin.run(command)
         if "set-quota" in command:
-            time.sleep(_QUOTA_SECONDS)
+            wait_until_resolved(self._find_pending_quota, 60)
+
+    def _find_pending_quota(self) -> str:
+        """The monitors compare quotas with the usage on a later tick."""
+        usage = {pool["poolid"]: pool["stat_sum"] for pool in self._admin.query("pg dump pools")["pool_stats"]}
+        for pool in self._admin.query("osd dump")["pools"]:
+            is_reached = any(0 < pool[f"quota_max_{unit}"] <= usage[pool["pool"]][f"num_{unit}"] for unit in ("bytes", "objects"))
+            if is_reached != ("full_quota" in pool["flags_names"]):
+                return f"the full flag of pool {pool['pool_name']} does not match its quota"
+        return ""
 
     def _reset(self) -> None:
         osd_map = self._admin.query("osd dump")
@@ -89,9 +95,6 @@ class Stage:
         self._admin.run(f"osd in {join(usable)}")
         self._start(usable)
         if removed := [f"osd.{osd}" for osd in self._osds if osd not in usable]:
-            # The replacement of a stopped and destroyed OSD can exit with "stopped by admin".
-            for name in removed:
-                self._admin.run(f"osd purge {name} --yes-i-really-mean-it")
             self._cluster.create_osds(*removed)
         recovery.restore(self._cluster)
         self._start(self._osds)
@@ -119,7 +122,8 @@ class Stage:
 
     def _start(self, osds: list[int]) -> None:
         def find_down() -> str:
-            self._cluster.daemons.check()
+            # An OSD on a new disk replays old maps, and can obey an `osd stop` that was meant for its predecessor.
+            self._cluster.daemons.restart_exited()
             up = [osd["osd"] for osd in self._admin.query("osd dump")["osds"] if osd["up"]]
             return ", ".join(f"osd.{osd} is down" for osd in osds if osd not in up)
 
