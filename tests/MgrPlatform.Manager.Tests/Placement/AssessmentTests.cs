@@ -30,7 +30,7 @@ public sealed class AssessmentTests
     [InlineData("osd pause", "unsafe", "paused")]
     [InlineData("osd pause; osd unpause", "unsafe", "paused")]
     [InlineData("osd down 0 1 2 3 4 5 6", "unsafe", "inactive")]
-    [InlineData("osd crush rule create-replicated x h0 host; osd pool set by_host crush_rule x", "warning", "unplaced")]
+    [InlineData("osd crush rule create-replicated x h0 host; osd pool set by_host crush_rule x", "unsafe", "unplaced")]
     [InlineData("osd out all", "unsafe", "inactive")]
     [InlineData("osd pool set by_host size 2", "warning", "fewer_copies")]
     [InlineData("osd pool set by_host min_size 3", "warning", "failure_stops_io")]
