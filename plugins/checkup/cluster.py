@@ -12,7 +12,7 @@ from mgr_module import CommandResult, HandleCommandResult, HostError, MgrModule
 from mgrp import PlacementModel, PlacementOsd, now, placement_model
 
 from .findings import Skip, SkipForNow, count
-from .options import Options
+from .options import OPTIONS_DOCUMENT, Options
 
 COMMAND_TIMEOUT_S = 10
 ASSESSMENT_TIMEOUT_S = 240  # For all assessments of a run; below command_deadline_s in plugin.json.
@@ -153,8 +153,4 @@ class Cluster:
         return value
 
     def _load_options(self) -> Options:
-        source = self.get("data_source")
-        if source["known_options"] == "none":
-            return Options(problem=f"the {source['kind']} has no options")
-        reply = self.command("mon", "config dump", format="json")
-        return Options(problem=f"'config dump' failed: {reply.stderr}") if reply.retval else Options(json.loads(reply.stdout))
+        return Options(self.get(OPTIONS_DOCUMENT))

@@ -1,53 +1,78 @@
-"""Resolves Ceph's options from the output of `config dump`."""
+"""Reads the daemons' effective options from the document `daemon_options`."""
 
-from typing import Iterable, Mapping, Optional
+from typing import Any, Dict, List, Mapping, Optional
 
 from mgrp import PlacementOsd
 
 from .findings import Skip
 
-# They are the same in Ceph 16.2 and 20.2.
-DEFAULTS = {
-    "auth_allow_insecure_global_id_reclaim": "true",
-    "mgr/balancer/active": "true",
-    "mgr/balancer/mode": "upmap",
-    "mgr/balancer/upmap_max_deviation": "5",
-    "mon_min_osdmap_epochs": "500",
-    "mon_warn_on_insecure_global_id_reclaim_allowed": "true",
-    "mon_warn_pg_not_deep_scrubbed_ratio": "0.75",
-    "osd_deep_scrub_interval": "604800",
-    "osd_memory_target": "4294967296",
-}
+OPTIONS_DOCUMENT = " ".join([
+    "daemon_options",
+    "mgr:mgr/balancer/active",
+    "mgr:mgr/balancer/mode",
+    "mgr:mgr/balancer/upmap_max_deviation",
+    "mgr:mon_warn_pg_not_deep_scrubbed_ratio",
+    "mgr:osd_deep_scrub_interval",
+    "mon:auth_allow_insecure_global_id_reclaim",
+    "mon:mon_min_osdmap_epochs",
+    "mon:mon_warn_on_insecure_global_id_reclaim_allowed",
+    "osd:osd_deep_scrub_interval",
+    "osd:osd_memory_target",
+])
+
+Setting = Mapping[str, Any]
 
 
 class Options:
     """If the options are unknown, all have their defaults, and `problem` has the reason."""
 
-    def __init__(self, rows: Iterable[Mapping[str, str]] = (), problem: Optional[str] = None) -> None:
-        self.problem = problem
-        self._values = {(row["name"], row["section"], row.get("mask", "")): row["value"] for row in rows}
+    def __init__(self, document: Mapping[str, Any]) -> None:
+        self.problem: Optional[str] = document["problem"]
+        self._options = document["options"]
+        self._by_daemon: Dict[str, Dict[str, Setting]] = {
+            key: {daemon: setting for setting in option["settings"] for daemon in setting["daemons"]}
+            for key, option in self._options.items()}
 
     def require(self) -> None:
         if self.problem:
             raise Skip(self.problem)
 
     def get(self, daemon_type: str, name: str) -> str:
-        return self._first(name, [daemon_type, "global"], [""])
+        if self._options[f"{daemon_type}:{name}"]["differs"]:
+            raise Skip(f"the {daemon_type} daemons have different values of {name}")
+        return self._values(f"{daemon_type}:{name}")[0]
 
     def is_on(self, daemon_type: str, name: str) -> bool:
-        return self.get(daemon_type, name).lower() not in ("false", "0", "no", "off")
+        """Whether it is on in any daemon of the type."""
+        return any(value.lower() not in ("false", "0", "no", "off") for value in self._values(f"{daemon_type}:{name}"))
 
     def of_osd(self, osd: PlacementOsd, name: str) -> float:
-        """Within a section, the smallest CRUSH bucket wins, and then the device class."""
-        device_class = f"class:{osd.device_class}"
-        masks = []
-        for bucket_type, bucket in osd.location.items():
-            masks += [f"{bucket_type}:{bucket}/{device_class}", f"{bucket_type}:{bucket}"]
-        return float(self._first(name, [f"osd.{osd.id}", "osd", "global"], [*masks, device_class, ""]))
+        key = f"osd:{name}"
+        return float(self._value(key, self._by_daemon[key].get(str(osd.id), {})))
 
-    def is_set(self, section: str, name: str) -> bool:
-        return (name, section, "") in self._values
+    def is_set(self, daemon: str, name: str) -> bool:
+        """Whether the value comes from the daemon's own section of the configuration database."""
+        return bool(self._setting(daemon, name).get("section") == daemon)
 
-    def _first(self, name: str, sections: Iterable[str], masks: Iterable[str]) -> str:
-        keys = ((name, section, mask) for section in sections for mask in masks)
-        return next((self._values[key] for key in keys if key in self._values), DEFAULTS[name])
+    def is_local(self, daemon: str, name: str) -> bool:
+        """Whether the value comes from the daemon's ceph.conf or arguments, which `ceph config set` does not override."""
+        return self._setting(daemon, name).get("source") in ("local", "assumed")
+
+    def manager_section(self, name: str) -> Optional[str]:
+        """The section in which to change an option of the active manager; None if its value is local."""
+        (manager, setting), = self._by_daemon[f"mgr:{name}"].items()
+        if self.is_local(f"mgr.{manager}", name):
+            return None
+        section, slash, mask = str(setting["section"] or "mgr").partition("/")
+        return ("mgr" if section == "global" else section) + slash + mask
+
+    def _setting(self, daemon: str, name: str) -> Setting:
+        daemon_type, _, daemon_id = daemon.partition(".")
+        return self._by_daemon[f"{daemon_type}:{name}"].get(daemon_id, {})
+
+    def _values(self, key: str) -> List[str]:
+        return [self._value(key, setting) for setting in self._options[key]["settings"]]
+
+    def _value(self, key: str, setting: Setting) -> str:
+        value = setting.get("value")
+        return str(self._options[key]["default"] if value is None else value)

@@ -4,56 +4,58 @@ using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Diagnose;
 
-/// <summary>A value in the monitors' configuration database.</summary>
-/// <param name="Who">The section and mask as <c>ceph config set</c> takes them, such as <c>osd/class:hdd</c>.</param>
-internal sealed record OptionSetting(string Who, string Value)
+/// <summary>The value that an option has in a daemon.</summary>
+/// <param name="Who">The section and mask in which <c>ceph config set</c> changes it, such as <c>osd/class:hdd</c>.</param>
+internal sealed record OptionSetting(string Who, string Value, string Source = "default")
 {
     public double? Number => double.TryParse(Value, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    /// <summary>It comes from the daemon's ceph.conf or arguments, which <c>ceph config set</c> does not override.</summary>
+    public bool IsLocal => Source is "local" or "assumed";
 }
 
-/// <summary>Resolves options from the output of <c>config dump</c>. A lookup returns null for an option that is not set there.</summary>
-internal sealed class CephOptions
+/// <summary>Reads the document <c>daemon_options</c>. A lookup returns null for a value that is unknown.</summary>
+internal sealed class CephOptions(JsonElement document)
 {
-    private readonly Dictionary<string, Dictionary<string, OptionSetting>> _byName = [];
+    /// <summary>The document with the options that the PG analysis reads.</summary>
+    public const string Document = "daemon_options mon:mon_osd_down_out_interval mon:mon_osd_down_out_subtree_limit "
+        + "mon:mon_osd_min_in_ratio mgr:mon_pg_stuck_threshold osd:osd_max_backfills osd:osd_max_pg_per_osd_hard_ratio";
 
-    public CephOptions(JsonElement dump)
-    {
-        foreach (var row in dump.Items())
-        {
-            var who = $"{row.Text("section")}/{row.Text("mask")}".TrimEnd('/');
-            _byName.TryAdd(row.Text("name"), []);
-            _byName[row.Text("name")][who] = new OptionSetting(who, row.Text("value"));
-        }
-    }
+    private readonly Dictionary<string, Dictionary<string, OptionSetting?>> _ofOsds = [];
 
-    /// <summary>Why no option is known; otherwise null.</summary>
-    public string? Problem { get; private init; }
+    /// <summary>Why the configuration database is unknown; otherwise null.</summary>
+    public string? Problem => document.Text("problem") is { Length: > 0 } problem ? problem : null;
 
-    public static CephOptions Unknown(string problem) => new(default) { Problem = problem };
-
+    /// <summary>Also returns null if the daemons have different values.</summary>
     /// <param name="daemonType">Such as <c>mon</c>.</param>
-    public OptionSetting? Find(string daemonType, string name) => First(name, [daemonType, "global"]);
+    public OptionSetting? Find(string daemonType, string name) =>
+        Option(daemonType, name) is var option && option.At("value").ValueKind == JsonValueKind.String
+            ? Read(daemonType, option.Items("settings").First())
+            : null;
 
-    public OptionSetting? Find(PlacementOsd osd, string name) => First(name, Scopes(osd));
+    public OptionSetting? Find(PlacementOsd osd, string name) => Find(osd.Id, name);
 
-    /// <summary>Within a section, the smallest CRUSH bucket wins, and then the device class.</summary>
-    private static IEnumerable<string> Scopes(PlacementOsd osd)
+    public OptionSetting? Find(int osd, string name)
     {
-        foreach (var section in (string[])[$"osd.{osd.Id}", "osd", "global"])
+        if (!_ofOsds.TryGetValue(name, out var byId))
         {
-            foreach (var (type, bucket) in osd.Location)
-            {
-                yield return $"{section}/{type}:{bucket}/class:{osd.DeviceClass}";
-                yield return $"{section}/{type}:{bucket}";
-            }
-
-            yield return $"{section}/class:{osd.DeviceClass}";
-            yield return section;
+            var pairs = from setting in Option("osd", name).Items("settings")
+                        let value = Read("osd", setting)
+                        from id in setting.Items("daemons")
+                        select (id.ToString(), value);
+            _ofOsds[name] = byId = pairs.ToDictionary();
         }
+
+        return byId.GetValueOrDefault($"{osd}");
     }
 
-    private OptionSetting? First(string name, IEnumerable<string> scopes) =>
-        _byName.TryGetValue(name, out var settings)
-            ? scopes.Select(settings.GetValueOrDefault).OfType<OptionSetting>().FirstOrDefault()
-            : null;
+    public bool Differs(string daemonType, string name) => Option(daemonType, name).At("differs").ValueKind == JsonValueKind.True;
+
+    public string DefaultOf(string daemonType, string name) => Option(daemonType, name).Text("default");
+
+    private static OptionSetting? Read(string daemonType, JsonElement setting) => setting.GetProperty("value").GetString() is { } value
+        ? new OptionSetting(setting.Text("section", daemonType), value, setting.Text("source"))
+        : null;
+
+    private JsonElement Option(string daemonType, string name) => document.GetProperty("options").GetProperty($"{daemonType}:{name}");
 }

@@ -68,20 +68,8 @@ internal sealed class ClusterData(ModuleHost host, CancellationToken cancellatio
         return CephTime.Parse(summary.Text("stamp")) ?? host.Time.GetUtcNow();
     });
 
-    /// <summary>Documents keep their content during an outage, so this command is also the proof that the monitors respond.</summary>
-    public Task<CephOptions> GetOptionsAsync() => OnceAsync("options", async () =>
-    {
-        var source = await GetAsync("data_source");
-        if (source.Text("known_options") == "none")
-        {
-            return CephOptions.Unknown($"the {source.Text("kind")} has no options");
-        }
-
-        var reply = await SendAsync(CephTarget.Mon, new JsonObject { ["prefix"] = "config dump", ["format"] = "json" });
-        return reply.IsSuccess
-            ? new CephOptions(JsonElement.Parse(reply.Output))
-            : CephOptions.Unknown($"'config dump' failed: {reply.Status}");
-    });
+    /// <summary>Other documents keep their content during an outage, so this one is also the proof that the monitors respond.</summary>
+    public Task<CephOptions> GetOptionsAsync() => OnceAsync("options", async () => new CephOptions(await GetAsync(CephOptions.Document)));
 
     /// <summary>Sends a command that the manifest lists. A refusal is in the reply.</summary>
     /// <exception cref="MissingDataException">There was no response in time.</exception>

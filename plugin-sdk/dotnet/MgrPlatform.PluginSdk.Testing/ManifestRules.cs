@@ -118,7 +118,8 @@ internal sealed class ManifestRules
     }
 
     private void RequireDocument(string name) => RequireEntry(
-        "documents", name, $"read '{name}'", listed => listed == "device" && name.StartsWith("device ", StringComparison.Ordinal));
+        "documents", name, $"read '{name}'",
+        listed => listed is "device" or "daemon_options" && name.StartsWith($"{listed} ", StringComparison.Ordinal));
 
     private void RequireStoreKey(string key)
     {

@@ -10,6 +10,7 @@ const empty = defineModule({});
 
 const CALLS = [
   [(mgr) => mgr.get('osd_map'), { documents: ['osd_map'] }, { documents: ['osdmap'] }],
+  [(mgr) => mgr.get('daemon_options osd:a'), { documents: ['daemon_options'] }, { documents: ['config'] }],
   [(mgr) => mgr.get('device a'), { documents: ['device'] }, { documents: ['devices'] }],
   [(mgr) => mgr.counters(), { documents: ['*'] }, { documents: ['osd_map'] }],
   [(mgr) => mgr.metadata('osd', '0'), { documents: ['metadata'] }, {}],

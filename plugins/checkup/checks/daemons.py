@@ -29,6 +29,8 @@ def host_memory(cluster: Cluster) -> Findings:
         fact = f"has {memory / GIB:.1f} GiB for {count(len(osds), 'OSD')} with targets of {wanted / GIB:.1f} GiB in total"
         if cluster.options.problem or metadata.get("pod_name"):  # Under Rook, the target follows the pod's resources.
             yield Finding(INFO, host, fact, advice=f"The targets are assumed; check them with 'ceph config show OSD {MEMORY_TARGET}'.")
+        elif any(cluster.options.is_local(f"osd.{osd.id}", MEMORY_TARGET) for osd in osds):
+            yield Finding(WARNING, host, fact, advice=f"Lower {MEMORY_TARGET} in the OSDs' ceph.conf or arguments, or add memory.")
         else:
             fix = _lower_targets(cluster, osds, memory)
             advice = "Smaller caches can slow the OSDs down." if fix else "Add memory, because an OSD needs at least 2 GiB."

@@ -61,7 +61,11 @@ def scrub_interval(cluster: Cluster) -> Findings:
     grace = float(options.get("mgr", "mon_warn_pg_not_deep_scrubbed_ratio"))
     if grace and of_osds > of_manager:
         fact = f"OSDs scrub every {of_osds / DAY:g} days, and the manager warns after {of_manager * (1 + grace) / DAY:g}"
-        yield Finding(WARNING, "cluster", fact, ceph("config set mgr", name, f"{of_osds:.0f}"))
+        section = options.manager_section(name)
+        if section:
+            yield Finding(WARNING, "cluster", fact, ceph("config set", section, name, f"{of_osds:.0f}"))
+        else:
+            yield Finding(WARNING, "cluster", fact, advice=f"Set {name} to {of_osds:.0f} in the manager's ceph.conf or arguments.")
 
 
 @check("INSECURE_GLOBAL_ID", "An authenticated client can take over the global_id of another one (CVE-2021-20288).")

@@ -11,8 +11,20 @@ from checkup.checks.crush import JEWEL_TUNABLES
 from checkup.cluster import Cluster
 from checkup.findings import CHECKS
 from checkup.report import run_check
+from mgr_module import HostError
 
 TIB = 1 << 40
+DEFAULTS = {
+    "auth_allow_insecure_global_id_reclaim": "true",
+    "mgr/balancer/active": "true",
+    "mgr/balancer/mode": "upmap",
+    "mgr/balancer/upmap_max_deviation": "5",
+    "mon_min_osdmap_epochs": "500",
+    "mon_warn_on_insecure_global_id_reclaim_allowed": "true",
+    "mon_warn_pg_not_deep_scrubbed_ratio": "0.75",
+    "osd_deep_scrub_interval": "604800",
+    "osd_memory_target": "4294967296",
+}
 
 
 def failure(failure_type, name, stopped_pgs=0, is_expected=True, fullest=None, pool="rbd"):
@@ -94,9 +106,8 @@ class World:
     def set_version(self, number, release):
         self.set_metadata(ceph_version=f"ceph version {number} (abc) {release} (stable)")
 
-    def set_option(self, who, name, value):
-        section, _, mask = who.partition("/")
-        self.options[who, name] = {"section": section, "mask": mask, "name": name, "value": str(value)}
+    def set_option(self, who, name, value, source="database"):
+        self.options[who, name] = {"value": str(value), "source": source, "section": who if source == "database" else None}
 
     def set_racks(self, number):
         for osd in self.osds:
@@ -115,6 +126,8 @@ class World:
     # The methods of MgrModule that checks use.
 
     def get(self, name):
+        if name.startswith("daemon_options "):
+            return self._daemon_options(name.split()[1:])
         osds = [{"osd": osd.id, "weight": osd.reweight, "state": osd.state} for osd in self.osds]
         rules = [
             {"rule_name": rule, "steps": [{"op": "take", "item_name": pool["take"]}, {"op": "chooseleaf_firstn", "type": pool["domain"]}]}
@@ -144,7 +157,26 @@ class World:
         elif command["prefix"] == "config show":
             result.complete(0, self.running_reclaim + "\n", "")
         else:
-            result.complete(0, json.dumps(list(self.options.values())), "")
+            result.complete(-errno.EINVAL, "", "unknown command")
+
+    def _daemon_options(self, keys):
+        if not self.has_monitors:
+            raise HostError("the monitors did not respond", errno.ETIMEDOUT)
+        problem = "the report has no options" if self.source["known_options"] == "none" else None
+        return {"problem": problem, "options": {key: self._option(*key.split(":")) for key in keys}}
+
+    def _option(self, daemon_type, name):
+        masks = {
+            "mon": {monitor: [] for monitor in self.monitors},
+            "mgr": {self.mgr_map["active_name"]: []},
+            "osd": {str(osd.id): [f"osd/host:{osd.location.get('host')}", f"osd/class:{osd.device_class}"] for osd in self.osds},
+        }[daemon_type]
+        unset = {"value": DEFAULTS[name], "source": "default", "section": None}
+        settings = []
+        for daemon, masked in masks.items():
+            found = (self.options.get((who, name)) for who in [f"{daemon_type}.{daemon}", *masked, daemon_type, "global"])
+            settings.append({**next(filter(None, found), unset), "daemons": [daemon]})
+        return {"default": DEFAULTS[name], "differs": len({setting["value"] for setting in settings}) > 1, "settings": settings}
 
     def _pool_stats(self, pool):
         stored = pool["shard_bytes"] * pool["pg_num"] * pool["k"]

@@ -5,8 +5,7 @@ namespace MgrPlatform.Plugins.Diagnose.Pgs;
 /// <summary>Words the finding for a group of OSDs that are down: how they went down, and why Ceph does not rebuild their data.</summary>
 internal sealed class DownFindings
 {
-    private const double DefaultOutInterval = 600;
-    private const double DefaultMinInRatio = 0.75;
+    private const string OutOption = "mon_osd_down_out_interval";
 
     private readonly PgSurvey _survey;
     private readonly ILookup<int, OsdEvent> _events;
@@ -132,20 +131,29 @@ internal sealed class DownFindings
         }
 
         var obstacle = FindObstacle(group, stillIn);
-        var wait = TimeSpan.FromSeconds(OutInterval) - age;
         var isSmall = group.Bucket is null or { Type: "host" };
         return finding with
         {
             Cause = obstacle is null ? finding.Cause : $"{group.Statement}, and Ceph does not rebuild the data because of {obstacle}.",
-            Evidence = obstacle is null && wait > TimeSpan.Zero
-                ? [.. finding.Evidence, $"Ceph will start to rebuild the data in {Wording.Duration(wait.Value)}."]
-                : finding.Evidence,
+            Evidence = obstacle is null && DescribeWait(age) is { } wait ? [.. finding.Evidence, wait] : finding.Evidence,
             Advice = $"{Start(group)} If that is not possible, have Ceph rebuild the data elsewhere by marking the OSDs out.",
             Fix = isSmall ? Wording.Ceph("osd out", stillIn.Select(static osd => (object)osd.Id)) : null,
         };
     }
 
-    private double OutInterval => _survey.Options.Find("mon", "mon_osd_down_out_interval")?.Number ?? DefaultOutInterval;
+    private double? OutInterval => _survey.Options.Find("mon", OutOption)?.Number;
+
+    private string? DescribeWait(TimeSpan? age)
+    {
+        if (OutInterval is not { } interval)
+        {
+            var reason = _survey.Options.Differs("mon", OutOption) ? "differs between the monitors" : "is not known";
+            return $"When Ceph rebuilds the data depends on {OutOption}, which {reason}.";
+        }
+
+        var wait = TimeSpan.FromSeconds(interval) - age;
+        return wait > TimeSpan.Zero ? $"Ceph will start to rebuild the data in {Wording.Duration(wait.Value)}." : null;
+    }
 
     /// <summary>Whether the OSDs that are up and in are enough for all shards.</summary>
     private static bool HasSpare(PlacementPool pool)
@@ -172,14 +180,14 @@ internal sealed class DownFindings
             return "the value 0 of mon_osd_down_out_interval";
         }
 
-        var limit = _survey.Options.Find("mon", "mon_osd_down_out_subtree_limit")?.Value ?? "rack";
-        if (group.Bucket is not null && osds[0].Location.GetValueOrDefault(limit) is { } name
+        var limit = _survey.Options.Find("mon", "mon_osd_down_out_subtree_limit")?.Value;
+        if (limit is not null && group.Bucket is not null && osds[0].Location.GetValueOrDefault(limit) is { } name
             && _survey.Model.Buckets[name].Osds.Count <= group.Bucket.Osds.Count)
         {
             return $"mon_osd_down_out_subtree_limit, which is {limit}";
         }
 
-        var minInRatio = _survey.Options.Find("mon", "mon_osd_min_in_ratio")?.Number ?? DefaultMinInRatio;
+        var minInRatio = _survey.Options.Find("mon", "mon_osd_min_in_ratio")?.Number;
         return _inCount < minInRatio * _survey.Model.Osds.Count ? $"mon_osd_min_in_ratio, which is {minInRatio}" : null;
     }
 }

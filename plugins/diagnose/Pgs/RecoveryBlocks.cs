@@ -79,10 +79,13 @@ internal static class RecoveryBlocks
         if (sections.Count > 0)
         {
             var cause = $"The option {MaxBackfills} is 0 for {Wording.List(sections)}, so recovery and backfill cannot start.";
+            var isLocal = zero.Any(osd => sections.Contains(osd.Value) && survey.Options.Find(osd.Key, MaxBackfills)!.IsLocal);
             survey.Add(impact.ToFinding("RECOVERY_OPTION", MaxBackfills, cause, "OBJECT_MISPLACED") with
             {
-                Advice = "Allow at least one PG at a time.",
-                Fix = Wording.Chain(sections.Select(static who => Wording.Ceph("config set", who, MaxBackfills, 1))),
+                Advice = isLocal
+                    ? "Allow at least one PG at a time. The value is in the OSDs' ceph.conf, arguments or runtime overrides."
+                    : "Allow at least one PG at a time.",
+                Fix = isLocal ? null : Wording.Chain(sections.Select(static who => Wording.Ceph("config set", who, MaxBackfills, 1))),
             });
         }
     }

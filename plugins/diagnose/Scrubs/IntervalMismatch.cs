@@ -13,7 +13,7 @@ internal sealed class IntervalMismatch(ScrubOptions options, LatePgs pgs)
         {
             bool IsOnSchedule(LatePg late) => late.Kind == kind && late.Pg.Age(kind) <= LongestGap(late);
             pgs.Explain(late => IsOnSchedule(late) && Interval(late, kind) > late.Backlog.Interval, taken => LongerOnOsds(taken, kind));
-            if (options.OfManager(kind.RatioOption) is var ratio && ratio.Number < ScrubOptions.DefaultRatio(kind))
+            if (options.OfManager(kind.RatioOption) is { IsBelowDefault: true } ratio)
             {
                 var cause = $"With {ratio}, the manager warns about {kind.Name} scrubs that the OSDs have only delayed at random.";
                 pgs.Explain(IsOnSchedule, _ => new Finding(Id, Harm.Slowness, ratio.Name, cause) { Advice = "Restore the default." }

@@ -1,56 +1,50 @@
 using System.Globalization;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Plugins.Diagnose.Scrubs;
 
-/// <summary>Combines the configuration database with the values that daemons have from their own ceph.conf.</summary>
+/// <summary>Requests the scrub options from the host.</summary>
 internal static class ScrubOptionReader
 {
-    /// <summary>Each OSD takes one command, so only those with the oldest stamps are asked.</summary>
+    /// <summary>A sidecar sends one command for each OSD's ceph.conf, so only those with the oldest stamps are named.</summary>
     private const int MaxOsdsAsked = 16;
+
+    private static readonly string[] Names =
+    [
+        "mgr:mon_warn_pg_not_deep_scrubbed_ratio", "mgr:mon_warn_pg_not_scrubbed_ratio", "mgr:osd_deep_scrub_interval",
+        "mgr:osd_scrub_max_interval", "osd:osd_deep_scrub_interval", "osd:osd_deep_scrub_interval_cv", "osd:osd_max_scrubs",
+        "osd:osd_mclock_max_capacity_iops_hdd", "osd:osd_mclock_max_capacity_iops_ssd", "osd:osd_op_queue",
+        "osd:osd_scrub_begin_hour", "osd:osd_scrub_begin_week_day", "osd:osd_scrub_during_recovery", "osd:osd_scrub_end_hour",
+        "osd:osd_scrub_end_week_day", "osd:osd_scrub_interval_randomize_ratio", "osd:osd_scrub_load_threshold",
+        "osd:osd_scrub_max_interval", "osd:osd_scrub_min_interval", "osd:osd_scrub_sleep",
+    ];
 
     public static async Task<ScrubOptions> ReadAsync(ClusterData cluster, IReadOnlyList<ScrubPool> pools)
     {
-        var database = await cluster.GetOptionsAsync();
-        if (database.Problem is { } problem)
+        var described = await DescribeOsdsAsync(cluster);
+        var oldest = pools.SelectMany(static pool => pool.Pgs).OrderByDescending(static pg => pg.DeepAge)
+            .SelectMany(static pg => pg.Acting).Where(described.ContainsKey);
+        var arguments = Names.Concat(oldest.Distinct().Take(MaxOsdsAsked).Select(static osd => $"osd.{osd}"));
+        var options = new CephOptions(await cluster.GetAsync($"daemon_options {string.Join(' ', arguments)}"));
+        if (options.Problem is { } problem)
         {
             throw new MissingDataException(problem);
         }
 
-        var manager = $"mgr.{(await cluster.GetAsync("mgr_map")).Text("active_name")}";
-        var ofManager = await ReadLocalAsync(cluster, manager) ?? [];
-        var ofOsds = new Dictionary<int, Dictionary<string, ScrubOption>>();
-        var oldest = pools.SelectMany(static pool => pool.Pgs).OrderByDescending(static pg => pg.DeepAge)
-            .SelectMany(static pg => pg.Acting);
-        foreach (var osd in oldest.Distinct().Take(MaxOsdsAsked))
-        {
-            if (await ReadLocalAsync(cluster, $"osd.{osd}") is { } local)
-            {
-                ofOsds[osd] = local;
-            }
-        }
-
-        // A value that all of those OSDs have is assumed to be in every ceph.conf.
-        var common = ofOsds.Values.SelectMany(static local => local.Values).CountBy(static option => option)
-            .Where(pair => pair.Value == ofOsds.Count).ToDictionary(static pair => pair.Key.Name, static pair => pair.Key);
-        var osds = (await cluster.GetPlacementAsync()).Osds;
-        var described = await DescribeOsdsAsync(cluster);
         var usual = described.Values.CountBy(static osd => osd).OrderByDescending(static pair => pair.Value)
             .Select(static pair => pair.Key).FirstOrDefault() ?? throw new MissingDataException("the OSDs' versions are not known");
         return new ScrubOptions(
-            name => ofManager.GetValueOrDefault(name) ?? From(name, database.FindForDaemon(manager, name)),
-            (id, name) => ofOsds.GetValueOrDefault(id, common).GetValueOrDefault(name)
-                ?? From(name, osds.TryGetValue(id, out var osd) ? database.Find(osd, name) : null),
+            name => From("mgr", name, options.Find("mgr", name)),
+            (id, name) => From("osd", name, options.Find(id, name)),
             id => described.GetValueOrDefault(id, usual));
+
+        // A stale PG can name an OSD that no longer exists, and that has no setting.
+        ScrubOption From(string type, string name, OptionSetting? setting)
+        {
+            var preset = options.DefaultOf(type, name);
+            var section = setting?.Source == "database" ? setting.Who : null;
+            return new ScrubOption(name, setting?.Value ?? preset, section, setting?.IsLocal == true) { Default = preset };
+        }
     }
-
-    private static OptionSetting? FindForDaemon(this CephOptions database, string daemon, string name) =>
-        database.Find(daemon, name) is { } own && own.Who == daemon ? own : database.Find(daemon.Split('.')[0], name);
-
-    private static ScrubOption? From(string name, OptionSetting? setting) =>
-        setting is null ? null : new ScrubOption(name, setting.Value, setting.Who);
 
     private static async Task<Dictionary<int, ScrubOsd>> DescribeOsdsAsync(ClusterData cluster)
     {
@@ -66,22 +60,5 @@ internal static class ScrubOptionReader
         }
 
         return osds;
-    }
-
-    /// <returns>Null for a snapshot, and for a daemon that has not reported its options.</returns>
-    private static async Task<Dictionary<string, ScrubOption>?> ReadLocalAsync(ClusterData cluster, string daemon)
-    {
-        if (!await cluster.IsLiveAsync())
-        {
-            return null;
-        }
-
-        var command = new JsonObject { ["prefix"] = "config show", ["who"] = daemon, ["format"] = "json" };
-        var reply = await cluster.SendAsync(CephTarget.Mon, command);
-        return reply.IsSuccess
-            ? JsonElement.Parse(reply.Output).Items().Where(static row => row.Text("source") is not ("mon" or "default"))
-                .Select(static row => new ScrubOption(row.Text("name"), row.Text("value"), IsLocal: true))
-                .ToDictionary(static option => option.Name)
-            : null;
     }
 }

@@ -9,6 +9,10 @@ internal sealed record ScrubOption(string Name, string Value, string? Who = null
 {
     public double Number => double.TryParse(Value, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
+    public string Default { get; init; } = "";
+
+    public bool IsBelowDefault => double.TryParse(Default, CultureInfo.InvariantCulture, out var preset) && Number < preset;
+
     public bool IsDefault => Who is null && !IsLocal;
 
     public override string ToString() => FormattableString.Invariant($"{Name} = {Number:0.###}");
@@ -17,27 +21,21 @@ internal sealed record ScrubOption(string Name, string Value, string? Who = null
 /// <param name="Release">The major version of Ceph.</param>
 internal sealed record ScrubOsd(int Release, bool IsRotational);
 
-/// <summary>The scrub options of the OSDs and of the active manager, with Ceph's defaults.</summary>
-/// <param name="ofManager">Returns null for an option that is not set.</param>
-/// <param name="ofOsd">Returns null for an option that is not set.</param>
+/// <summary>The scrub options of the OSDs and of the active manager.</summary>
 internal sealed class ScrubOptions(
-    Func<string, ScrubOption?> ofManager, Func<int, string, ScrubOption?> ofOsd, Func<int, ScrubOsd> describe)
+    Func<string, ScrubOption> ofManager, Func<int, string, ScrubOption> ofOsd, Func<int, ScrubOsd> describe)
 {
-    private const int Quincy = 17;
-    private const int Reef = 18;
     private const int Tentacle = 20;
 
     private readonly Dictionary<(int Osd, string Name), ScrubOption> _ofOsds = [];
 
-    public static double DefaultRatio(ScrubKind kind) => kind == ScrubKind.Deep ? 0.75 : 0.5;
-
-    public ScrubOption OfManager(string name) => ofManager(name) ?? new ScrubOption(name, Default(name, Tentacle));
+    public ScrubOption OfManager(string name) => ofManager(name);
 
     public ScrubOption Of(int osd, string name)
     {
         if (!_ofOsds.TryGetValue((osd, name), out var option))
         {
-            option = ofOsd(osd, name) ?? new ScrubOption(name, Default(name, describe(osd).Release));
+            option = ofOsd(osd, name);
             _ofOsds[(osd, name)] = option;
         }
 
@@ -51,23 +49,4 @@ internal sealed class ScrubOptions(
     /// and the load for a PG that has had no scrub for <c>osd_scrub_max_interval</c>.
     /// </summary>
     public bool HasOneSchedule(int osd) => describe(osd).Release < Tentacle;
-
-    private static string Default(string name, int release) => name switch
-    {
-        "mon_warn_pg_not_deep_scrubbed_ratio" => DefaultRatio(ScrubKind.Deep).ToString(CultureInfo.InvariantCulture),
-        "mon_warn_pg_not_scrubbed_ratio" => DefaultRatio(ScrubKind.Shallow).ToString(CultureInfo.InvariantCulture),
-        "osd_deep_scrub_interval" or "osd_scrub_max_interval" => "604800",
-        "osd_scrub_min_interval" => "86400",
-        "osd_scrub_interval_randomize_ratio" => "0.5",
-        "osd_deep_scrub_interval_cv" => "0.2",
-        "osd_scrub_begin_hour" or "osd_scrub_end_hour" or "osd_scrub_begin_week_day" or "osd_scrub_end_week_day" => "0",
-        "osd_scrub_sleep" => "0",
-        "osd_scrub_during_recovery" => "false",
-        "osd_scrub_load_threshold" => release < Tentacle ? "0.5" : "10",
-        "osd_max_scrubs" => release < Reef ? "1" : "3",
-        "osd_op_queue" => release < Quincy ? "wpq" : "mclock_scheduler",
-        "osd_mclock_max_capacity_iops_hdd" => "315",
-        "osd_mclock_max_capacity_iops_ssd" => "21500",
-        _ => throw new ArgumentException($"the default of {name} is not known", nameof(name)),
-    };
 }

@@ -188,6 +188,12 @@ class DownOsdTests(IncidentTests):
         self.fix(finding)
         self.expect_no_fault()
 
+    def test_an_option_in_the_section_of_one_monitor(self):
+        self.cluster.create_pool("p", objects=8)
+        self.cluster.ceph(SHORT_GRACE, "config set mon.a mon_osd_down_out_interval 0")
+        self.cluster.stop_daemon("osd.2")
+        self.assertIn("the value 0 of mon_osd_down_out_interval", self.expect(("OSD_DOWN", "osd.2"))["reason"])
+
     def test_noup_on_a_device_class(self):
         self.cluster.create_pool("p", objects=8)
         self.cluster.ceph("osd set-group noup hdd", "osd down 3")

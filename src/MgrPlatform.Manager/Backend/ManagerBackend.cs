@@ -14,6 +14,8 @@ namespace MgrPlatform.Manager.Backend;
 public sealed class ManagerBackend(
     ClusterIdentity identity, ClusterState state, DaemonStateIndex daemons, ICommandSender sender, TimeProvider time) : IModuleBackend
 {
+    private static readonly TimeSpan MetadataTimeout = TimeSpan.FromSeconds(2);
+
     // Guards the state's writes and keeps events in the order of the changes.
     private readonly Lock _gate = new();
     private ImmutableArray<Action<BackendEvent>> _handlers = [];
@@ -80,6 +82,15 @@ public sealed class ManagerBackend(
     public DaemonState? FindDaemon(DaemonKey key) => daemons.Find(key);
 
     public JsonNode? FindCephOption(string name) => ConfigViews.FindTyped(state.Config, name);
+
+    public async Task<ReadOnlyMemory<byte>?> ReadDaemonOptionsAsync(OptionQuery query, CancellationToken cancellationToken)
+    {
+        // The metadata only refines the result with each daemon's release and host name, so a failure to fetch it is ignored.
+        var metadata = PrepareAsync("metadata", cancellationToken).WaitAsync(MetadataTimeout, time, cancellationToken);
+        await metadata.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var source = new OsdSettingsSource(sender, state, daemons, time);
+        return await new DaemonOptionsDocument(source, state).ReadAsync(query, cancellationToken);
+    }
 
     public IDisposable Subscribe(Action<BackendEvent> handler)
     {

@@ -21,6 +21,11 @@ public interface IModuleBackend : IClusterStore
     /// <summary>The current version of a document (<c>osd_map</c>, <c>health</c> …), or null when there is none of that name.</summary>
     Document? FindDocument(string name);
 
+    /// <summary>The JSON of the document <c>daemon_options</c>, or null when the backend has no OSD map.</summary>
+    /// <exception cref="PluginSdk.ModuleCallException">The monitors did not respond.</exception>
+    Task<ReadOnlyMemory<byte>?> ReadDaemonOptionsAsync(OptionQuery query, CancellationToken cancellationToken) =>
+        Task.FromResult<ReadOnlyMemory<byte>?>(null);
+
     /// <summary>
     /// Calls <paramref name="handler"/> for every later event, in order, on the backend's thread. It must only queue the event.
     /// </summary>

@@ -20,7 +20,10 @@ public static class DocumentNames
 
     /// <summary>Also the names that grant other calls.</summary>
     private static ImmutableArray<string> All { get; } =
-        [.. Documents, "counters", "device", "metadata", "perf_queries", "placement", "servers", PluginCapabilities.Everything];
+    [
+        .. Documents, "counters", "daemon_options", "device", "metadata", "perf_queries", "placement", "servers",
+        PluginCapabilities.Everything,
+    ];
 
     /// <summary>An error message for each listed name that grants nothing.</summary>
     public static IEnumerable<string> FindUnknown(PluginCapabilities capabilities)

@@ -61,6 +61,13 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     {
         var name = Text(parameters, "name");
         caller.RequireDocument(name);
+        if (OptionQueryParser.Parse(name) is { } query)
+        {
+            return await Backend.ReadDaemonOptionsAsync(query, cancellationToken) is { } json
+                ? WriteDocument(new Document(OptionQueryParser.Document, Interlocked.Increment(ref _lastVersion), () => json), 0, false)
+                : WriteNothing;
+        }
+
         await Backend.PrepareAsync(name, cancellationToken);
         var (have, changes) = (Number(parameters, "have"), Flag(parameters, "changes"));
 

@@ -71,7 +71,8 @@ public sealed class OsdUsageTests
             new Dictionary<string, OrderedDictionary<int, string>> { ["mon_max_pg_per_osd"] = new() { [2] = "20", [1] = "100" } },
             new Dictionary<string, string>());
 
-        var settings = new OsdSettings(entries, new ConfigSnapshot(ManagerKeys.All), osd => osd == 2 ? fromFile : null);
+        var settings = new OsdSettings(
+            entries, new ConfigSnapshot(ManagerKeys.All), osd => new DaemonFacts(osd.Id == "2" ? fromFile : null));
 
         Assert.Equal([300, 150, 60], Enumerable.Range(0, 3).Select(osd => settings.MaxPgs(_map, osd)));
         Assert.Equal(750, OsdSettings.Defaults.MaxPgs(_map, 0));

@@ -165,13 +165,32 @@ public sealed class ScrubReportTests
             Math.Min(shallowDays, deepDays(index)) * Day, deepDays(index) * Day))]);
     }
 
-    private void Set(string who, string name, string value) => _options[$"{who} {name}"] = new ScrubOption(name, value, who);
+    private void Set(string who, string name, string value) => _options[$"{who} {name}"] = Unset(name) with { Value = value, Who = who };
+
+    private ScrubOption Unset(string name)
+    {
+        var value = name switch
+        {
+            "mon_warn_pg_not_deep_scrubbed_ratio" => "0.75",
+            "mon_warn_pg_not_scrubbed_ratio" or "osd_scrub_interval_randomize_ratio" => "0.5",
+            "osd_deep_scrub_interval" or "osd_scrub_max_interval" => "604800",
+            "osd_scrub_min_interval" => "86400",
+            "osd_deep_scrub_interval_cv" => "0.2",
+            "osd_scrub_during_recovery" => "false",
+            "osd_scrub_load_threshold" => _release < 20 ? "0.5" : "10",
+            "osd_max_scrubs" => _release < 18 ? "1" : "3",
+            "osd_op_queue" => _release < 17 ? "wpq" : "mclock_scheduler",
+            "osd_mclock_max_capacity_iops_hdd" => "315",
+            _ => "0",
+        };
+        return new ScrubOption(name, value) { Default = value };
+    }
 
     private ScrubReport Report(params ScrubPool[] pools)
     {
         var options = new ScrubOptions(
-            name => _options.GetValueOrDefault($"mgr {name}"),
-            (osd, name) => _options.GetValueOrDefault($"osd.{osd} {name}") ?? _options.GetValueOrDefault($"osd {name}"),
+            name => _options.GetValueOrDefault($"mgr {name}") ?? Unset(name),
+            (osd, name) => _options.GetValueOrDefault($"osd.{osd} {name}") ?? _options.GetValueOrDefault($"osd {name}") ?? Unset(name),
             _ => new ScrubOsd(_release, IsRotational: true));
         return ScrubReport.Of(new ScrubState(DateTimeOffset.UnixEpoch, _flags, pools, options), ScrubKind.All);
     }

@@ -107,6 +107,7 @@ internal sealed class SlowCluster(int hosts = 6, int osdsPerHost = 4)
     private IEnumerable<(string Name, string Json)> Documents()
     {
         yield return ("data_source", Json(new { kind = Kind, known_options = "all" }));
+        yield return (CephOptions.Document, """{"problem": null, "options": {}}""");
         yield return ("health", Json(new { json = Json(new { status = "HEALTH_WARN", checks = Checks }) }));
         yield return ("osd_map", """{"pools": [{"pool": 1, "pool_name": "p", "type": 1}, {"pool": 2, "pool_name": "ec", "type": 3}]}""");
         yield return ("osd_map_tree", Tree());

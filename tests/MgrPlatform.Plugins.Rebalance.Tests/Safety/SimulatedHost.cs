@@ -17,7 +17,10 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, MoveAudit audit, R
 
     private readonly ClusterPlacement _placement = new(cluster.Maps, () => cluster.Statistics)
     {
-        Settings = () => new OsdSettings(cluster.Monitor.Options, DefaultOptions),
+        Settings = () => new OsdSettings(
+            cluster.Monitor.Options.Select(static entry =>
+                new MgrPlatform.Placement.StoredOption(entry.Section, entry.Mask, entry.Name, entry.Value)),
+            DefaultOptions),
     };
 
     private bool _hasPendingCommands;

@@ -53,7 +53,8 @@ class Manifest:
             return
         if method == "get" or method in _DOCUMENT_OF_CALL:
             name = _DOCUMENT_OF_CALL.get(method) or params["name"]
-            self._require("documents", name, "read '%s'" % name, ["device"] if name.startswith("device ") else [])
+            kinds = [kind for kind in ("device", "daemon_options") if name.startswith(kind + " ")]
+            self._require("documents", name, "read '%s'" % name, kinds)
         elif method == "send_command":
             prefix = params["cmd"].get("prefix", "")
             words = prefix.split(" ")
