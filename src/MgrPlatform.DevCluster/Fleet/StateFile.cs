@@ -10,22 +10,23 @@ namespace MgrPlatform.DevCluster.Fleet;
 /// <summary>
 /// Stores a <see cref="ModelState"/>. The file is compressed with gzip and holds, in Ceph's encodings: a text that names the kind of
 /// file, the format number, the backfill speed, the OSD map, the PG map, and the copies of each PG. Format 2 adds the
-/// deletion speed, which is negative for the default, and the strays of each OSD.
+/// deletion speed, which is negative for the default, and the strays of each OSD. Format 3 adds a flag for an old log to each copy,
+/// and the missing objects of each PG.
 /// </summary>
 internal static class StateFile
 {
     private const string Kind = "mgrp-replica-state";
-    private const uint Format = 2;
+    private const uint Format = 3;
 
-    private static readonly Codec<PgCopy[]> CopiesCodec = Codecs.List(new Codec<PgCopy>(
-        static (ref reader) => new PgCopy(reader.ReadInt32(), reader.ReadSByte(), reader.ReadDouble()),
-        static (writer, copy) =>
+    private static readonly Codec<MissingObjects[]> MissingCodec = Codecs.List(new Codec<MissingObjects>(
+        static (ref reader) => new MissingObjects(reader.ReadInt64(), reader.ReadInt64(), reader.ReadList(Codecs.Of<PgShard>())),
+        static (writer, group) =>
         {
-            writer.WriteInt32(copy.Osd);
-            writer.WriteSByte(copy.Shard);
-            writer.WriteDouble(copy.Share);
+            writer.WriteInt64(group.Objects);
+            writer.WriteInt64(group.Bytes);
+            writer.WriteList(group.Lacking, Codecs.Of<PgShard>());
         },
-        sizeof(int) + sizeof(sbyte) + sizeof(double)));
+        sizeof(long) + sizeof(long) + sizeof(int)));
 
     private static readonly Codec<StrayCopy[]> StraysCodec = Codecs.List(new Codec<StrayCopy>(
         static (ref reader) => new StrayCopy(reader.Read<PgId>(), reader.ReadSByte(), Footprint.Of(reader.Read<StoreStatfs>())),
@@ -68,9 +69,10 @@ internal static class StateFile
         writer.WriteDouble(state.BackfillSpeed ?? 0);
         writer.Write(state.Map);
         writer.Write(state.Statistics);
-        writer.WriteMap(state.Copies ?? new Dictionary<PgId, PgCopy[]>(), Codecs.Of<PgId>(), CopiesCodec);
+        writer.WriteMap(state.Copies ?? new Dictionary<PgId, PgCopy[]>(), Codecs.Of<PgId>(), CopiesCodec(Format));
         writer.WriteDouble(state.DeletionSpeed ?? -1);
         writer.WriteMap(state.Strays, Codecs.Int32, StraysCodec);
+        writer.WriteMap(state.Missing, Codecs.Of<PgId>(), MissingCodec);
         var temporary = path + ".new";
         using (var file = File.Create(temporary))
         {
@@ -84,6 +86,17 @@ internal static class StateFile
 
         File.Move(temporary, path, overwrite: true);
     }
+
+    private static Codec<PgCopy[]> CopiesCodec(uint format) => Codecs.List(new Codec<PgCopy>(
+        (ref reader) => new PgCopy(reader.ReadInt32(), reader.ReadSByte(), reader.ReadDouble(), format >= 3 && reader.ReadBool()),
+        static (writer, copy) =>
+        {
+            writer.WriteInt32(copy.Osd);
+            writer.WriteSByte(copy.Shard);
+            writer.WriteDouble(copy.Share);
+            writer.WriteBool(copy.HasOldLog);
+        },
+        sizeof(int) + sizeof(sbyte) + sizeof(double)));
 
     private static ModelState Decode(ReadOnlySpan<byte> bytes, string path)
     {
@@ -101,11 +114,13 @@ internal static class StateFile
         var speed = reader.ReadDouble();
         var map = reader.Read<OsdMap>();
         var statistics = reader.Read<PgMapImage>();
-        var state = new ModelState(map, statistics) { BackfillSpeed = speed, Copies = reader.ReadMap(Codecs.Of<PgId>(), CopiesCodec) };
+        var copies = reader.ReadMap(Codecs.Of<PgId>(), CopiesCodec(format));
+        var state = new ModelState(map, statistics) { BackfillSpeed = speed, Copies = copies };
         return format == 1 ? state : state with
         {
             DeletionSpeed = reader.ReadDouble() is >= 0 and var deletion ? deletion : null,
             Strays = reader.ReadMap(Codecs.Int32, StraysCodec),
+            Missing = format == 2 ? state.Missing : reader.ReadMap(Codecs.Of<PgId>(), MissingCodec),
         };
     }
 }

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.DevCluster.Model;
 
 /// <summary>
-/// The backfill of one interval. Each OSD can send and receive a number of bytes, and spends them on one PG after the other. Degraded
-/// PGs go first.
+/// The recovery and backfill of one interval. Each OSD can send and receive a number of bytes, and spends them on one PG after the
+/// other. Degraded PGs go first, and a PG backfills only after its recovery.
 /// </summary>
 internal sealed class BackfillRound(PgLedger ledger, double bytesPerOsd, UTime now)
 {
@@ -19,7 +19,11 @@ internal sealed class BackfillRound(PgLedger ledger, double bytesPerOsd, UTime n
         foreach (var pg in ledger.Queue.OrderBy(static pg => !pg.Stat.State.HasFlag(PgState.Degraded)).ToList())
         {
             var targets = pg.FindTargets();
-            if (pg.IsPeered && targets.Count > 0)
+            if (pg.IsPeered && pg.NeedsRecovery())
+            {
+                Recover(pg);
+            }
+            else if (pg.IsPeered && targets.Count > 0)
             {
                 Advance(pg, targets);
             }
@@ -36,6 +40,35 @@ internal sealed class BackfillRound(PgLedger ledger, double bytesPerOsd, UTime n
     private static double SizeOf(ModelPg pg) => Math.Max(1, pg.Footprint.Used);
 
     private static double BytesLeft(ModelPg pg, int position) => SizeOf(pg) * (1 - pg.ShareOf(pg.Up[position], position));
+
+    private void Recover(ModelPg pg)
+    {
+        if (pg.FindNeeded(pg.Stat.Acting).Find(needed => pg.IsFound(needed, ledger.Map)) is not { } group)
+        {
+            return;
+        }
+
+        var primary = pg.Stat.ActingPrimary;
+        var targets = group.Lacking.Where(shard => pg.IsIn(pg.Stat.Acting, shard)).Select(static shard => shard.Osd).ToList();
+        var spent = Math.Max(_sent.GetValueOrDefault(primary), targets.Max(osd => _received.GetValueOrDefault(osd)));
+        var room = targets.Min(osd => ledger.Osd(osd).RoomBelow(ledger.Map.Daemons.FullRatio));
+        if (ledger.Map.Client.Flags.HasFlag(OsdMapFlags.NoRecover) || spent >= bytesPerOsd)
+        {
+            Wait(pg, PgState.RecoveryWait);
+        }
+        else if (room <= 0)
+        {
+            Wait(pg, PgState.RecoveryTooFull);
+        }
+        else
+        {
+            var objectSize = Math.Max(1, (double)group.Bytes / group.Objects / pg.Pool.DataShards);
+            var objects = (long)Math.Min(group.Objects, Math.Ceiling(Math.Min(room, bytesPerOsd - spent) / objectSize));
+            _sent[primary] = spent + (objects * objectSize);
+            targets.ForEach(osd => _received[osd] = _sent[primary]);
+            ledger.Update(pg, now, () => pg.Recover(group, objects), PgState.Recovering);
+        }
+    }
 
     private void Advance(ModelPg pg, List<int> targets)
     {
@@ -74,9 +107,9 @@ internal sealed class BackfillRound(PgLedger ledger, double bytesPerOsd, UTime n
 
     private void Wait(ModelPg pg, PgState state)
     {
-        if ((pg.Stat.State & Peering.BackfillStates) != state)
+        if ((pg.Stat.State & (Peering.BackfillStates | Peering.RecoveryStates)) != state)
         {
-            ledger.Update(pg, now, backfill: state);
+            ledger.Update(pg, now, progress: state);
         }
     }
 

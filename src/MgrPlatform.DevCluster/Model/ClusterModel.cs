@@ -135,7 +135,7 @@ internal sealed class ClusterModel
         }
     }
 
-    /// <summary>Completes all backfill that can proceed. It also deletes all strays, unless deletion has its own speed.</summary>
+    /// <summary>Completes all recovery and backfill that can proceed. Also deletes strays, unless deletion has its own speed.</summary>
     public void FinishBackfill(UTime now) =>
         Work(double.PositiveInfinity, DeletionSpeed is null or double.PositiveInfinity ? double.PositiveInfinity : 0, now);
 
@@ -257,6 +257,7 @@ internal sealed class ClusterModel
     public ModelState Save() => new(Map, Describe(static _ => true))
     {
         Copies = Pgs.ToDictionary(static pg => pg.Id, static pg => pg.Copies.ToArray()),
+        Missing = Pgs.Where(static pg => pg.Missing.Count > 0).ToDictionary(static pg => pg.Id, static pg => pg.Missing.ToArray()),
         Strays = OsdIds(Map).ToDictionary(static osd => osd, osd => _ledger.Osd(osd).Strays.ToArray()),
         BackfillSpeed = BackfillSpeed,
         DeletionSpeed = DeletionSpeed,

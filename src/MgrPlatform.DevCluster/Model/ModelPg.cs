@@ -22,11 +22,16 @@ internal sealed class ModelPg(ModelPool pool, uint seed, PgStat stat)
 
     public List<PgCopy> Copies { get; } = [];
 
+    public List<MissingObjects> Missing { get; } = [];
+
+    /// <summary>The unfound objects of a snapshot that has no locations for them. They stay unfound.</summary>
+    public long LostObjects { get; set; }
+
     public int[] Up { get; set; } = [];
 
     public int UpPrimary { get; set; } = -1;
 
-    /// <summary>Whether it is in the backfill queue.</summary>
+    /// <summary>Whether it is in the queue for recovery and backfill.</summary>
     public bool IsQueued { get; set; }
 
     /// <summary>The scrub that was requested. It waits until the PG is clean.</summary>
@@ -66,6 +71,14 @@ internal sealed class ModelPg(ModelPool pool, uint seed, PgStat stat)
         }
     }
 
+    public void ChangeCopies(Func<PgCopy, PgCopy> change)
+    {
+        for (var at = 0; at < Copies.Count; at++)
+        {
+            Copies[at] = change(Copies[at]);
+        }
+    }
+
     /// <summary>The positions in the up set whose OSDs need backfill.</summary>
     public List<int> FindTargets()
     {
@@ -84,7 +97,9 @@ internal sealed class ModelPg(ModelPool pool, uint seed, PgStat stat)
     /// <summary>The OSDs that are up and have a complete copy, preferring the up set, as Ceph's peering chooses them.</summary>
     public int[] ChooseActing(OsdMap map) => pool.IsErasure ? ChooseShards(map) : ChooseReplicas(map);
 
-    public bool IsIn(IReadOnlyList<int> osds, PgCopy copy) =>
+    public bool IsIn(IReadOnlyList<int> osds, PgCopy copy) => IsIn(osds, copy.Id);
+
+    public bool IsIn(IReadOnlyList<int> osds, PgShard copy) =>
         pool.IsErasure ? copy.Shard >= 0 && copy.Shard < osds.Count && osds[copy.Shard] == copy.Osd : osds.Contains(copy.Osd);
 
     private int[] ChooseReplicas(OsdMap map)

@@ -11,6 +11,9 @@ internal sealed record ModelState(OsdMap Map, PgMapImage Statistics)
     /// <summary>Null for a snapshot, where the copies are inferred from the statistics.</summary>
     public IReadOnlyDictionary<PgId, PgCopy[]>? Copies { get; init; }
 
+    /// <summary>Only a state with <see cref="Copies"/> has them.</summary>
+    public IReadOnlyDictionary<PgId, MissingObjects[]> Missing { get; init; } = new Dictionary<PgId, MissingObjects[]>();
+
     /// <summary>See <see cref="ClusterModel.BackfillSpeed"/>; null for the default.</summary>
     public double? BackfillSpeed { get; init; }
 

@@ -8,14 +8,16 @@ namespace MgrPlatform.DevCluster.Model;
 internal static class Peering
 {
     public const PgState BackfillStates = PgState.BackfillWait | PgState.Backfilling | PgState.BackfillTooFull;
+    public const PgState RecoveryStates = PgState.RecoveryWait | PgState.Recovering | PgState.RecoveryTooFull;
+
+    private const PgState Unfound = PgState.RecoveryUnfound | PgState.BackfillUnfound;
 
     /// <summary>Damage that neither peering nor backfill repairs.</summary>
-    private const PgState Damage =
-        PgState.Inconsistent | PgState.FailedRepair | PgState.SnapTrimError | PgState.RecoveryUnfound | PgState.BackfillUnfound;
+    private const PgState Damage = PgState.Inconsistent | PgState.FailedRepair | PgState.SnapTrimError;
 
     /// <summary>Updates <see cref="ModelPg.Stat"/>.</summary>
-    /// <param name="backfill">One of <see cref="BackfillStates"/>, for the case that the PG needs backfill.</param>
-    public static void Run(ModelPg pg, OsdMap map, PgState backfill, UTime now)
+    /// <param name="progress">One of <see cref="BackfillStates"/> or <see cref="RecoveryStates"/>, if the PG needs that work.</param>
+    public static void Run(ModelPg pg, OsdMap map, PgState progress, UTime now)
     {
         var targets = pg.FindTargets();
         var isWithheld = targets.Exists(pg.IsAbsentAt);
@@ -35,7 +37,7 @@ internal static class Peering
 
         var acting = pg.ChooseActing(map);
         var present = acting.Count(static osd => osd != ModelPg.NoOsd);
-        if (present < pg.Pool.DataShards)
+        if (present < pg.Pool.DataShards || !pg.TryShareLog(acting, map))
         {
             pg.Stat = Unreadable(pg, map, now);
             return;
@@ -44,23 +46,54 @@ internal static class Peering
         var settings = pg.Pool.Settings;
         var isRemapped = !acting.AsSpan().SequenceEqual(pg.Up);
         var (degraded, misplaced) = pg.Pool.IsErasure ? CountShards(pg, acting) : CountReplicas(pg, acting, targets);
-        var unfound = pg.Stat.Stats[ObjectStat.ObjectsUnfound];
+        var needed = pg.FindNeeded(acting);
+        var unfound = pg.LostObjects + pg.CountUnfound(acting, map);
+        degraded += needed.Sum(group => group.Objects * group.Lacking.Count(shard => pg.IsIn(acting, shard)));
         degraded = Math.Max(degraded, unfound);
-        var state = pg.Stat.State & Damage;
+        var hasWork = needed.Count > 0 || targets.Count > 0;
+        var state = LastingDamage(pg);
         state |= isWithheld ? PgState.Activating : Availability(pg, present);
         state |= present < settings.Size ? PgState.Undersized : 0;
         state |= degraded > 0 ? PgState.Degraded : 0;
         state |= isRemapped ? PgState.Remapped : 0;
-        state |= targets.Count > 0 && !isWithheld ? backfill : 0;
-        state |= present >= settings.Size && targets.Count == 0 && unfound == 0 ? PgState.Clean : 0;
+        state |= hasWork && !isWithheld ? WorkState(pg, map, needed, progress) : 0;
+        state |= present >= settings.Size && !hasWork && unfound == 0 ? PgState.Clean : 0;
 
         var primary = isRemapped ? settings.ToPgTemp(acting).First(static osd => osd != ModelPg.NoOsd) : pg.UpPrimary;
+        var missingOnPrimary = pg.Copies.Where(copy => copy.Osd == primary && pg.IsIn(acting, copy)).Sum(pg.CountMissing);
+        var hasLocations = (isRemapped || !state.HasFlag(PgState.Clean)) && pg.LostObjects == 0 && (LastingDamage(pg) & Unfound) == 0;
         pg.Stat = Stamp(pg, state, isRemapped ? acting : pg.Up, primary, map.Epoch, now) with
         {
-            Stats = Recount(pg, degraded, misplaced),
-            AvailableNoMissing = degraded > 0 && unfound == 0 ? Shards(pg, acting) : [],
+            Stats = Recount(pg, degraded, misplaced, missingOnPrimary, unfound),
+            AvailableNoMissing = hasLocations ? ListWithoutMissing(pg, map, primary) : [],
+            ObjectLocations = hasLocations ? Locate(pg, map, acting, needed) : [],
             BlockedBy = [],
         };
+    }
+
+    public static PgShard[] Shards(ModelPg pg, IReadOnlyList<int> acting) =>
+        [.. acting.Select((osd, at) => new PgShard(osd, pg.Pool.ShardAt(at))).Where(static shard => shard.Osd != ModelPg.NoOsd)];
+
+    /// <summary>An unfound state lasts if the objects' locations are unknown. In a report, their number can be unknown too.</summary>
+    private static PgState LastingDamage(ModelPg pg)
+    {
+        var isLost = pg.LostObjects > 0 || (pg.Stat.Stats[ObjectStat.ObjectsUnfound] == 0 && pg.Stat.ObjectLocations.Count == 0);
+        return pg.Stat.State & (isLost ? Damage | Unfound : Damage);
+    }
+
+    private static PgState WorkState(ModelPg pg, OsdMap map, List<MissingObjects> needed, PgState progress)
+    {
+        if (needed.Count == 0)
+        {
+            return (progress & BackfillStates) != 0 ? progress : PgState.BackfillWait;
+        }
+
+        if (!needed.Exists(group => pg.IsFound(group, map)))
+        {
+            return PgState.RecoveryUnfound;
+        }
+
+        return (progress & RecoveryStates) != 0 ? progress : PgState.RecoveryWait;
     }
 
     private static PgState Availability(ModelPg pg, int present)
@@ -82,12 +115,12 @@ internal static class Peering
             return isMarked ? pg.Stat : pg.Stat with { State = pg.Stat.State | PgState.Stale, LastUnstale = now };
         }
 
-        int[] awaited = [.. pg.Copies.Where(copy => copy.IsComplete && !map.IsUp(copy.Osd)).Select(static copy => copy.Osd).Distinct()];
-        var state = (pg.Stat.State & Damage) | (awaited.Length > 0 ? PgState.Down : PgState.Incomplete);
+        int[] awaited = [.. pg.Copies.Where(copy => copy.IsCurrent && !map.IsUp(copy.Osd)).Select(static copy => copy.Osd).Distinct()];
+        var state = LastingDamage(pg) | (awaited.Length > 0 ? PgState.Down : PgState.Incomplete);
         state |= pg.IsNew ? PgState.Creating : 0;
         return Stamp(pg, state, pg.Up, pg.UpPrimary, map.Epoch, now) with
         {
-            Stats = Recount(pg, 0, 0),
+            Stats = Recount(pg, 0, 0, 0, pg.LostObjects),
             AvailableNoMissing = [],
             BlockedBy = awaited,
         };
@@ -124,20 +157,48 @@ internal static class Peering
     private static long ObjectsLeft(ModelPg pg, int position) =>
         position < pg.Up.Length ? (long)Math.Ceiling(pg.Objects * (1 - pg.ShareOf(pg.Up[position], position))) : pg.Objects;
 
-    private static ObjectStatSum Recount(ModelPg pg, long degraded, long misplaced)
+    private static ObjectStatSum Recount(ModelPg pg, long degraded, long misplaced, long missingOnPrimary, long unfound)
     {
         Span<long> counts = stackalloc long[ObjectStatSum.Count];
         pg.Stat.Stats.AddTo(counts);
         counts[(int)ObjectStat.ObjectCopies] = pg.Objects * pg.Pool.Settings.Size;
         counts[(int)ObjectStat.ObjectsDegraded] = degraded;
         counts[(int)ObjectStat.ObjectsMisplaced] = misplaced;
-        counts[(int)ObjectStat.ObjectsMissing] = 0;
-        counts[(int)ObjectStat.ObjectsMissingOnPrimary] = 0;
+        counts[(int)ObjectStat.ObjectsMissing] = missingOnPrimary;
+        counts[(int)ObjectStat.ObjectsMissingOnPrimary] = missingOnPrimary;
+        counts[(int)ObjectStat.ObjectsUnfound] = unfound;
         return ObjectStatSum.From(counts);
     }
 
-    private static PgShard[] Shards(ModelPg pg, int[] acting) =>
-        [.. acting.Select((osd, at) => new PgShard(osd, pg.Pool.ShardAt(at))).Where(static shard => shard.Osd != ModelPg.NoOsd)];
+    /// <summary>Ceph lists the primary first, and includes OSDs outside the acting set.</summary>
+    private static PgShard[] ListWithoutMissing(ModelPg pg, OsdMap map, int primary)
+    {
+        var copies = pg.Copies.Where(copy => copy.IsComplete && map.IsUp(copy.Osd) && pg.CountMissing(copy) == 0);
+        return [.. Sort(copies.Select(static copy => copy.Id)).OrderBy(shard => shard.Osd != primary)];
+    }
+
+    /// <summary>Ceph counts each object that needs recovery at its holders, and all others at the acting set.</summary>
+    private static PgLocation[] Locate(ModelPg pg, OsdMap map, int[] acting, List<MissingObjects> needed)
+    {
+        List<PgLocation> locations = [];
+        needed.ForEach(group => Add(Sort(pg.FindHolders(group, map)), group.Objects));
+        Add(Sort(Shards(pg, acting)), pg.Objects - needed.Sum(static group => group.Objects));
+        return [.. locations];
+
+        void Add(PgShard[] shards, long objects)
+        {
+            if (locations.FindIndex(location => location.Shards.SequenceEqual(shards)) is >= 0 and var at)
+            {
+                locations[at] = new PgLocation(shards, int.CreateSaturating(locations[at].Objects + objects));
+            }
+            else if (objects > 0)
+            {
+                locations.Add(new PgLocation(shards, int.CreateSaturating(objects)));
+            }
+        }
+    }
+
+    private static PgShard[] Sort(IEnumerable<PgShard> shards) => [.. shards.OrderBy(static shard => (shard.Osd, shard.Shard))];
 
     private static PgStat Stamp(ModelPg pg, PgState state, int[] acting, int primary, uint epoch, UTime now)
     {

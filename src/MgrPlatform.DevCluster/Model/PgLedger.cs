@@ -19,7 +19,7 @@ internal sealed class PgLedger(OsdMap map)
 
     public IReadOnlyDictionary<int, ModelOsd> Osds => _osds;
 
-    /// <summary>The PGs that need backfill, oldest first. It may also hold some that no longer do.</summary>
+    /// <summary>The PGs that need recovery or backfill, oldest first. It may also hold some that no longer do.</summary>
     public List<ModelPg> Queue { get; } = [];
 
     public HashSet<ModelPg> Remapped { get; } = [];
@@ -52,7 +52,7 @@ internal sealed class PgLedger(OsdMap map)
             Remapped.Add(pg);
         }
 
-        if (!pg.IsQueued && pg.IsPeered && pg.FindTargets().Count > 0)
+        if (!pg.IsQueued && pg.IsPeered && (pg.NeedsRecovery() || pg.FindTargets().Count > 0))
         {
             pg.IsQueued = true;
             Queue.Add(pg);
@@ -75,12 +75,13 @@ internal sealed class PgLedger(OsdMap map)
     }
 
     /// <summary>Applies a change to a PG's data or copies, and lets it peer.</summary>
-    public void Update(ModelPg pg, UTime now, Action? change = null, PgState backfill = PgState.BackfillWait)
+    public void Update(ModelPg pg, UTime now, Action? change = null, PgState progress = PgState.BackfillWait)
     {
         Remove(pg);
         change?.Invoke();
+        pg.CompactMissing();
         CreateCopies(pg);
-        Peering.Run(pg, Map, backfill, now);
+        Peering.Run(pg, Map, progress, now);
         if (pg.Stat.State.HasFlag(PgState.Clean))
         {
             ReleaseCopies(pg);
@@ -171,8 +172,10 @@ internal sealed class PgLedger(OsdMap map)
         foreach (var copy in pg.Copies.FindAll(copy => Map.IsUp(copy.Osd) && !pg.IsIn(pg.Stat.Acting, copy)))
         {
             pg.Copies.Remove(copy);
-            Osd(copy.Osd).AddStray(new StrayCopy(pg.Id, copy.Shard, pg.Footprint.Times(copy.Share)));
+            Osd(copy.Osd).AddStray(new StrayCopy(pg.Id, copy.Shard, pg.Footprint.Times(pg.StoredShare(copy))));
         }
+
+        pg.CompactMissing();
     }
 
     private void Count(ModelPg pg, int sign)
@@ -180,7 +183,7 @@ internal sealed class PgLedger(OsdMap map)
         Changed.Add(pg.Stat.ActingPrimary);
         foreach (var copy in pg.Copies)
         {
-            Osd(copy.Osd).Count(pg.Pool.Id, pg.Footprint.Times(copy.Share), sign);
+            Osd(copy.Osd).Count(pg.Pool.Id, pg.Footprint.Times(pg.StoredShare(copy)), sign);
             Changed.Add(copy.Osd);
         }
     }

@@ -121,16 +121,14 @@ internal sealed class PoolChanges(PgLedger ledger, ModelPool pool, UTime now)
     {
         var before = pg.Footprint.Used;
         pg.Footprint += Footprint.Plain(bytes / pg.Pool.DataShards);
-        var added = ObjectStatSum.Of((ObjectStat.Bytes, bytes), (ObjectStat.Objects, (bytes + ObjectSize - 1) / ObjectSize));
+        var objects = (bytes + ObjectSize - 1) / ObjectSize;
+        var added = ObjectStatSum.Of((ObjectStat.Bytes, bytes), (ObjectStat.Objects, objects));
         pg.Stat = pg.Stat with { Stats = pg.Stat.Stats.Add(added) };
 
         // Copies outside the acting set miss the write.
         var kept = Math.Min(PgCopy.AlmostComplete, (double)before / Math.Max(1, pg.Footprint.Used));
-        for (var at = 0; at < pg.Copies.Count; at++)
-        {
-            var copy = pg.Copies[at];
-            pg.Copies[at] = pg.IsIn(pg.Stat.Acting, copy) ? copy : copy with { Share = copy.Share * kept };
-        }
+        pg.ChangeCopies(copy => copy.IsComplete ? copy : copy with { Share = copy.Share * kept });
+        pg.MissWrite(objects, bytes);
     }
 
     private double WidthOf(ModelPg pg) => PgEstimates.WidthOf(pg.Id.Seed, (uint)pool.Pgs.Count);
@@ -149,6 +147,15 @@ internal sealed class PoolChanges(PgLedger ledger, ModelPool pool, UTime now)
         child.Stat = parent.Stat with { Stats = stats, Parent = parent.Id };
         child.Footprint = parent.Footprint.Times(fraction);
         child.Copies.AddRange(parent.Copies);
+        for (var at = 0; at < parent.Missing.Count; at++)
+        {
+            var (taken, left) = parent.Missing[at].Take((long)(parent.Missing[at].Objects * fraction));
+            child.Missing.Add(taken);
+            parent.Missing[at] = left;
+        }
+
+        child.LostObjects = (long)(parent.LostObjects * fraction);
+        parent.LostObjects -= child.LostObjects;
         parent.Stat = parent.Stat with { Stats = parent.Stat.Stats.Subtract(stats) };
         parent.Footprint -= child.Footprint;
         ledger.Add(parent);
@@ -158,6 +165,7 @@ internal sealed class PoolChanges(PgLedger ledger, ModelPool pool, UTime now)
     {
         ledger.Remove(target);
         target.Stat = target.Stat with { Stats = target.Stat.Stats.Add(source.Stat.Stats) };
+        target.LostObjects += source.LostObjects;
         target.Footprint += source.Footprint;
         ledger.Add(target);
         ledger.Delete(source);

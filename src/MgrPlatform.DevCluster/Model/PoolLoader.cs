@@ -24,6 +24,7 @@ internal static class PoolLoader
             if (state.Copies?.GetValueOrDefault(pg.Id) is { } saved)
             {
                 pg.Copies.AddRange(saved);
+                pg.Missing.AddRange(state.Missing.GetValueOrDefault(pg.Id) ?? []);
             }
             else if (stat is not null && !pg.IsNew && IsBlocked(stat, state.Map))
             {
@@ -32,9 +33,15 @@ internal static class PoolLoader
             else
             {
                 InferCopies(pg, stat?.Acting ?? beforeFailures.MapRaw(pg.Id).Upmapped, cursor.Upmapped, state.Map);
+                InferMissing(pg);
             }
 
             pg.Copies.RemoveAll(copy => !state.Map.Exists(copy.Osd));
+            if (pg.Stat.Stats[ObjectStat.ObjectsUnfound] is > 0 and var unfound)
+            {
+                pg.LostObjects = Math.Max(0, unfound - pg.CountUnfound(pg.Stat.Acting, state.Map));
+            }
+
             pool.Pgs.Add(pg);
             var isCurrent = pg.Stat.Up.SequenceEqual(pg.Up) && pg.Stat.Acting.SequenceEqual(cursor.Acting.ToArray());
             if (!isCurrent || pg.Stat.State == PgState.Unknown || !state.Map.IsUp(pg.Stat.ActingPrimary))
@@ -111,6 +118,36 @@ internal static class PoolLoader
         }
     }
 
+    /// <summary>Reads <c>object_location_counts</c>. It does not list OSDs that are down, which are assumed to have all objects.</summary>
+    private static void InferMissing(ModelPg pg)
+    {
+        var stat = pg.Stat;
+        if (stat.ObjectLocations.Count == 0)
+        {
+            return;
+        }
+
+        var locations = stat.ObjectLocations.Where(static location => location.Objects > 0).ToList();
+        var incomplete = Peering.Shards(pg, stat.Acting).Except(stat.AvailableNoMissing).ToList();
+        if (!locations.Exists(location => incomplete.Except(location.Shards).Any()))
+        {
+            return;
+        }
+
+        // Recovery also reads from OSDs that have left the PG.
+        var sources = locations.SelectMany(static location => location.Shards).Union(stat.AvailableNoMissing)
+            .Where(shard => !pg.IsIn(stat.Acting, shard) && shard.Shard == pg.Pool.ShardAt(shard.Shard)).ToList();
+        sources.ForEach(shard => pg.SetShare(shard.Osd, shard.Shard, 1));
+        incomplete.AddRange(sources.Except(stat.AvailableNoMissing));
+        foreach (var location in locations)
+        {
+            var bytes = (long)(pg.Bytes * Math.Min(1, (double)location.Objects / Math.Max(1, pg.Objects)));
+            pg.Missing.Add(new MissingObjects(location.Objects, bytes, [.. incomplete.Except(location.Shards)]));
+        }
+
+        pg.CompactMissing();
+    }
+
     /// <summary>Divides what the OSDs report for the pool among its PGs, so that compression and allocation overhead move too.</summary>
     /// <param name="usage">By OSD, the space of its copies.</param>
     public static void EstimateFootprints(ModelPool pool, Dictionary<int, Footprint> usage)
@@ -128,8 +165,8 @@ internal static class PoolLoader
                 if (usage.TryGetValue(copy.Osd, out var footprint))
                 {
                     reported += counted.Add(copy.Osd) ? footprint : default;
-                    bytes += pg.Bytes * copy.Share;
-                    omap += pg.Stat.Stats[omapStat] * copy.Share;
+                    bytes += pg.Bytes * pg.StoredShare(copy);
+                    omap += pg.Stat.Stats[omapStat] * pg.StoredShare(copy);
                 }
             }
         }

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using MgrPlatform.DevCluster.Fleet;
+using MgrPlatform.DevCluster.Model;
 using MgrPlatform.DevCluster.Tests.Model;
 
 namespace MgrPlatform.DevCluster.Tests.Fleet;
@@ -61,6 +62,30 @@ public sealed class StateFileTests : IDisposable
         Assert.Equal(0, scene.Used(0));
     }
 
+    /// <summary>osd.0 and osd.1 have missed a write, and only osd.0 is up again.</summary>
+    [Fact]
+    public void A_stored_file_of_format_3_and_a_new_one_finish_their_recovery()
+    {
+        var source = new ModelScene();
+        source.SetUp(0, false);
+        source.SetUp(1, false);
+        source.Model.Fill(ModelScene.Replicated, 1L << 32, source.Now);
+        source.SetUp(0, true);
+        StateFile.Write(_path, source.Model.Save());
+
+        Assert.All([_path, Path.Combine(AppContext.BaseDirectory, "replica", "format-3.state")], path =>
+        {
+            var scene = new ModelScene(StateFile.Read(path));
+            Assert.Equal(source.Model.Pgs.Select(static pg => pg.Copies), scene.Model.Pgs.Select(static pg => pg.Copies));
+            Assert.Contains(scene.Model.Pgs, static pg => pg.NeedsRecovery());
+
+            scene.SetUp(1, true);
+            scene.Finish();
+
+            Assert.Equal(256, scene.Stats.Count(static pg => pg.State == ModelScene.Clean));
+        });
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(5)]
@@ -77,9 +102,9 @@ public sealed class StateFileTests : IDisposable
     {
         using (var file = new GZipStream(File.Create(_path), CompressionLevel.Fastest))
         {
-            file.Write("\x12\0\0\0mgrp-replica-state\x03\0\0\0"u8);
+            file.Write("\x12\0\0\0mgrp-replica-state\x04\0\0\0"u8);
         }
 
-        Assert.Contains("has format 3", Assert.Throws<IOException>(() => StateFile.Read(_path)).Message, StringComparison.Ordinal);
+        Assert.Contains("has format 4", Assert.Throws<IOException>(() => StateFile.Read(_path)).Message, StringComparison.Ordinal);
     }
 }

@@ -151,7 +151,7 @@ public sealed class ClusterModelTests
     }
 
     [Fact]
-    public void An_OSD_that_was_down_during_a_write_is_backfilled()
+    public void An_OSD_that_was_down_during_a_write_recovers_it()
     {
         var used = _scene.Used(0);
         _scene.SetUp(0, false);
@@ -159,7 +159,7 @@ public sealed class ClusterModelTests
         Assert.InRange(_scene.Used(0), used - Rounding, used + Rounding);
 
         _scene.SetUp(0, true);
-        Assert.Contains(_scene.Stats, static pg => pg.State.HasFlag(PgState.BackfillWait));
+        Assert.Contains(_scene.Stats, static pg => pg.State.HasFlag(PgState.RecoveryWait));
 
         _scene.Finish();
         Assert.All(_scene.Stats, static pg => Assert.Equal(Clean, pg.State));

@@ -37,6 +37,41 @@ public sealed class RecordedSceneTests
         Assert.Equal(Describe(recorded.Statistics), Describe(scene.Model.Save().Statistics));
     }
 
+    [Theory]
+    [InlineData("osd2_down")]
+    public void Peering_a_loaded_PG_gives_the_object_locations_that_Ceph_reported(string name)
+    {
+        var scene = new ModelScene(Read(name));
+        var degraded = scene.Model.Pgs.Where(static pg => pg.Stat.State.HasFlag(PgState.Degraded)).ToList();
+        var recorded = degraded.ConvertAll(Locations);
+
+        degraded.ForEach(pg => Peering.Run(pg, scene.Model.Map, PgState.BackfillWait, scene.Now));
+
+        Assert.NotEmpty(recorded);
+        Assert.Equal(recorded, degraded.ConvertAll(Locations));
+
+        // Ceph's count is negative if deletions await recovery. In a remapped PG, it omits the objects of asynchronous recovery.
+        static string Locations(ModelPg pg)
+        {
+            var groups = pg.Stat.ObjectLocations.Where(static at => at.Objects > 0)
+                .Select(at => string.Join(',', at.Shards) + (pg.IsRemapped ? "" : $"={at.Objects}"));
+            var complete = pg.Stat.AvailableNoMissing.OrderBy(static shard => (shard.Osd, shard.Shard));
+            return $"{pg.Id} {string.Join(',', complete)} {string.Join(' ', groups.Order())}";
+        }
+    }
+
+    [Fact]
+    public void A_loaded_cluster_finishes_its_recovery()
+    {
+        var scene = new ModelScene(Read("recovering"));
+        Assert.Contains(scene.Model.Pgs, static pg => pg.NeedsRecovery());
+
+        scene.Edit(static map => map with { Flags = map.Flags & ~(OsdMapFlags.NoRecover | OsdMapFlags.NoBackfill) });
+        scene.Finish();
+
+        Assert.Equal(0, scene.Sum(ObjectStat.ObjectsDegraded));
+    }
+
     private static IEnumerable<string> Describe(PgMapImage statistics) =>
         statistics.Pgs.OrderBy(static pg => pg.Key).Select(static pg => Describe(pg.Key, pg.Value));
 
