@@ -19,6 +19,7 @@ from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
 from mgrp_runtime.placement import (PlacementBucket, PlacementLimit, PlacementModel, PlacementOsd, PlacementPg, PlacementPool, ShardMove,
                                     WhatIfResult, placement_model)
+from mgrp_runtime.reviews import FixReview, ProposedFix
 from mgrp_runtime.routes import Request, Response, call_route, route
 from mgrp_runtime.schedules import ScheduleRun, cron, every, now
 from mgrp_runtime.tables import Column, Table
@@ -27,6 +28,7 @@ __all__ = [
     "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table",
     "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "PlacementBucket", "PlacementLimit", "PlacementModel", "PlacementOsd", "PlacementPg", "PlacementPool", "ShardMove", "WhatIfResult",
+    "FixReview", "ProposedFix",
     "placement_model",
     "call_route", "cron", "every", "now", "parse_duration", "route",
     "Job", "JobStep", "job", "list_jobs", "start_job",

@@ -9,13 +9,13 @@ from functools import cached_property
 from typing import Any, Callable, Dict, Iterator, List, Tuple, TypeVar
 
 from mgr_module import CommandResult, HandleCommandResult, HostError, MgrModule
-from mgrp import PlacementModel, PlacementOsd, now, placement_model
+from mgrp import FixReview, PlacementModel, PlacementOsd, ProposedFix, now, placement_model
 
 from .findings import Skip, SkipForNow, count
 from .options import OPTIONS_DOCUMENT, Options
 
 COMMAND_TIMEOUT_S = 10
-ASSESSMENT_TIMEOUT_S = 240  # For all assessments of a run; below command_deadline_s in plugin.json.
+ASSESSMENT_TIMEOUT_S = 150  # With the host's two minutes for a review, this is below command_deadline_s in plugin.json.
 
 T = TypeVar("T")
 Json = Dict[str, Any]
@@ -28,7 +28,6 @@ class Cluster:
         self._load_placement = load_placement
         self._clock = clock
         self._loaded: Dict[str, Any] = {}
-        self._assessments: Dict[Tuple[str, bool], Json] = {}
         self._deadline = time.monotonic() + ASSESSMENT_TIMEOUT_S
 
     def get(self, document: str) -> Any:
@@ -42,13 +41,18 @@ class Cluster:
             raise SkipForNow(f"the cluster did not respond to '{prefix}', so its data may be stale")
         return reply
 
-    def assess(self, script: str = "", rebuilds: bool = False) -> Json:
-        """Has the host simulate Ceph commands and failures. Raises HostError if the monitors would refuse a command."""
-        if (script, rebuilds) not in self._assessments:
-            if time.monotonic() > self._deadline:
-                raise Skip(f"the simulations took more than {ASSESSMENT_TIMEOUT_S} s")
-            self._assessments[script, rebuilds] = self.placement.assess(script, rebuilds=rebuilds)
-        return self._assessments[script, rebuilds]
+    def failures(self, rebuilds: bool) -> List[Json]:
+        """Has the host find the failures that the cluster does not survive."""
+        self._require_time()
+        return self.once(f"failures {rebuilds}", lambda: self.placement.assess(rebuilds=rebuilds)["before"]["failures"])
+
+    def review_fixes(self, fixes: List[ProposedFix], thorough: bool) -> List[FixReview]:
+        self._require_time()
+        return self.placement.review_fixes(fixes, thorough=thorough)
+
+    def _require_time(self) -> None:
+        if time.monotonic() > self._deadline:
+            raise Skip(f"the simulations took more than {ASSESSMENT_TIMEOUT_S} s")
 
     @property
     def today(self) -> date:
@@ -58,10 +62,6 @@ class Cluster:
     def health(self) -> Json:
         """Ceph's own health report."""
         return self.once("health report", lambda: json.loads(self.get("health")["json"]))
-
-    @cached_property
-    def pg_count(self) -> int:
-        return sum(pool["pg_num"] for pool in self.pools.values())
 
     @property
     def placement(self) -> PlacementModel:

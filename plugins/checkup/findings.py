@@ -15,7 +15,7 @@ BEFORE_MOVING = "First wait until all PGs are clean."
 class Finding(NamedTuple):
     """`fix` is a shell command line. `advice` says what to consider before running it, or what to do if no command helps.
 
-    `effect` says what the fix will do, or why it is withheld. The guard in fixes.py sets it, and `bytes_moved`.
+    `effect` says what the fix will do, or why it is withheld. fixes.py sets it, and `bytes_moved`.
     """
 
     severity: str

@@ -12,6 +12,7 @@ from object_format import ErrorResponse, ErrorResponseHandler, ObjectFormatAdapt
 from . import output
 from .cluster import Cluster
 from .findings import CHECKS, SEVERITIES
+from .fixes import review_fixes
 from .report import Report, Result, read_health, run_check
 
 # Stored format 1: the key is mute/ID or mute/ID:SUBJECT, and the value is the time of the mute in ISO 8601.
@@ -131,7 +132,9 @@ class Module(MgrModule):
         with self._run_lock:
             cluster = Cluster(self)
             mutes = self._mutes() | mutes
-            results = [run_check(check_id, cluster, self.log, mutes, is_selected) for check_id in check_ids]
+            found = {check_id: run_check(check_id, cluster, self.log) for check_id in check_ids}
+            kept = [] if is_selected else [result for result in self._results.values() if result.id not in found]
+            results = review_fixes(list(found.values()), cluster, self.log, mutes, is_selected, kept)
             updates = {result.id: result.or_last_known(self._results.get(result.id)) for result in results}
             has_data = not all(result.is_unknown for result in results)
             if has_data and (len(results) == len(CHECKS) or not self._checked):

@@ -8,7 +8,6 @@ from mgr_module import HostError
 from . import checks  # noqa: F401 (the import registers them)
 from .cluster import Cluster, Json
 from .findings import CHECKS, SEVERITIES, Finding, Skip, SkipForNow
-from .fixes import FixGuard
 
 
 class Result(NamedTuple):
@@ -59,22 +58,8 @@ def read_health(cluster: Cluster) -> Optional[Json]:
         return None
 
 
-def run_check(check_id: str, cluster: Cluster, log: logging.Logger, mutes: AbstractSet[str] = frozenset(),
-              is_selected: bool = False) -> Result:
-    """The result includes muted findings. More fixes are assessed if the check is the only one selected."""
-    result = _find(check_id, cluster, log)
-    muted = {finding.subject for finding in result.findings} - {finding.subject for finding in result.without(mutes).findings}
-    guard = FixGuard(cluster, check_id, is_selected)
-    try:
-        findings = guard.review(result.findings, muted)
-    except Exception as error:
-        log.exception("the fixes of %s could not be assessed", check_id)
-        reason = f"Its assessment failed with {type(error).__name__}: {error}."
-        findings = [finding.withheld(reason, None) if finding.fix else finding for finding in result.findings]
-    return result._replace(findings=findings, should_retry=result.should_retry or guard.should_retry)
-
-
-def _find(check_id: str, cluster: Cluster, log: logging.Logger) -> Result:
+def run_check(check_id: str, cluster: Cluster, log: logging.Logger) -> Result:
+    """The result includes muted findings, and its fixes have not been reviewed yet."""
     by_subject: Dict[str, Finding] = {}
     skipped, should_retry = None, False
     try:

@@ -17,7 +17,7 @@ internal static class AnalysisRunner
 
         diagnosis.AddUnexplained(analyses.SelectMany(static analysis => analysis.Symptoms));
         diagnosis.SortByHarm();
-        await FixGuard.ReviewAsync(diagnosis.Findings, script => FixGuard.AssessAsync(cluster, script));
+        await Fixes.ReviewAsync(diagnosis.Findings, cluster);
         return diagnosis;
 
         async Task TryAsync(string id, Func<Task> run)

@@ -38,12 +38,12 @@ internal sealed record Finding(string Id, Harm Harm, string Subject, string Caus
     /// <summary>Among findings of the same harm, the largest comes first. Use the number of affected PGs.</summary>
     public double Extent { get; init; }
 
-    /// <summary>What the fix will do, or why it is withheld. <see cref="FixGuard"/> sets it.</summary>
+    /// <summary>What the fix will do, or why it is withheld. <see cref="Fixes"/> sets it.</summary>
     public string? Effect { get; init; }
 
-    /// <summary><see cref="FixGuard"/> sets it.</summary>
+    /// <summary><see cref="Fixes"/> sets it.</summary>
     public bool MovesData { get; init; }
 
-    /// <summary><see cref="FixGuard"/> sets it.</summary>
+    /// <summary><see cref="Fixes"/> sets it.</summary>
     public long? BytesMoved { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement.Assessments;
+using MgrPlatform.Placement.Reviews;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -78,12 +79,16 @@ public sealed class ClusterPlacement(OsdMapHistory maps, Func<IPgStatistics>? st
         return new View(mapper, reported, Settings(), isStale?.Invoke() ?? false);
     }
 
-    public void WriteAssessment(Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken)
+    public void WriteAssessment(Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken) =>
+        new AssessmentWriter(json).Write(Assessment.Of(LoadBaseline(), request, cancellationToken));
+
+    public void WriteFixReviews(Utf8JsonWriter json, IReadOnlyList<FixRequest> fixes, bool isThorough, CancellationToken cancellationToken)
     {
-        var map = maps.Complete ?? throw NoMap();
-        var usage = new ClusterUsage(MapperOf(map.Epoch)!, statistics?.Invoke());
-        var baseline = new Baseline(map, usage, Settings() ?? OsdSettings.Defaults, HostnameOf, IsStale: isStale?.Invoke() ?? false);
-        new AssessmentWriter(json).Write(Assessment.Of(baseline, request, cancellationToken));
+        var pgCount = (maps.Complete ?? throw NoMap()).Client.Pools.Values.Sum(static pool => pool.PgCount);
+        var reviewer = new FixReviewer(LoadBaseline, new ReviewBudget(pgCount, isThorough), cancellationToken);
+        json.WriteStartObject();
+        json.WriteObjects("reviews", fixes, fix => reviewer.Next(fix).WriteMembers(json));
+        json.WriteEndObject();
     }
 
     /// <summary>Null before the first map.</summary>
@@ -149,6 +154,13 @@ public sealed class ClusterPlacement(OsdMapHistory maps, Func<IPgStatistics>? st
     private static PlacedPg Convert(PgPlacement found) => new(found.Up, found.UpPrimary, found.Acting, found.ActingPrimary);
 
     private static ModuleCallException NoMap() => new(-Errno.TryAgain, "the manager has not received an OSD map yet");
+
+    private Baseline LoadBaseline()
+    {
+        var map = maps.Complete ?? throw NoMap();
+        var usage = new ClusterUsage(MapperOf(map.Epoch)!, statistics?.Invoke());
+        return new Baseline(map, usage, Settings() ?? OsdSettings.Defaults, HostnameOf, IsStale: isStale?.Invoke() ?? false);
+    }
 
     private ModuleCallException NotKept(long epoch) => new(
         -Errno.Stale,

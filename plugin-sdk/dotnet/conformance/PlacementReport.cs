@@ -20,6 +20,9 @@ internal static class PlacementReport
         };
         var result = await model.WhatIfAsync(change, cancellationToken);
         var assessment = await model.AssessAsync(new JsonObject { ["script"] = "osd out 7" }, rebuilds: true, cancellationToken);
+        var upmaps = new Dictionary<string, IReadOnlyList<int>> { ["1.0"] = [0, 1] };
+        var fix = new ProposedFix { Script = "osd in 0", Kind = "OUT", RestoresIo = true, Upmaps = upmaps };
+        var review = (await model.ReviewFixesAsync([fix], thorough: true, cancellationToken))[0];
         object?[] move = [result.Moves[0].Pg, Id(result.Moves[0].Source), Id(result.Moves[0].Target), result.Moves[0].Bytes];
         return JsonSerializer.Serialize(new Dictionary<string, object?[]>
         {
@@ -34,6 +37,8 @@ internal static class PlacementReport
             ["targets"] = [.. model.Pgs.Select(static each => each.Mapped.Select((_, position) => each.Targets(position)))],
             ["planned"] = [model.Pgs[0].CanMove(1, 1), model.Pgs[0].CanMove(1, 1, [3, 2, 4, 5])],
             ["assessment"] = [assessment.GetProperty("verdict").GetString(), model.StatisticsError],
+            ["review"] =
+                [review.IsAccepted, review.Effect, review.Remedy, review.ShouldRetry, review.MovesData, review.BytesMoved, review.Risks],
             ["usage"] =
             [
                 osd.Fixed, osd.Undeleted, osd.PgCount, osd.UndeletedPgs, osd.MaxPgs, osd.IsDrained, pg.ObjectsToCopy,

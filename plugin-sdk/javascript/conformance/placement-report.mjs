@@ -6,6 +6,8 @@ export async function placementReport(model) {
   const [osd, bucket, pg] = [model.osds.get(0), model.buckets.get('a'), model.pgs[1]];
   const { pool } = pg;
   const result = await model.whatIf({ out: [7], reweights: { 3: 0.5 }, rules: { ec: 'two' }, mapped: new Map([[pg.id, pg.crush]]) });
+  const assessment = await model.assess({ script: 'osd out 7' }, true);
+  const [review] = await model.reviewFixes([{ script: 'osd in 0', kind: 'OUT', restoresIo: true, upmaps: { '1.0': [0, 1] } }], true);
   const [move] = result.moves;
   return JSON.stringify({
     model: [model.epoch, model.isComplete],
@@ -15,7 +17,8 @@ export async function placementReport(model) {
     pg: [pg.id, pg.state, pg.shardBytes, pg.crush, pg.up, pg.acting, pg.isMoving],
     targets: model.pgs.map((each) => each.mapped.map((_, position) => each.targets(position))),
     planned: [model.pgs[0].canMove(1, 1), model.pgs[0].canMove(1, 1, [3, 2, 4, 5])],
-    assessment: [(await model.assess({ script: 'osd out 7' }, true)).verdict, model.statisticsError],
+    assessment: [assessment.verdict, model.statisticsError],
+    review: [review.isAccepted, review.effect, review.remedy, review.shouldRetry, review.movesData, review.bytesMoved, review.risks],
     usage: osd && [
       osd.fixed, osd.undeleted, osd.pgCount, osd.undeletedPgs, osd.maxPgs, osd.isDrained, pg.objectsToCopy,
       pool.free, result.free.get('ec'),

@@ -91,6 +91,12 @@ function camelCase(data) {
   return Object.fromEntries(entries);
 }
 
+/** @type {(data: object) => object} */
+function snakeCase(data) {
+  const entries = Object.entries(data).map(([name, value]) => [name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`), value]);
+  return Object.fromEntries(entries);
+}
+
 /** @type {(items: any[], key: string) => Map<any, any>} */
 function indexBy(items, key) {
   return new Map(items.map((item) => [item[key], item]));
@@ -147,6 +153,10 @@ async function loadPlacementModel(call) {
     pgs: loaded.flatMap((pool) => pool.pgs),
     whatIf: (change) => whatIf(call, epoch, change),
     assess: (change, rebuilds = false) => callBulk(call, 'get_assessment', { change, rebuilds }),
+    async reviewFixes(fixes, thorough = false) {
+      const { reviews } = await callBulk(call, 'get_fix_reviews', { fixes: fixes.map(snakeCase), thorough });
+      return reviews.map(camelCase);
+    },
   };
 }
 

@@ -18,6 +18,8 @@ export interface PlacementModel {
   whatIf(change: PlacementChange): Promise<WhatIfResult>;
   /** Has the host judge Ceph commands on a copy of the newest OSD map. It rejects if Ceph would refuse one. `input` is base64. */
   assess(change: { script?: string; input?: string; new_osds?: object[] }, rebuilds?: boolean): Promise<Record<string, unknown>>;
+  /** Has the host assess each fix alone, and on top of the accepted ones before it. `thorough` raises the budget. */
+  reviewFixes(fixes: readonly ProposedFix[], thorough?: boolean): Promise<FixReview[]>;
 }
 
 export interface PlacementOsd {
@@ -142,4 +144,40 @@ export interface WhatIfResult {
   readonly refused: ReadonlyMap<string, string>;
   /** The monitor commands for the change's `mapped`, in its order. */
   readonly commands: readonly { prefix: string; pgid: string; id?: number[] }[];
+}
+
+/** A change that a module wants to recommend. */
+export interface ProposedFix {
+  /** Ceph commands, as in a shell script. */
+  script?: string;
+  /** Such as the ID of a check. Each kind has its own budget of simulations. */
+  kind?: string;
+  /** Whether it is known to move data, if only indirectly. */
+  movesData?: boolean;
+  /** Whether it is meant to unblock I/O. Less redundancy and unknown sizes then do not withhold it. */
+  restoresIo?: boolean;
+  /** By PG ID, the OSD arguments of `osd pg-upmap-items`. They apply before the script, in one step. */
+  upmaps?: Readonly<Record<string, readonly number[]>>;
+  /** Whether a job makes the moves gradually, and keeps the OSDs below their PG limit. */
+  isPaced?: boolean;
+  /** Whether to simulate the recovery after each failure too, which takes longer. */
+  rebuilds?: boolean;
+}
+
+/** The host's decision on one fix. */
+export interface FixReview {
+  /** Whether the fix may be recommended. */
+  readonly isAccepted: boolean;
+  /** What the fix does, or why it is withheld, in sentences; null if there is nothing to report. */
+  readonly effect: string | null;
+  /** What to do first if the fix is withheld; null if that is not known. */
+  readonly remedy: string | null;
+  /** Whether it is withheld for lack of data that is expected to arrive. */
+  readonly shouldRetry: boolean;
+  /** Whether it moves data, directly or indirectly. */
+  readonly movesData: boolean;
+  /** What it moves if it is applied alone; null if that is unknown or the fix is withheld. */
+  readonly bytesMoved: number | null;
+  /** The sentences of its assessment, except those on the amount of data and on `nearfull`. */
+  readonly risks: readonly string[];
 }

@@ -2,13 +2,15 @@
 
 from typing import Any, Dict
 
-from mgrp import placement_model
+from mgrp import ProposedFix, placement_model
 
 
 def placement_report() -> Dict[str, Any]:
     model = placement_model()
     osd, bucket, pool, pg = model.osds[0], model.buckets["a"], model.pools["ec"], model.pgs[1]
     result = model.what_if(out=[7], reweights={3: 0.5}, rules={"ec": "two"}, mapped={pg.id: pg.crush})
+    assessment = model.assess("osd out 7", rebuilds=True)
+    [review] = model.review_fixes([ProposedFix("osd in 0", "OUT", restores_io=True, upmaps={"1.0": [0, 1]})], thorough=True)
     move = result.moves[0]
     return {
         "model": [model.epoch, model.is_complete],
@@ -19,7 +21,9 @@ def placement_report() -> Dict[str, Any]:
         "pg": [pg.id, pg.state, pg.shard_bytes, pg.crush, pg.up, pg.acting, pg.is_moving],
         "targets": [[each.targets(position) for position in range(each.pool.size)] for each in model.pgs],
         "planned": [model.pgs[0].can_move(1, 1), model.pgs[0].can_move(1, 1, [3, 2, 4, 5])],
-        "assessment": [model.assess("osd out 7", rebuilds=True)["verdict"], model.statistics_error],
+        "assessment": [assessment["verdict"], model.statistics_error],
+        "review": [review.is_accepted, review.effect, review.remedy, review.should_retry, review.moves_data,
+                   review.bytes_moved, review.risks],
         "usage": [osd.fixed, osd.undeleted, osd.pg_count, osd.undeleted_pgs, osd.max_pgs, osd.is_drained, pg.objects_to_copy,
                   pool.free, result.free["ec"]],
         "result": [[move.pg, move.source, move.target, move.bytes], result.moved_bytes, result.projected[0], result.mapped["1.0"],

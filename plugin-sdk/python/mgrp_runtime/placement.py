@@ -9,6 +9,7 @@ import base64
 from typing import Any, Callable, Dict, FrozenSet, Iterable, List, Mapping, Optional, Sequence
 
 from .host import current
+from .reviews import FixReview, ProposedFix
 
 
 class PlacementOsd:
@@ -227,6 +228,11 @@ class PlacementModel:
         """Has the host judge Ceph commands on a copy of the newest OSD map. Raises HostError if Ceph would refuse one."""
         change = {"script": script, "input": base64.b64encode(input).decode(), "new_osds": [dict(osd) for osd in new_osds]}
         return dict(self._call("get_assessment", {"change": change, "rebuilds": rebuilds}))
+
+    def review_fixes(self, fixes: Iterable[ProposedFix], *, thorough: bool = False) -> List[FixReview]:
+        """Has the host assess each fix alone, and on top of the accepted ones before it. `thorough` raises the budget."""
+        result = self._call("get_fix_reviews", {"fixes": [fix._asdict() for fix in fixes], "thorough": thorough})
+        return [FixReview(review) for review in result["reviews"]]
 
 
 def placement_model() -> PlacementModel:

@@ -41,7 +41,7 @@ def loss_full(cluster: Cluster) -> Findings:
 def _failures(cluster: Cluster) -> List[Json]:
     """The failures that the cluster does not survive, with single OSDs last. Both checks share one simulation."""
     has_sizes = cluster.placement.is_complete and not cluster.get("data_source")["sizes_estimated"]
-    failures = cluster.assess(rebuilds=has_sizes)["before"]["failures"]
+    failures = cluster.failures(rebuilds=has_sizes)
     return sorted(failures, key=lambda failure: failure["type"] == "osd")
 
 

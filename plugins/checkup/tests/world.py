@@ -10,6 +10,7 @@ import support  # noqa: F401
 from checkup.checks.crush import JEWEL_TUNABLES
 from checkup.cluster import Cluster
 from checkup.findings import CHECKS
+from checkup.fixes import review_fixes
 from checkup.report import run_check
 from mgr_module import HostError
 
@@ -70,7 +71,8 @@ class World:
         self.is_complete = True
         self.has_monitors = True
         self.failures = []
-        self.assessment_of = lambda script: {}
+        self.review_of = lambda fix: {}
+        self.reviewed = []
         self.assessed = []
         self.today = datetime(2026, 12, 1)
         self.log = Mock()
@@ -114,11 +116,12 @@ class World:
             osd.location = {"host": osd.location["host"], "rack": f"r{osd.id // 2 % number}", "root": "default"}
 
     def run(self, check_id, **arguments):
-        return run_check(check_id, self.cluster(), self.log, **arguments)
+        cluster = self.cluster()
+        return review_fixes([run_check(check_id, cluster, self.log)], cluster, self.log, **arguments)[0]
 
     def run_all(self):
         cluster = self.cluster()
-        return [run_check(check_id, cluster, self.log) for check_id in CHECKS]
+        return review_fixes([run_check(check_id, cluster, self.log) for check_id in CHECKS], cluster, self.log)
 
     def cluster(self):
         return Cluster(self, self._model, lambda: self.today)
@@ -196,7 +199,7 @@ class World:
         pools = {name: self._place(name, pool) for name, pool in self.pools.items()}
         return SimpleNamespace(
             is_complete=self.is_complete, osds=dict(enumerate(self.osds)), buckets=self._buckets(), pools=pools,
-            pgs=[pg for pool in pools.values() for pg in pool.pgs], assess=self._assess)
+            pgs=[pg for pool in pools.values() for pg in pool.pgs], assess=self._assess, review_fixes=self._review)
 
     def _place(self, name, fields):
         """Deals the PGs to consecutive hosts, or to consecutive OSDs for the failure domain 'osd'."""
@@ -215,12 +218,12 @@ class World:
             pool.pgs.append(Item(pool=pool, mapped=mapped, acting=acting, state=fields["state"], shard_bytes=fields["shard_bytes"]))
         return pool
 
-    def _assess(self, script, rebuilds):
+    def _assess(self, script="", rebuilds=False):
         """Simulates nothing: a test supplies the host's result. test_replica.py uses the real one."""
         self.assessed.append(script)
-        state = {"fullest_osd": 4, "fullest": 0.61, "failures": self.failures}
-        return {
-            "verdict": "safe", "reasons": [], "steps": [{"is_simulated": script.startswith("ceph osd")}], "shards_moved": 0,
-            "bytes_moved": 0, "bytes_moved_if_held": 0, "dropped_upmaps": 0, "before": state, "after": state,
-            **self.assessment_of(script),
-        }
+        return {"before": {"failures": self.failures}}
+
+    def _review(self, fixes, thorough):
+        self.reviewed.append([fix.script for fix in fixes])
+        accepted = {"is_accepted": True, "effect": None, "remedy": None, "should_retry": False, "bytes_moved": 0}
+        return [Item(**{**accepted, "moves_data": fix.moves_data, **self.review_of(fix)}) for fix in fixes]

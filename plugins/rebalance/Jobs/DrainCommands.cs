@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Rebalance.Planning;
 using MgrPlatform.Plugins.Rebalance.Steps;
 using MgrPlatform.PluginSdk;
@@ -65,26 +64,16 @@ internal sealed class DrainCommands(ModuleHost host, JobRunner runner)
         return $"{Wording.Count(count, "drained OSD")} can receive data again.\n";
     }
 
-    /// <summary>The reasons of the host's assessment that the drain's own checks and summary do not cover.</summary>
+    /// <summary>The operator has asked for the drain, so the host's objections are only shown.</summary>
     /// <param name="isPaced">Whether a job makes the moves. It waits for deletion, so it stays below the PG limit.</param>
-    private static async Task<List<string>> ListRisksAsync(
+    private static async Task<IReadOnlyList<string>> ListRisksAsync(
         PlacementModel model, WhatIfResult outcome, bool isPaced, CancellationToken cancellationToken)
     {
-        var items = new JsonObject();
-        foreach (var command in outcome.Commands)
-        {
-            var pairs = PrintedCommands.OsdsOf(command).Chunk(2).Select(static pair => new JsonArray(pair[0], pair[1]));
-            items[$"{command["pgid"]}"] = new JsonArray([.. pairs]);
-        }
-
-        var assessment = await model.AssessAsync(new JsonObject { ["upmap_items"] = items }, rebuilds: true, cancellationToken);
-        return
-        [
-            .. from reason in assessment.GetProperty("reasons").EnumerateArray()
-               let code = reason.GetProperty("code").GetString()
-               where code is not ("much_data" or "nearfull") && !(isPaced && code == "pg_limit")
-               select reason.GetProperty("text").GetString()!,
-        ];
+        var upmaps = outcome.Commands.ToDictionary(
+            static command => $"{command["pgid"]}", static IReadOnlyList<int> (command) => [.. PrintedCommands.OsdsOf(command)]);
+        var fix = new ProposedFix { Upmaps = upmaps, IsPaced = isPaced, Rebuilds = true };
+        var reviews = await model.ReviewFixesAsync([fix], thorough: false, cancellationToken);
+        return reviews[0].Risks;
     }
 
     private static void RequireFit(DrainEstimate estimate, WhatIfResult outcome)

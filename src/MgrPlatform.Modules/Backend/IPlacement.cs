@@ -28,6 +28,9 @@ public interface IPlacement
     /// <exception cref="PluginSdk.ModuleCallException">The monitors would refuse a command.</exception>
     void WriteAssessment(Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken);
 
+    /// <summary>Writes the result of <c>get_fix_reviews</c> for the newest map. It may take minutes.</summary>
+    void WriteFixReviews(Utf8JsonWriter json, IReadOnlyList<FixRequest> fixes, bool isThorough, CancellationToken cancellationToken);
+
     /// <summary>Joins an OSD map with the newest statistics. It computes no mapping yet.</summary>
     /// <param name="epoch">0 for the newest.</param>
     IPlacementView Open(long epoch);

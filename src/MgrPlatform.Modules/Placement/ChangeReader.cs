@@ -53,6 +53,28 @@ internal static class ChangeReader
         };
     }
 
+    public static FixRequest[] Fixes(JsonElement parameters) =>
+        parameters.TryGetProperty("fixes", out var fixes) && fixes.ValueKind == JsonValueKind.Array
+            ? [.. fixes.EnumerateArray().Select(OneFix)]
+            : throw new ModuleCallException(-Errno.Invalid, "'fixes' must be a list");
+
+    private static FixRequest OneFix(JsonElement json)
+    {
+        var fix = Members(json, "fix", ["script", "kind", "moves_data", "restores_io", "upmaps", "is_paced", "rebuilds"]);
+        var change = new AssessmentRequest(Read(fix, "script", "be a string", Name) ?? "")
+        {
+            UpmapItems = Read(fix, "upmaps", "map each PG to an even number of OSD ids", static pgs => Map(pgs, FlatPairs)) ?? [],
+            Rebuilds = IsSet("rebuilds"),
+        };
+        var kind = Read(fix, "kind", "be a string", Name) ?? "";
+        return new FixRequest(change, kind, IsSet("moves_data"), IsSet("restores_io"), IsSet("is_paced"));
+
+        bool IsSet(string name) => fix.GetValueOrDefault(name).ValueKind == JsonValueKind.True;
+    }
+
+    private static IReadOnlyList<(int From, int To)> FlatPairs(JsonElement osds) =>
+        [.. Osds(osds).Chunk(2).Select(static pair => (pair[0], pair[1]))];
+
     private static NewOsd[] NewOsds(JsonElement osds) =>
         osds.GetArrayLength() <= MaxNewOsds ? [.. osds.EnumerateArray().Select(OneNewOsd)] : throw new FormatException();
 
@@ -70,6 +92,11 @@ internal static class ChangeReader
     private static OrderedDictionary<string, JsonElement> Section(JsonElement parameters, string name, string[] known)
     {
         parameters.TryGetProperty(name, out var section);
+        return Members(section, name, known);
+    }
+
+    private static OrderedDictionary<string, JsonElement> Members(JsonElement section, string name, string[] known)
+    {
         var members = Convert(section, name, "be an object", static given => Map(given, static value => value)) ?? [];
         return members.Keys.Except(known).FirstOrDefault() is { } unknown
             ? throw new ModuleCallException(-Errno.Invalid, $"'{name}' has no member '{unknown}'; use {string.Join(", ", known)}")

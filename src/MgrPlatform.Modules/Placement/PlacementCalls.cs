@@ -29,6 +29,7 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         registry.AddCall("get_placement_model", GetModelAsync, onStandby: true);
         registry.AddCall("get_what_if", WhatIfAsync, onStandby: true);
         registry.AddCall("get_assessment", AssessAsync, onStandby: true);
+        registry.AddCall("get_fix_reviews", ReviewAsync, onStandby: true);
     }
 
     public void Dispose() => _turn.Dispose();
@@ -119,6 +120,15 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         var request = ChangeReader.Assessment(parameters);
         await env.Backend.PrepareAsync("osd_metadata", cancellationToken);
         return await WriteAsync(json => placement.WriteAssessment(json, request, cancellationToken), cancellationToken);
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> ReviewAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var placement = RequirePlacement(caller, ModelCapability);
+        var fixes = ChangeReader.Fixes(parameters);
+        var isThorough = parameters.TryGetProperty("thorough", out var thorough) && thorough.ValueKind == JsonValueKind.True;
+        await env.Backend.PrepareAsync("osd_metadata", cancellationToken);
+        return await WriteAsync(json => placement.WriteFixReviews(json, fixes, isThorough, cancellationToken), cancellationToken);
     }
 
     /// <returns>Why the document is not available; null if it is.</returns>

@@ -22,6 +22,15 @@ internal sealed class Assessment
         Movement = new Movement(baseline.Usage, Before.Mapper, estimatesHold: false);
     }
 
+    private Assessment(Assessment earlier)
+    {
+        Baseline = earlier.Baseline;
+        Before = earlier.Before;
+        Present = earlier.Present;
+        After = earlier.After;
+        Movement = earlier.Movement;
+    }
+
     public Baseline Baseline { get; }
 
     public PresentState Present { get; }
@@ -45,11 +54,16 @@ internal sealed class Assessment
     public int DroppedUpmaps { get; private set; }
 
     /// <exception cref="ModuleCallException">Ceph would refuse a command.</exception>
-    public static Assessment Of(Baseline baseline, AssessmentRequest request, CancellationToken cancellationToken)
+    public static Assessment Of(Baseline baseline, AssessmentRequest request, CancellationToken cancellationToken) =>
+        new Assessment(baseline).Then(request, cancellationToken);
+
+    /// <summary>Assesses a further change on top of this one, against the same baseline. This assessment is not changed.</summary>
+    /// <exception cref="ModuleCallException">Ceph would refuse a command.</exception>
+    public Assessment Then(AssessmentRequest request, CancellationToken cancellationToken)
     {
-        var map = baseline.Map;
+        var map = After == Before ? Baseline.Map : After.Map;
         var commands = ScriptReader.Read(request.Script);
-        var assessment = new Assessment(baseline);
+        var assessment = new Assessment(this);
         if (request.UpmapItems.Count > 0)
         {
             map = DraftedMap.Of(map, new OsdMapDraft { UpmapItems = request.UpmapItems });
@@ -59,7 +73,7 @@ internal sealed class Assessment
 
         if (commands.Count > 0 || request.NewOsds.Count > 0)
         {
-            using var simulator = new ScriptSimulator(map, baseline);
+            using var simulator = new ScriptSimulator(map, Baseline);
             assessment.Simulate(simulator, commands, request, cancellationToken);
         }
 

@@ -62,6 +62,7 @@ internal static class RunnerSamples
         ("get_placement", """{"pool": 1, "seed": 0, "draft": {"weights": {"0": 0.5}, "upmap_items": {"1.0": [[0, 1]]}}}"""),
         ("get_placement", """{"pool": 1, "first": 0, "draft": {"compat_weights": {"0": 1.75}}}"""),
         ("get_placement_model", "{}"),
+        ("get_fix_reviews", """{"fixes": [{"script": "ceph osd out 2", "kind": "a"}, {"upmaps": {"1.0": [0, 1]}}], "thorough": true}"""),
         ("get_assessment", """{"change": {"script": "ceph osd out 2 && osd crush reweight osd.0 0.5"}, "rebuilds": true}"""),
         ("get_what_if", """{"change": {"out": [2], "reweights": {"0": 0.5}, "rules": {}, "mapped": {"1.0": [0, 1]}}}"""),
         ("get_upmaps", """{"pools": [], "max_deviation": 5, "max_moves": 10, "draft": {"upmap_items": {"1.0": [[0, 1]]}}}"""),

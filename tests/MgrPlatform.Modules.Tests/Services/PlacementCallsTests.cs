@@ -124,6 +124,10 @@ public sealed class PlacementCallsTests : IAsyncDisposable
         public void WriteAssessment(System.Text.Json.Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
 
+        public void WriteFixReviews(
+            System.Text.Json.Utf8JsonWriter json, IReadOnlyList<FixRequest> fixes, bool isThorough, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+
         public IPlacementView Open(long epoch) => throw new NotSupportedException();
 
         public PlacementPage? FindPage(long pool, uint first, OsdMapDraft draft) =>

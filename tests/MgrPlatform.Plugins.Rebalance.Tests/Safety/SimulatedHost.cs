@@ -72,8 +72,9 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, MoveAudit audit, R
             case "get_what_if":
                 var view = _placement.Open(parameters.GetProperty("epoch").GetInt64());
                 return Value(json => view.WriteWhatIf(json, ChangeReader.Change(parameters)));
-            case "get_assessment":
-                return Value(json => _placement.WriteAssessment(json, ChangeReader.Assessment(parameters), CancellationToken.None));
+            case "get_fix_reviews":
+                var fixes = ChangeReader.Fixes(parameters);
+                return Value(json => _placement.WriteFixReviews(json, fixes, isThorough: false, CancellationToken.None));
             case "send_command":
                 return Text("target") == "mon" ? Send(parameters.GetProperty("cmd")) : Reply(Errno.Invalid, "unknown command");
             case "set_store" when parameters.GetProperty("value").ValueKind == JsonValueKind.Null:

@@ -74,6 +74,20 @@ public sealed class PlacementModel
         return CallAsync(_channel, "get_assessment", parameters, cancellationToken);
     }
 
+    /// <summary>Has the host assess each fix alone, and on top of the accepted ones before it.</summary>
+    /// <param name="fixes">In the order in which the operator sees them.</param>
+    /// <param name="thorough">Whether to simulate more fixes of each kind on a large cluster.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>One review for each fix.</returns>
+    public async ValueTask<IReadOnlyList<FixReview>> ReviewFixesAsync(
+        IEnumerable<ProposedFix> fixes, bool thorough, CancellationToken cancellationToken)
+    {
+        var list = new JsonArray([.. fixes.Select(static fix => fix.ToJson())]);
+        var parameters = new JsonObject { ["fixes"] = list, ["thorough"] = thorough };
+        var result = await CallAsync(_channel, "get_fix_reviews", parameters, cancellationToken).ConfigureAwait(false);
+        return result.GetProperty("reviews").GetList(static review => new FixReview(review));
+    }
+
     internal static async ValueTask<PlacementModel> LoadAsync(IHostChannel channel, CancellationToken cancellationToken) =>
         new(channel, await CallAsync(channel, "get_placement_model", [], cancellationToken).ConfigureAwait(false));
 

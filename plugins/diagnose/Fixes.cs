@@ -1,0 +1,46 @@
+using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Diagnose;
+
+/// <summary>Has the host review the commands of the findings.</summary>
+internal static class Fixes
+{
+    /// <param name="findings">In the order in which they are printed.</param>
+    public static async Task ReviewAsync(List<Finding> findings, ClusterData cluster)
+    {
+        // The host accepts all other commands, so they are no reason to load the placement model.
+        var entries = findings.Index()
+            .Where(static entry => entry.Item.Fix?.Contains("ceph osd ", StringComparison.Ordinal) == true)
+            .ToList();
+        if (entries.Count == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            var model = await cluster.GetPlacementAsync();
+            var fixes = entries.Select(static entry => Propose(entry.Item));
+            var reviews = await model.ReviewFixesAsync(fixes, thorough: false, cluster.CancellationToken);
+            foreach (var ((index, finding), review) in entries.Zip(reviews))
+            {
+                findings[index] = Apply(finding, review);
+            }
+        }
+        catch (Exception error) when (error is ModuleCallException or MissingDataException)
+        {
+            foreach (var (index, finding) in entries)
+            {
+                findings[index] = finding with { Fix = null, Effect = $"The fix is withheld. It could not be assessed: {error.Message}" };
+            }
+        }
+    }
+
+    private static ProposedFix Propose(Finding finding) =>
+        new() { Script = finding.Fix!, Kind = finding.Id, RestoresIo = finding.Harm == Harm.BlockedIo };
+
+    private static Finding Apply(Finding finding, FixReview review) => review.IsAccepted
+        ? finding with { Effect = review.Effect, MovesData = review.MovesData, BytesMoved = review.BytesMoved }
+        : finding with { Fix = null, Effect = $"{review.Effect} {review.Remedy}".TrimEnd() };
+}

@@ -1,0 +1,122 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Placement.Assessments;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Placement.Reviews;
+
+/// <summary>
+/// Decides which fixes may be recommended. Operators run one fix or paste them all, so each must pass alone, and on top of the accepted
+/// ones before it.
+/// </summary>
+/// <param name="loadBaseline">Called only if a fix needs a simulation.</param>
+internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budget, CancellationToken cancellationToken)
+{
+    private const string OneAtATime = "Apply the other fixes first, and then check again.";
+
+    private readonly Dictionary<(string Script, bool RestoresIo, bool IsPaced), Review> _reviewed = [];
+    private Assessment? _accepted;
+
+    private Assessment Unchanged => field ??= Assessment.Of(loadBaseline(), new AssessmentRequest(""), cancellationToken);
+
+    public Review Next(FixRequest fix)
+    {
+        if (fix.Change.UpmapItems.Count > 0 || fix.Change.Rebuilds)
+        {
+            return Decide(fix);
+        }
+
+        // Several findings can have the same fix.
+        var key = (fix.Change.Script, fix.RestoresIo, fix.IsPaced);
+        return _reviewed.TryGetValue(key, out var known) ? known : _reviewed[key] = Decide(fix);
+    }
+
+    /// <summary>The monitors judge <c>require-osd-release</c> by their own features, which a copy of the OSD map lacks.</summary>
+    private static bool NeedsSimulation(AssessmentRequest change) => change.UpmapItems.Count > 0
+        || ScriptReader.Read(change.Script).Exists(static command => command.Words is ["osd", not "require-osd-release", ..]);
+
+    private static List<Reason> ReasonsOf(FixRequest fix, Assessment assessment) =>
+        assessment.Reasons.FindAll(reason => !(fix.IsPaced && reason.Code == "pg_limit"));
+
+    /// <summary>Blocked I/O is worse than less redundancy.</summary>
+    private static bool IsObjection(FixRequest fix, Reason reason) =>
+        reason.IsUnsafe || reason.Code == "unplaced" || (!fix.RestoresIo && reason.Code is "degraded" or "failure_stops_io");
+
+    private static Review? FindObjection(FixRequest fix, Assessment alone, List<Reason> reasons)
+    {
+        if (reasons.Find(reason => IsObjection(fix, reason)) is { } objection)
+        {
+            return Review.Withheld($"Its simulation shows: {objection.Text}", FixWording.RemedyFor(objection, alone.Before));
+        }
+
+        var isUnknown = alone.Movement.Bytes is null || alone.Baseline.IsStale
+            || alone.After.Osds.Any(osd => alone.Movement.Receives(osd) && alone.After.LevelOf(osd) is null);
+        if (fix.RestoresIo || alone.Movement.ShardCount == 0 || !isUnknown)
+        {
+            return null;
+        }
+
+        var review = Review.Withheld(
+            "It moves data, and without current statistics it is unknown whether that fits.",
+            "Check again when the manager has the statistics of all PGs and OSDs.");
+        return review with { ShouldRetry = true };
+    }
+
+    private Review Decide(FixRequest fix)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        try
+        {
+            if (!NeedsSimulation(fix.Change))
+            {
+                return new Review(true, fix.MovesData ? FixWording.UnknownMovement : null) { MovesData = fix.MovesData };
+            }
+
+            return budget.Take(fix.Kind) is { } limit ? Unassessed(limit, OneAtATime) : Simulate(fix);
+        }
+        catch (ModuleCallException error)
+        {
+            var review = Unassessed($"The monitors would refuse it: {error.Message.TrimEnd('.')}.", null);
+            return review with { ShouldRetry = error.Errno == -Errno.TryAgain };
+        }
+
+        Review Unassessed(string reason, string? remedy) =>
+            Review.Withheld(reason, remedy) with { MovesData = fix.MovesData, Risks = [reason] };
+    }
+
+    private Review Simulate(FixRequest fix)
+    {
+        var alone = Unchanged.Then(fix.Change, cancellationToken);
+        var reasons = ReasonsOf(fix, alone);
+
+        // For example, a change to a straw bucket.
+        var hasUnknownMoves = alone.Steps.Exists(static step => step is { Gap: not null, Command.Words: ["osd", "crush", ..] });
+        var movesData = fix.MovesData || hasUnknownMoves || alone.Movement.ShardCount > 0;
+        var bytes = hasUnknownMoves ? null : alone.Movement.Bytes;
+        var review = FindObjection(fix, alone, reasons)
+            ?? AddToAccepted(fix, alone)
+            ?? new Review(true, FixWording.EffectOf(alone, reasons, movesData)) { BytesMoved = bytes };
+        var risks = reasons.Where(static reason => reason.Code is not ("much_data" or "nearfull"));
+        return review with { MovesData = movesData, Risks = [.. risks.Select(static reason => reason.Text)] };
+    }
+
+    /// <returns>The objection; null if the fix was added.</returns>
+    private Review? AddToAccepted(FixRequest fix, Assessment alone)
+    {
+        if (_accepted is not { } earlier)
+        {
+            _accepted = alone;
+            return null;
+        }
+
+        // A warning that was tolerated for an earlier fix does not count against this one.
+        var together = earlier.Then(fix.Change, cancellationToken);
+        if (ReasonsOf(fix, together).Except(earlier.Reasons).FirstOrDefault(reason => IsObjection(fix, reason)) is { } objection)
+        {
+            return Review.Withheld($"It passes alone, but not together with the fixes above it: {objection.Text}", OneAtATime);
+        }
+
+        _accepted = together;
+        return null;
+    }
+}

@@ -1,0 +1,63 @@
+using MgrPlatform.Placement.Assessments;
+using MgrPlatform.Wire.Text;
+using static MgrPlatform.Placement.Assessments.Wording;
+
+namespace MgrPlatform.Placement.Reviews;
+
+/// <summary>Words the effect of an accepted fix, and the remedy for a withheld one.</summary>
+internal static class FixWording
+{
+    public const string UnknownMovement = "The data that it moves cannot be simulated.";
+
+    public static string? EffectOf(Assessment assessment, List<Reason> reasons, bool movesData)
+    {
+        List<string> sentences = movesData ? [.. DescribeMovement(assessment)] : [];
+        if (assessment.DroppedUpmaps > 0)
+        {
+            sentences.Add($"It drops {Count(assessment.DroppedUpmaps, "upmap")}, which reverting it does not restore.");
+        }
+
+        var shown = reasons.Where(reason => reason.Code != "not_simulated" && (movesData || reason.Code != "unknown_sizes"));
+        sentences.AddRange(shown.Select(static reason => reason.Text));
+        return sentences.Count > 0 ? string.Join(' ', sentences.Distinct()) : null;
+    }
+
+    public static string? RemedyFor(Reason reason, Outlook present) => reason.Remedy ?? reason.Code switch
+    {
+        "degraded" or "failure_stops_io" or "inactive" or "unplaced" when present.States.FindDown() is [_, ..] down =>
+            $"First start or replace {NameOsds(down, present.Map)}, and then check again.",
+        "degraded" or "unplaced" => "First add failure domains, until CRUSH finds an OSD for every shard.",
+        "failure_stops_io" => "First add failure domains, and use a rule that puts fewer shards of a PG in each.",
+        "inactive" => "First let degraded PGs recover, and make sure that CRUSH finds an OSD for every shard.",
+        "full" => "First add capacity, delete data, or even out the OSDs' usage.",
+        "pg_limit" => "First add OSDs, or lower the pg_num of other pools.",
+        _ => null,
+    };
+
+    private static IEnumerable<string> DescribeMovement(Assessment assessment)
+    {
+        var (movement, after) = (assessment.Movement, assessment.After);
+        if (movement.ShardCount == 0)
+        {
+            yield return assessment.Steps.TrueForAll(static step => step.Gap is null)
+                ? "It remaps no PG by itself. Data that moves as a consequence is not simulated."
+                : UnknownMovement;
+            yield break;
+        }
+
+        var amount = movement.Bytes is { } bytes ? $"about {Sizes.Bytes(bytes)} in " : "";
+        yield return $"It moves {amount}{Count(movement.ShardCount, "shard")}.";
+        if (after.Osds.All(osd => after.LevelOf(osd) is not null))
+        {
+            var fullest = after.Osds.MaxBy(after.LevelOf);
+            yield return FormattableString.Invariant($"The fullest OSD is then osd.{fullest} at about {after.LevelOf(fullest):0%}.");
+        }
+
+        // A new rule has done its work once the placement obeys it. Other fixes are meant to move data, which a hold would prevent.
+        var setsRule = assessment.Steps.Exists(static step => step.Command.Words is ["osd", "pool", "set", _, "crush_rule", ..]);
+        if (setsRule && movement.BytesIfHeld is { } held && held < movement.Bytes / 2)
+        {
+            yield return $"With 'rebalance hold', about {Sizes.Bytes(held)} would move.";
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Pg;
+using MgrPlatform.Modules.Placement;
+using MgrPlatform.Placement;
+using MgrPlatform.Placement.Reviews;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Placement;
+using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
+
+namespace MgrPlatform.Manager.Tests.Placement;
+
+public sealed class FixReviewTests
+{
+    private OsdMap _map = RackMap.Load();
+    private PgMapSnapshot? _statistics;
+
+    public FixReviewTests() =>
+        _map = _map with { Daemons = _map.Daemons with { FullRatio = 0.95f, BackfillFullRatio = 0.9f, NearFullRatio = 0.85f } };
+
+    [Theory]
+    [InlineData("osd out 3", true, @"^It moves about \d+ KiB in \d+ shards. The fullest OSD is then osd")]
+    [InlineData("osd pause", false, "^The fix is withheld. Its simulation shows: .*paused")]
+    [InlineData("osd pool set nosuch size 2", false, "would refuse it: unrecognized pool")]
+    [InlineData("osd pool set by_host min_size 3", false, "would then stop")]
+    [InlineData("osd require-osd-release reef", true, "^$")]
+    public void A_fix_is_accepted_or_withheld_with_its_effect(string script, bool isAccepted, string effect)
+    {
+        var review = Review(Fix(script))[0];
+
+        Assert.Matches(effect, review.Effect ?? "");
+        Assert.Equal(isAccepted, review.IsAccepted);
+    }
+
+    [Fact]
+    public void A_fix_must_pass_on_top_of_the_accepted_ones_and_a_withheld_one_leaves_no_trace()
+    {
+        var osds = new PgMapper(_map).Map(new(RackMap.ByHost, 0)).Up;
+        ProposedFix[] fixes = [Urgent($"osd down {osds[0]}"), Urgent($"osd down {osds[1]}"), Fix("osd set noscrub")];
+
+        var reviews = Review(fixes);
+
+        Assert.True(Review(fixes[1])[0].IsAccepted);
+        Assert.Equal([true, false, true], reviews.Select(static review => review.IsAccepted));
+        Assert.Contains("not together", reviews[1].Effect, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_effect_of_a_fix_does_not_include_those_above_it() =>
+        Assert.Equal(Review(Fix("osd out 20"))[0].BytesMoved, Review(Fix("osd out 3"), Fix("osd out 20"))[1].BytesMoved);
+
+    [Fact]
+    public void Unknown_sizes_withhold_a_fix_unless_it_restores_io()
+    {
+        _statistics = PgMapSnapshot.Empty;
+
+        Assert.True(Review(Fix("osd out 3")) is [{ IsAccepted: false, ShouldRetry: true }]);
+        Assert.True(Review(Urgent("osd out 3")) is [{ IsAccepted: true, BytesMoved: null }]);
+    }
+
+    [Fact]
+    public void The_remedy_names_a_host_that_is_down()
+    {
+        var tree = CrushIndex.Of(_map.Client.Crush);
+        var down = tree.DevicesBelow(tree.Find("h0")!.Value).ToHashSet();
+        var states = _map.Client.OsdStates.Select((state, osd) => down.Contains(osd) ? (uint)OsdState.Exists : state);
+        _map = _map with { Client = _map.Client with { OsdStates = [.. states] } };
+
+        Assert.Contains("host h0", Review(Fix("osd pool set by_host min_size 3"))[0].Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_hold_is_suggested_for_a_new_rule()
+    {
+        var review = Review(Fix("osd pool set by_host crush_rule hdd"))[0];
+
+        Assert.Contains("rebalance hold", review.Effect, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_change_that_is_not_simulated_is_not_shown_as_moving_nothing()
+    {
+        var crush = _map.Client.Crush!;
+        var straws = crush.Buckets.Select(static bucket =>
+            bucket is null ? null : bucket with { Algorithm = CrushAlgorithm.Straw, Derived = bucket.Weights });
+        _map = _map with { Client = _map.Client with { Crush = crush with { Buckets = [.. straws] } } };
+
+        var reviews = Review(Fix("osd crush reweight osd.3 0"), new ProposedFix { Script = "ceph balancer on", MovesData = true });
+
+        Assert.All(reviews, static review =>
+            Assert.True(review is { MovesData: true, BytesMoved: null, Effect: FixWording.UnknownMovement }));
+    }
+
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 20)]
+    public void A_large_cluster_gets_few_simulations_of_each_kind(bool isThorough, int expected)
+    {
+        var budget = new ReviewBudget(100_000, isThorough);
+
+        Assert.Equal(expected, Enumerable.Range(0, 50).Count(_ => budget.Take("a") is null));
+        Assert.Null(budget.Take("b"));
+    }
+
+    [Theory]
+    [InlineData("{}")]
+    [InlineData("""{"fixes": [{"scirpt": "osd pause"}]}""")]
+    [InlineData("""{"fixes": [{"upmaps": {"1.0": [1]}}]}""")]
+    public void A_malformed_request_is_refused(string json) =>
+        Assert.Throws<ModuleCallException>(() => ChangeReader.Fixes(JsonElement.Parse(json)));
+
+    private static ProposedFix Fix(string script) => new() { Script = script };
+
+    private static ProposedFix Urgent(string script) => new() { Script = script, RestoresIo = true };
+
+    private FixReview[] Review(params ProposedFix[] fixes)
+    {
+        var history = new OsdMapHistory();
+        history.Add(_map);
+        var placement = new ClusterPlacement(history, () => _statistics ??= RackReports.Report(_map, static _ => 0));
+        var list = string.Join(',', fixes.Select(static fix => fix.ToJson()));
+        var requests = ChangeReader.Fixes(JsonElement.Parse($$"""{"fixes": [{{list}}]}"""));
+        var result = JsonBytes.Text(json => placement.WriteFixReviews(json, requests, false, TestContext.Current.CancellationToken));
+        return JsonElement.Parse(result).GetProperty("reviews").GetList(static review => new FixReview(review));
+    }
+}
