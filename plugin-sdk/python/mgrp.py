@@ -21,6 +21,7 @@ from mgrp_runtime.placement import (PlacementBucket, PlacementLimit, PlacementMo
                                     WhatIfResult, placement_model)
 from mgrp_runtime.reviews import FixReview, ProposedFix
 from mgrp_runtime.routes import Request, Response, call_route, route
+from mgrp_runtime.rule_needs import RuleLevel, RuleNeeds, RuleShortage
 from mgrp_runtime.schedules import ScheduleRun, cron, every, now
 from mgrp_runtime.tables import Column, Table
 
@@ -28,7 +29,7 @@ __all__ = [
     "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table",
     "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "PlacementBucket", "PlacementLimit", "PlacementModel", "PlacementOsd", "PlacementPg", "PlacementPool", "ShardMove", "WhatIfResult",
-    "FixReview", "ProposedFix",
+    "FixReview", "ProposedFix", "RuleLevel", "RuleNeeds", "RuleShortage",
     "placement_model",
     "call_route", "cron", "every", "now", "parse_duration", "route",
     "Job", "JobStep", "job", "list_jobs", "start_job",

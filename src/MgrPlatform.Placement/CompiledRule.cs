@@ -29,7 +29,8 @@ internal sealed class CompiledRule
 
         var id = new CrushMapper(_crush).FindRule(pool.CrushRule, pool.Type, pool.Size);
         Name = _crush.RuleNames.GetValueOrDefault(id < 0 ? pool.CrushRule : id, $"{pool.CrushRule}");
-        var problem = id < 0 ? "does not exist for the pool's type and size" : Compile(_crush.Rules[id]!, pool.Size);
+        Source = id < 0 ? null : _crush.Rules[id];
+        var problem = Source is null ? "does not exist for the pool's type and size" : Compile(Source, pool.Size);
         if (problem is null)
         {
             _reach = CrushReach.Of(_crush, id);
@@ -42,6 +43,9 @@ internal sealed class CompiledRule
     }
 
     public string Name { get; }
+
+    /// <summary>Null if the rule does not exist.</summary>
+    public CrushRule? Source { get; }
 
     /// <summary>Why no shard can be moved under this rule; null if it is understood.</summary>
     public string? Unsupported { get; }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Placement.Rules;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -15,7 +16,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
     private readonly OsdMap _map = mapper.OsdMap;
     private readonly CrushIndex _tree = CrushIndex.Of(mapper.OsdMap.Client.Crush);
     private readonly UsageProjection _projection = new(usage, mapper);
-    private readonly OrderedDictionary<(int Rule, PoolType Type, int Size), CompiledRule> _rules = [];
+    private readonly OrderedDictionary<(int Rule, PoolType Type, int Size, long WeightSet), CompiledRule> _rules = [];
     private readonly OrderedDictionary<PgState, string> _states = [];
     private bool _isComplete = !isStale && settings is not null;
 
@@ -26,7 +27,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
 
         // The pools come first, because writing them collects the rules and the states.
         json.WriteObjects("pools", _map.Client.Pools.Keys.Order(), WritePool);
-        json.WriteObjects("rules", _rules.Values, WriteRule);
+        json.WriteObjects("rules", _rules, rule => WriteRule(rule.Value, rule.Key.Size, rule.Key.WeightSet));
         json.WriteObjects("osds", _projection.Osds, WriteOsd);
         var items = _tree.Roots().SelectMany(root => _tree.Below(root.Id).Prepend(root.Id)).Distinct();
         json.WriteObjects("buckets", items.Select(_tree.BucketOf).OfType<CrushBucket>(), WriteBucket);
@@ -46,7 +47,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
     {
         var pool = _map.Client.Pools[id];
         var reports = usage.ReportsOf(id);
-        var key = (pool.CrushRule, pool.Type, pool.Size);
+        var key = (pool.CrushRule, pool.Type, pool.Size, _tree.Map.ChooseArgs.ContainsKey(id) ? id : CrushMap.CompatChooseArgs);
         if (!_rules.TryGetValue(key, out var rule))
         {
             _rules[key] = rule = new CompiledRule(_map, pool);
@@ -110,7 +111,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
         return _states.IndexOf(state);
     }
 
-    private void WriteRule(CompiledRule rule)
+    private void WriteRule(CompiledRule rule, int size, long weightSet)
     {
         json.WriteString("name", rule.Name);
         json.WriteString("unsupported", rule.Unsupported);
@@ -128,6 +129,10 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
             json.WriteNumber("max_buckets", limit.MaxBuckets);
             json.WriteIds("bucket_of", limit.BucketOf);
         });
+        if (rule.Source is { } source)
+        {
+            new NeedsWriter(json, _map, new RuleAnalysis(_tree.Map, source, size), weightSet).Write();
+        }
     }
 
     private void WriteOsd(int osd)

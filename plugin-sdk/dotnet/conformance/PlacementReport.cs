@@ -23,6 +23,7 @@ internal static class PlacementReport
         var upmaps = new Dictionary<string, IReadOnlyList<int>> { ["1.0"] = [0, 1] };
         var fix = new ProposedFix { Script = "osd in 0", Kind = "OUT", RestoresIo = true, Upmaps = upmaps };
         var review = (await model.ReviewFixesAsync([fix], thorough: true, cancellationToken))[0];
+        var needs = pool.Needs!;
         object?[] move = [result.Moves[0].Pg, Id(result.Moves[0].Source), Id(result.Moves[0].Target), result.Moves[0].Bytes];
         return JsonSerializer.Serialize(new Dictionary<string, object?[]>
         {
@@ -39,6 +40,10 @@ internal static class PlacementReport
             ["assessment"] = [assessment.GetProperty("verdict").GetString(), model.StatisticsError],
             ["review"] =
                 [review.IsAccepted, review.Effect, review.Remedy, review.ShouldRetry, review.MovesData, review.BytesMoved, review.Risks],
+            ["needs"] =
+            [
+                needs.CanRebuild, needs.Levels[0].MaxShards, needs.Levels[0].Weights, needs.Shortage!.DeviceClass, needs.Shortage.Excluded,
+            ],
             ["usage"] =
             [
                 osd.Fixed, osd.Undeleted, osd.PgCount, osd.UndeletedPgs, osd.MaxPgs, osd.IsDrained, pg.ObjectsToCopy,

@@ -8,6 +8,7 @@ export async function placementReport(model) {
   const result = await model.whatIf({ out: [7], reweights: { 3: 0.5 }, rules: { ec: 'two' }, mapped: new Map([[pg.id, pg.crush]]) });
   const assessment = await model.assess({ script: 'osd out 7' }, true);
   const [review] = await model.reviewFixes([{ script: 'osd in 0', kind: 'OUT', restoresIo: true, upmaps: { '1.0': [0, 1] } }], true);
+  const { needs } = pool;
   const [move] = result.moves;
   return JSON.stringify({
     model: [model.epoch, model.isComplete],
@@ -19,6 +20,9 @@ export async function placementReport(model) {
     planned: [model.pgs[0].canMove(1, 1), model.pgs[0].canMove(1, 1, [3, 2, 4, 5])],
     assessment: [assessment.verdict, model.statisticsError],
     review: [review.isAccepted, review.effect, review.remedy, review.shouldRetry, review.movesData, review.bytesMoved, review.risks],
+    needs: needs && [
+      needs.canRebuild, needs.levels[0].maxShards, needs.levels[0].weights, needs.shortage?.deviceClass, needs.shortage?.excluded,
+    ],
     usage: osd && [
       osd.fixed, osd.undeleted, osd.pgCount, osd.undeletedPgs, osd.maxPgs, osd.isDrained, pg.objectsToCopy,
       pool.free, result.free.get('ec'),

@@ -102,10 +102,15 @@ function indexBy(items, key) {
   return new Map(items.map((item) => [item[key], item]));
 }
 
-/** @param {{name: string, unsupported: string | null, takes: {count: number, allowed: number[]}[], limits: object[]}} rule */
-function readRule({ name, unsupported, takes, limits }) {
+/** @param {{levels: object[], shortage: object | null}} needs */
+function readNeeds(needs) {
+  return { ...camelCase(needs), levels: needs.levels.map(camelCase), shortage: needs.shortage && camelCase(needs.shortage) };
+}
+
+/** @param {{name: string, unsupported: string | null, takes: {count: number, allowed: number[]}[], limits: object[], needs?: any}} rule */
+function readRule({ name, unsupported, takes, limits, needs }) {
   const allowed = takes.flatMap((take) => Array(take.count).fill(new Set(take.allowed)));
-  return { rule: name, unsupported, allowed, limits: limits.map(camelCase) };
+  return { rule: name, unsupported, allowed, limits: limits.map(camelCase), needs: needs ? readNeeds(needs) : null };
 }
 
 /** @type {(call: Call, method: string, params: object) => Promise<any>} */

@@ -72,6 +72,8 @@ export interface PlacementPool {
   /** By shard position, the OSDs that are up, in, and have weight in the rule's root and class. */
   readonly allowed: readonly ReadonlySet<number>[];
   readonly limits: readonly PlacementLimit[];
+  /** What the rule needs and lacks; null if the rule does not exist. */
+  readonly needs: RuleNeeds | null;
   readonly pgs: readonly PlacementPg[];
 }
 
@@ -180,4 +182,60 @@ export interface FixReview {
   readonly bytesMoved: number | null;
   /** The sentences of its assessment, except those on the amount of data and on `nearfull`. */
   readonly risks: readonly string[];
+}
+
+/** One step of a CRUSH rule that chooses buckets or OSDs. */
+export interface RuleLevel {
+  /** The bucket that the rule takes. */
+  readonly root: string;
+  /** The class that the rule takes; empty for all classes. */
+  readonly deviceClass: string;
+  /** The type that the step chooses, such as `host` or `osd`. */
+  readonly type: string;
+  /** The number of shards that it places. */
+  readonly shards: number;
+  /** How many of them it puts in one item. */
+  readonly maxShards: number;
+  /** The number of items that it needs below the root. */
+  readonly needed: number;
+  /** By name, the items that have usable OSDs, with the CRUSH weight of those. */
+  readonly weights: Readonly<Record<string, number>>;
+  /** The item that an attempt finds least often; null if there is none. */
+  readonly rarest: string | null;
+  /** The chance of that, from 0 to 1. */
+  readonly rarestChance: number;
+}
+
+/** A bucket that has too few usable items for a step of a CRUSH rule. */
+export interface RuleShortage {
+  /** The bucket that the rule takes. */
+  readonly root: string;
+  /** The class that the rule takes; empty for all classes. */
+  readonly deviceClass: string;
+  /** The type that the step chooses, such as `host` or `osd`. */
+  readonly type: string;
+  /** The type and name of the bucket, such as `rack r1`. */
+  readonly bucket: string;
+  /** The number of items that the step needs in it. */
+  readonly needed: number;
+  /** The names of the items that it finds. */
+  readonly usable: readonly string[];
+  /** For each other item that has such OSDs, those that are out or have no weight. */
+  readonly excluded: readonly (readonly number[])[];
+}
+
+/** What a CRUSH rule needs for a pool, and what it lacks. An OSD is usable if it is in and has weight. */
+export interface RuleNeeds {
+  /** The number of OSDs that the rule would choose in a large cluster, up to the size of the pool. */
+  readonly chosen: number;
+  /** The steps that choose, in their order. */
+  readonly levels: readonly RuleLevel[];
+  /** The first shortage; null if there are enough usable OSDs, whichever buckets CRUSH picks. */
+  readonly shortage: RuleShortage | null;
+  /** Whether there would be no shortage if all OSDs that are down were out. */
+  readonly canRebuild: boolean;
+  /** The number of attempts after which CRUSH gives up. */
+  readonly tries: number;
+  /** The step that sets this number; null if it is the tunable `choose_total_tries`. */
+  readonly triesStep: string | null;
 }

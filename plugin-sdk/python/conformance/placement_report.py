@@ -11,6 +11,8 @@ def placement_report() -> Dict[str, Any]:
     result = model.what_if(out=[7], reweights={3: 0.5}, rules={"ec": "two"}, mapped={pg.id: pg.crush})
     assessment = model.assess("osd out 7", rebuilds=True)
     [review] = model.review_fixes([ProposedFix("osd in 0", "OUT", restores_io=True, upmaps={"1.0": [0, 1]})], thorough=True)
+    needs = pool.needs
+    assert needs and needs.shortage
     move = result.moves[0]
     return {
         "model": [model.epoch, model.is_complete],
@@ -24,6 +26,8 @@ def placement_report() -> Dict[str, Any]:
         "assessment": [assessment["verdict"], model.statistics_error],
         "review": [review.is_accepted, review.effect, review.remedy, review.should_retry, review.moves_data,
                    review.bytes_moved, review.risks],
+        "needs": [needs.can_rebuild, needs.levels[0].max_shards, needs.levels[0].weights,
+                  needs.shortage.device_class, needs.shortage.excluded],
         "usage": [osd.fixed, osd.undeleted, osd.pg_count, osd.undeleted_pgs, osd.max_pgs, osd.is_drained, pg.objects_to_copy,
                   pool.free, result.free["ec"]],
         "result": [[move.pg, move.source, move.target, move.bytes], result.moved_bytes, result.projected[0], result.mapped["1.0"],

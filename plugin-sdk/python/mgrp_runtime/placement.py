@@ -10,6 +10,7 @@ from typing import Any, Callable, Dict, FrozenSet, Iterable, List, Mapping, Opti
 
 from .host import current
 from .reviews import FixReview, ProposedFix
+from .rule_needs import RuleNeeds
 
 
 class PlacementOsd:
@@ -78,6 +79,7 @@ class _Rule:
         self.name: str = data["name"]
         self.unsupported: Optional[str] = data["unsupported"]
         self.limits = [PlacementLimit(limit) for limit in data["limits"]]
+        self.needs = RuleNeeds(data["needs"]) if "needs" in data else None
         self.allowed: List[FrozenSet[int]] = []
         for take in data["takes"]:
             self.allowed += [frozenset(take["allowed"])] * take["count"]
@@ -102,6 +104,8 @@ class PlacementPool:
         """By shard position, the set of OSDs that are up, in, and have weight in the rule's root and class."""
         self.limits: List[PlacementLimit] = rule.limits
         """One limit for each level of the rule above the OSDs."""
+        self.needs: Optional[RuleNeeds] = rule.needs
+        """What the rule needs and lacks; None if the rule does not exist."""
         self.pgs: List[PlacementPg] = [PlacementPg(self, seed, row, states) for seed, row in enumerate(data["pgs"])]
 
 

@@ -95,9 +95,9 @@ def _osds_of(cluster: Cluster, pool: PlacementPool, with_class: bool) -> Set[int
     """The OSDs that the pool's rule takes by a device class, or those that it takes without one."""
     model = cluster.placement
     osds: Set[int] = set()
-    for take in rules.takes(cluster, pool):
-        if bool(take.device_class) == with_class:
-            osds.update(osd for osd in model.buckets[take.root].osds if take.device_class in ("", model.osds[osd].device_class))
+    for step in rules.steps(pool):
+        if bool(step.device_class) == with_class:
+            osds.update(osd for osd in model.buckets[step.root].osds if step.device_class in ("", model.osds[osd].device_class))
     return osds
 
 
@@ -114,7 +114,7 @@ def _change_class(cluster: Cluster, pool: PlacementPool, device_class: str) -> O
 def _drop_classes(cluster: Cluster, pools: List[PlacementPool]) -> Optional[str]:
     """Returns None if a pool would get OSDs of another class, or if commands cannot create its rule."""
     model = cluster.placement
-    roots = {take.root for pool in pools for take in rules.takes(cluster, pool)}
+    roots = {step.root for pool in pools for step in rules.steps(pool)}
     if len({model.osds[osd].device_class for root in roots for osd in model.buckets[root].osds}) > 1:
         return None
     fixes = [_change_class(cluster, pool, "") for pool in pools]

@@ -60,7 +60,7 @@ def ec_min_size(cluster: Cluster) -> Findings:
 def _missing_domain(cluster: Cluster, name: str) -> str:
     """A clause that names the failure domain which a third replica lacks, or nothing."""
     try:
-        levels = rules.levels_of(cluster, cluster.placement.pools[name])
+        levels = rules.levels_of(cluster.placement.pools[name])
     except Skip:
         return ""
     if len(levels) == 1 and len(levels[0].weights) < 3:

@@ -2,6 +2,7 @@
 
 import errno
 import json
+from collections import Counter
 from datetime import datetime
 from types import SimpleNamespace
 from unittest.mock import Mock
@@ -132,15 +133,12 @@ class World:
         if name.startswith("daemon_options "):
             return self._daemon_options(name.split()[1:])
         osds = [{"osd": osd.id, "weight": osd.reweight, "state": osd.state} for osd in self.osds]
-        rules = [
-            {"rule_name": rule, "steps": [{"op": "take", "item_name": pool["take"]}, {"op": "chooseleaf_firstn", "type": pool["domain"]}]}
-            for rule, pool in self.pools.items()]
         filesystem = {"mdsmap": {"fs_name": "fs", "info": dict(enumerate(self.ranks))}}
         return {
             "data_source": self.source,
             "health": {"json": json.dumps({"status": "HEALTH_ERR" if self.health else "HEALTH_OK", "checks": self.health})},
             "osd_map": {**self.osd_map, "pools": list(self.pools.values()), "osds": osds},
-            "osd_map_crush": {**self.crush, "rules": rules, "buckets": [{"id": bucket, "name": bucket} for bucket in self._buckets()]},
+            "osd_map_crush": self.crush,
             "osd_metadata": {str(osd.id): osd.metadata for osd in self.osds},
             "mon_map": {"mons": [{"name": monitor} for monitor in self.monitors]},
             "pool_stats": {"pool_stats": [self._pool_stats(pool) for pool in self.pools.values()]},
@@ -204,12 +202,17 @@ class World:
     def _place(self, name, fields):
         """Deals the PGs to consecutive hosts, or to consecutive OSDs for the failure domain 'osd'."""
         size, domain, per_domain = fields["size"], fields["domain"], fields["per_domain"]
-        limit = Item(
-            type=domain, first=0, count=size, max_shards=per_domain, max_buckets=size // per_domain,
-            bucket_of=[osd.location.get(domain) for osd in self.osds])
+        root, _, device_class = fields["take"].partition("~")
+        weights = Counter()
+        for osd in self.osds:
+            if osd.is_in:
+                weights[osd.location.get(domain, f"osd.{osd.id}")] += osd.crush_weight
+        level = Item(
+            root=root, device_class=device_class, type=domain, shards=size, max_shards=per_domain, needed=size // per_domain,
+            weights=weights)
         pool = Item(
             name=name, rule=name, size=size, min_size=fields["min_size"], is_erasure=fields["type"] == 3, data_shards=fields["k"], pgs=[],
-            id=name, unsupported=fields.get("unsupported"), limits=[] if domain == "osd" else [limit],
+            id=name, unsupported=fields.get("unsupported"), limits=[] if domain == "osd" else [level], needs=Item(levels=[level]),
             allowed=[frozenset(range(len(self.osds)))] * size)
         step = 1 if domain == "osd" else 2
         for seed in range(fields["pg_num"]):

@@ -9,13 +9,11 @@ internal sealed class DownFindings
 
     private readonly PgSurvey _survey;
     private readonly ILookup<int, OsdEvent> _events;
-    private readonly HashSet<PlacementPool> _withoutSpare;
     private readonly int _inCount;
 
     public DownFindings(PgSurvey survey, ILookup<int, OsdEvent> events)
     {
         _survey = survey;
-        _withoutSpare = [.. survey.Model.Pools.Values.Where(static pool => !HasSpare(pool))];
         _inCount = survey.Model.Osds.Values.Count(static osd => osd.IsIn);
         _events = events;
     }
@@ -121,7 +119,7 @@ internal sealed class DownFindings
     private Finding WithRebuild(Finding finding, DownGroup group, TimeSpan? age)
     {
         var stillIn = group.Osds.FindAll(static osd => osd.IsIn);
-        if (stillIn.Count == 0 || group.Impact.Pgs.Any(pg => _withoutSpare.Contains(pg.Pool)))
+        if (stillIn.Count == 0 || group.Impact.Pgs.Any(static pg => pg.Pool.Needs is not { CanRebuild: true }))
         {
             return finding with
             {
@@ -153,18 +151,6 @@ internal sealed class DownFindings
 
         var wait = TimeSpan.FromSeconds(interval) - age;
         return wait > TimeSpan.Zero ? $"Ceph will start to rebuild the data in {Wording.Duration(wait.Value)}." : null;
-    }
-
-    /// <summary>Whether the OSDs that are up and in are enough for all shards.</summary>
-    private static bool HasSpare(PlacementPool pool)
-    {
-        return pool.Allowed.CountBy(static osds => osds).All(static take => take.Key.Count >= take.Value) && pool.Limits.All(HasBuckets);
-
-        bool HasBuckets(PlacementLimit limit)
-        {
-            var allowed = pool.Allowed.Skip(limit.First).Take(limit.Count).Distinct().SelectMany(static osds => osds);
-            return allowed.DistinctBy(osd => limit.BucketOf[osd]).Count() >= limit.MaxBuckets;
-        }
     }
 
     /// <summary>What keeps the monitors from marking the OSDs out.</summary>

@@ -26,7 +26,7 @@ internal sealed class PgAnalysis : IAnalysis
         await WriteBlocks.FindAsync(survey);
         var downOsds = await DownOsds.LoadAsync(survey);
         await downOsds.AttributeAsync();
-        await RuleCauses.FindAsync(survey, downOsds);
+        RuleCauses.Find(survey, downOsds);
         await downOsds.ReportAsync();
         await FlappingOsds.FindAsync(survey);
         if (!survey.HasStatistics)

@@ -3,14 +3,14 @@ using MgrPlatform.PluginSdk.Placement;
 namespace MgrPlatform.Plugins.Diagnose.Pgs;
 
 /// <summary>Finds why CRUSH gives PGs too few OSDs.</summary>
-internal sealed class RuleCauses(PgSurvey survey, CrushTree tree, DownOsds downOsds)
+internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds)
 {
     private const double BytesPerWeight = 1L << 40;
 
     private readonly Excluded _out = new();
     private readonly Excluded _weightless = new();
 
-    public static async Task FindAsync(PgSurvey survey, DownOsds downOsds)
+    public static void Find(PgSurvey survey, DownOsds downOsds)
     {
         var unplaced = survey.Pgs.FindAll(static pg => Placed(pg) < pg.Pool.Size);
         if (unplaced.Count == 0)
@@ -18,7 +18,7 @@ internal sealed class RuleCauses(PgSurvey survey, CrushTree tree, DownOsds downO
             return;
         }
 
-        var causes = new RuleCauses(survey, new CrushTree(await survey.Cluster.GetAsync("osd_map_crush")), downOsds);
+        var causes = new RuleCauses(survey, downOsds);
         foreach (var pgs in unplaced.GroupBy(static pg => (pg.Pool.Rule, pg.Pool.Size)))
         {
             causes.Explain([.. pgs]);
@@ -44,9 +44,9 @@ internal sealed class RuleCauses(PgSurvey survey, CrushTree tree, DownOsds downO
         return impact;
     }
 
-    private static string Describe(string rule, Shortage shortage)
+    private static string Describe(string rule, RuleShortage shortage)
     {
-        var ofClass = shortage.Take.DeviceClass is { Length: > 0 } name ? $" with the device class {name}" : "";
+        var ofClass = shortage.DeviceClass is { Length: > 0 } name ? $" with the device class {name}" : "";
         var noun = shortage.Type == "osd" ? "OSD" : shortage.Type;
         var found = shortage.Usable.Count > 0 ? $"only {shortage.Usable.Count}: {Wording.List(shortage.Usable)}" : "none";
         return $"Rule {rule} needs {Wording.Count(shortage.Needed, noun)}{ofClass} in {shortage.Bucket}, and finds {found}.";
@@ -57,8 +57,9 @@ internal sealed class RuleCauses(PgSurvey survey, CrushTree tree, DownOsds downO
     {
         var pool = pgs[0].Pool;
         var pools = pgs.Select(static pg => pg.Pool).Distinct().ToList();
-        if (tree.CountChosen(pool.Rule, pool.Size) is var chosen && chosen < pool.Size)
+        if (pool.Needs is not { } needs || needs.Chosen < pool.Size)
         {
+            var chosen = pool.Needs?.Chosen ?? 0;
             var cause = $"The steps of rule {pool.Rule} choose only {Wording.Count(chosen, "OSD")}, but the pool's size is {pool.Size}.";
             survey.Add(ImpactOn(pgs).ToFinding("RULE_UNSATISFIED", pool.Rule, cause) with
             {
@@ -67,18 +68,16 @@ internal sealed class RuleCauses(PgSurvey survey, CrushTree tree, DownOsds downO
             return;
         }
 
-        var zeroInSet = tree.WithoutWeightInSet(pool.Id);
-        if (tree.FindShortage(pool.Rule, pool.Size, IsUsable) is not { } shortage)
+        if (needs.Shortage is not { } shortage)
         {
-            ReportGivingUp(pool, pgs);
+            ReportGivingUp(pool, needs, pgs);
             return;
         }
 
         var evidence = Describe(pool.Rule, shortage);
-        var lacking = shortage.Lacking.Select(osds => osds.Select(survey.Model.Osds.GetValueOrDefault).OfType<PlacementOsd>().ToList())
-            .Where(osds => osds.Exists(osd => !IsUsable(osd.Id)))
-            .ToList();
-        var excluded = lacking.SelectMany(static osds => osds).Where(osd => !IsUsable(osd.Id)).ToLookup(static osd => osd.IsUp);
+        var excluded = shortage.Excluded.SelectMany(static osds => osds)
+            .Select(id => survey.Model.Osds[id])
+            .ToLookup(static osd => osd.IsUp);
         foreach (var impact in downOsds.ImpactsOf(excluded[false].Select(static osd => osd.Id)))
         {
             pgs.ForEach(pg => impact.Add(pg, HarmOf(pg)));
@@ -86,9 +85,9 @@ internal sealed class RuleCauses(PgSurvey survey, CrushTree tree, DownOsds downO
 
         _out.Add(excluded[true].Where(static osd => !osd.IsIn), pgs, evidence);
         _weightless.Add(excluded[true].Where(static osd => osd.IsIn), pgs, evidence);
-        if (shortage.Usable.Count + lacking.Count < shortage.Needed)
+        if (shortage.Usable.Count + shortage.Excluded.Count < shortage.Needed)
         {
-            var remedy = RuleRemedy.For(survey.Model, tree, shortage, pools);
+            var remedy = RuleRemedy.For(survey.Model, shortage, pools);
             survey.Add(ImpactOn(pgs).ToFinding("RULE_UNSATISFIED", pool.Rule, evidence) with
             {
                 Evidence = remedy.Evidence is null ? [] : [remedy.Evidence],
@@ -96,43 +95,28 @@ internal sealed class RuleCauses(PgSurvey survey, CrushTree tree, DownOsds downO
                 Fix = remedy.Fix,
             });
         }
-
-        bool IsUsable(int id) => survey.Model.Osds.GetValueOrDefault(id) is { IsIn: true, CrushWeight: > 0 } && !zeroInSet.Contains(id);
     }
 
-    private void ReportGivingUp(PlacementPool pool, List<TroubledPg> pgs)
+    private void ReportGivingUp(PlacementPool pool, RuleNeeds needs, List<TroubledPg> pgs)
     {
-        var (setting, tries) = tree.TriesOf(pool.Rule);
-        var cause = $"Rule {pool.Rule} has enough OSDs, but CRUSH gives up after {Wording.Count(tries, "attempt")} to find them.";
+        var setting = needs.TriesStep is { } step ? $"the rule's step {step}" : "the tunable choose_total_tries";
+        var cause = $"Rule {pool.Rule} has enough OSDs, but CRUSH gives up after {Wording.Count(needs.Tries, "attempt")} to find them.";
         survey.Add(ImpactOn(pgs).ToFinding("CRUSH_GIVES_UP", pool.Rule, cause) with
         {
-            Evidence = [.. DescribeOdds(pool)],
+            Evidence = [.. DescribeOdds(pool, needs)],
             Advice = $"Raise {setting} with crushtool, and check the new map with 'mgrp run preview osd setcrushmap -i FILE'. "
                 + "More or equally large failure domains also help.",
             Link = Procedures.CrushTries,
         });
     }
 
-    private IEnumerable<string> DescribeOdds(PlacementPool pool)
+    private static IEnumerable<string> DescribeOdds(PlacementPool pool, RuleNeeds needs)
     {
-        if (tree.TakesOf(pool.Rule) is not [{ Choices: [var choice, ..] } take])
+        if (needs.Levels is [{ Rarest: not null } level, ..] && level.Shards == pool.Size)
         {
-            yield break;
+            yield return $"It has {Wording.Count(level.Weights.Count, level.Type)} for {pool.Size} shards.";
+            yield return $"An attempt finds the smallest, {level.Rarest}, with a chance of {level.RarestChance:0.#%}.";
         }
-
-        var weights = tree.ItemsOfType(take.Item, choice.Type)
-            .Select(item => (Name: tree.NameOf(item), Weight: tree.OsdsBelow(item).Sum(EffectiveWeight)))
-            .Where(static item => item.Weight > 0)
-            .ToList();
-        if (weights.Count > 0)
-        {
-            var lightest = weights.MinBy(static item => item.Weight);
-            var share = lightest.Weight / tree.OsdsBelow(take.Item).Sum(osd => survey.Model.Osds.GetValueOrDefault(osd)?.CrushWeight ?? 0);
-            yield return $"It has {Wording.Count(weights.Count, choice.Type)} for {pool.Size} shards.";
-            yield return $"An attempt finds the smallest, {lightest.Name}, with a chance of {share:0.#%}.";
-        }
-
-        double EffectiveWeight(int id) => survey.Model.Osds.GetValueOrDefault(id) is { } osd ? osd.CrushWeight * osd.Reweight : 0;
     }
 
     private void ReportOut()

@@ -6,29 +6,28 @@ namespace MgrPlatform.Plugins.Diagnose.Pgs;
 internal sealed record RuleRemedy(string Advice, string? Fix = null, string? Evidence = null)
 {
     /// <param name="pools">They have the same rule and size.</param>
-    public static RuleRemedy For(PlacementModel model, CrushTree tree, Shortage shortage, List<PlacementPool> pools)
+    public static RuleRemedy For(PlacementModel model, RuleShortage shortage, List<PlacementPool> pools)
     {
         var missing = Wording.Count(shortage.Needed - shortage.Usable.Count, shortage.Type == "osd" ? "OSD" : shortage.Type);
-        var take = shortage.Take;
-        var add = take.DeviceClass.Length > 0 ? $"Add {missing} with the class {take.DeviceClass}." : $"Add {missing}.";
-        if (tree.TakesOf(pools[0].Rule) is not [{ Choices.Count: 1 }] || !model.Buckets.TryGetValue(take.Root, out var root))
+        var add = shortage.DeviceClass.Length > 0 ? $"Add {missing} with the class {shortage.DeviceClass}." : $"Add {missing}.";
+        if (pools[0].Needs is not { Levels.Count: 1 } || !model.Buckets.TryGetValue(shortage.Root, out var root))
         {
             return new RuleRemedy(add);
         }
 
         var usable = root.Osds.Select(id => model.Osds[id]).Where(static osd => osd is { IsIn: true, CrushWeight: > 0 }).ToList();
-        return FindDetached(model, tree, shortage, root)
+        return FindDetached(model, shortage, root)
             ?? FindOtherClass(shortage, usable, pools, add)
             ?? FindSmallerDomain(shortage, usable, pools, add)
             ?? new RuleRemedy(add);
     }
 
     /// <summary>A bucket that was created but never moved below the root.</summary>
-    private static RuleRemedy? FindDetached(PlacementModel model, CrushTree tree, Shortage shortage, PlacementBucket root)
+    private static RuleRemedy? FindDetached(PlacementModel model, RuleShortage shortage, PlacementBucket root)
     {
-        var used = tree.UsedRoots();
+        var used = model.Pools.Values.SelectMany(static pool => pool.Needs?.Levels ?? []).Select(static level => level.Root).ToHashSet();
         var detached = model.Osds.Values
-            .Where(osd => osd.IsIn && IsOfClass(osd, shortage.Take) && osd.Location.Count > 0 && !osd.Location.Values.Any(used.Contains))
+            .Where(osd => osd.IsIn && IsOfClass(osd, shortage) && osd.Location.Count > 0 && !osd.Location.Values.Any(used.Contains))
             .Where(osd => osd.Location.ContainsKey(shortage.Type) && !osd.Location.ContainsKey(root.Type))
             .Select(static osd => osd.Location.Values.Last())
             .Distinct()
@@ -39,10 +38,9 @@ internal sealed record RuleRemedy(string Advice, string? Fix = null, string? Evi
             $"{Wording.List(detached)} {Wording.Is(detached.Count)} not below any root.");
     }
 
-    private static RuleRemedy? FindOtherClass(Shortage shortage, List<PlacementOsd> usable, List<PlacementPool> pools, string add)
+    private static RuleRemedy? FindOtherClass(RuleShortage shortage, List<PlacementOsd> usable, List<PlacementPool> pools, string add)
     {
-        var take = shortage.Take;
-        if (take.DeviceClass.Length == 0 || CountDomains(usable, shortage.Type) < shortage.Needed)
+        if (shortage.DeviceClass.Length == 0 || CountDomains(usable, shortage.Type) < shortage.Needed)
         {
             return null;
         }
@@ -52,21 +50,22 @@ internal sealed record RuleRemedy(string Advice, string? Fix = null, string? Evi
         var counts = classes.Select(static osds => $"{osds.Count():N0} {(osds.Key.Length > 0 ? osds.Key : "without a class")}");
         return new RuleRemedy(
             $"{add} Alternatively, store the data on {(other.Length > 0 ? $"the class {other}" : "all classes")}.",
-            ChangeRule(pools, take.Root, shortage.Type, other),
+            ChangeRule(pools, shortage.Root, shortage.Type, other),
             $"The OSDs in {shortage.Bucket} are: {Wording.List(counts)}.");
     }
 
     /// <summary>Copies share a host only if the cluster has no other.</summary>
-    private static RuleRemedy? FindSmallerDomain(Shortage shortage, List<PlacementOsd> usable, List<PlacementPool> pools, string add)
+    private static RuleRemedy? FindSmallerDomain(RuleShortage shortage, List<PlacementOsd> usable, List<PlacementPool> pools, string add)
     {
-        var osds = usable.FindAll(osd => IsOfClass(osd, shortage.Take));
+        var osds = usable.FindAll(osd => IsOfClass(osd, shortage));
         var type = CountDomains(osds, "host") > 1 ? "host" : "osd";
         return type == shortage.Type || CountDomains(osds, type) < shortage.Needed ? null : new RuleRemedy(
             $"{add} Alternatively, use the failure domain {type}; the loss of one {shortage.Type} can then take several shards of a PG.",
-            ChangeRule(pools, shortage.Take.Root, type, shortage.Take.DeviceClass));
+            ChangeRule(pools, shortage.Root, type, shortage.DeviceClass));
     }
 
-    private static bool IsOfClass(PlacementOsd osd, CrushTake take) => take.DeviceClass.Length == 0 || osd.DeviceClass == take.DeviceClass;
+    private static bool IsOfClass(PlacementOsd osd, RuleShortage shortage) =>
+        shortage.DeviceClass.Length == 0 || osd.DeviceClass == shortage.DeviceClass;
 
     private static int CountDomains(IEnumerable<PlacementOsd> osds, string type) => type == "osd"
         ? osds.Count()

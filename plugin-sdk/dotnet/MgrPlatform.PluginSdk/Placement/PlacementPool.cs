@@ -51,6 +51,9 @@ public sealed class PlacementPool
     /// <summary>The rule's levels above the OSDs, outermost first.</summary>
     public IReadOnlyList<PlacementLimit> Limits => Compiled.Limits;
 
+    /// <summary>What the rule needs and lacks; null if the rule does not exist.</summary>
+    public RuleNeeds? Needs => Compiled.Needs;
+
     /// <summary>By PG number.</summary>
     public IReadOnlyList<PlacementPg> Pgs { get; }
 

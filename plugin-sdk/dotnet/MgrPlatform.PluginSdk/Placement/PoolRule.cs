@@ -13,6 +13,8 @@ internal sealed class PoolRule(JsonElement json)
 
     public PlacementLimit[] Limits { get; } = json.GetProperty("limits").GetList(static limit => new PlacementLimit(limit));
 
+    public RuleNeeds? Needs { get; } = json.TryGetProperty("needs", out var needs) ? new RuleNeeds(needs) : null;
+
     public bool Allows(ReadOnlySpan<int> mapped, int position, int osd)
     {
         if (position >= Allowed.Length || !Allowed[position].Contains(osd))
