@@ -19,6 +19,7 @@ from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
 from mgrp_runtime.placement import (PlacementBucket, PlacementLimit, PlacementModel, PlacementOsd, PlacementPg, PlacementPool, ShardMove,
                                     WhatIfResult, placement_model)
+from mgrp_runtime.previews import PreviewFailure, PreviewOsd, PreviewReason, PreviewResult, PreviewSpace, PreviewState, PreviewStep
 from mgrp_runtime.reviews import FixReview, ProposedFix
 from mgrp_runtime.routes import Request, Response, call_route, route
 from mgrp_runtime.rule_needs import RuleLevel, RuleNeeds, RuleShortage
@@ -30,6 +31,7 @@ __all__ = [
     "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "PlacementBucket", "PlacementLimit", "PlacementModel", "PlacementOsd", "PlacementPg", "PlacementPool", "ShardMove", "WhatIfResult",
     "FixReview", "ProposedFix", "RuleLevel", "RuleNeeds", "RuleShortage",
+    "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep",
     "placement_model",
     "call_route", "cron", "every", "now", "parse_duration", "route",
     "Job", "JobStep", "job", "list_jobs", "start_job",

@@ -1,11 +1,11 @@
 using System.Globalization;
-using System.Text.Json;
 using MgrPlatform.Plugins.Rebalance;
+using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Preview;
 
 /// <summary>Formats an assessment for a terminal. The verdict comes first, and a pool is listed only if its free space changes.</summary>
-internal sealed class AssessmentText(JsonElement assessment)
+internal sealed class AssessmentText(PreviewResult assessment)
 {
     /// <summary>Pinning is worth a mention if it leaves at most this share of the bytes.</summary>
     private const double MuchLess = 0.5;
@@ -15,19 +15,19 @@ internal sealed class AssessmentText(JsonElement assessment)
 
     private const int MaxSteps = 40;
 
-    private readonly JsonElement _before = assessment.GetProperty("before");
-    private readonly JsonElement _after = assessment.GetProperty("after");
-    private readonly bool _isComplete = assessment.GetProperty("complete").GetBoolean();
+    private readonly PreviewState _before = assessment.Before;
+    private readonly PreviewState _after = assessment.After;
+    private readonly bool _isComplete = assessment.Complete;
 
     public string Format()
     {
-        var reasons = ListOf(assessment, "reasons");
+        var reasons = assessment.Reasons;
         string[] verdict =
         [
-            $"Verdict: {assessment.GetProperty("verdict")}{(_isComplete ? "" : " (incomplete)")}",
-            .. ListOf(assessment, "conditions").Select(static condition => $"Now: {condition}"),
-            .. reasons.Select(static reason => $"- {reason.GetProperty("text")}"),
-            .. reasons.Select(static reason => reason.GetProperty("remedy").GetString()).OfType<string>().Distinct(),
+            $"Verdict: {assessment.Verdict}{(_isComplete ? "" : " (incomplete)")}",
+            .. assessment.Conditions.Select(static condition => $"Now: {condition}"),
+            .. reasons.Select(static reason => $"- {reason.Text}"),
+            .. reasons.Select(static reason => reason.Remedy).OfType<string>().Distinct(),
         ];
 
         // Any figure of an incomplete assessment could be wrong.
@@ -37,54 +37,49 @@ internal sealed class AssessmentText(JsonElement assessment)
         return TextLayout.Paragraphs(string.Join('\n', verdict), string.Join('\n', DescribeMovement()), comparison, StepTable()) + "\n";
     }
 
-    private static List<JsonElement> ListOf(JsonElement json, string name) => [.. json.GetProperty(name).EnumerateArray()];
-
-    private static long? NumberOf(JsonElement json, string name) =>
-        json.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.Number ? value.GetInt64() : null;
-
     private static string Count(long? count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
-    private static string Fullest(JsonElement state) => NumberOf(state, "fullest_osd") is { } osd
-        ? $"{state.GetProperty("fullest").GetDouble().ToString("0.0%", CultureInfo.InvariantCulture)} (osd.{osd})"
+    private static string Fullest(PreviewState state) => state.FullestOsd is { } osd
+        ? $"{state.Fullest?.ToString("0.0%", CultureInfo.InvariantCulture)} (osd.{osd})"
         : "unknown";
 
-    private static string Survived(JsonElement state, string type)
+    private static string Survived(PreviewState state, string type)
     {
-        if (NumberOf(state, "inactive_pgs") > 0)
+        if (state.InactivePgs > 0)
         {
             return "none (PGs are inactive)";
         }
 
-        var all = NumberOf(state.GetProperty("failures_checked"), type) ?? 0;
-        var failures = ListOf(state, "failures").FindAll(failure => failure.GetProperty("type").ValueEquals(type));
-        var stopping = failures.Count(static failure => NumberOf(failure, "stopped_pgs") > 0);
+        var all = state.FailuresChecked.GetValueOrDefault(type);
+        var failures = state.Failures.Where(failure => failure.Type == type).ToList();
+        var stopping = failures.Count(static failure => failure.StoppedPgs > 0);
         var overflowing = failures.Count - stopping;
         string[] causes = [stopping > 0 ? $"{stopping} stop I/O" : "", overflowing > 0 ? $"{overflowing} overfill" : ""];
         var detail = string.Join(", ", causes.Where(static cause => cause.Length > 0));
 
         // Without sizes, only the failures that stop I/O are known.
-        var isKnown = NumberOf(state, "fullest_osd") is not null;
+        var isKnown = state.FullestOsd is not null;
         return $"{(isKnown ? "" : "at most ")}{all - failures.Count} of {all}{(detail.Length > 0 ? $" ({detail})" : "")}";
     }
 
-    private static string PoolsOf(JsonElement space) => string.Join(", ", ListOf(space, "pools"));
+    private static string PoolsOf(PreviewSpace space) => string.Join(", ", space.Pools);
 
     private IEnumerable<string> DescribeMovement()
     {
-        if (ListOf(assessment, "new_osds") is [_, ..] osds)
+        if (assessment.NewOsds is [_, ..] osds)
         {
-            var isRange = osds.Count > 2 && osds[^1].GetInt32() - osds[0].GetInt32() == osds.Count - 1;
+            var isRange = osds.Count > 2 && osds[^1] - osds[0] == osds.Count - 1;
             var ids = isRange ? $"{osds[0]} to {osds[^1]}" : string.Join(' ', osds);
             yield return $"The new OSDs get the IDs {ids}. With other IDs, the placement differs.";
         }
 
-        if (ListOf(assessment, "steps") is [var only] && $"{only.GetProperty("reply")}".Trim() is { Length: > 0 } reply)
+        if (assessment.Steps is [var only] && only.Reply.Trim() is { Length: > 0 } reply)
         {
             yield return $"Ceph would reply: {reply}";
         }
 
-        var shards = NumberOf(assessment, "shards_moved");
-        var bytes = NumberOf(assessment, "bytes_moved");
+        var shards = assessment.ShardsMoved;
+        var bytes = assessment.BytesMoved;
         var amount = $"{ByteSize.Format(bytes)} in {Count(shards, "shard")}";
         if (!_isComplete)
         {
@@ -93,20 +88,20 @@ internal sealed class AssessmentText(JsonElement assessment)
         }
 
         yield return shards == 0 ? DescribeNoMovement() : $"Data to move: {amount}.";
-        if (NumberOf(assessment, "shards_cancelled") is > 0 and var cancelled)
+        if (assessment.ShardsCancelled is > 0 and var cancelled)
         {
-            var size = ByteSize.Format(NumberOf(assessment, "bytes_cancelled"));
+            var size = ByteSize.Format(assessment.BytesCancelled);
             yield return $"It cancels the backfill or recovery of {Count(cancelled, "shard")} ({size}).";
         }
 
-        if (NumberOf(assessment, "bytes_moved_if_held") is { } held && held < MuchLess * bytes)
+        if (assessment.BytesMovedIfHeld is { } held && held < MuchLess * bytes)
         {
             yield return held == 0
                 ? "'rebalance hold' can keep all of it in place, and 'rebalance start' then moves data gradually."
                 : $"With 'rebalance hold', only about {ByteSize.Format(held)} would move.";
         }
 
-        if (NumberOf(assessment, "dropped_upmaps") is > 0 and var upmaps)
+        if (assessment.DroppedUpmaps is > 0 and var upmaps)
         {
             yield return $"The monitors drop the upmaps of {Count(upmaps, "PG")}. Reverting the change does not restore them.";
         }
@@ -114,71 +109,68 @@ internal sealed class AssessmentText(JsonElement assessment)
 
     private string DescribeNoMovement()
     {
-        if (NumberOf(assessment, "shards_pending") is > 0 and var pending)
+        if (assessment.ShardsPending is > 0 and var pending)
         {
             return $"The change adds nothing to the {Count(pending, "shard")} that Ceph still has to copy.";
         }
 
-        var movesLater = ListOf(assessment, "reasons").Exists(static reason => reason.GetProperty("code").ValueEquals("marked_out"));
+        var movesLater = assessment.Reasons.Any(static reason => reason.Code == "marked_out");
         return movesLater ? "The commands themselves move no data." : "No data moves.";
     }
 
-    private string[] Row(string title, Func<JsonElement, string> describe) => [title, describe(_before), describe(_after)];
+    private string[] Row(string title, Func<PreviewState, string> describe) => [title, describe(_before), describe(_after)];
 
     private string[][] StateRows() =>
     [
-        Row("Inactive PGs", static state => $"{NumberOf(state, "inactive_pgs")}"),
-        Row("Degraded PGs", static state => $"{NumberOf(state, "degraded_pgs")}"),
+        Row("Inactive PGs", static state => $"{state.InactivePgs}"),
+        Row("Degraded PGs", static state => $"{state.DegradedPgs}"),
         Row("Fullest OSD", Fullest),
-        Row("Most PGs on an OSD", static state => $"{NumberOf(state, "most_pgs")}"),
+        Row("Most PGs on an OSD", static state => $"{state.MostPgs}"),
     ];
 
     private IEnumerable<string[]> FailureRows() =>
-        KeysOf("failures_checked").Select(type => Row($"Failures survived: {type}", state => Survived(state, type)));
+        _before.FailuresChecked.Keys.Union(_after.FailuresChecked.Keys)
+            .Select(type => Row($"Failures survived: {type}", state => Survived(state, type)));
 
     /// <summary>They answer the purchase question, so they appear only with new OSDs.</summary>
     private IEnumerable<string[]> SpaceRows()
     {
-        var spaces = ListOf(assessment, "new_osds").Count > 0 ? ListOf(_after, "space") : [];
-        var total = spaces.Sum(static space => NumberOf(space, "stored"));
-        foreach (var space in spaces.Where(space => NumberOf(space, "stored") > MinShareOfData * total))
+        var spaces = assessment.NewOsds.Count > 0 ? _after.Space : [];
+        var total = spaces.Sum(static space => space.Stored);
+        foreach (var space in spaces.Where(space => space.Stored > MinShareOfData * total))
         {
-            var pools = ListOf(space, "pools");
+            var pools = space.Pools;
             var name = pools.Count > 2 ? $"{pools[0]} and {pools.Count - 1} more" : PoolsOf(space);
-            yield return Row($"Usable: {name}", state => Size(state, space, "usable"));
-            yield return Row("  after balancing, at best", state => Size(state, space, "usable_balanced"));
+            yield return Row($"Usable: {name}", state => Size(state, space, static same => same.Usable));
+            yield return Row("  after balancing, at best", state => Size(state, space, static same => same.UsableBalanced));
         }
 
-        static string Size(JsonElement state, JsonElement wanted, string member)
+        static string Size(PreviewState state, PreviewSpace wanted, Func<PreviewSpace, long?> member)
         {
-            var same = ListOf(state, "space").Where(space => PoolsOf(space) == PoolsOf(wanted));
-            return ByteSize.Format(same.Select(space => NumberOf(space, member)).FirstOrDefault());
+            var same = state.Space.Where(space => PoolsOf(space) == PoolsOf(wanted));
+            return ByteSize.Format(same.Select(member).FirstOrDefault());
         }
     }
 
     private IEnumerable<string[]> PoolRows()
     {
-        return KeysOf("free").Select(pool => Row($"Free: {pool}", state => Free(state, pool))).Where(static row => row[1] != row[2]);
+        var pools = _before.Free.Keys.Union(_after.Free.Keys);
+        return pools.Select(pool => Row($"Free: {pool}", state => Free(state, pool))).Where(static row => row[1] != row[2]);
 
-        static string Free(JsonElement state, string pool) =>
-            state.GetProperty("free").TryGetProperty(pool, out _) ? ByteSize.Format(NumberOf(state.GetProperty("free"), pool)) : "-";
+        static string Free(PreviewState state, string pool) =>
+            state.Free.TryGetValue(pool, out var bytes) ? ByteSize.Format(bytes) : "-";
     }
-
-    private IEnumerable<string> KeysOf(string name) => new[] { _before, _after }
-        .SelectMany(state => state.GetProperty(name).EnumerateObject())
-        .Select(static member => member.Name)
-        .Distinct();
 
     /// <summary>Of a long script, it lists only the steps that change the verdict.</summary>
     private string StepTable()
     {
-        var steps = ListOf(assessment, "steps").ConvertAll(static step => new[]
+        var steps = assessment.Steps.Select(static step => new[]
         {
-            $"{step.GetProperty("line")}",
-            step.GetProperty("is_simulated").GetBoolean() ? $"{step.GetProperty("verdict")}" : "not simulated",
-            $"{step.GetProperty("command")}".ReplaceLineEndings(" "),
-            $"{step.GetProperty("reply")}".ReplaceLineEndings(" ").Trim(),
-        });
+            $"{step.Line}",
+            step.IsSimulated ? step.Verdict : "not simulated",
+            step.Command.ReplaceLineEndings(" "),
+            step.Reply.ReplaceLineEndings(" ").Trim(),
+        }).ToList();
         var shown = steps.Where((step, index) => steps.Count <= MaxSteps || index == 0 || step[1] != steps[index - 1][1]);
         return steps.Count > 1 ? TextLayout.Table(["LINE", "SO FAR", "COMMAND", "REPLY"], shown) : "";
     }

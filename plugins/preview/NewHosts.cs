@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 
@@ -7,7 +6,7 @@ namespace MgrPlatform.Plugins.Preview;
 /// <summary>Describes the OSDs of hosts that copy existing ones, in the same racks.</summary>
 internal static class NewHosts
 {
-    public static JsonArray Describe(PlacementModel model, int count, string[] likeNames)
+    public static PreviewOsd[] Describe(PlacementModel model, int count, string[] likeNames)
     {
         var patterns = Array.ConvertAll(likeNames, name => Find(model, name));
         var names = Enumerable.Range(1, int.MaxValue - 1)
@@ -39,13 +38,12 @@ internal static class NewHosts
             : (bucket.Type, osds);
     }
 
-    private static JsonObject Copy(PlacementOsd osd, string hostType, string host) => new()
+    private static PreviewOsd Copy(PlacementOsd osd, string hostType, string host) => new()
     {
-        ["size"] = osd.Size,
-        ["fixed"] = osd.Fixed ?? 0,
-        ["crush_weight"] = osd.CrushWeight,
-        ["device_class"] = osd.DeviceClass,
-        ["location"] = new JsonObject(osd.Location.Select(
-            bucket => KeyValuePair.Create<string, JsonNode?>(bucket.Key, bucket.Key == hostType ? host : bucket.Value))),
+        Size = osd.Size!.Value,
+        Fixed = osd.Fixed ?? 0,
+        CrushWeight = osd.CrushWeight,
+        DeviceClass = osd.DeviceClass,
+        Location = new Dictionary<string, string>(osd.Location) { [hostType] = host },
     };
 }

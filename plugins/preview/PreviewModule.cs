@@ -1,6 +1,4 @@
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 
@@ -16,10 +14,10 @@ public sealed class PreviewModule : MgrModule
         CancellationToken cancellationToken = default)
     {
         var change = words is { Length: > 0 }
-            ? new JsonObject { ["script"] = Join(words), ["input"] = Convert.ToBase64String(context.Input.Span) }
-            : new JsonObject { ["script"] = ReadScript(context.Input) };
+            ? new PreviewRequest { Script = Join(words), Input = context.Input, Rebuilds = true }
+            : new PreviewRequest { Script = ReadScript(context.Input), Rebuilds = true };
         var assessment = await AssessAsync(await Host.GetPlacementModelAsync(cancellationToken), change, cancellationToken);
-        return assessment.GetProperty("steps").GetArrayLength() > 0
+        return assessment.Steps.Count > 0
             ? await ReplyAsync(context, assessment, cancellationToken)
             : throw new CommandException(ErrorCode.Invalid, "no command given; try 'preview osd out 3' or 'preview -i runbook.sh'");
     }
@@ -32,7 +30,7 @@ public sealed class PreviewModule : MgrModule
         CancellationToken cancellationToken)
     {
         var model = await Host.GetPlacementModelAsync(cancellationToken);
-        var change = new JsonObject { ["new_osds"] = NewHosts.Describe(model, count, like.Split(',')) };
+        var change = new PreviewRequest { NewOsds = NewHosts.Describe(model, count, like.Split(',')), Rebuilds = true };
         return await ReplyAsync(context, await AssessAsync(model, change, cancellationToken), cancellationToken);
     }
 
@@ -54,11 +52,11 @@ public sealed class PreviewModule : MgrModule
             : script;
     }
 
-    private static async Task<JsonElement> AssessAsync(PlacementModel model, JsonObject change, CancellationToken cancellationToken)
+    private static async Task<PreviewResult> AssessAsync(PlacementModel model, PreviewRequest change, CancellationToken cancellationToken)
     {
         try
         {
-            return await model.AssessAsync(change, rebuilds: true, cancellationToken);
+            return await model.PreviewAsync(change, cancellationToken);
         }
         catch (ModuleCallException error)
         {
@@ -66,19 +64,19 @@ public sealed class PreviewModule : MgrModule
         }
     }
 
-    private async Task<CommandReply> ReplyAsync(CommandContext context, JsonElement assessment, CancellationToken cancellationToken)
+    private async Task<CommandReply> ReplyAsync(CommandContext context, PreviewResult assessment, CancellationToken cancellationToken)
     {
         var source = await Host.GetAsync("data_source", cancellationToken);
         var isEstimated = source?.Root.GetProperty("sizes_estimated").GetBoolean() == true;
         var note = isEstimated ? "The sizes in a report are estimates, so check the result on the cluster or on a snapshot." : "";
-        var output = context.WantsData ? assessment.GetRawText() + "\n" : new AssessmentText(assessment).Format();
-        if (!assessment.GetProperty("verdict").ValueEquals("unsafe"))
+        var output = context.WantsData ? assessment.Json.GetRawText() + "\n" : new AssessmentText(assessment).Format();
+        if (assessment.Verdict != "unsafe")
         {
             return CommandReply.Success(output, note);
         }
 
         // A script that discards the output still logs why it failed.
-        var reason = assessment.GetProperty("reasons")[0].GetProperty("text");
+        var reason = assessment.Reasons[0].Text;
         return new CommandReply(-ErrorCode.Canceled, output, $"the change is unsafe. {reason} {note}".TrimEnd());
     }
 }

@@ -7,16 +7,16 @@ public sealed class AssessmentTextTests
 {
     private const string State = """
         {"inactive_pgs": 0, "degraded_pgs": 0, "fullest_osd": 1, "fullest": 0.5, "most_pgs": 9, "free": {"rbd": 1024}, "space": [],
-         "failures_checked": {"host": 3}, "failures": []}
+         "failures_checked": {"host": 3}, "failures": [], "most_pgs_osd": 1}
         """;
 
     private readonly JsonNode _assessment = JsonNode.Parse($$"""
         {"verdict": "safe", "reasons": [], "steps": [], "new_osds": [], "shards_moved": 2, "bytes_moved": 4096, "bytes_moved_if_held": 4096,
          "complete": true, "conditions": [], "shards_pending": 0, "shards_cancelled": 0, "bytes_cancelled": 0,
-         "dropped_upmaps": 0, "before": {{State}}, "after": {{State}} }
+         "epoch": 1, "dropped_upmaps": 0, "before": {{State}}, "after": {{State}} }
         """)!;
 
-    private string Text => new AssessmentText(JsonElement.Parse(_assessment.ToJsonString())).Format();
+    private string Text => new AssessmentText(new(JsonElement.Parse(_assessment.ToJsonString()))).Format();
 
     [Fact]
     public void Unknown_sizes_are_not_shown_as_zero()

@@ -24,6 +24,9 @@ internal static class PlacementReport
         var fix = new ProposedFix { Script = "osd in 0", Kind = "OUT", RestoresIo = true, Upmaps = upmaps };
         var review = (await model.ReviewFixesAsync([fix], thorough: true, cancellationToken))[0];
         var needs = pool.Needs!;
+        var added = new PreviewOsd { Size = 9, CrushWeight = 1.5, Location = new Dictionary<string, string> { ["host"] = "b" } };
+        var request = new PreviewRequest { Script = "osd down 7", Input = new byte[] { 1 }, NewOsds = [added] };
+        var preview = await model.PreviewAsync(request, cancellationToken);
         object?[] move = [result.Moves[0].Pg, Id(result.Moves[0].Source), Id(result.Moves[0].Target), result.Moves[0].Bytes];
         return JsonSerializer.Serialize(new Dictionary<string, object?[]>
         {
@@ -43,6 +46,11 @@ internal static class PlacementReport
             ["needs"] =
             [
                 needs.CanRebuild, needs.Levels[0].MaxShards, needs.Levels[0].Weights, needs.Shortage!.DeviceClass, needs.Shortage.Excluded,
+            ],
+            ["preview"] =
+            [
+                preview.Complete, preview.BytesCancelled, preview.Reasons[0].Remedy, preview.Steps[0].IsSimulated,
+                preview.After.Free, preview.After.Space[0].UsableBalanced, preview.After.Failures[0].StoppedPgs,
             ],
             ["usage"] =
             [

@@ -9,6 +9,8 @@ export async function placementReport(model) {
   const assessment = await model.assess({ script: 'osd out 7' }, true);
   const [review] = await model.reviewFixes([{ script: 'osd in 0', kind: 'OUT', restoresIo: true, upmaps: { '1.0': [0, 1] } }], true);
   const { needs } = pool;
+  const newOsds = [{ size: 9, crushWeight: 1.5, location: { host: 'b' } }];
+  const preview = await model.preview({ script: 'osd down 7', input: Uint8Array.of(1), newOsds });
   const [move] = result.moves;
   return JSON.stringify({
     model: [model.epoch, model.isComplete],
@@ -22,6 +24,10 @@ export async function placementReport(model) {
     review: [review.isAccepted, review.effect, review.remedy, review.shouldRetry, review.movesData, review.bytesMoved, review.risks],
     needs: needs && [
       needs.canRebuild, needs.levels[0].maxShards, needs.levels[0].weights, needs.shortage?.deviceClass, needs.shortage?.excluded,
+    ],
+    preview: [
+      preview.complete, preview.bytesCancelled, preview.reasons[0].remedy, preview.steps[0].isSimulated,
+      preview.after.free, preview.after.space[0].usableBalanced, preview.after.failures[0].stoppedPgs,
     ],
     usage: osd && [
       osd.fixed, osd.undeleted, osd.pgCount, osd.undeletedPgs, osd.maxPgs, osd.isDrained, pg.objectsToCopy,

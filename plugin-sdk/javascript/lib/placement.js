@@ -6,6 +6,8 @@ const { readJson } = require('./documents.js');
 /** @typedef {import('../types/placement.js').PlacementLimit} PlacementLimit */
 /** @typedef {import('../types/placement.js').PlacementModel} PlacementModel */
 /** @typedef {import('../types/placement.js').PlacementPool} PlacementPool */
+/** @typedef {import('../types/placement.js').PreviewRequest} PreviewRequest */
+/** @typedef {import('../types/placement.js').PreviewResult} PreviewResult */
 /** @typedef {import('../types/placement.js').ShardOsds} ShardOsds */
 /** @typedef {import('../types/placement.js').WhatIfResult} WhatIfResult */
 /** @typedef {(method: string, params: object) => Promise<any>} Call */
@@ -136,6 +138,19 @@ async function whatIf(call, epoch, change) {
   };
 }
 
+/** @param {{space: object[], failures: object[]}} state */
+function readState(state) {
+  return { ...camelCase(state), space: state.space.map(camelCase), failures: state.failures.map(camelCase) };
+}
+
+/** @type {(call: Call, request: PreviewRequest) => Promise<PreviewResult>} */
+async function preview(call, { input, newOsds = [], rebuilds = false, ...rest }) {
+  // Unknown members are passed on, so that the host refuses them.
+  const change = { ...rest, input: input && Buffer.from(input).toString('base64'), new_osds: newOsds.map(snakeCase) };
+  const data = await callBulk(call, 'get_assessment', { change, rebuilds });
+  return { ...camelCase(data), steps: data.steps.map(camelCase), before: readState(data.before), after: readState(data.after) };
+}
+
 /** @type {(call: Call) => Promise<PlacementModel>} */
 async function loadPlacementModel(call) {
   const model = await callBulk(call, 'get_placement_model', {});
@@ -158,6 +173,7 @@ async function loadPlacementModel(call) {
     pgs: loaded.flatMap((pool) => pool.pgs),
     whatIf: (change) => whatIf(call, epoch, change),
     assess: (change, rebuilds = false) => callBulk(call, 'get_assessment', { change, rebuilds }),
+    preview: (request) => preview(call, request),
     async reviewFixes(fixes, thorough = false) {
       const { reviews } = await callBulk(call, 'get_fix_reviews', { fixes: fixes.map(snakeCase), thorough });
       return reviews.map(camelCase);

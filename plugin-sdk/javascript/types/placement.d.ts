@@ -18,6 +18,8 @@ export interface PlacementModel {
   whatIf(change: PlacementChange): Promise<WhatIfResult>;
   /** Has the host judge Ceph commands on a copy of the newest OSD map. It rejects if Ceph would refuse one. `input` is base64. */
   assess(change: { script?: string; input?: string; new_osds?: object[] }, rebuilds?: boolean): Promise<Record<string, unknown>>;
+  /** The typed form of `assess`. */
+  preview(request: PreviewRequest): Promise<PreviewResult>;
   /** Has the host assess each fix alone, and on top of the accepted ones before it. `thorough` raises the budget. */
   reviewFixes(fixes: readonly ProposedFix[], thorough?: boolean): Promise<FixReview[]>;
 }
@@ -238,4 +240,146 @@ export interface RuleNeeds {
   readonly tries: number;
   /** The step that sets this number; null if it is the tunable `choose_total_tries`. */
   readonly triesStep: string | null;
+}
+
+/** An empty OSD that a preview adds. */
+export interface PreviewOsd {
+  /** Its capacity. */
+  size: number;
+  /** Its weight in the CRUSH tree. */
+  crushWeight: number;
+  /** The names of the buckets above it, by type. Missing buckets are created. */
+  location: Readonly<Record<string, string>>;
+  /** Its device class. */
+  deviceClass?: string | null;
+  /** The usage that belongs to no PG, such as a DB device. */
+  fixed?: number;
+}
+
+/** What to assess. */
+export interface PreviewRequest {
+  /** Ceph commands, as in a shell script. */
+  script?: string;
+  /** What `ceph -i` would give to the commands. */
+  input?: Uint8Array;
+  /** The OSDs to add before the commands run. */
+  newOsds?: readonly PreviewOsd[];
+  /** Whether to simulate the recovery after each failure too, which takes longer. */
+  rebuilds?: boolean;
+}
+
+/** Why a change is not safe. */
+export interface PreviewReason {
+  /** `warning` or `unsafe`. */
+  readonly severity: 'warning' | 'unsafe';
+  /** Such as `inactive`. Later releases can add codes. */
+  readonly code: string;
+  /** A sentence. */
+  readonly text: string;
+  /** What to wait for or to start first; null if that is not known to help. */
+  readonly remedy: string | null;
+}
+
+/** One command of a script. */
+export interface PreviewStep {
+  /** Its line, from 1. */
+  readonly line: number;
+  /** Its text. */
+  readonly command: string;
+  /** The status text with which Ceph would reply. */
+  readonly reply: string;
+  /** Whether all of its effects are known. */
+  readonly isSimulated: boolean;
+  /** The verdict on the state after it. */
+  readonly verdict: 'safe' | 'warning' | 'unsafe';
+}
+
+/** The capacity of pools that use the same OSDs. */
+export interface PreviewSpace {
+  /** Their names. */
+  readonly pools: readonly string[];
+  /** What they store. */
+  readonly stored: number | null;
+  /** What they can store. */
+  readonly usable: number | null;
+  /** What they could store if the OSDs were evenly full. */
+  readonly usableBalanced: number | null;
+}
+
+/** A failure that the cluster does not survive. */
+export interface PreviewFailure {
+  /** `osd`, a bucket type, or `machine` for OSDs with the same `hostname`. */
+  readonly type: string;
+  /** What fails. */
+  readonly name: string;
+  /** The number of PGs that stop serving I/O. */
+  readonly stoppedPgs: number;
+  /** The pools of those PGs. */
+  readonly pools: readonly string[];
+  /** Whether the pools are expected to survive such a failure. */
+  readonly isExpected: boolean;
+  /** The OSD that the recovery takes furthest above `backfillfull`; null if there is none. */
+  readonly fullestOsd: number | null;
+  /** Its utilization, where 1 is full. */
+  readonly fullest: number | null;
+}
+
+/** The cluster without or with a change. */
+export interface PreviewState {
+  /** The number of PGs that serve no I/O. */
+  readonly inactivePgs: number;
+  /** The number of PGs that lack a shard after all backfill. */
+  readonly degradedPgs: number;
+  /** The fullest OSD after all backfill; null if it is unknown. */
+  readonly fullestOsd: number | null;
+  /** Its utilization, where 1 is full. */
+  readonly fullest: number | null;
+  /** The OSD with the most PGs. */
+  readonly mostPgsOsd: number | null;
+  /** Their number. */
+  readonly mostPgs: number;
+  /** By pool name, what clients can write. */
+  readonly free: Readonly<Record<string, number | null>>;
+  /** The capacity of each group of pools. */
+  readonly space: readonly PreviewSpace[];
+  /** The number of simulated failures, by type. */
+  readonly failuresChecked: Readonly<Record<string, number>>;
+  /** Those that the cluster does not survive. */
+  readonly failures: readonly PreviewFailure[];
+}
+
+/** The assessment of a change. Sizes are in bytes. */
+export interface PreviewResult {
+  /** The OSD map that was used. */
+  readonly epoch: number;
+  /** `safe`, `warning` or `unsafe`. */
+  readonly verdict: 'safe' | 'warning' | 'unsafe';
+  /** Whether every command was simulated, with current statistics. */
+  readonly complete: boolean;
+  /** Sentences on what is already down or recovering. */
+  readonly conditions: readonly string[];
+  /** The unsafe ones first. */
+  readonly reasons: readonly PreviewReason[];
+  /** One for each command. */
+  readonly steps: readonly PreviewStep[];
+  /** The IDs of the added OSDs. */
+  readonly newOsds: readonly number[];
+  /** The number of shards that must be copied because of the change. */
+  readonly shardsMoved: number;
+  /** Their size; null if it is unknown. */
+  readonly bytesMoved: number | null;
+  /** An estimate of what still moves if upmaps keep every shard in place that may stay. */
+  readonly bytesMovedIfHeld: number | null;
+  /** The number of shards whose pending backfill continues. */
+  readonly shardsPending: number;
+  /** The number of shards whose pending backfill the change cancels. */
+  readonly shardsCancelled: number;
+  /** Their size; null if it is unknown. */
+  readonly bytesCancelled: number | null;
+  /** The number of PGs whose upmaps the monitors remove. */
+  readonly droppedUpmaps: number;
+  /** The cluster without the change. */
+  readonly before: PreviewState;
+  /** The cluster with it. */
+  readonly after: PreviewState;
 }

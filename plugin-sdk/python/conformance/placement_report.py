@@ -2,7 +2,7 @@
 
 from typing import Any, Dict
 
-from mgrp import ProposedFix, placement_model
+from mgrp import PreviewOsd, ProposedFix, placement_model
 
 
 def placement_report() -> Dict[str, Any]:
@@ -13,6 +13,7 @@ def placement_report() -> Dict[str, Any]:
     [review] = model.review_fixes([ProposedFix("osd in 0", "OUT", restores_io=True, upmaps={"1.0": [0, 1]})], thorough=True)
     needs = pool.needs
     assert needs and needs.shortage
+    preview = model.preview("osd down 7", input=b"\1", new_osds=[PreviewOsd(9, 1.5, {"host": "b"})])
     move = result.moves[0]
     return {
         "model": [model.epoch, model.is_complete],
@@ -28,6 +29,10 @@ def placement_report() -> Dict[str, Any]:
                    review.bytes_moved, review.risks],
         "needs": [needs.can_rebuild, needs.levels[0].max_shards, needs.levels[0].weights,
                   needs.shortage.device_class, needs.shortage.excluded],
+        "preview": [
+            preview.complete, preview.bytes_cancelled, preview.reasons[0].remedy, preview.steps[0].is_simulated,
+            preview.after.free, preview.after.space[0].usable_balanced, preview.after.failures[0].stopped_pgs,
+        ],
         "usage": [osd.fixed, osd.undeleted, osd.pg_count, osd.undeleted_pgs, osd.max_pgs, osd.is_drained, pg.objects_to_copy,
                   pool.free, result.free["ec"]],
         "result": [[move.pg, move.source, move.target, move.bytes], result.moved_bytes, result.projected[0], result.mapped["1.0"],

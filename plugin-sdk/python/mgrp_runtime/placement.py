@@ -9,6 +9,7 @@ import base64
 from typing import Any, Callable, Dict, FrozenSet, Iterable, List, Mapping, Optional, Sequence
 
 from .host import current
+from .previews import PreviewOsd, PreviewResult
 from .reviews import FixReview, ProposedFix
 from .rule_needs import RuleNeeds
 
@@ -232,6 +233,11 @@ class PlacementModel:
         """Has the host judge Ceph commands on a copy of the newest OSD map. Raises HostError if Ceph would refuse one."""
         change = {"script": script, "input": base64.b64encode(input).decode(), "new_osds": [dict(osd) for osd in new_osds]}
         return dict(self._call("get_assessment", {"change": change, "rebuilds": rebuilds}))
+
+    def preview(self, script: str = "", *, input: bytes = b"", new_osds: Iterable[PreviewOsd] = (),
+                rebuilds: bool = False) -> PreviewResult:
+        """The typed form of `assess`."""
+        return PreviewResult(self.assess(script, input=input, new_osds=[osd._asdict() for osd in new_osds], rebuilds=rebuilds))
 
     def review_fixes(self, fixes: Iterable[ProposedFix], *, thorough: bool = False) -> List[FixReview]:
         """Has the host assess each fix alone, and on top of the accepted ones before it. `thorough` raises the budget."""

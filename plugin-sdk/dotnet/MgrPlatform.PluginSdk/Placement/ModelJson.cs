@@ -8,6 +8,8 @@ internal static class ModelJson
 {
     public static long? GetSize(this JsonElement json) => json.ValueKind == JsonValueKind.Null ? null : json.GetInt64();
 
+    public static double? GetRatio(this JsonElement json) => json.ValueKind == JsonValueKind.Null ? null : json.GetDouble();
+
     public static int GetId(this JsonElement json) => json.ValueKind == JsonValueKind.Null ? PlacementModel.NoOsd : json.GetInt32();
 
     public static ImmutableArray<int> GetIds(this JsonElement json)

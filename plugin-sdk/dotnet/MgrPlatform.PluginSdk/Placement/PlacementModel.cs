@@ -74,6 +74,17 @@ public sealed class PlacementModel
         return CallAsync(_channel, "get_assessment", parameters, cancellationToken);
     }
 
+    /// <summary>The typed form of <see cref="AssessAsync"/>.</summary>
+    /// <param name="request">What to assess.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The verdict, its reasons, and the cluster before and after.</returns>
+    /// <exception cref="ModuleCallException">Ceph would refuse a command; the error is the monitors'.</exception>
+    public async ValueTask<PreviewResult> PreviewAsync(PreviewRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return new PreviewResult(await AssessAsync(request.ToChange(), request.Rebuilds, cancellationToken).ConfigureAwait(false));
+    }
+
     /// <summary>Has the host assess each fix alone, and on top of the accepted ones before it.</summary>
     /// <param name="fixes">In the order in which the operator sees them.</param>
     /// <param name="thorough">Whether to simulate more fixes of each kind on a large cluster.</param>
