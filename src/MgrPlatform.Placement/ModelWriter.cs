@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Placement.Copies;
 using MgrPlatform.Placement.Rules;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -63,16 +64,18 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
         json.WriteSize("free", _projection.FreeSpace(id));
         json.WriteStartArray("pgs");
         var cursor = mapper.OpenPool(id);
+        var peering = new PeeringRule(_map, pool);
         for (var seed = 0u; seed < cursor.Count; seed++)
         {
             cursor.MoveTo(seed);
-            WritePg(new PgId(id, seed), pool, cursor, rule, reports);
+            var status = usage.CopiesOf(id, seed).Judge(peering, OsdStates.Of(_map), cursor.Up);
+            WritePg(new PgId(id, seed), pool, cursor, rule, reports, status);
         }
 
         json.WriteEndArray();
     }
 
-    private void WritePg(PgId pg, PgPool pool, PgCursor cursor, CompiledRule rule, PoolReports reports)
+    private void WritePg(PgId pg, PgPool pool, PgCursor cursor, CompiledRule rule, PoolReports reports, PgStatus status)
     {
         var mapped = Shards.Mapped(_map, pg, cursor);
         var acting = reports.Acting(pg.Seed, cursor);
@@ -86,7 +89,8 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
         json.WriteOptional(bytes);
         json.WriteIds(mapped);
         var hasOneList = mapped.SequenceEqual(cursor.Crush) && mapped.SequenceEqual(cursor.Up) && mapped.SequenceEqual(acting);
-        if (!hasOneList || pin is not null || objects > 0)
+        var needsStatus = !status.ServesIo || (bytes is not null && status.Copies != mapped.Length);
+        if (!hasOneList || pin is not null || objects > 0 || needsStatus)
         {
             json.WriteIds(cursor.Crush);
             json.WriteIds(cursor.Up);
@@ -94,6 +98,12 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
             json.WriteBooleanValue(Shards.Moves(pool, acting, cursor.Up).Any(static move => move.Target != Shards.NoOsd));
             json.WriteStringValue(pin);
             json.WriteNumberValue(objects);
+        }
+
+        if (needsStatus)
+        {
+            json.WriteBooleanValue(status.ServesIo);
+            json.WriteOptional(bytes is null ? null : status.Copies);
         }
 
         json.WriteEndArray();

@@ -52,6 +52,7 @@ internal static class PlacementReport
                 preview.Complete, preview.BytesCancelled, preview.Reasons[0].Remedy, preview.Steps[0].IsSimulated,
                 preview.After.Free, preview.After.Space[0].UsableBalanced, preview.After.Failures[0].StoppedPgs,
             ],
+            ["copies"] = [.. model.Pgs.Take(3).Select(static each => new object?[] { each.ServesIo, each.Copies })],
             ["usage"] =
             [
                 osd.Fixed, osd.Undeleted, osd.PgCount, osd.UndeletedPgs, osd.MaxPgs, osd.IsDrained, pg.ObjectsToCopy,

@@ -29,6 +29,7 @@ export async function placementReport(model) {
       preview.complete, preview.bytesCancelled, preview.reasons[0].remedy, preview.steps[0].isSimulated,
       preview.after.free, preview.after.space[0].usableBalanced, preview.after.failures[0].stoppedPgs,
     ],
+    copies: model.pgs.slice(0, 3).map((each) => [each.servesIo, each.copies]),
     usage: osd && [
       osd.fixed, osd.undeleted, osd.pgCount, osd.undeletedPgs, osd.maxPgs, osd.isDrained, pg.objectsToCopy,
       pool.free, result.free.get('ec'),

@@ -19,7 +19,7 @@ class PlacementPg {
   /**
    * @param {PlacementPool} pool
    * @param {number} seed
-   * @param {[number, number | null, ShardOsds, ShardOsds?, ShardOsds?, ShardOsds?, boolean?, string?, number?]} row
+   * @param {[number, number | null, ShardOsds, ShardOsds?, ShardOsds?, ShardOsds?, boolean?, string?, number?, boolean?, number?]} row
    * @param {string[]} states
    */
   constructor(pool, seed, row, states) {
@@ -34,6 +34,8 @@ class PlacementPg {
     this.isMoving = row[6] ?? false;
     this.pinned = row[7] ?? null;
     this.objectsToCopy = row[8] ?? 0;
+    this.servesIo = row[9] ?? true;
+    this.copies = this.shardBytes === null ? null : row[10] ?? this.mapped.length;
   }
 
   // A getter, so that a PG can be serialized as JSON.

@@ -109,6 +109,10 @@ export interface PlacementPg {
   readonly pinned: string | null;
   /** The degraded and misplaced copies of its objects. */
   readonly objectsToCopy: number;
+  /** Whether its OSDs that are up can serve I/O once it has peered. Without a report, only the map is considered. */
+  readonly servesIo: boolean;
+  /** The fewest copies, or different shards, that any of its objects has on OSDs that are up; null if it is unknown. */
+  readonly copies: number | null;
   /** Whether the CRUSH rule allows the move. `mapped` has the PG's OSDs after the moves that are already planned. */
   canMove(position: number, osd: number, mapped?: ShardOsds): boolean;
   /** All OSDs for which `canMove` is true, in ascending order. */

@@ -33,6 +33,7 @@ def placement_report() -> Dict[str, Any]:
             preview.complete, preview.bytes_cancelled, preview.reasons[0].remedy, preview.steps[0].is_simulated,
             preview.after.free, preview.after.space[0].usable_balanced, preview.after.failures[0].stopped_pgs,
         ],
+        "copies": [[each.serves_io, each.copies] for each in model.pgs[:3]],
         "usage": [osd.fixed, osd.undeleted, osd.pg_count, osd.undeleted_pgs, osd.max_pgs, osd.is_drained, pg.objects_to_copy,
                   pool.free, result.free["ec"]],
         "result": [[move.pg, move.source, move.target, move.bytes], result.moved_bytes, result.projected[0], result.mapped["1.0"],

@@ -113,7 +113,8 @@ class PlacementPool:
 class PlacementPg:
     """A placement group. In its lists of OSDs, None is a missing shard."""
 
-    __slots__ = ("id", "pool", "state", "shard_bytes", "mapped", "crush", "up", "acting", "is_moving", "pinned", "objects_to_copy")
+    __slots__ = ("id", "pool", "state", "shard_bytes", "mapped", "crush", "up", "acting", "is_moving", "pinned", "objects_to_copy",
+                 "serves_io", "copies")
 
     def __init__(self, pool: PlacementPool, seed: int, row: Sequence[Any], states: Sequence[str]) -> None:
         is_plain = len(row) == 3
@@ -134,6 +135,12 @@ class PlacementPg:
         """Why no upmap pair can move this PG; otherwise None."""
         self.objects_to_copy: int = 0 if is_plain else row[8]
         """The degraded and misplaced copies of its objects."""
+        has_status = len(row) > 9
+        all_copies = None if row[1] is None else len(row[2])
+        self.serves_io: bool = not has_status or row[9]
+        """Whether its OSDs that are up can serve I/O once it has peered. Without a report, only the map is considered."""
+        self.copies: Optional[int] = row[10] if has_status else all_copies
+        """The fewest copies, or different shards, that any of its objects has on OSDs that are up; None if it is unknown."""
 
     def can_move(self, position: int, osd: int, mapped: Optional[Sequence[Optional[int]]] = None) -> bool:
         """Whether the CRUSH rule allows the move. `mapped` has the PG's OSDs after the moves that are already planned."""

@@ -33,7 +33,7 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups)
     {
         foreach (var pg in survey.Pgs)
         {
-            var lacksShards = pg.Harm == Harm.BlockedIo && pg.Available < pg.Pool.MinSize && !pg.BlockedBy.Any();
+            var lacksShards = pg.Harm == Harm.BlockedIo && !pg.Placement.ServesIo && !pg.BlockedBy.Any();
             Blame(pg.Placement.Mapped, pg, lacksShards ? Harm.BlockedIo : Milder(pg.Harm));
             Blame(pg.Placement.Acting, pg, lacksShards ? Harm.BlockedIo : Milder(pg.Harm));
             Blame(pg.BlockedBy, pg, Harm.BlockedIo);

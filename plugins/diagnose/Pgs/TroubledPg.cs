@@ -13,7 +13,7 @@ internal sealed class TroubledPg
     {
         Placement = placement;
         States = states;
-        Available = placement.Acting.Count(isUp);
+        Available = placement.Copies ?? placement.Acting.Count(isUp);
         Harm = Is(PgStates.Unknown) ? HarmByMaps() : HarmByState();
     }
 
@@ -26,7 +26,7 @@ internal sealed class TroubledPg
     /// <summary><see cref="PgStates.Unknown"/> also if the last report is about an earlier mapping, as for a stale PG.</summary>
     public PgStates States { get; }
 
-    /// <summary>The number of OSDs in its acting set that are up.</summary>
+    /// <summary>Its complete shards on OSDs that are up. Without statistics, this is an upper bound.</summary>
     public int Available { get; }
 
     public Harm Harm { get; set; }
@@ -56,7 +56,7 @@ internal sealed class TroubledPg
 
     private Harm HarmByMaps()
     {
-        if (Available < Pool.MinSize)
+        if (!Placement.ServesIo)
         {
             return Harm.BlockedIo;
         }

@@ -40,6 +40,28 @@ public sealed class PlacementModelTests
         });
     }
 
+    [Theory]
+    [InlineData(0, false, true)]
+    [InlineData(1, false, true)]
+    [InlineData(2, false, false)]
+    [InlineData(0, true, true)]
+    [InlineData(1, true, false)]
+    public async Task A_pg_serves_io_if_enough_copies_and_sites_are_up(int stopped, bool isStretched, bool servesIo)
+    {
+        var down = new PgMapper(_map).Map(new PgId(RackMap.ByHost, 0)).Up.Take(stopped).ToHashSet();
+        var states = _map.Client.OsdStates.Select((state, osd) => down.Contains(osd) ? (uint)OsdState.Exists : state);
+        var threeHosts = PeeringCrush.None with { BucketCount = 3, BucketBarrier = 1 };
+        var pools = _map.Client.Pools.ToDictionary();
+        pools[RackMap.ByHost] = pools[RackMap.ByHost] with { PeeringCrush = isStretched ? threeHosts : null };
+        var map = _map with { Client = _map.Client with { OsdStates = [.. states], Pools = pools } };
+
+        var reported = (await ModelChannel.LoadAsync(map, RackReports.Report(_map, static _ => 0))).Pgs[0];
+        var unreported = (await ModelChannel.LoadAsync(map)).Pgs[0];
+
+        Assert.Equal((servesIo, 3 - stopped), (reported.ServesIo, reported.Copies));
+        Assert.Equal((servesIo, null), (unreported.ServesIo, unreported.Copies));
+    }
+
     [Fact]
     public async Task Sizes_that_were_not_reported_are_unknown()
     {

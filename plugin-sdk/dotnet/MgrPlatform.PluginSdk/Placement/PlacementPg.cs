@@ -21,6 +21,10 @@ public sealed class PlacementPg
         IsMoving = !isPlain && row[6].GetBoolean();
         Pinned = isPlain ? null : row[7].GetString();
         ObjectsToCopy = isPlain ? 0 : row[8].GetInt64();
+        var hasStatus = row.GetArrayLength() > 9;
+        int? allCopies = ShardBytes is null ? null : Mapped.Length;
+        ServesIo = !hasStatus || row[9].GetBoolean();
+        Copies = hasStatus ? (int?)row[10].GetSize() : allCopies;
     }
 
     /// <summary>Such as <c>1.2f</c>.</summary>
@@ -55,6 +59,12 @@ public sealed class PlacementPg
 
     /// <summary>The degraded and misplaced copies of its objects. It falls while recovery or backfill makes progress.</summary>
     public long ObjectsToCopy { get; }
+
+    /// <summary>Whether its OSDs that are up can serve I/O once it has peered. Without a report, only the map is considered.</summary>
+    public bool ServesIo { get; }
+
+    /// <summary>The fewest copies, or different shards, that any of its objects has on OSDs that are up; null if it is unknown.</summary>
+    public int? Copies { get; }
 
     /// <summary>Checks a move against every level of the CRUSH rule, without calling the host. It does not check free space.</summary>
     /// <param name="position">The shard's index in <see cref="Mapped"/>.</param>
