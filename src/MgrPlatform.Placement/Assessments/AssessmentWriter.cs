@@ -11,13 +11,7 @@ internal sealed class AssessmentWriter(Utf8JsonWriter json)
         json.WriteNumber("epoch", assessment.Before.Map.Epoch);
         json.WriteString("verdict", Reason.VerdictOf(assessment.Reasons));
         json.WriteBoolean("complete", assessment.IsComplete);
-        json.WriteStartArray("conditions");
-        foreach (var condition in assessment.Present.DescribeConditions())
-        {
-            json.WriteStringValue(condition);
-        }
-
-        json.WriteEndArray();
+        json.WriteStrings("conditions", assessment.Present.DescribeConditions());
         json.WriteObjects("reasons", assessment.Reasons, reason =>
         {
             json.WriteString("severity", reason.Severity);

@@ -49,8 +49,9 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
             return Review.Withheld($"Its simulation shows: {objection.Text}", FixWording.RemedyFor(objection, alone.Before));
         }
 
-        var isUnknown = alone.Movement.Bytes is null || alone.Baseline.IsStale
-            || alone.After.Osds.Any(osd => alone.Movement.Receives(osd) && alone.After.LevelOf(osd) is null);
+        // Ceph hides the size of an OSD until it is in, so waiting would not help. The fix's effect says that it is unknown.
+        var receivers = alone.After.Osds.Where(osd => alone.Movement.Receives(osd) && alone.Before.Map.IsIn(osd));
+        var isUnknown = alone.Movement.Bytes is null || alone.Baseline.IsStale || receivers.Any(osd => alone.After.LevelOf(osd) is null);
         if (fix.RestoresIo || alone.Movement.ShardCount == 0 || !isUnknown)
         {
             return null;

@@ -79,6 +79,20 @@ public sealed class FixReviewTests
     }
 
     [Fact]
+    public void An_osd_may_be_marked_in_although_ceph_hides_its_size()
+    {
+        var weights = _map.Client.OsdWeights.Select(static (weight, osd) => osd == 3 ? 0 : weight);
+        _map = _map with { Client = _map.Client with { OsdWeights = [.. weights] } };
+        var image = RackReports.Report(_map, static _ => 0).ToImage();
+        _statistics = PgMap.Restore(_map, image with { Osds = image.Osds.Where(static osd => osd.Key != 3).ToDictionary() });
+
+        var review = Review(Fix("osd in 3"))[0];
+
+        Assert.True(review.IsAccepted, review.Effect);
+        Assert.Contains("The usage of osd.3 is unknown", review.Effect, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_change_that_is_not_simulated_is_not_shown_as_moving_nothing()
     {
         var crush = _map.Client.Crush!;
