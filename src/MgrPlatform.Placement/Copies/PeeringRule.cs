@@ -1,6 +1,7 @@
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Placement.Copies;
 
@@ -9,6 +10,7 @@ internal sealed record PeeringRule
 {
     private readonly CrushIndex _tree;
     private readonly bool _isStretchCluster;
+    private readonly Dictionary<int, int> _siteOfOsd = [];
 
     public PeeringRule(OsdMap map, PgPool pool)
     {
@@ -19,6 +21,10 @@ internal sealed record PeeringRule
         DataShards = PgEstimates.DataShardsOf(map, pool);
         IsErasure = pool.Type == PoolType.Erasure;
         Sites = pool.PeeringCrush ?? PeeringCrush.None;
+        if (IsStretched)
+        {
+            FindSites(pool);
+        }
     }
 
     public int Size { get; }
@@ -57,6 +63,34 @@ internal sealed record PeeringRule
         return sites.Count >= Sites.BucketCount && hasMandatory;
     }
 
-    // As in Ceph, the OSDs outside every site count as one more site.
-    private int SiteOf(int osd) => _tree.AncestorsOf(osd).FirstOrDefault(bucket => bucket.Type == Sites.BucketBarrier)?.Id ?? 0;
+    /// <summary>The OSDs that Ceph may add to those of the up set. No site gets more than its share of the pool's size that way.</summary>
+    public IEnumerable<PgShard> LimitBySite(PgShard[] preferred, IEnumerable<PgShard> others)
+    {
+        if (!IsStretched || Sites.BucketTarget == 0)
+        {
+            return others;
+        }
+
+        var share = (int)Math.Ceiling((double)Size / Sites.BucketTarget);
+        return others.GroupBy(shard => SiteOf(shard.Osd))
+            .SelectMany(site => site.Take(share - preferred.Count(shard => SiteOf(shard.Osd) == site.Key)));
+    }
+
+    // As in Ceph, all OSDs outside the rule's roots and device class count as one more site.
+    private int SiteOf(int osd) => _siteOfOsd.GetValueOrDefault(osd);
+
+    private void FindSites(PgPool pool)
+    {
+        var sites = (_tree.Map.Rules.ElementAtOrDefault(pool.CrushRule)?.Steps ?? [])
+            .Where(static step => step.Operation == CrushOperation.Take)
+            .SelectMany(step => _tree.Below(step.First).Append(step.First))
+            .Where(item => _tree.BucketOf(item)?.Type == Sites.BucketBarrier);
+        foreach (var site in sites)
+        {
+            foreach (var osd in _tree.DevicesBelow(site))
+            {
+                _siteOfOsd.TryAdd(osd, site);
+            }
+        }
+    }
 }

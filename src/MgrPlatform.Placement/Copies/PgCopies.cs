@@ -126,7 +126,8 @@ internal readonly struct PgCopies
             .Where(shard => osds.IsUp(shard.Osd))
             .ToArray();
         var preferred = up.Intersect(candidates).ToArray();
-        var chosen = preferred.Length >= rule.Size ? preferred : candidates;
+        var others = preferred.Length >= rule.Size ? [] : rule.LimitBySite(preferred, candidates.Except(preferred));
+        PgShard[] chosen = [.. preferred, .. others];
         if (ObjectLocations.CountShards(chosen, static _ => true) < rule.MinSize)
         {
             return PgObstacle.BelowMinSize;
