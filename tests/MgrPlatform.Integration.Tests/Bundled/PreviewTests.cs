@@ -17,7 +17,7 @@ public sealed class PreviewTests
         var run = await Mgrp.RunAsync(Path.GetTempPath(), ["run", "--from", report, "preview", "osd", "pause"]);
 
         Assert.Equal(Canceled, run.ExitCode);
-        Assert.StartsWith("Verdict: unsafe\n- Client I/O is paused.", run.Output, StringComparison.Ordinal);
+        Assert.StartsWith("Verdict: unsafe\nNow: 1 OSD is down: osd.7.\n- Client I/O is paused.", run.Output, StringComparison.Ordinal);
         Assert.Contains("are estimates", run.Error, StringComparison.Ordinal);
     }
 
