@@ -20,9 +20,9 @@ class Module(MgrModule):
 """
 
 
-def example(page: str) -> str:
+def example(page: str, containing: str = "") -> str:
     text = (SDK.parents[1] / "docs" / "module-authors" / page).read_text(encoding="utf-8")
-    (block,) = re.findall(r"```python\n(.*?)```", text, re.S)
+    (block,) = (found for found in re.findall(r"```python\n(.*?)```", text, re.S) if containing in found)
     return str(block)
 
 
@@ -62,7 +62,7 @@ class Guide(unittest.TestCase):
         self.assertEqual(["1 pools", "report for the time since None"], [record.getMessage() for record in logs.records])
 
     def test_store(self) -> None:
-        module = self.load(in_command(example("cluster-data.md") + 'return 0, str(osds), ""'))
+        module = self.load(in_command(example("cluster-data.md", "set_store") + 'return 0, str(osds), ""'))
         self.assertEqual("[1, 2]", module.command("run").stdout)
 
     def test_health_check(self) -> None:
