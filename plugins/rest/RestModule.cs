@@ -259,7 +259,7 @@ public sealed class RestModule : MgrModule
             .. OsdRoutes.Of(shared), .. OsdConfigRoutes.Of(shared),
             .. ClusterRoutes.Of(cluster), .. CommandRoutes.Of(catalog, Host), .. EventRoutes.Of(_events, Host.Time, stopping),
             .. ClusterCommandRoutes.Of(catalog, Host), .. OverviewRoutes.Of(cluster, _status, History, Host.Time),
-            .. ModuleRoutes.Of(cluster, History, Host.Time), .. new RouteProxy(Host).Routes,
+            .. ModuleRoutes.Of(cluster, History, Host.Time), .. new RouteProxy(Host).Routes, AssessmentRoute.Of(Host),
         ];
         routes.Add(new RestRoute("GET", RouteScope.Root + "/openapi.json", "This document", async context =>
         {

@@ -11,7 +11,8 @@ public sealed class ChangeTests
     public async Task In_observe_mode_a_change_is_refused_with_the_command_that_allows_it()
     {
         await using var rest = await RestFixture.StartAsync(static options => options.Documents["module_features"] = """
-            {"rest": {"mode": "observe", "cli": "mgrp ceph --dir /s", "commands": []}, "a": {"mode": "act", "commands": ["a b"]}}
+            {"rest": {"mode": "observe", "cli": "mgrp ceph --dir /s", "commands": []},
+             "a": {"mode": "act", "commands": ["a b"], "declares_changes": false}}
             """);
 
         var (status, problem) = await rest.SendAsync("PATCH", "cluster/osd_config", """{"noup": true}""");
@@ -20,7 +21,8 @@ public sealed class ChangeTests
         Assert.EndsWith("run: mgrp ceph --dir /s module mode rest act", (string?)problem!["detail"], StringComparison.Ordinal);
         Assert.Empty(rest.Host.SentCommands);
         Assert.Equal(
-            """{"observed":["rest"],"cli":"mgrp ceph --dir /s","commands":["a b"]}""", (await rest.GetAsync("module_host")).ToJsonString());
+            """{"observed":["rest"],"cli":"mgrp ceph --dir /s","commands":["a b"],"reading":["a"]}""",
+            (await rest.GetAsync("module_host")).ToJsonString());
     }
 
     [Fact]

@@ -22,6 +22,7 @@ public sealed class ConsoleRouteTests
     [InlineData("GET", "cluster/full_ratios", HttpStatusCode.OK)]
     [InlineData("GET", "cluster/command?prefix=osd+reweight&id=0&weight=0", HttpStatusCode.MethodNotAllowed)]
     [InlineData("POST", "cluster/command?prefix=osd+reweight&id=0&weight=0", HttpStatusCode.Forbidden)]
+    [InlineData("POST", "cluster/assessment", HttpStatusCode.Forbidden)]
     [InlineData("DELETE", "cluster/pool/1", HttpStatusCode.Forbidden)]
     [InlineData("GET", "cluster/command?prefix=config+dump", HttpStatusCode.Forbidden)]
     [InlineData("GET", "cluster/config", HttpStatusCode.Forbidden)]
@@ -102,6 +103,17 @@ public sealed class ConsoleRouteTests
         var pool = (await rest.GetAsync("cluster/pool_growth"))[0]!;
 
         Assert.Equal((100, days), (Math.Round((double)pool["growth_per_day"]!), Math.Round(((double)pool["full_at"]! - now) / Day)));
+    }
+
+    [Theory]
+    [InlineData("{}")]
+    [InlineData("""{"script": " "}""")]
+    [InlineData("""{"script": ["ceph osd pause"]}""")]
+    public async Task An_assessment_without_a_script_is_refused(string body)
+    {
+        await using var rest = await StartAsync();
+
+        Assert.Equal(HttpStatusCode.BadRequest, (await rest.SendAsync("POST", "cluster/assessment", body)).Status);
     }
 
     [Fact]

@@ -28,6 +28,12 @@ internal sealed class ModuleFeatures(JsonElement document)
     public IEnumerable<string> ObservedModules =>
         document.Members().Where(static module => module.Value.Text("mode") == "observe").Select(static module => module.Name);
 
+    /// <summary>The modules that have no use for act mode, according to their manifests.</summary>
+    public IEnumerable<string> ReadingModules =>
+        from module in document.Members()
+        where module.Value.At("declares_changes").ValueKind == JsonValueKind.False
+        select module.Name;
+
     /// <summary>The prefixes of all modules' commands.</summary>
     public IEnumerable<string> Commands =>
         document.Members().SelectMany(static module => module.Value.Items("commands")).Select(static prefix => $"{prefix}");

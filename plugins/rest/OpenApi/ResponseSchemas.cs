@@ -34,7 +34,9 @@ internal static class ResponseSchemas
         ["Server"] = "hostname:string services:object[] ceph_version:string",
         ["Setting"] = "key:string value:string",
         ["Session"] = "name:string read_only:boolean",
-        ["ModuleHost"] = "observed:string[] cli:string commands:string[]",
+        ["ModuleHost"] = "observed:string[] cli:string commands:string[] reading:string[]",
+        ["Assessment"] = "epoch:integer verdict:string complete:boolean conditions:string[] reasons:object[] steps:object[] "
+            + "shards_moved:integer bytes_moved:integer? before:object after:object",
         ["Status"] = "fsid:string health:Health quorum_names:string[] active_manager:string monmap:object mgrmap:object osdmap:object "
             + "fsmap:object pgmap:object",
         ["Health"] = "status:string checks:HealthCheck{}",
@@ -55,7 +57,7 @@ internal static class ResponseSchemas
         ["ModulePage"] = "title:string command:string refresh_s:number inputs:string[] sections:PageSection[] arguments:PageArgument{}",
         ["PageArgument"] = "example:string choices:string choices_command:string",
         ["PageSection"] = "view:string title:string command:string args:string{} columns:string[] metric:string jobs:string[] "
-            + "thresholds:PageThreshold[] actions:RowAction[]",
+            + "thresholds:PageThreshold[] actions:RowAction[] input_label:string output:string",
         ["PageThreshold"] = "columns:string[] level:string from:number|string",
         ["RowAction"] = "title:string command:string input:string",
         ["ModuleSchedule"] = "module:string name:string desc:string schedule:string state:string last_run:string? "
@@ -123,6 +125,7 @@ internal static class ResponseSchemas
     public static JsonObject Of(RestRoute route) => route switch
     {
         { Status: StatusCodes.Status202Accepted } => Of("Accepted"),
+        { Path: AssessmentRoute.Path } => Of("Assessment"),
         { Method: "POST" } => Of("CommandResult"),
         _ => Of(Reads[route.Path[RouteScope.Root.Length..]]),
     };

@@ -28,6 +28,7 @@ internal static class OverviewRoutes
             await Responses.WriteAsync(context, new JsonObject
             {
                 ["observed"] = ToArray(features.ObservedModules), ["cli"] = features.Cli, ["commands"] = ToArray(features.Commands),
+                ["reading"] = ToArray(features.ReadingModules),
             });
         }),
         new("GET", Root + "/status", "Cluster status, with an explanation and a command for each health check", async context =>

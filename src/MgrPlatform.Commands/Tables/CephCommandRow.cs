@@ -7,6 +7,8 @@ public sealed class CephCommandRow(string effect, string arguments)
 {
     public IEnumerable<ArgumentDeclaration> Arguments => arguments == "-" ? [] : arguments.Split(' ').Select(ParseArgument);
 
+    public bool AlwaysReads => effect == "read";
+
     public bool OnlyReads(JsonObject command) => effect.Split(' ') switch
     {
         ["change"] => false,

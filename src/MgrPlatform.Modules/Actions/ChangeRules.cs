@@ -14,6 +14,15 @@ internal static class ChangeRules
         "volumes.subvolume_ls", "volumes.subvolume_info", "volumes.subvolume_getpath",
     ];
 
+    private static readonly string[] Targets = [CephCommandTable.Cluster, CephCommandTable.Module, "mon", "osd", "mds"];
+
+    /// <summary>
+    /// Whether a manifest names anything that observe mode restricts. This is advice and no guarantee, because a named command also
+    /// allows the longer ones that begin with its words.
+    /// </summary>
+    public static bool DeclaresChanges(PluginCapabilities capabilities) =>
+        capabilities is not { Rados: false, CallRoutes: false, Remote: [], Options: [] } || !capabilities.Commands.All(AlwaysReads);
+
     /// <param name="declared">The declaration of <paramref name="owner"/>, the module of this host that has the command.</param>
     /// <returns>Null for a command that is not classified.</returns>
     public static bool? IsChange(CommandTarget target, CommandRequest request, Plugin? owner, CommandDeclaration? declared)
@@ -65,4 +74,12 @@ internal static class ChangeRules
 
     public static CephCommandRow? FindCephBuiltIn(CommandTarget target, string prefix) =>
         CephCommandTable.Find(IsForDaemon(target) ? target.Type : CephCommandTable.Cluster, prefix);
+
+    private static bool AlwaysReads(string prefix)
+    {
+        var rows = Targets.Select(target => CephCommandTable.Find(target, prefix)).OfType<CephCommandRow>().ToList();
+        return rows.Count > 0
+            ? rows.All(static row => row.AlwaysReads)
+            : FindBuiltIn(prefix)?.Declaration.Traits.HasFlag(CommandTraits.Write) == false;
+    }
 }

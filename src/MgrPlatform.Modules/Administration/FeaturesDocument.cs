@@ -59,6 +59,7 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
             ["secret_args"] = new JsonObject(secrets),
             ["health"] = new JsonObject(health),
             ["mode"] = modes.NameOf(agent.Name),
+            ["declares_changes"] = manifest is null || ChangeRules.DeclaresChanges(manifest.Capabilities),
             ["cli"] = env.Options.CommandLine,
             ["commands"] = List(declarations.Commands.Select(static command => command.Prefix).Distinct()),
         };
@@ -72,6 +73,8 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
         ["args"] = new JsonObject(section.Arguments.Select(static argument => Member(argument.Key, argument.Value))),
         ["columns"] = List(section.Columns),
         ["metric"] = section.Metric,
+        ["input_label"] = section.InputLabel,
+        ["output"] = section.Output,
         ["jobs"] = List(section.Jobs),
         ["thresholds"] = new JsonArray([.. section.Thresholds.Select(DescribeThreshold)]),
         ["actions"] = new JsonArray([.. section.Actions.Select(DescribeAction)]),

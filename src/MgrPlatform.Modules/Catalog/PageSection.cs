@@ -21,6 +21,12 @@ public sealed record PageSection(string View)
 
     public string Metric { get; init; } = "";
 
+    /// <summary>The label of a form's text area, whose content is sent as with <c>ceph -i</c>.</summary>
+    public string InputLabel { get; init; } = "";
+
+    /// <summary>What a form asks its command for: <c>text</c>, which is also the meaning of empty, or <c>structured</c>.</summary>
+    public string Output { get; init; } = "";
+
     /// <summary>The names of the jobs to list, or empty for all.</summary>
     public ImmutableArray<string> Jobs { get; init; } = [];
 

@@ -25,6 +25,7 @@ internal sealed class PagesReader(List<string> problems)
     private static readonly string[] ClusterLists = ["pools", "hosts", "classes"];
     private static readonly string[] Levels = ["warning", "critical"];
     private static readonly string[] Ratios = ["nearfull", "full"];
+    private static readonly string[] Outputs = ["text", "structured"];
 
     private static readonly Dictionary<string, string[]> FieldsByView = new(StringComparer.Ordinal)
     {
@@ -35,7 +36,7 @@ internal sealed class PagesReader(List<string> problems)
         ["lines"] = TableFields,
         ["metric"] = ["view", "title", "metric"],
         ["jobs"] = ["view", "title", "jobs"],
-        [PageSection.FormView] = ["view", "title", "command", "args"],
+        [PageSection.FormView] = ["view", "title", "command", "args", "input_label", "output"],
     };
 
     public ImmutableArray<PluginPage> Read(JsonElement pages)
@@ -96,6 +97,8 @@ internal sealed class PagesReader(List<string> problems)
             Title = OptionalText(json, path, "title"),
             Command = fields.Contains("command") ? Text(json, path, "command") : "",
             Metric = fields.Contains("metric") ? Text(json, path, "metric") : "",
+            InputLabel = OptionalText(json, path, "input_label"),
+            Output = json.TryGetProperty("output", out _) ? OneOf(json, path, "output", Outputs) : "",
             Columns = Names(json, path, "columns"),
             Arguments = Arguments(json, path),
             Jobs = Names(json, path, "jobs"),

@@ -30,6 +30,21 @@ public sealed class HostDocumentsTests : IAsyncDisposable
         Assert.Empty(Read("module_metrics")["a"]![0]!["series"]!.AsArray());
     }
 
+    [Theory]
+    [InlineData("osd dump", false)]
+    [InlineData("list_unfound", false)]
+    [InlineData("module ls", false)]
+    [InlineData("osd out", true)]
+    [InlineData("osd pool", true)]
+    [InlineData("heap", true)]
+    [InlineData("*", true)]
+    public async Task A_module_declares_changes_unless_each_command_that_it_names_is_known_to_read(string command, bool expected)
+    {
+        await _host.RunAsync("a", "{}", static _ => { }, new() { Commands = ["status", command] });
+
+        Assert.Equal(expected, (bool)Read("module_features")["a"]!["declares_changes"]!);
+    }
+
     [Fact]
     public async Task The_features_document_has_routes_secret_arguments_and_the_advice_of_raised_checks()
     {
@@ -44,7 +59,7 @@ public sealed class HostDocumentsTests : IAsyncDisposable
         var expected = JsonNode.Parse("""
             {"description": "", "routes": [{"method": "PUT", "path": "/x", "desc": "", "perm": "rw"}], "pages": [],
              "secret_args": {"a b": ["c"]}, "health": {"A": {"explanation": "", "remedy": "Do this."}},
-             "mode": "act", "cli": "ceph", "commands": ["a b"]}
+             "mode": "act", "declares_changes": false, "cli": "ceph", "commands": ["a b"]}
             """)!;
         Assert.Equal(expected.ToJsonString(), Read("module_features")["a"]!.ToJsonString());
 
