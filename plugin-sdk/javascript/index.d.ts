@@ -113,6 +113,14 @@ export interface CommandCall {
   isAuthorized(args: Record<string, string>): Promise<boolean>;
 }
 
+/** The description of a command's argument. */
+export interface ArgumentHelp {
+  /** One sentence of help. */
+  desc?: string;
+  /** A value as it is typed on a command line. The values of a list are separated by spaces. */
+  example?: string;
+}
+
 /** The declaration of a command. */
 export interface Command<S extends string = string, M = Mgr> {
   /** One sentence of help. */
@@ -121,6 +129,8 @@ export interface Command<S extends string = string, M = Mgr> {
   perm?: 'r' | 'w' | 'rw' | 'x' | 'rx' | 'wx' | 'rwx' | '*';
   /** Ceph's CLI repeats the command when it is given `--period`. */
   poll?: boolean;
+  /** Describes arguments for the command's help, the console's form and the OpenAPI document. */
+  argHelp?: Partial<Record<keyof CommandArguments<S> & string, ArgumentHelp>>;
   /** Arguments whose values are kept out of logs, the audit log and the console. */
   secretArgs?: readonly (keyof CommandArguments<S> & string)[];
   /** Returns a `CommandReturn`, or throws a `CommandError`. Any other exception gives `EINVAL` and the stack trace. */

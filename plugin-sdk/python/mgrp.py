@@ -13,6 +13,7 @@
 These names are not in `mgr_module` or on `MgrModule`, so they cannot collide with those of a module written for ceph-mgr.
 """
 
+from mgrp_runtime.argtypes import Argument
 from mgrp_runtime.document_types import Df, FsMap, Health, OsdMap, OsdStats, PgSummary
 from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
@@ -27,7 +28,7 @@ from mgrp_runtime.schedules import ScheduleRun, cron, every, now
 from mgrp_runtime.tables import Column, Table
 
 __all__ = [
-    "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table",
+    "Argument", "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table",
     "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "PlacementBucket", "PlacementLimit", "PlacementModel", "PlacementOsd", "PlacementPg", "PlacementPool", "ShardMove", "WhatIfResult",
     "FixReview", "ProposedFix", "RuleLevel", "RuleNeeds", "RuleShortage",

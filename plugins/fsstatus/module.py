@@ -3,19 +3,23 @@
 import errno
 import json
 from fnmatch import fnmatchcase
-from typing import Any, Dict, Optional
+from typing import Annotated, Any, Dict, Optional
 
 from mgr_module import CLIReadCommand, HandleCommandResult, MgrModule
+from mgrp import Argument
 
 from .counters import Counters
 from .filesystems import FileSystems
 from .osds import Osds
 
+FileSystemName = Annotated[Optional[str], Argument("Show only this file system", example="cephfs")]
+BucketPattern = Annotated[Optional[str], Argument("Show only the OSDs of the CRUSH buckets that match this pattern", example="node-00*")]
+
 
 class Module(MgrModule):
 
     @CLIReadCommand("fs status")
-    def fs_status(self, fs: Optional[str] = None, *, format: str = "plain") -> HandleCommandResult:
+    def fs_status(self, fs: FileSystemName = None, *, format: str = "plain") -> HandleCommandResult:
         """Show the status of a CephFS filesystem"""
         fs_map = self.get("fs_map")
         filesystems = [entry for entry in fs_map["filesystems"] if fs in (None, entry["mdsmap"]["fs_name"])]
@@ -27,7 +31,7 @@ class Module(MgrModule):
         return _answer(report, counters, format)
 
     @CLIReadCommand("osd status")
-    def osd_status(self, bucket: Optional[str] = None, *, format: str = "plain") -> HandleCommandResult:
+    def osd_status(self, bucket: BucketPattern = None, *, format: str = "plain") -> HandleCommandResult:
         """Show the status of OSDs within a bucket, or all"""
         chosen = None
         if bucket is not None:

@@ -14,7 +14,8 @@ public sealed class CommandTests
 
         var hello = declared["hello name=person,type=CephString,req=false name=times,type=CephInt,range=1|3,req=false"];
         Assert.Equal("r", (string?)hello["perm"]);
-        Assert.Equal("Say hello; times: how often", (string?)hello["desc"]);
+        Assert.Equal("Say hello", (string?)hello["desc"]);
+        Assert.Equal("how often", (string?)hello["arg_help"]!["times"]!["desc"]);
         Assert.Contains("sum name=numbers,type=CephInt,n=N name=factor,type=CephFloat", declared.Keys);
         Assert.Contains(
             "dig name=depth,type=CephChoices,strings=shallow|very_deep name=now,type=CephBool name=site,type=CephUUID,req=false",

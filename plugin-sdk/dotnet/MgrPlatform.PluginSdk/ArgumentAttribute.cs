@@ -16,8 +16,11 @@ public sealed class ArgumentAttribute : Attribute
     /// <summary>The allowed values: <c>on|off</c>.</summary>
     public string? Choices { get; init; }
 
-    /// <summary>One sentence; shown in the command's help.</summary>
+    /// <summary>One sentence for the command's help, the console's form and the OpenAPI document.</summary>
     public string? Description { get; init; }
+
+    /// <summary>A value as it is typed on a command line. The values of a list are separated by spaces.</summary>
+    public string? Example { get; init; }
 
     /// <summary>Keeps the value out of logs, the audit log and the console.</summary>
     public bool Secret { get; init; }

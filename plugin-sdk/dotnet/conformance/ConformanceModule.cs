@@ -42,7 +42,8 @@ public sealed class ConformanceModule : MgrModule
     public string Echo(string text) => text;
 
     [ModuleCommand("conformance add", Permission = "r", Description = "Answer with the sum; b is 100 when it is not given")]
-    public string AddNumbers(long a, long b = 100) => (a + b).ToString(CultureInfo.InvariantCulture);
+    public string AddNumbers(long a, [Argument(Description = "The second number", Example = "5")] long b = 100) =>
+        (a + b).ToString(CultureInfo.InvariantCulture);
 
     [ModuleCommand("conformance fail", Permission = "r", Description = "Fail with the errno and the message")]
     public void FailWith(int errno, string message) => throw new CommandException(errno, message);

@@ -1,10 +1,10 @@
 """Moves all data off a host with upmaps, a few PGs at a time."""
 
 import errno
-from typing import Any
+from typing import Annotated, Any
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule, Option
-from mgrp import Column, Job, JobStep, Table, job, list_jobs, placement_model, start_job
+from mgrp import Argument, Column, Job, JobStep, Table, job, list_jobs, placement_model, start_job
 
 MAX_USAGE = 0.85
 
@@ -21,7 +21,7 @@ class Module(MgrModule):
         return Table([Column("host"), Column("pgs", "number")], rows)
 
     @CLIWriteCommand("drain start")
-    def start(self, host: str) -> HandleCommandResult:
+    def start(self, host: Annotated[str, Argument("The host's name in the CRUSH map", example="node-001")]) -> HandleCommandResult:
         """Move all data off a host"""
         bucket = placement_model().buckets.get(host)
         if bucket is None or bucket.type != "host":

@@ -7,12 +7,19 @@ import errno
 import json
 import re
 import threading
-from typing import Any
+from typing import Annotated, Any
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule, Option
-from mgrp import Column, Gauge, OsdMap, Table, every, now, route
+from mgrp import Argument, Column, Gauge, OsdMap, Table, every, now, route
 
 from .windows import Period, Window
+
+Name = Annotated[str, Argument("The window's name", example="patching")]
+Days = Annotated[str, Argument("'daily', or days separated by commas", example="sat,sun")]
+Time = Annotated[str, Argument("The time of day at which the window opens", example="02:00")]
+Duration = Annotated[str, Argument("How long the window stays open", example="4h")]
+Flags = Annotated[str, Argument("The OSD flags to set; by default noout", example="noout,norebalance")]
+Zone = Annotated[str, Argument("The time zone; by default UTC", example="Europe/Berlin")]
 
 MANUAL = "manual"
 
@@ -30,8 +37,8 @@ class Module(MgrModule):
         self._is_stopping = False
 
     @CLIWriteCommand("maintenance add")
-    def add(self, name: str, days: str, at: str, duration: str,
-            flags: str = "noout", timezone: str = "UTC") -> HandleCommandResult:
+    def add(self, name: Name, days: Days, at: Time, duration: Duration,
+            flags: Flags = "noout", timezone: Zone = "UTC") -> HandleCommandResult:
         """Add or replace a weekly window, such as: patching sat,sun 02:00 4h"""
         if name == MANUAL or not re.fullmatch("[A-Za-z0-9_.-]{1,64}", name):
             return HandleCommandResult(-errno.EINVAL, "", f"invalid name '{name}'; use letters, digits and _.-, and not '{MANUAL}'")
@@ -42,7 +49,7 @@ class Module(MgrModule):
         return self._save(name, window)
 
     @CLIWriteCommand("maintenance start")
-    def start(self, duration: str, flags: str = "noout") -> HandleCommandResult:
+    def start(self, duration: Duration, flags: Flags = "noout") -> HandleCommandResult:
         """Open a window now, for a time such as 90m"""
         try:
             window = Window.one_time(now(), duration, flags)
@@ -62,7 +69,7 @@ class Module(MgrModule):
         return HandleCommandResult(stderr=f"closed {', '.join(closed)}" if closed else "no window is open")
 
     @CLIWriteCommand("maintenance rm")
-    def remove(self, name: str) -> HandleCommandResult:
+    def remove(self, name: Name) -> HandleCommandResult:
         """Remove a window, and close it if it is open"""
         with self._lock:
             if name not in self._windows():

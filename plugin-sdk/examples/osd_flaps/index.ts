@@ -45,6 +45,7 @@ export default defineModule({
     },
     'osd flaps clear name=osd,type=CephOsdName': {
       desc: 'Forget the flaps of one OSD, or of all with *',
+      argHelp: { osd: { desc: 'An OSD, or * for all', example: 'osd.3' } },
       perm: 'rw',
       handler: ({ osd }, mgr) => update(mgr, osd),
     },

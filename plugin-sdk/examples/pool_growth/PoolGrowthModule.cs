@@ -40,7 +40,7 @@ public sealed class PoolGrowthModule : MgrModule
 
     [ModuleCommand("pool history", Permission = "r", Description = "Show the recorded sizes of a pool")]
     [ModuleRoute("GET", "/pools/{pool}", Description = "Get the recorded sizes of a pool")]
-    public ResultTable ShowHistory(string pool)
+    public ResultTable ShowHistory([Argument(Description = "The pool's name", Example = "rbd")] string pool)
     {
         var history = Histories().FirstOrDefault(one => one.Name == pool)
             ?? throw new CommandException(ErrorCode.NotFound, $"there is no history of a pool '{pool}'; see 'ceph pool growth'");

@@ -94,6 +94,7 @@ export default defineModule({
     },
     'conformance add name=a,type=CephInt name=b,type=CephInt,req=false': {
       desc: 'Answer with the sum; b is 100 when it is not given', perm: 'r', handler: ({ a, b = 100 }) => String(a + b),
+      argHelp: { b: { desc: 'The second number', example: '5' } },
     },
     'conformance fail name=errno,type=CephInt name=message,type=CephString': {
       desc: 'Fail with the errno and the message', perm: 'r',

@@ -41,7 +41,8 @@ function declareCommands(commands, handlerOf) {
       declaration: {
         cmd: signature.trim().replace(/\s+/g, ' '), desc: command.desc ?? '', perm, poll: command.poll ?? false,
         ...declareSecrets(prefix, command.secretArgs, args),
-        ...unknownProperties(command, ['desc', 'perm', 'poll', 'secretArgs', 'handler']),
+        ...(command.argHelp === undefined ? {} : { arg_help: command.argHelp }),
+        ...unknownProperties(command, ['desc', 'perm', 'poll', 'argHelp', 'secretArgs', 'handler']),
       },
     });
   }

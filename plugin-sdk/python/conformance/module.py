@@ -2,11 +2,11 @@
 
 import json
 import threading
-from typing import Any, List, Optional, Union
+from typing import Annotated, Any, List, Optional, Union
 
 from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option, OSDMap
 from mgrp import Column, Counter, Gauge, Histogram, Request, Response, ScheduleRun, Table, call_route, cron, every, route
-from mgrp import Job, JobStep, job, list_jobs, now, start_job
+from mgrp import Argument, Job, JobStep, job, list_jobs, now, start_job
 
 from .placement_report import placement_report
 
@@ -39,7 +39,7 @@ class Module(MgrModule):
         return HandleCommandResult(0, text, "")
 
     @CLIReadCommand("conformance add")
-    def add_numbers(self, a: int, b: int = 100) -> HandleCommandResult:
+    def add_numbers(self, a: int, b: Annotated[int, Argument("The second number", example="5")] = 100) -> HandleCommandResult:
         """Answer with the sum; b is 100 when it is not given"""
         return HandleCommandResult(0, str(a + b), "")
 

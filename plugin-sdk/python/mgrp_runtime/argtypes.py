@@ -8,11 +8,23 @@ from collections import abc
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable, Dict, List, Tuple
+    from typing import Any, Callable, Dict, List, Optional, Tuple
 
 _PLAIN = {str: "CephString", int: "CephInt", float: "CephFloat", bool: "CephBool"}
 _LISTS = (list, typing.List, abc.Sequence, typing.Sequence, abc.Iterable)
 _NONE = type(None)
+
+
+class Argument:
+    """Describes a command's argument for its help, the console's form and the OpenAPI document.
+
+    Put it in the parameter's type hint: `pool: Annotated[str, Argument("The pool to show", example="rbd")]`. The example is a value as
+    it is typed on a command line. The values of a list are separated by spaces.
+    """
+
+    def __init__(self, desc: str, *, example: str = ""):
+        self.desc = desc
+        self.example = example
 
 
 class Parameter(typing.NamedTuple):
@@ -21,6 +33,7 @@ class Parameter(typing.NamedTuple):
     optional: bool
     declared: bool = True
     """A keyword-only parameter is not declared as an argument, but gets what the caller's command has by that name."""
+    help: "Optional[Argument]" = None
 
 
 def parameters(func: "Callable[..., Any]") -> "List[Parameter]":
@@ -37,9 +50,10 @@ def parameters(func: "Callable[..., Any]") -> "List[Parameter]":
         inner = inner.__wrapped__
         signature = getattr(inner, "__signature__", None)
     hints = _hints(inner)
+    helps = {name: _help_in(hint) for name, hint in typing.get_type_hints(inner, include_extras=True).items()}
     if signature is not None:
         return [Parameter(p.name, _resolved(hints.get(p.name, p.annotation), p.empty), p.default is not p.empty,
-                          p.kind is not p.KEYWORD_ONLY)
+                          p.kind is not p.KEYWORD_ONLY, helps.get(p.name))
                 for p in signature.parameters.values() if p.kind not in (p.VAR_POSITIONAL, p.VAR_KEYWORD)]
     code = inner.__code__
     count = code.co_argcount
@@ -47,7 +61,7 @@ def parameters(func: "Callable[..., Any]") -> "List[Parameter]":
     first_default = count - len(inner.__defaults__ or ())
     keyword_defaults = inner.__kwdefaults__ or {}
     return [Parameter(name, hints.get(name), index >= first_default if index < count else name in keyword_defaults,
-                      index < count)
+                      index < count, helps.get(name))
             for index, name in enumerate(names)]
 
 
@@ -64,6 +78,11 @@ def _hints(func: "Any") -> "Dict[str, Any]":
         return typing.get_type_hints(func)
     except NameError as e:
         raise TypeError("%s: a type hint could not be resolved: %s" % (func.__qualname__, e)) from None
+
+
+def _help_in(hint: "Any") -> "Optional[Argument]":
+    """Searches nested hints too, because Python before 3.11 wraps a hint in Optional if the default is None."""
+    return hint if isinstance(hint, Argument) else next(filter(None, map(_help_in, typing.get_args(hint))), None)
 
 
 def _resolved(hint: "Any", empty: "Any") -> "Any":

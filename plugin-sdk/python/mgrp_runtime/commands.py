@@ -31,6 +31,7 @@ class CLICommandBase:
     - `Literal["a", "b"]` or an `Enum` takes one of the listed values.
     - `List[T]` and `Sequence[T]` take all remaining values.
     - `Optional[T]`, or a parameter with a default, is optional.
+    - `Annotated[T, mgrp.Argument(...)]` adds a description and an example.
     - A keyword-only parameter is not declared, but is set if the request has that field: `*, format: str = "plain"` receives `-f`.
     - `inbuf: str` receives the contents of the file passed with `-i`.
 
@@ -51,6 +52,7 @@ class CLICommandBase:
         self.args = ""
         self.arg_spec: Dict[str, Any] = {}
         self._optional: Dict[str, bool] = {}
+        self._arg_help: Dict[str, Dict[str, str]] = {}
 
     @classmethod
     def Read(cls: Type[_Registry], prefix: str, poll: bool = False, **options: Any) -> _Registry:
@@ -70,7 +72,7 @@ class CLICommandBase:
     def __call__(self, func: _F) -> _F:
         described = []
         self._needs_inbuf = False
-        for name, hint, optional, declared in argtypes.parameters(func):
+        for name, hint, optional, declared, argument in argtypes.parameters(func):
             if name in self.KNOWN_ARGS:
                 # behind another decorator, that one decides what a missing file means
                 self._needs_inbuf |= name == "inbuf" and not optional and not hasattr(func, "__wrapped__")
@@ -82,6 +84,8 @@ class CLICommandBase:
             self._optional[name] = optional
             if declared:
                 described.append(argtypes.to_argdesc(hint, {"name": name}, optional))
+                if argument is not None:
+                    self._arg_help[name] = {"desc": argument.desc, "example": argument.example}
         for name in self.secret_args:
             if name not in self.arg_spec:
                 raise TypeError("command '%s': secret_args names '%s', which is not an argument of %s"
@@ -141,6 +145,8 @@ class CLICommandBase:
 
     def dump_cmd(self) -> Dict[str, Any]:
         command = {"cmd": ("%s %s" % (self.prefix, self.args)).rstrip(), "desc": self.desc, "perm": self.perm, "poll": self.poll}
+        if self._arg_help:
+            command["arg_help"] = self._arg_help
         return dict(command, secret_args=self.secret_args) if self.secret_args else command
 
     @classmethod

@@ -66,7 +66,9 @@ class Declarations:
                              "poll": entry.get("poll") in (True, "true", "True")})
             if entry.get("secret_args"):
                 commands[-1]["secret_args"] = list(entry["secret_args"])
-            commands[-1].update(_unknown_properties(entry, ("cmd", "desc", "perm", "poll", "secret_args")))
+            if entry.get("arg_help"):
+                commands[-1]["arg_help"] = entry["arg_help"]
+            commands[-1].update(_unknown_properties(entry, ("cmd", "desc", "perm", "poll", "secret_args", "arg_help")))
         return commands
 
     def _options(self) -> "List[Dict[str, Any]]":

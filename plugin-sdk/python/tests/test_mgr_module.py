@@ -51,6 +51,23 @@ class CommandStyles(ModuleTest):
     def commands(self, loaded):
         return [command["cmd"] for command in loaded.declarations["commands"]]
 
+    def test_an_annotated_argument_keeps_its_type_and_declares_its_help(self):
+        loaded = self.load('''
+from __future__ import annotations
+from typing import Annotated, Optional
+from mgr_module import CLIReadCommand, MgrModule
+from mgrp import Argument
+from object_format import Responder
+class Module(MgrModule):
+    @CLIReadCommand("top")
+    @Responder()
+    def top(self, count: Optional[Annotated[int, "other", Argument("Rows", example="5")]] = None):
+        return [count]
+''')
+        self.assertEqual(self.commands(loaded), ["top name=count,req=false,type=CephInt"])
+        self.assertEqual(loaded.declarations["commands"][0]["arg_help"], {"count": {"desc": "Rows", "example": "5"}})
+        self.assertEqual(loaded.command("top", count="3").stdout, "[3]")
+
     def test_hints_become_ceph_s_argument_declarations(self):
         loaded = self.load('''
 import enum

@@ -14,6 +14,12 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
     /// <summary>The module has declared it secret.</summary>
     public bool IsSecret { get; init; }
 
+    /// <summary>Empty if the module has declared none.</summary>
+    public string Description { get; private init; } = "";
+
+    /// <summary>A value as it is typed, with spaces between the values of a list; empty if the module has declared none.</summary>
+    public string Example { get; private init; } = "";
+
     public static CommandArgument Read(JsonElement description)
     {
         var n = description.TryGetProperty("n", out var count) ? count.ToString() : "1";
@@ -28,6 +34,28 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
             Letters = description.TryGetProperty("goodchars", out var letters) ? letters.ToString() : "",
         };
     }
+
+    /// <summary>Adds the description and example from the description of its command.</summary>
+    public CommandArgument WithHelpFrom(JsonElement command) =>
+        command.TryGetProperty("arg_help", out var arguments) && arguments.TryGetProperty(Name, out var help)
+            ? this with { Description = $"{help.GetProperty("desc")}", Example = $"{help.GetProperty("example")}" }
+            : this;
+
+    /// <summary>Its entry in the list of commands.</summary>
+    public JsonObject ToJson()
+    {
+        var json = Describe(new JsonObject { ["name"] = Name, ["type"] = Type, ["required"] = IsRequired, ["schema"] = Schema() });
+        if (Example.Length > 0)
+        {
+            json["example"] = Example;
+        }
+
+        return json;
+    }
+
+    /// <summary>Its OpenAPI query parameter.</summary>
+    public JsonObject QueryParameter() =>
+        Describe(new JsonObject { ["name"] = Name, ["in"] = "query", ["required"] = IsRequired, ["schema"] = Schema() });
 
     /// <summary>Converts a value to its declared type. Ceph's monitors rely on clients for this conversion and for range checks.</summary>
     public JsonNode Convert(JsonNode given)
@@ -66,8 +94,32 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
             item["maximum"] = maximum;
         }
 
-        return IsList ? new JsonObject { ["type"] = "array", ["items"] = item } : item;
+        var schema = Describe(IsList ? new JsonObject { ["type"] = "array", ["items"] = item } : item);
+        if (Example.Length > 0)
+        {
+            var values = Example.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(TypedExample);
+            schema["examples"] = new JsonArray(IsList ? new JsonArray([.. values]) : TypedExample(Example));
+        }
+
+        return schema;
     }
+
+    private JsonObject Describe(JsonObject json)
+    {
+        if (Description.Length > 0)
+        {
+            json["description"] = Description;
+        }
+
+        return json;
+    }
+
+    private JsonNode TypedExample(string text) => Type switch
+    {
+        "CephInt" or "CephFloat" when decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) => number,
+        "CephBool" when bool.TryParse(text, out var flag) => flag,
+        _ => text,
+    };
 
     private JsonNode ConvertOne(string text)
     {

@@ -45,7 +45,7 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
             }
             else
             {
-                var argument = CommandArgument.Read(part);
+                var argument = CommandArgument.Read(part).WithHelpFrom(description);
                 arguments.Add(argument with { IsSecret = secrets.Contains(argument.Name) });
             }
         }

@@ -56,10 +56,7 @@ internal static class CommandRoutes
         ["help"] = command.Help,
         ["perm"] = command.Permission,
         ["needs_full_key"] = !ReadOnlyAccess.Allows(command),
-        ["arguments"] = new JsonArray([.. command.Arguments.Select(static argument => (JsonNode)new JsonObject
-        {
-            ["name"] = argument.Name, ["type"] = argument.Type, ["required"] = argument.IsRequired, ["schema"] = argument.Schema(),
-        })]),
+        ["arguments"] = new JsonArray([.. command.Arguments.Select(static argument => argument.ToJson())]),
     };
 
     private static Task RunAsync(CommandCatalog catalog, ModuleHost host, HttpContext context, string prefix) =>

@@ -143,10 +143,7 @@ internal static partial class OpenApiDocument
         }
         else
         {
-            operation["parameters"] = new JsonArray([.. command.Arguments.Select(static argument => (JsonNode)new JsonObject
-            {
-                ["name"] = argument.Name, ["in"] = "query", ["required"] = argument.IsRequired, ["schema"] = argument.Schema(),
-            })]);
+            operation["parameters"] = new JsonArray([.. command.Arguments.Select(static argument => argument.QueryParameter())]);
         }
 
         operation["responses"] = Results(200, "application/json", ResponseSchemas.Of("CommandResult"));

@@ -17,6 +17,15 @@ const ADD = 'webhook add name=name,type=CephString name=url,type=CephString'
   + ' name=kind,type=CephChoices,strings=alertmanager|plain|slack|teams|pagerduty,req=false name=events,type=CephString,req=false'
   + ' name=min_level,type=CephChoices,strings=debug|info|sec|warning|error,req=false';
 
+const NAME_HELP = { name: { desc: 'The name of the webhook', example: 'alerts' } };
+const ADD_HELP = {
+  ...NAME_HELP,
+  url: { desc: 'The URL to post to', example: 'https://alerts.example' },
+  kind: { desc: 'The format of the posts; by default alertmanager', example: 'slack' },
+  events: { desc: 'health, clog or health,clog; by default both, but only health for PagerDuty', example: 'health' },
+  min_level: { desc: 'The lowest level to post; by default warning' },
+};
+
 /** The module. @param clock `now`, `sleep`, `random`. @param post sends one body to one target. */
 export function webhook({ clock, post }) {
   const receivers = new Map();
@@ -92,6 +101,7 @@ export function webhook({ clock, post }) {
     commands: {
       [ADD]: {
         desc: 'Post health changes and cluster log entries to a URL; -i FILE gives a signing secret or the PagerDuty key',
+        argHelp: ADD_HELP,
         perm: 'rw',
         async handler(args, mgr, call) {
           const target = makeTarget(args, call.inbuf.toString('utf8').trim());
@@ -124,6 +134,7 @@ export function webhook({ clock, post }) {
       },
       'webhook rm name=name,type=CephString': {
         desc: 'Remove a webhook',
+        argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr) {
           const receiver = find(name);
@@ -135,6 +146,7 @@ export function webhook({ clock, post }) {
       },
       'webhook template name=name,type=CephString': {
         desc: 'Set the Scriban template of a webhook from -i FILE; without a file, restore the default format',
+        argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr, { inbuf }) {
           const target = { ...find(name).target, template: savedText(inbuf) || undefined };
@@ -147,6 +159,7 @@ export function webhook({ clock, post }) {
       },
       'webhook headers name=name,type=CephString': {
         desc: 'Set the custom HTTP headers of a webhook from -i FILE, one "Name: value" per line; without a file, remove them',
+        argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr, { inbuf }) {
           const headers = parseHeaders(savedText(inbuf));
@@ -156,6 +169,7 @@ export function webhook({ clock, post }) {
       },
       'webhook ca name=name,type=CephString': {
         desc: 'Set the CA certificates that a webhook trusts from -i FILE (PEM); without a file, trust the default CAs',
+        argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr, { inbuf }) {
           const ca = parseCertificates(savedText(inbuf));
@@ -165,6 +179,7 @@ export function webhook({ clock, post }) {
       },
       'webhook test name=name,type=CephString': {
         desc: 'Post a test event now and print the response',
+        argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr, { signal }) {
           const receiver = find(name);

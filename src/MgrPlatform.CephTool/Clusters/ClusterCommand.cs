@@ -89,7 +89,10 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
     private async Task<int> HelpAsync(CommandTarget target, IReadOnlyList<string> filter, CancellationToken cancellationToken)
     {
         var table = await CommandExchange.DescribeAsync(cluster, target, cancellationToken);
-        await WriteAsync(CommandHelp.Render(table, filter, TerminalSize.Columns), cancellationToken);
+        var isTell = target != new CommandTarget("mon", "");
+        table = isTell ? table : await ManagerHelp.AddAsync(cluster, table, filter, cancellationToken);
+        var program = isTell ? $"mgrp ceph tell {target.Type}.{target.Id}".TrimEnd('.') : "mgrp ceph";
+        await WriteAsync(CommandHelp.Render(table, filter, TerminalSize.Columns, program), cancellationToken);
         return ExitCode.Success;
     }
 

@@ -76,7 +76,7 @@ public sealed record ArgumentDeclaration(string Name, ArgumentType Type)
 
     private bool IsFormat => Name == "format" && Type == ArgumentType.Choices;
 
-    private string Option => "--" + Name.Replace('_', '-');
+    internal string Option => "--" + Name.Replace('_', '-');
 
     private string Placeholder => Type switch
     {

@@ -22,6 +22,9 @@ public sealed record CommandDeclaration(string Signature, string Description, st
     /// <summary>The arguments that its module has marked as secret. Only the manager knows them.</summary>
     public ImmutableArray<string> SecretNames { get; init; } = [];
 
+    /// <summary>The arguments that its module has described. Only the manager knows them.</summary>
+    public ImmutableArray<ArgumentHelp> ArgumentHelp { get; init; } = [];
+
     /// <summary>The command's prefix. It is available even if <see cref="CommandSignature"/> would reject the signature.</summary>
     public string Prefix => string.Join(' ', Parts.Where(static part => !part.Contains('=', StringComparison.Ordinal)));
 

@@ -76,7 +76,7 @@ public static class CommandDescriptions
                 signature.Add((JsonNode)ToJson(argument, forReef));
             }
 
-            commands[Key(number++)] = new JsonObject
+            var command = new JsonObject
             {
                 ["sig"] = signature,
                 ["help"] = entry.Declaration.Description,
@@ -84,6 +84,12 @@ public static class CommandDescriptions
                 ["perm"] = entry.Declaration.Permission,
                 ["flags"] = (int)entry.Flags,
             };
+            if (!entry.Declaration.ArgumentHelp.IsEmpty)
+            {
+                command[ArgumentHelp.Member] = ArgumentHelp.ToJson(entry.Declaration.ArgumentHelp);
+            }
+
+            commands[Key(number++)] = command;
         }
 
         return commands;
@@ -231,12 +237,12 @@ public static class CommandDescriptions
         var declaration = new CommandDeclaration(
             signature!.Declaration, Text(command, "help"), Text(command, "perm"), flags.HasFlag(CommandFlags.Poll))
         {
-            Flags = flags, Service = Text(command, "module"),
+            Flags = flags, Service = Text(command, "module"), ArgumentHelp = ArgumentHelp.FromJson(command),
         };
         entry = new CommandEntry(CommandTable.ClusterOwner, declaration, signature);
         return true;
     }
 
-    private static string Text(JsonElement command, string name) =>
+    internal static string Text(JsonElement command, string name) =>
         command.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
 }

@@ -2,18 +2,16 @@ using System.Text;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Formats command help as <c>ceph -h</c> does, with the usage on the left and the description on the right.</summary>
+/// <summary>Formats the help of one command, or a list of commands as <c>ceph -h</c> does.</summary>
 public static class CommandHelp
 {
     private const int NarrowestWidth = 40;
-    private const int ArgumentIndent = 4;
+    private const string Indent = "  ";
 
-    /// <param name="filterWords">
-    /// Selects the commands that begin with these words or, if there are none, that contain them all. With a filter, the
-    /// arguments are explained too.
-    /// </param>
+    /// <param name="filterWords">Selects commands as <see cref="Choose"/> does. A command that they name is explained in full.</param>
     /// <param name="width">Columns of the terminal.</param>
-    public static string Render(CommandTable table, IReadOnlyList<string> filterWords, int width = 80)
+    /// <param name="program">What the user types before the command, such as <c>mgrp run</c>.</param>
+    public static string Render(CommandTable table, IReadOnlyList<string> filterWords, int width = 80, string program = "ceph")
     {
         var entries = Choose(table, filterWords);
         if (entries.Count == 0)
@@ -23,46 +21,97 @@ public static class CommandHelp
 
         width = Math.Max(width, NarrowestWidth);
         var text = new StringBuilder();
-        foreach (var entry in entries)
+        if (filterWords.Count == 0)
         {
-            AppendColumns(text, entry.Signature.Usage, entry.Declaration.Description, (width - 1) / 2, width);
-            if (filterWords.Count > 0)
+            foreach (var entry in entries)
             {
-                AppendArguments(text, entry, width);
+                AppendColumns(text, entry.Signature.Usage, entry.Declaration.Description, (width - 1) / 2, width);
             }
+
+            return text.ToString();
         }
 
-        return text.ToString();
-    }
-
-    private static List<CommandEntry> Choose(CommandTable table, IReadOnlyList<string> words)
-    {
-        var beginning = table.BeginningWith(words);
-        return !beginning.IsEmpty ? [.. beginning]
-            : [.. table.Entries.Where(entry => entry.IsShown && words.All(word => entry.Signature.Words.Contains(word)))];
-    }
-
-    private static void AppendArguments(StringBuilder text, CommandEntry entry, int width)
-    {
-        // Skip plain positional strings, because their row would only repeat the usage line.
-        var arguments = entry.Signature.Arguments.RemoveAll(static argument =>
-            argument is { Type: ArgumentType.String, GoodCharacters: null, IsPositional: true, IsRepeated: false, Count: <= 1 });
-        if (arguments.IsEmpty)
+        var isNamed = entries.ToLookup(entry => entries.Count == 1 || entry.Signature.Words.SequenceEqual(filterWords));
+        foreach (var entry in isNamed[true])
         {
-            return;
+            AppendCommand(text, entry, program, width);
         }
 
-        var nameWidth = Math.Min(arguments.Max(static argument => argument.Name.Length), width / 3);
-        foreach (var argument in arguments)
+        var others = isNamed[false].Select(static entry => (new CommandSyntax(entry).Usage, entry.Declaration.Description));
+        AppendRows(text, "Commands", [.. others], width);
+        if (!isNamed[true].Any())
         {
-            var row = new StringBuilder();
-            AppendColumns(row, argument.Name, Explain(argument), nameWidth, width - ArgumentIndent);
-            foreach (var line in row.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            AppendWrapped(text.Append('\n'), "", "Add --help to a command to see its arguments.", width);
+        }
+
+        return text.ToString().TrimStart('\n');
+    }
+
+    /// <summary>
+    /// Returns the commands that begin with the words. If there are none, returns those that contain all the words, or else the command
+    /// whose arguments the last words are.
+    /// </summary>
+    public static IReadOnlyList<CommandEntry> Choose(CommandTable table, IReadOnlyList<string> words)
+    {
+        if (table.BeginningWith(words) is { IsEmpty: false } beginning)
+        {
+            return beginning;
+        }
+
+        var shown = table.Entries.Where(static entry => entry.IsShown).ToList();
+        var containing = shown.FindAll(entry => words.All(entry.Signature.Words.Contains));
+        var called = shown.FindLast(entry =>
+            !entry.Signature.Arguments.IsEmpty && entry.Signature.Words.SequenceEqual(words.Take(entry.Signature.Words.Length)));
+        return containing.Count > 0 || called is null ? containing : [called];
+    }
+
+    private static void AppendCommand(StringBuilder text, CommandEntry entry, string program, int width)
+    {
+        var syntax = new CommandSyntax(entry);
+        AppendWrapped(text.Append('\n'), "Usage: ", $"{program} {syntax.Usage}", width);
+        if (entry.Declaration.Description.Length > 0)
+        {
+            AppendWrapped(text.Append('\n'), "", entry.Declaration.Description, width);
+        }
+
+        var arguments = entry.Signature.Arguments.Select(argument => (syntax.Label(argument), Explain(argument, syntax.HelpOf(argument))));
+        AppendRows(text, "Arguments", [.. arguments], width);
+
+        // An example is never wrapped, so that it can be pasted.
+        var examples = syntax.Examples().Select(words => $"{Indent}{program} {string.Join(' ', words.Select(Quote))}\n").ToList();
+        text.Append(examples.Count > 0 ? "\nExamples:\n" : "").AppendJoin("", examples);
+    }
+
+    /// <summary>A label that would take more than two fifths of the width gets its own line.</summary>
+    private static void AppendRows(StringBuilder text, string title, List<(string Label, string Text)> rows, int width)
+    {
+        text.Append(rows.Count > 0 ? $"\n{title}:\n" : "");
+        var labelWidth = rows.Select(static row => row.Label.Length).Where(length => length <= width * 2 / 5).DefaultIfEmpty().Max();
+        foreach (var row in rows)
+        {
+            var fits = row.Label.Length <= labelWidth && !string.IsNullOrWhiteSpace(row.Text);
+            if (!fits)
             {
-                text.Append(' ', ArgumentIndent).Append(line).Append('\n');
+                AppendWrapped(text, Indent, row.Label, width);
             }
+
+            AppendWrapped(text, Indent + (fits ? row.Label : "").PadRight(labelWidth) + Indent, row.Text, width);
         }
     }
+
+    private static void AppendWrapped(StringBuilder text, string lead, string paragraph, int width)
+    {
+        foreach (var line in TextColumn.Wrap(paragraph, width - lead.Length))
+        {
+            text.Append(lead).Append(line.TrimStart()).Append('\n');
+            lead = new string(' ', lead.Length);
+        }
+    }
+
+    private static string Quote(string word) =>
+        word.All(static c => char.IsAsciiLetterOrDigit(c) || "%+,-./:=@_".Contains(c, StringComparison.Ordinal))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private static void AppendColumns(StringBuilder text, string left, string right, int leftWidth, int width)
     {
@@ -75,7 +124,15 @@ public static class CommandHelp
         }
     }
 
-    private static string Explain(ArgumentDeclaration argument)
+    private static string Explain(ArgumentDeclaration argument, ArgumentHelp? help) => (help?.Description, argument) switch
+    {
+        (null or "", _) => ExplainType(argument),
+        (var text, { Choices.IsEmpty: false }) => $"{text} ({string.Join(", ", argument.Choices)})",
+        (var text, { Range: { } range }) => $"{text} ({range.Describe()})",
+        (var text, _) => text,
+    };
+
+    private static string ExplainType(ArgumentDeclaration argument)
     {
         var text = argument.Type switch
         {
@@ -102,7 +159,6 @@ public static class CommandHelp
             { Count: > 1 } => $"; {argument.Count} of them",
             _ => "",
         };
-        text += argument.IsPositional || argument.Type == ArgumentType.Bool ? "" : $"; given as --{argument.Name.Replace('_', '-')}";
         return argument.IsRequired ? text : text + " (optional)";
     }
 

@@ -117,6 +117,7 @@ internal sealed class ModuleCommands(
         json["commands"] = new JsonArray([.. status.Commands.Select(command => (JsonNode)new JsonObject
         {
             ["cmd"] = command.Signature, ["desc"] = command.Description, ["perm"] = command.Permission,
+            [ArgumentHelp.Member] = ArgumentHelp.ToJson(command.ArgumentHelp),
         })]);
         json["options"] = List([.. status.Options.Select(option => option.Name)]);
         foreach (var section in features.Sections)

@@ -27,7 +27,7 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
             AppendSection(text, "Limits", Limits(agent.LimitsOf(plugin, agent.Declarations)));
         }
 
-        AppendSection(text, "Commands", status.Commands.Select(static command => (PrefixOf(command), Described(command.Description))));
+        AppendSection(text, "Commands", status.Commands.SelectMany(CommandRows));
         AppendSection(text, "Options", status.Options.Select(static option => (option.Name, Described(option.Description))));
         foreach (var section in features.Sections.Where(section => agent.Declarations.In(section).Any()))
         {
@@ -89,6 +89,12 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
             ("rados:", granted.Rados ? "yes" : ""),
             ("call_routes:", granted.CallRoutes ? "yes" : ""),
         ];
+
+    private static (string Label, string Value)[] CommandRows(CommandDeclaration command) =>
+    [
+        (PrefixOf(command), Described(command.Description)),
+        .. command.ArgumentHelp.Select(static help => ($"  {help.Name}", help.Description)),
+    ];
 
     private static (string Label, string Value)[] Limits(PluginLimits limits) =>
     [

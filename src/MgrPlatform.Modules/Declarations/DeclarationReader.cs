@@ -79,6 +79,7 @@ internal static class DeclarationReader
 
         var (description, polls) = (Text(command, "desc", where, ""), Flag(command, "poll", where, false));
         var declaration = new CommandDeclaration(signature, description, permission, polls);
+        declaration = declaration with { ArgumentHelp = ArgumentHelpReader.Read(command, declaration, where, misspellings) };
         var enforced = misspellings.CheckCommand(command, declaration, Texts(command, "secret_args", where, MaximumNames));
 
         // Ceph's monitors know only the letters r, w and x, so the manager itself checks for 'allow *'.

@@ -108,7 +108,7 @@ internal sealed class Misspellings
         return found.ToLookup(static pair => pair.Name, static pair => pair.Value, StringComparer.Ordinal);
     }
 
-    private void Report(string message)
+    public void Report(string message)
     {
         if (_messages.Count < MaxMessages)
         {

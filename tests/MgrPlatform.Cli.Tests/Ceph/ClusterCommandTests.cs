@@ -168,8 +168,22 @@ public sealed class ClusterCommandTests : IAsyncDisposable
         var code = await RunAsync("tell", "osd.0", "-h", "version");
 
         Assert.Equal(0, code);
-        Assert.StartsWith("version", Output, StringComparison.Ordinal);
+        Assert.StartsWith("Usage: mgrp ceph tell osd.0 version", Output, StringComparison.Ordinal);
         Assert.Equal("""osd.0 {"prefix":"get_command_descriptions"}""", _cluster.Sent[^1]);
+    }
+
+    [Theory]
+    [InlineData(true, "  <fs>  The file system\n\nExamples:\n  mgrp ceph fs status home\n")]
+    [InlineData(false, "  <fs>  text (optional)\n")]
+    public async Task Help_has_the_descriptions_of_arguments_if_a_manager_replies(bool replies, string end)
+    {
+        _cluster.ManagerReply = !replies ? CommandResult.Failure(Errno.TimedOut, "no manager") : CommandResult.Success("""
+            {"cmd000": {"sig": ["fs", "status", {"name": "fs", "type": "CephString", "req": false}],
+                        "arg_help": {"fs": {"desc": "The file system", "example": "home"}}}}
+            """);
+
+        Assert.Equal(0, await RunAsync("fs", "status", "--help"));
+        Assert.EndsWith(end, Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -210,6 +224,8 @@ public sealed class ClusterCommandTests : IAsyncDisposable
 
         public List<string> Sent { get; } = [];
 
+        public CommandResult? ManagerReply { get; set; }
+
         public bool IsReefOrNewer { get; init; }
 
         public Dictionary<string, CommandResult> Replies { get; } = new()
@@ -226,7 +242,8 @@ public sealed class ClusterCommandTests : IAsyncDisposable
         {
             var text = command.ToJsonString();
             Sent.Add($"{target.Type}.{target.Id} {text}");
-            return Task.FromResult(Replies.GetValueOrDefault(text) ?? CommandResult.Success(""));
+            var reply = target == TargetedCommand.Manager ? ManagerReply : null;
+            return Task.FromResult(reply ?? Replies.GetValueOrDefault(text) ?? CommandResult.Success(""));
         }
 
         public Task<CommandResult> PingAsync(string monitor, CancellationToken cancellationToken) =>

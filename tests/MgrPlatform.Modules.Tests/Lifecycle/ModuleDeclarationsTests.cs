@@ -45,6 +45,7 @@ public sealed class ModuleDeclarationsTests
     [InlineData("""{"commands": [{"cmd": 5}]}""", "'commands[0].cmd' is not a string")]
     [InlineData("""{"commands": [{"cmd": "x", "perm": "read"}]}""", "'commands[0].perm' of 'x' is 'read'; use r, w, rw, rwx or *")]
     [InlineData("""{"commands": [{"cmd": "x", "poll": 1}]}""", "'commands[0].poll' is neither true nor false")]
+    [InlineData("""{"commands": [{"cmd": "x", "arg_help": {"a": "text"}}]}""", "'commands[0].arg_help' must map argument names")]
     [InlineData("""{"options": [{"name": "a/b"}]}""", "'options[0].name' is 'a/b'; use letters, digits and underscores")]
     [InlineData("""{"options": [{"name": "a", "default": []}]}""", "'options[0] ('a').default' must be a string, a number")]
     [InlineData(
@@ -84,6 +85,20 @@ public sealed class ModuleDeclarationsTests
             warning => Assert.StartsWith(
                 "option 'a' has the default 'x'; expected a whole number", warning, StringComparison.Ordinal),
             warning => Assert.Equal("option 'b' has a min above its max, so no value is allowed", warning));
+    }
+
+    [Fact]
+    public void Help_for_an_unknown_argument_and_an_invalid_example_are_reported_and_ignored()
+    {
+        var declarations = FakeHost.Declare(Json("""
+            {"commands": [{"cmd": "x name=a,type=CephInt,range=1|5 name=b,type=CephInt,n=N",
+                           "arg_help": {"a": {"desc": "First", "example": "6"}, "b": {"example": "1 2"}, "c": {"desc": "Third"}}}]}
+            """));
+
+        Assert.Equal([new("a", "First", ""), new ArgumentHelp("b", "", "1 2")], declarations.Commands[0].ArgumentHelp);
+        Assert.Collection(declarations.Misspellings,
+            message => Assert.StartsWith("the command 'x' has an invalid example for 'a': ", message, StringComparison.Ordinal),
+            message => Assert.Equal("the command 'x' describes 'c', but has no such argument", message));
     }
 
     private static JsonElement Json(string text)

@@ -68,20 +68,21 @@ internal sealed class CommandTable
         }
 
         var signature = new StringBuilder(prefix);
-        var help = new StringBuilder(command.Description);
+        var help = new JsonObject();
         foreach (var argument in call.Arguments.Where(static argument => !argument.IsInjected))
         {
             signature.Append(' ').Append(argument.Declaration());
-            if (argument.Attribute?.Description is { Length: > 0 } description)
+            if (argument.Attribute is { } attribute && (attribute.Description ?? attribute.Example) is not null)
             {
-                // Ceph's declarations have no room for it, and its clients refuse fields that they do not know.
-                help.Append(help.Length > 0 ? "; " : "").Append(argument.Name).Append(": ").Append(description);
+                help[argument.Name] = new JsonObject { ["desc"] = attribute.Description ?? "", ["example"] = attribute.Example ?? "" };
             }
         }
 
-        _declarations.Add(Declaration(new DeclaredCommand(signature.ToString(), help.ToString(), command.Permission, command.Poll)
+        var declaration = Declaration(new DeclaredCommand(signature.ToString(), command.Description, command.Permission, command.Poll)
         {
             SecretArguments = [.. call.Arguments.Where(static argument => argument.IsSecret).Select(static argument => argument.Name)],
-        }));
+        });
+        declaration["arg_help"] = help;
+        _declarations.Add(declaration);
     }
 }

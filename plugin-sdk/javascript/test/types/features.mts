@@ -48,6 +48,7 @@ export default defineModule({
   commands: {
     'login name=token,type=CephString name=osd,type=CephOsdName': {
       secretArgs: ['token'],
+      argHelp: { token: { desc: 'The access token', example: 'abc' } },
       handler({ osd }) {
         const id: number | '*' = osd;
         const table = new Table({ osd: 'text', used: { kind: 'bytes', title: 'SPACE' }, seen: 'time' }, [{ osd: id, used: 1, seen: null }]);
