@@ -4,6 +4,7 @@ using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Configuration.CommandLines;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.CephTool;
@@ -29,22 +30,44 @@ public static class ClusterConnector
         var connection = ClusterChoice.Find(arguments)
             ?? throw new CommandLineException("no cluster found; name its configuration file with -c", ExitCode.Failure);
         var configuration = CephConfiguration.Load(ClusterConfiguration.Source(connection));
-        var client = await ClusterClient.ConnectAsync(
-            configuration, timeout, static probe => ReportDelay(probe, Console.Error), NullLoggerFactory.Instance, cancellationToken);
+        var client = await ConnectAsync(
+            configuration, timeout, failsFast: false, Console.Error, NullLoggerFactory.Instance, cancellationToken);
         PrintWarnings(client.Warnings, Console.Error);
         return client;
     }
 
-    /// <summary>A script is not notified of a mere election, because its command will probably succeed.</summary>
-    /// <returns>True, to keep waiting.</returns>
-    public static bool ReportDelay(QuorumProbe probe, TextWriter output)
+    /// <summary>Prints the state of the monitors if connecting is slow. A later error repeats it only if it has changed.</summary>
+    /// <param name="failsFast">Stop waiting if too few monitors respond.</param>
+    public static async Task<ClusterClient> ConnectAsync(
+        CephConfiguration configuration, TimeSpan? timeout, bool failsFast, TextWriter output, ILoggerFactory loggers,
+        CancellationToken cancellationToken)
     {
-        if (probe.LacksMajority || !Console.IsErrorRedirected)
+        string? printed = null;
+        try
         {
-            output.WriteLine($"mgrp: still waiting for a monitor quorum\n{probe}");
+            return await ClusterClient.ConnectAsync(configuration, timeout, KeepsWaiting, loggers, cancellationToken);
+        }
+        catch (ClientException error) when (printed is not null && error.Message.EndsWith(printed, StringComparison.Ordinal))
+        {
+            throw new ClientException(error.Errno, error.Message[..^printed.Length].TrimEnd(), error) { Probe = error.Probe };
         }
 
-        return true;
+        bool KeepsWaiting(QuorumProbe probe)
+        {
+            if (failsFast && probe.LacksMajority)
+            {
+                return false;
+            }
+
+            // A script is not notified of a mere election, because its command will probably succeed.
+            if (output != TextWriter.Null && (probe.LacksMajority || !Console.IsErrorRedirected))
+            {
+                printed = probe.ToString();
+                output.WriteLine($"mgrp: still waiting for a monitor quorum\n{printed}");
+            }
+
+            return true;
+        }
     }
 
     public static void PrintWarnings(IEnumerable<string> warnings, TextWriter output)

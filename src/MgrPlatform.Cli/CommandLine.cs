@@ -30,10 +30,11 @@ internal static class CommandLine
 
         // These parse their own arguments and must start quickly, so the subcommand parser is not loaded.
         ["ceph", .. var words] => CephCommand.RunAsync(words, TemplateReply.Render, token),
-        _ when RunCommand.Handles(args) => RunCommand.RunAsync(args, token),
         [CephCompletion.Hidden, .. var words] => CompletionCommand.CompleteAsync(words, Console.Out, token),
         [TemplateProcess.Subcommand] when RuntimeFeature.IsDynamicCodeSupported => Task.FromResult(TemplateProcess.Serve()),
+        _ when RunCommand.Handles(args) => RunCommand.RunAsync(args, token),
         ["help", "ceph", ..] => RunAsync(["ceph", "--help", .. args[2..]], token),
+        ["help", .. var command] when RunCommand.Handles(command) => RunCommand.RunAsync([.. command, "--help"], token),
         ["help", .. var subcommand] => Subcommands.RunAsync([.. subcommand, "--help"], token),
         _ => Subcommands.RunAsync(args, token),
     };

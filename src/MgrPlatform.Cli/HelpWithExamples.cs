@@ -11,8 +11,10 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
     {
         ["mgrp"] =
         [
-            "mgrp dev", "mgrp ceph fs status", "mgrp ceph module ls", "mgrp module new hello --lang python", "mgrp module dev hello"
+            "mgrp checkup", "mgrp preview osd out 3", "mgrp rebalance plan --from prod.snapshot", "mgrp ceph module ls",
+            "mgrp module new hello --lang python",
         ],
+        ["module"] = ["mgrp module new hello --lang python", "mgrp ceph module --help        (to install and manage a cluster's modules)"],
         ["dev"] = ["mgrp dev", "mgrp dev --mons 3 --osds 12 --plugin-path ~/my-plugins", "mgrp ceph -s        (in another terminal)"],
         ["module new"] = ["mgrp module new hello --lang python", "mgrp module new tape_robot --lang dotnet --dir ~/my-plugins"],
         ["module check"] = ["mgrp module check ~/my-plugins/hello"],
@@ -28,6 +30,8 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ["module index"] = ["mgrp module index /srv/www/modules"],
         ["run"] =
         [
+            "mgrp checkup        (short for 'mgrp run checkup')",
+            "mgrp preview osd out 3 --from prod.snapshot",
             "mgrp run fs status",
             "mgrp run --id mgrp --module ./hello hello Ada",
             "mgrp run --module ./hello --option greeting=Hi hello Ada",
@@ -65,10 +69,23 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
 
     public override int Invoke(ParseResult parseResult)
     {
-        var result = help.Invoke(parseResult);
-        if (ExamplesOf(parseResult.CommandResult.Command) is { Length: > 0 } examples)
+        var (command, output) = (parseResult.CommandResult.Command, parseResult.InvocationConfiguration.Output);
+        if (command is RootCommand root)
         {
-            var output = parseResult.InvocationConfiguration.Output;
+            RootHelp.Write(root, output);
+        }
+        else
+        {
+            help.Invoke(parseResult);
+        }
+
+        if (command.Name == "run" && command.Parents.First() is RootCommand)
+        {
+            RootHelp.WriteModuleCommands("Commands", output);
+        }
+
+        if (ExamplesOf(command) is { Length: > 0 } examples)
+        {
             output.WriteLine("Examples:");
             foreach (var example in examples)
             {
@@ -78,6 +95,6 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
             output.WriteLine();
         }
 
-        return result;
+        return ExitCode.Success;
     }
 }

@@ -18,7 +18,7 @@ internal static partial class Subcommands
 {
     public static RootCommand CreateRoot()
     {
-        var root = new RootCommand("A Ceph manager that runs .NET, Python and JavaScript modules and reloads them live.")
+        var root = new RootCommand("Check Ceph clusters, and run manager modules in .NET, Python and JavaScript.")
         {
             DevCommand.Create(),
             new Command("ceph", "Send a command to a cluster, as Ceph's ceph CLI does"),
@@ -54,8 +54,10 @@ internal static partial class Subcommands
         var parsed = CreateRoot().Parse(args is [] ? ["--help"] : args);
         if (parsed.Errors is [var error, ..])
         {
-            var reason = parsed.UnmatchedTokens is [var unknown, ..] ? $"unexpected argument '{unknown}'" : OneLine(error.Message);
-            throw new CommandLineException($"{reason}; see '{PathOf(parsed.CommandResult)} --help'");
+            var path = PathOf(parsed.CommandResult);
+            throw new CommandLineException(parsed.UnmatchedTokens is [var unknown, ..]
+                ? Suggestions.ForSubcommand(parsed.CommandResult.Command, path, unknown, args)
+                : $"{OneLine(error.Message)}; see '{path} --help'");
         }
 
         return await InvokeAsync(parsed, cancellationToken);

@@ -62,7 +62,7 @@ public static class CephCompletion
             var arguments = CephArguments.Parse([.. words[..^1], "--", current], variable);
             if (arguments.Words.Length == 1 && current.StartsWith('-'))
             {
-                var flags = CephArguments.Flags.Select(static flag => $"--{flag.Name}").Order(StringComparer.Ordinal);
+                var flags = CephArguments.FlagNames.Order(StringComparer.Ordinal);
                 return flags.Where(flag => flag.StartsWith(current, StringComparison.Ordinal));
             }
 
@@ -110,12 +110,14 @@ public static class CephCompletion
 
         if (words[^1].StartsWith('-'))
         {
-            return signature.Arguments.Select(static argument => $"--{argument.Name}");
+            // Both spellings are accepted, and the help shows dashes.
+            var separator = words[^1].Contains('_', StringComparison.Ordinal) ? '_' : '-';
+            return signature.Arguments.Select(argument => $"--{argument.Name.Replace('_', separator)}");
         }
 
         // Complete a value: that of the preceding --name option, or that of the next positional argument.
         var argument = words[before - 1].StartsWith("--", StringComparison.Ordinal)
-            ? signature.Arguments.FirstOrDefault(argument => $"--{argument.Name}" == words[before - 1])
+            ? signature.Arguments.FirstOrDefault(argument => argument.Name.Replace('-', '_') == words[before - 1][2..].Replace('-', '_'))
             : signature.Arguments.Where(static argument => argument.IsPositional).ElementAtOrDefault(before - signature.Words.Length);
         return argument?.Choices ?? [];
     }

@@ -38,9 +38,8 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
                 await warnings.WriteLineAsync($"mgrp: ceph: {problem.Message}");
             }
 
-            var client = await ClusterClient.ConnectAsync(
-                configuration, arguments.Timeout ?? limit, probe => ClusterConnector.ReportDelay(probe, warnings),
-                NullLoggerFactory.Instance, cancellationToken);
+            var client = await ClusterConnector.ConnectAsync(
+                configuration, arguments.Timeout ?? limit, failsFast: false, warnings, NullLoggerFactory.Instance, cancellationToken);
 
             // Ceph's CLI writes keyrings that others can read, and scripts expect its stderr, so only a terminal gets that warning.
             var isScript = Console.IsErrorRedirected;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using MgrPlatform.CephTool.Replies;
+using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool.Words;
@@ -33,6 +34,9 @@ public sealed record CephArguments
         CommandLineFlag.WithValue("admin-socket") with { IsOnlyBeforeCommand = true },
         CommandLineFlag.WithValue("dir") with { IsOnlyBeforeCommand = true },
     ];
+
+    /// <summary>The long forms, with their dashes.</summary>
+    public static IEnumerable<string> FlagNames => Flags.Select(static flag => $"--{flag.Name}");
 
     public ImmutableArray<string> Words { get; init; } = [];
 
@@ -77,12 +81,14 @@ public sealed record CephArguments
     public IEnumerable<string> ValuesOf(string flag) =>
         Given.Where(given => given.Kind == ArgumentKind.Flag && given.Name == flag).Select(static given => given.Value);
 
+    public CommandBinding Bind(CommandTable commands) => ArgumentBinder.Bind(commands, Trailing.Restore(commands, Words));
+
     /// <summary>A person at a terminal gets a summary from <c>module info</c>. Its default output is JSON, which scripts rely on.</summary>
     public CephArguments WithFormatFor(bool isTerminal) =>
         isTerminal && Format is null && OutputFile is null && Words is ["module", "info", ..] ? this with { Format = "plain" } : this;
 
     /// <param name="variable">The value of <c>CEPH_ARGS</c>, which <paramref name="args"/> override.</param>
-    /// <param name="more">The flags of another subcommand. They are recognized only before the command.</param>
+    /// <param name="more">The flags of another subcommand.</param>
     /// <exception cref="CommandLineException">An option before the command is unknown, or a value is missing or invalid.</exception>
     public static CephArguments Parse(IReadOnlyList<string> args, string? variable = null, CommandLineFlag[]? more = null)
     {
@@ -131,12 +137,14 @@ public sealed record CephArguments
 
     private static CephCommandLine ParseLine(IReadOnlyList<string> args, CommandLineFlag[]? more = null)
     {
-        CommandLineFlag[] flags = [.. Flags, .. (more ?? []).Select(static flag => flag with { IsOnlyBeforeCommand = true })];
+        CommandLineFlag[] flags = [.. Flags, .. more ?? []];
         var line = CephCommandLine.ParseWithCommand(RenameUpgradeWatch(args), flags);
         if (line.Words is [['-', < '0' or > '9', ..] unknown, ..] && !args.TakeWhile(arg => arg != unknown).Contains("--"))
         {
-            throw new CommandLineException(
-                $"ceph: unknown option {unknown}; put a command's options after the command, or see 'mgrp ceph --help'");
+            var advice = NearestCommand.Among(flags.Select(static flag => $"--{flag.Name}"), unknown) is { } nearest
+                ? $"did you mean {nearest}?"
+                : "put a command's options after the command, or see 'mgrp ceph --help'";
+            throw new CommandLineException($"ceph: unknown option {unknown}; {advice}");
         }
 
         return line;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.Cli.Sidecar;
 
 namespace MgrPlatform.Cli.Completion;
 
@@ -34,7 +35,12 @@ internal static class CompletionCommand
             return await CephCompletion.WriteAsync(typed, output, cancellationToken);
         }
 
-        foreach (var candidate in SubcommandCandidates(words is ["--", .. var rest] ? rest : words))
+        words = words is ["--", .. var rest] ? rest : words;
+        var candidates = words.Length > 1 && RunCommand.Handles(words)
+            ? await ModuleCompletion.CandidatesAsync(words, cancellationToken)
+            : SubcommandCandidates(words);
+        var matching = candidates.Where(text => text.StartsWith(words.LastOrDefault(""), StringComparison.Ordinal));
+        foreach (var candidate in matching.Distinct().Order(StringComparer.Ordinal))
         {
             await output.WriteLineAsync(candidate);
         }
@@ -44,15 +50,12 @@ internal static class CompletionCommand
 
     private static IEnumerable<string> SubcommandCandidates(string[] words)
     {
-        var current = words.Length == 0 ? "" : words[^1];
-
         // Pass one line and not separate arguments, because the parser needs the trailing space to see that a new argument
         // begins.
         var line = string.Join(' ', words.Select(static word => word.Contains(' ', StringComparison.Ordinal) ? $"\"{word}\"" : word));
         return Subcommands.CreateRoot().Parse(line).GetCompletions(line.Length)
             .Select(static item => item.InsertText ?? item.Label)
-            .Where(text => text.StartsWith(current, StringComparison.Ordinal) && text[0] is not '/' && text is not "-?")
-            .Distinct()
-            .Order(StringComparer.Ordinal);
+            .Where(static text => text[0] is not '/' && text is not "-?")
+            .Concat(words.Length > 1 ? [] : RootHelp.ModuleCommands);
     }
 }

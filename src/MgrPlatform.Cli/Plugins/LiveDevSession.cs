@@ -80,7 +80,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
     {
         var host = new ModuleHostOptions
         {
-            PluginPaths = [plugin.Folder, Path.Combine(ModuleFinder.BundledPath, "rest")],
+            PluginPaths = [plugin.Folder, Path.Combine(ModuleCandidate.BundledPath, "rest")],
             StateDirectory = Path.Combine(directory.FullPath, "state"),
             LogDirectory = directory.FullPath,
             SdkDirectory = SdkDirectory.FullPath,

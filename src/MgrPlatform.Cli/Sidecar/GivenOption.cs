@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Hosting;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Cli.Sidecar;
@@ -16,20 +17,22 @@ internal sealed class GivenOption(string name, string text)
 
     /// <summary>Stores the value in the sidecar's temporary store, with the command that an operator would use.</summary>
     /// <exception cref="CommandLineException">The module has no such option, or the value is invalid.</exception>
-    public async Task ApplyAsync(SidecarHost sidecar, string module, CancellationToken cancellationToken)
+    public async Task ApplyAsync(SidecarHost sidecar, ModuleCandidate module, CancellationToken cancellationToken)
     {
-        var table = sidecar.Modules.OptionsOf(module);
-        var value = Validate(table);
-        var request = table.Find(name)!.IsSecret ? SetSecret(module, value) : SetOption(module, value);
+        var value = Validate(module);
+        var request = OptionsOf(module).Find(name)!.IsSecret ? SetSecret(module.Name, value) : SetOption(module.Name, value);
         var result = await sidecar.ExecuteAsync(request, cancellationToken);
         if (!result.IsSuccess)
         {
-            throw new CommandLineException($"cannot set the option '{name}' of module {module}: {result.Status}", Errno.Invalid);
+            throw new CommandLineException($"cannot set the option '{name}' of module {module.Name}: {result.Status}", Errno.Invalid);
         }
     }
 
-    private string Validate(OptionTable table)
+    /// <returns>The normalized value.</returns>
+    /// <exception cref="CommandLineException">The module has no such option, or the value is invalid.</exception>
+    public string Validate(ModuleCandidate module)
     {
+        var table = OptionsOf(module);
         if (table.Parse(name, text, out var error) is { } value)
         {
             return value.Text;
@@ -38,6 +41,8 @@ internal sealed class GivenOption(string name, string text)
         var names = string.Join(", ", table.Declarations.Select(static option => option.Name));
         throw new CommandLineException(table.Find(name) is null ? $"{error}\nIts options are: {names}" : error, Errno.Invalid);
     }
+
+    private static OptionTable OptionsOf(ModuleCandidate module) => new(module.Name, HostOptions.AddTo(module.Declarations!.Options));
 
     private CommandRequest SetSecret(string module, string value)
     {

@@ -1,113 +1,162 @@
+using MgrPlatform.CephTool.Words;
+using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Manager.Hosting;
+using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Sidecar;
 
-/// <summary>Finds the module that has a command. Commands are declared in code, so candidates are loaded, but not started.</summary>
+/// <summary>
+/// Finds the module that has a command. Commands are declared in code, so a module that is not cached is loaded, but not started.
+/// </summary>
 internal sealed class ModuleFinder
 {
-    /// <summary>These are servers. A single command must not open a port or post alerts.</summary>
-    private static readonly string[] Servers = ["rest", "prometheus", "webhook"];
-
+    private readonly RunArguments _line;
     private readonly string _scratch;
-    private readonly IReadOnlyList<string> _words;
-    private readonly List<Candidate> _candidates;
+    private readonly WaitIndicator _waits;
+    private readonly ILoggerFactory _loggers;
+    private readonly List<ModuleCandidate> _candidates;
+    private readonly Dictionary<ModuleCandidate, string> _problems = [];
 
-    /// <param name="given">The directories and packages of <c>--module</c>.</param>
-    /// <param name="scratch">Where packages are unpacked.</param>
-    public ModuleFinder(IEnumerable<string> given, IReadOnlyList<string> words, string scratch)
+    /// <param name="scratch">A temporary directory, for unpacked packages and the host's state.</param>
+    public ModuleFinder(RunArguments line, string scratch, WaitIndicator waits, ILoggerFactory loggers)
     {
-        (_scratch, _words) = (scratch, words);
-        var shipped = Bundled().Concat(Indexed()).Where(static module => !Servers.Contains(module.Name));
-        var likelyFirst = given.Select(Given).OrderByDescending(IsNamedAfterCommand).Concat(shipped.OrderByDescending(IsNamedAfterCommand));
-        _candidates = [.. likelyFirst.DistinctBy(static module => module.Name)];
+        (_line, _scratch, _waits, _loggers) = (line, scratch, waits, loggers);
+        var unpacked = Path.Combine(scratch, "modules");
+        var stem = Words is [var first, ..] ? first.Split('-')[0] : "";
+        _candidates =
+        [
+            .. line.Provisional.ValuesOf("module").Select(path => ModuleCandidate.Given(path, unpacked))
+                .Concat(ModuleCandidate.Shipped(unpacked))
+                .DistinctBy(static module => module.Name)
+                .OrderByDescending(static module => module.IsGiven)
+                .ThenByDescending(module => !module.IsGiven && module.IsNamedBy(Words))
+                .ThenByDescending(module => module.Name.StartsWith(stem, StringComparison.Ordinal)),
+        ];
     }
 
-    public static string BundledPath => Path.Combine(AppContext.BaseDirectory, "plugins");
+    private IReadOnlyList<string> Words => _line.Provisional.Words;
 
-    public IEnumerable<string> Folders => _candidates.Select(static module => module.Folder);
+    /// <summary>The commands of the modules that have been loaded or are cached.</summary>
+    private CommandTable KnownCommands => _candidates.Aggregate(CommandTable.Empty, static (table, module) => table.Or(module.Commands));
+
+    public ModuleHostOptions CreateHostOptions(CephArguments arguments) => new()
+    {
+        PluginPaths = [.. _candidates.Select(static module => module.Folder)],
+        StateDirectory = Path.Combine(_scratch, "state"),
+        SdkDirectory = SdkDirectory.FullPath,
+        Python = arguments.ValuesOf("python").LastOrDefault("python3"),
+        Node = arguments.ValuesOf("node").LastOrDefault("node"),
+        BuildSources = true,
+        ScanInterval = TimeSpan.Zero,
+    };
+
+    /// <summary>Searches without a cluster.</summary>
+    /// <param name="mayGuess">The caller starts the module anyway, so a likely one is returned without being loaded.</param>
+    /// <returns>A module without declarations is a guess, or a given one that does not load. That one may load with a cluster.</returns>
+    /// <exception cref="CommandLineException">A shipped module does not load, or no module has the command.</exception>
+    public async Task<ModuleCandidate> FindOfflineAsync(bool mayGuess, CancellationToken cancellationToken)
+    {
+        var found = await SearchAsync(host: null, module => mayGuess && IsLikely(module), EndsSearch, cancellationToken);
+        return found is { IsGiven: true } ? found : Require(found);
+    }
 
     /// <exception cref="CommandLineException">The module does not load, or no module has the command.</exception>
-    public async Task<string> FindAsync(ModuleHost host, CancellationToken cancellationToken)
+    public async Task<ModuleCandidate> FindAsync(ModuleHost host, CancellationToken cancellationToken)
     {
-        List<string> lines = [];
-        string? firstProblem = null;
-        foreach (var module in _candidates)
-        {
-            if (module.Package is not null)
-            {
-                using var package = PackageReader.Open(module.Package);
-                package.Unpack(module.Folder, cancellationToken);
-            }
-
-            var (commands, problem) = await host.DescribeAsync(module.Name, cancellationToken);
-            if (problem is not null && module.IsGiven)
-            {
-                throw NotLoaded(module, problem);
-            }
-
-            var prefixes = commands.Select(static command => command.Prefix).ToList();
-            if (prefixes.Exists(prefix => $"{string.Join(' ', _words)} ".StartsWith($"{prefix} ", StringComparison.Ordinal)))
-            {
-                return module.Name;
-            }
-
-            if (problem is not null && module.Name == _words[0].Replace('-', '_'))
-            {
-                throw NotLoaded(module, problem);
-            }
-
-            firstProblem ??= problem is null ? null : $"module {module.Name} does not load: {problem}";
-            lines.Add($"  {module.Name}: {(problem is null ? string.Join(", ", prefixes) : $"does not load: {problem}")}");
-        }
-
-        // The commands of a module that does not load are unknown, so it may be the one that has this command.
-        var headline = firstProblem is null
-            ? "no module has this command; add one with --module, or use 'mgrp ceph' for Ceph's commands."
-            : $"{firstProblem}\nNone of the modules that load has this command.";
-        throw new CommandLineException($"{headline} The modules have:\n{string.Join('\n', lines)}", Errno.Invalid);
+        _problems.Clear();
+        return Require(await SearchAsync(host, static _ => false, EndsSearch, cancellationToken));
     }
 
-    private static CommandLineException NotLoaded(Candidate module, string problem) =>
-        new($"module {module.Name} does not load: {problem}", ExitCode.Failure);
-
-    private static IEnumerable<Candidate> Bundled() =>
-        (Directory.Exists(BundledPath) ? Directory.GetDirectories(BundledPath) : []).Order(StringComparer.Ordinal).Select(InFolder);
-
-    private static Candidate InFolder(string folder) => new(Path.GetFileName(folder), folder, null);
-
-    private Candidate InPackage(string name, string file) => new(name, Path.Combine(_scratch, name), file);
-
-    private bool IsNamedAfterCommand(Candidate module) => module.Name.StartsWith(_words[0].Split('-')[0], StringComparison.Ordinal);
-
-    private Candidate Given(string path)
+    /// <summary>The commands for help and completion. The modules after the one that the words name are not loaded.</summary>
+    public async Task<CommandTable> ListAsync(CancellationToken cancellationToken)
     {
-        if (File.Exists(Path.Combine(path, PluginManifest.FileName)) || File.Exists(Path.Combine(path, "module.py")))
-        {
-            return InFolder(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) with { IsGiven = true };
-        }
-
-        using var package = File.Exists(path)
-            ? PackageReader.Open(path)
-            : throw new CommandLineException($"--module {path} is neither a package nor a directory with a {PluginManifest.FileName}");
-        return InPackage(package.Contents.Name, path) with { IsGiven = true };
+        await SearchAsync(host: null, static _ => false, module => module.IsNamedBy(Words) || HasCommand(module), cancellationToken);
+        return KnownCommands;
     }
 
-    private IEnumerable<Candidate> Indexed()
+    /// <returns>Null unless loading the module has failed.</returns>
+    public CommandLineException? FindLoadError(ModuleCandidate module) => _problems.TryGetValue(module, out var problem)
+        ? new CommandLineException($"module {module.Name} does not load: {problem}", ExitCode.Failure)
+        : null;
+
+    private bool HasCommand(ModuleCandidate module) => module.Commands.FindLongestPrefix(Words) is not null;
+
+    private bool EndsSearch(ModuleCandidate module) =>
+        _problems.ContainsKey(module) ? module.IsGiven || module.IsNamedBy(Words) : HasCommand(module);
+
+    private bool IsLikely(ModuleCandidate module) => module.IsNamedBy(Words)
+        || (module.IsGiven && !_candidates.Exists(other => other != module && (other.IsGiven || other.IsNamedBy(Words))));
+
+    private ModuleCandidate Require(ModuleCandidate? found)
     {
-        var file = new PackageOptions().BundledIndex;
-        if (!File.Exists(file))
+        if (found is null)
         {
-            return [];
+            // The commands of a module that does not load are unknown, so it may be the one that has this command.
+            var problems = _problems.Keys.Select(module => $"\n{FindLoadError(module)!.Message}");
+            var message = Suggestions.ForModuleCommand(Words, KnownCommands, _line.IsShortForm) + string.Concat(problems);
+            throw new CommandLineException(message, _line.IsShortForm ? ExitCode.Usage : Errno.Invalid);
         }
 
-        var index = PackageIndex.Parse(File.ReadAllBytes(file));
-        return index.Modules.Select(entry => index.Find(entry.Name, version: null)!)
-            .Select(newest => InPackage(newest.Name, Path.Combine(Path.GetDirectoryName(file)!, newest.File)));
+        return FindLoadError(found) is { } error ? throw error : found;
     }
 
-    private sealed record Candidate(string Name, string Folder, string? Package, bool IsGiven = false);
+    /// <param name="host">If it is null, a host without a cluster is started when a module must be loaded.</param>
+    private async Task<ModuleCandidate?> SearchAsync(
+        ModuleHost? host, Predicate<ModuleCandidate> isGuess, Predicate<ModuleCandidate> isLast, CancellationToken cancellationToken)
+    {
+        using var wait = _waits.Begin("the modules to list their commands");
+        SidecarHost? offline = null;
+        try
+        {
+            foreach (var module in _candidates)
+            {
+                if (module.Declarations is null && !_problems.ContainsKey(module))
+                {
+                    if (isGuess(module))
+                    {
+                        return module;
+                    }
+
+                    host ??= (offline = await StartOfflineAsync(cancellationToken)).Modules;
+                    await LoadAsync(module, host, cancellationToken);
+                }
+
+                if (isLast(module))
+                {
+                    return module;
+                }
+            }
+
+            return null;
+        }
+        finally
+        {
+            await (offline?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+
+    private Task<SidecarHost> StartOfflineAsync(CancellationToken cancellationToken)
+    {
+        var options = new SidecarOptions(CreateHostOptions(_line.Provisional), StoreDirectory: null);
+        return SidecarHost.StartAsync(new QuorumProbe([], IsFromMonMap: false), options, _loggers, cancellationToken);
+    }
+
+    private async Task LoadAsync(ModuleCandidate module, ModuleHost host, CancellationToken cancellationToken)
+    {
+        module.Unpack(cancellationToken);
+        var (declarations, problem) = await host.DescribeAsync(module.Name, cancellationToken);
+        if (problem is null)
+        {
+            module.Remember(declarations);
+        }
+        else
+        {
+            _problems[module] = problem;
+        }
+    }
 }

@@ -49,7 +49,7 @@ internal sealed class SidecarCommand(
             var directory = new ClusterDirectory(FullPath(parsed.GetRequiredValue(path)));
             var host = new ModuleHostOptions
             {
-                PluginPaths = [.. (parsed.GetValue(plugins) ?? []).Select(FullPath), ModuleFinder.BundledPath],
+                PluginPaths = [.. (parsed.GetValue(plugins) ?? []).Select(FullPath), ModuleCandidate.BundledPath],
                 StateDirectory = Path.Combine(directory.FullPath, "state"),
                 LogDirectory = Path.Combine(directory.FullPath, "state", "log"),
                 SdkDirectory = SdkDirectory.FullPath,

@@ -5,7 +5,7 @@ using MgrPlatform.Manager.Hosting;
 namespace MgrPlatform.Cli.Sidecar;
 
 /// <summary>The module of <c>mgrp run</c>. Its action log ends with the process, so the reply lists what was held back.</summary>
-internal sealed class SingleModule(SidecarHost sidecar, string module) : ICommandEndpoint
+internal sealed class SingleModule(SidecarHost sidecar, string module, WaitIndicator waits) : ICommandEndpoint
 {
     private const int MaxActions = 500;
 
@@ -14,6 +14,7 @@ internal sealed class SingleModule(SidecarHost sidecar, string module) : IComman
 
     public async Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
+        using var wait = waits.Begin($"'{command["prefix"]}' to finish");
         var result = await sidecar.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken);
         var pointer = $"see 'ceph module actions {module}'";
         if (!result.Status.Contains(pointer, StringComparison.Ordinal))

@@ -57,7 +57,8 @@ internal static class SnapshotCommand
 
             try
             {
-                await RunAsync(request, parsed.InvocationConfiguration.Error, cancellationToken);
+                var waits = WaitIndicator.Install();
+                await RunAsync(request, waits, parsed.InvocationConfiguration.Error, cancellationToken);
                 return ExitCode.Success;
             }
             catch (Exception error) when (error is ClientException or SnapshotException)
@@ -68,10 +69,10 @@ internal static class SnapshotCommand
         return command;
     }
 
-    private static async Task RunAsync(Request request, TextWriter log, CancellationToken cancellationToken)
+    private static async Task RunAsync(Request request, WaitIndicator waits, TextWriter log, CancellationToken cancellationToken)
     {
         using var output = new SnapshotOutput(request.Path);
-        var captured = await CaptureAsync(request, log.WriteLine, cancellationToken);
+        var captured = await CaptureAsync(request, waits, log.WriteLine, cancellationToken);
         log.WriteLine(request.Anonymize ? "Anonymizing and compressing" : "Compressing");
         var content = SnapshotContent.Of(captured, request.Anonymize, request.Modules);
         using var archive = new MemoryStream();
@@ -93,10 +94,13 @@ internal static class SnapshotCommand
         }
     }
 
-    private static async Task<CapturedCluster> CaptureAsync(Request request, Action<string> progress, CancellationToken cancellationToken)
+    private static async Task<CapturedCluster> CaptureAsync(
+        Request request, WaitIndicator waits, Action<string> progress, CancellationToken cancellationToken)
     {
-        await using var client = await ClusterConnector.ConnectAsync(request.Connection, request.Timeout, cancellationToken);
+        await using var client = await waits.ForAsync(
+            "the monitors", () => ClusterConnector.ConnectAsync(request.Connection, request.Timeout, cancellationToken));
         progress($"Connected to cluster {client.Monitors.Maps.MonMap?.Fsid} as {client.Monitors.Name}");
+        using var wait = waits.Begin("the cluster's maps and statistics");
         return await new ClusterCapture(client, request.Timeout, progress).ReadAsync(cancellationToken);
     }
 

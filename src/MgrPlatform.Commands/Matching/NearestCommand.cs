@@ -7,7 +7,7 @@ namespace MgrPlatform.Commands;
 /// Finds the command with the smallest edit distance to a mistyped one. A command that changes the cluster is never suggested,
 /// because users follow such hints without checking, and the intended command may not exist at all.
 /// </summary>
-internal static class NearestCommand
+public static class NearestCommand
 {
     private const int MaxTypedLength = 200;
 
@@ -19,6 +19,14 @@ internal static class NearestCommand
         "drain", "erase", "evict", "exit", "expire", "fail", "force", "format", "freeze", "injectargs", "kill", "lost", "newfs", "out",
         "pause", "prune", "purge", "reboot", "redeploy", "remove", "reset", "restart", "revoke", "rm", "rmfailed", "rmsnap", "shutdown",
         "stop", "swap", "terminate", "trash", "unlink", "unprotect", "unset", "wipe", "zap");
+
+    /// <summary>Returns the subcommand or option that a word most likely means, or null if none is close.</summary>
+    public static string? Among(IEnumerable<string> names, string typed) => names
+        .Where(name => typed.Length <= MaxTypedLength && name != typed)
+        .Select(name => (Name: name, Distance: EditDistance.Between(typed, name)))
+        .Where(static known => known.Distance <= AllowedMistakes(known.Name.TrimStart('-')))
+        .OrderBy(static known => known.Distance)
+        .FirstOrDefault().Name;
 
     internal static CommandEntry? Find(ImmutableArray<CommandEntry> entries, IReadOnlyList<string> words)
     {
@@ -37,9 +45,7 @@ internal static class NearestCommand
             }
 
             var distance = Distance(entry.Signature, words);
-            // Allow one mistake per three letters, but at least one and at most four.
-            var allowed = Math.Clamp(entry.Prefix.Length / 3, 1, 4);
-            if (distance <= allowed && distance < minCount)
+            if (distance <= AllowedMistakes(entry.Prefix) && distance < minCount)
             {
                 nearest = entry;
                 minCount = distance;
@@ -48,6 +54,8 @@ internal static class NearestCommand
 
         return nearest;
     }
+
+    private static int AllowedMistakes(string name) => Math.Clamp(name.Length / 3, 1, 4);
 
     private static bool IsHarmful(CommandSignature signature) =>
         signature.Words.Any(static word => word.Split('-', '_').Any(Harmful.Contains));

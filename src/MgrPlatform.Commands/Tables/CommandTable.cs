@@ -32,6 +32,10 @@ public sealed class CommandTable
     /// <summary>Returns the command with exactly this prefix, or null.</summary>
     public CommandEntry? Find(string prefix) => _byPrefix.TryGetValue(prefix, out var entries) ? entries[0] : null;
 
+    /// <summary>Returns the command with which a command line begins, whatever its arguments are, or null.</summary>
+    public CommandEntry? FindLongestPrefix(IReadOnlyList<string> words) =>
+        Entries.LastOrDefault(entry => words.Take(entry.Signature.Words.Length).SequenceEqual(entry.Signature.Words));
+
     /// <summary>Returns all signatures of a prefix. Ceph's monitors declare a few prefixes twice.</summary>
     public ImmutableArray<CommandEntry> FindAll(string prefix) => _byPrefix.TryGetValue(prefix, out var entries) ? entries : [];
 

@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Daemons;
+using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
@@ -62,14 +63,20 @@ internal static class SidecarServices
                 ? throw new CommandException(Errno.NotSupported, "'mgrp run' exits after one command; use 'mgrp sidecar' or the manager")
                 : Task.FromResult<uint?>(settings.Value.Term),
             KeySender = new DeferredSender<LocalSettings>(settings),
-            Preparation = (name, cancellationToken) => PrepareAsync(source.Value, name, cancellationToken),
+            Preparation = (name, cancellationToken) => PrepareAsync(source.Value, options, name, cancellationToken),
             PerfQueries = null,
         };
     }
 
-    private static Task PrepareAsync(IClusterSource source, string name, CancellationToken cancellationToken) =>
-        name is "counters" or "daemon_status" or "modified_config_options" or DaemonStateIndex.HealthMetricsName
-            ? throw new ModuleCallException(
-                -Errno.NotSupported, $"'{name}' is not available here, because daemons report it only to the active manager")
-            : source.PrepareAsync(name, cancellationToken);
+    private static async Task PrepareAsync(IClusterSource source, SidecarOptions options, string name, CancellationToken cancellationToken)
+    {
+        if (name is "counters" or "daemon_status" or "modified_config_options" or DaemonStateIndex.HealthMetricsName)
+        {
+            throw new ModuleCallException(
+                -Errno.NotSupported, $"'{name}' is not available here, because daemons report it only to the active manager");
+        }
+
+        using var wait = options.ReportWait?.Invoke(PgDocuments.Names.Contains(name) ? "OSD reports" : $"the cluster's {name}");
+        await source.PrepareAsync(name, cancellationToken);
+    }
 }

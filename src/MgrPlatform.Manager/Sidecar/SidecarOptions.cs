@@ -16,6 +16,9 @@ public sealed record SidecarOptions(ModuleHostOptions Host, string? StoreDirecto
     /// <summary>Modules without a stored mode send their changes.</summary>
     public bool Acts { get; init; }
 
+    /// <summary>Is called with the data that a module is about to wait for. The result is disposed when the wait ends.</summary>
+    public Func<string, IDisposable?>? ReportWait { get; init; }
+
     /// <inheritdoc cref="ModuleHostOptions.CommandLine"/>
     internal string CommandLine => StoreDirectory is null
         ? Host.CommandLine

@@ -6,7 +6,7 @@ using MgrPlatform.Modules.Sandbox;
 namespace MgrPlatform.Modules.Declarations;
 
 /// <summary>The options that the host gives every module, whatever its language: for its log, sandbox and limits.</summary>
-internal static class HostOptions
+public static class HostOptions
 {
     /// <summary>An option that the module declares itself takes precedence.</summary>
     public static ImmutableArray<OptionDeclaration> AddTo(ImmutableArray<OptionDeclaration> declared) =>

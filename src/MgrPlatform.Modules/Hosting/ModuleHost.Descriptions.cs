@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
-using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules.Hosting;
 
@@ -37,26 +35,32 @@ public sealed partial class ModuleHost
         cancellationToken);
 
     /// <summary>Loads a module without starting it.</summary>
-    /// <returns>Its commands, and why it would not run.</returns>
-    public async Task<(IReadOnlyList<CommandDeclaration> Commands, string? Problem)> DescribeAsync(
-        string module, CancellationToken cancellationToken)
+    /// <returns>Its declarations, and why it would not run.</returns>
+    public async Task<(ModuleDeclarations Declarations, string? Problem)> DescribeAsync(string module, CancellationToken cancellationToken)
+    {
+        if (Discover(module) is not { Plugin: { } plugin } agent)
+        {
+            return (ModuleDeclarations.None, "its directory does not have a valid module name");
+        }
+
+        var problem = plugin.Problem ?? await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken);
+        return (agent.Declarations, problem);
+    }
+
+    /// <summary>Takes what a module declared to another host, so that setting its secrets does not load it again.</summary>
+    public void Recall(string module, ModuleDeclarations declarations) =>
+        Discover(module)?.Recall(new ModuleDescription(Stamp: null, declarations));
+
+    /// <summary>Also finds a module whose directory has appeared since the last scan.</summary>
+    private ModuleAgent? Discover(string module)
     {
         if (_modules.Find(module) is null)
         {
             _registry.Scan(isFirst: false, atOnce: module);
         }
 
-        if (_modules.Find(module) is not { } agent)
-        {
-            return ([], "its directory does not have a valid module name");
-        }
-
-        var problem = agent.Plugin?.Problem ?? await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken);
-        return (agent.Declarations.Commands, problem);
+        return _modules.Find(module);
     }
-
-    /// <summary>The options of a module that has been loaded.</summary>
-    public OptionTable OptionsOf(string module) => new(module, _modules.Find(module)?.Declarations.Options ?? []);
 
     /// <summary>Starts only when no enabled module is starting, because those have priority.</summary>
     private void DescribeDisabled()

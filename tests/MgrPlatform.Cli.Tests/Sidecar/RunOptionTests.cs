@@ -51,6 +51,7 @@ public sealed class RunOptionTests : IDisposable
     [Theory]
     [InlineData("max_ag=5", @"^module probe has no option 'max_ag'; did you mean 'max_age'\?\nIts options are: max_age, filter, ")]
     [InlineData("max_age=5", "^option 'max_age' of module probe cannot be '5'; expected .*10 or more$")]
+    [InlineData("memory_mib=x", "^option 'memory_mib' of module probe cannot be 'x'; expected ")]
     [InlineData("pin=hunter2", @"^option 'pin' of module probe cannot be '\*\*\*'; expected ")]
     public async Task An_unknown_name_or_an_invalid_value_is_refused(string option, string message)
     {

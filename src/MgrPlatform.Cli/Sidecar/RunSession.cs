@@ -1,0 +1,156 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Words;
+using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Cli.Snapshots;
+using MgrPlatform.Client;
+using MgrPlatform.DevHost.Replay;
+using MgrPlatform.Manager.Hosting;
+using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Snapshots;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.Sidecar;
+
+/// <summary>Starts a module against a cluster or a file, and sends it the command of <c>mgrp run</c>.</summary>
+/// <param name="likely">The result of <see cref="ModuleFinder.FindOfflineAsync"/>.</param>
+internal sealed class RunSession(
+    CephArguments arguments, ModuleFinder finder, ModuleCandidate likely, WaitIndicator waits, ILoggerFactory loggers)
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly GivenOption[] _given = [.. arguments.ValuesOf("option").Select(GivenOption.Parse)];
+
+    public async Task<int> RunAsync(CancellationToken cancellationToken)
+    {
+        if (likely.Declarations is not null)
+        {
+            Array.ForEach(_given, option => option.Validate(likely));
+        }
+
+        var port = arguments.ValuesOf("debug-port").LastOrDefault();
+        var debug = DebugFlags.Read(arguments.ValuesOf("debug").Any(), port, module: null, waits: true);
+        var options = new SidecarOptions(finder.CreateHostOptions(arguments) with { Debug = debug }, StoreDirectory: null)
+        {
+            Acts = arguments.ValuesOf("act").Any(),
+            ReportWait = waits.BeginNested,
+        };
+        likely.Unpack(cancellationToken);
+        var plugin = PluginCatalog.Read(likely.Folder);
+        _ = InterpreterLookup.AskAheadAsync(plugin, options.Host.Python, options.Host.Node);
+        if (arguments.ValuesOf("from").LastOrDefault() is { } file)
+        {
+            return await RunOnFileAsync(file, options, cancellationToken);
+        }
+
+        var explainsOutage = plugin.Capabilities.Documents.Contains(DocumentNames.MonitorProbe);
+        try
+        {
+            // Such a module runs without a quorum too, so by default it does not wait for one.
+            return await RunOnClusterAsync(options, failsFast: explainsOutage && arguments.Connection.Timeout is null, cancellationToken);
+        }
+        catch (ClientException error) when (explainsOutage && error.Probe is { } probe)
+        {
+            Console.Error.WriteLine($"mgrp: {error.Message.Split('\n')[0]}");
+            await using var unconnected = await SidecarHost.StartAsync(probe, options, loggers, cancellationToken);
+            await CephCommand.AskSocketAsync(arguments, await StartModuleAsync(unconnected, cancellationToken), cancellationToken);
+            return ExitCode.Failure;
+        }
+    }
+
+    private async Task<int> RunOnFileAsync(string file, SidecarOptions options, CancellationToken cancellationToken)
+    {
+        var snapshot = await waits.ForAsync("the file to load", () => Task.FromResult(SnapshotReader.Read(file)));
+        options = options with { Host = options.Host with { Interceptor = new CommandReplay(snapshot.Replies, isSimulated: false) } };
+        await using var sidecar = await SidecarHost.StartAsync(ToCluster(snapshot), options, loggers, cancellationToken);
+        var module = await StartModuleAsync(sidecar, cancellationToken);
+        foreach (var omission in snapshot.Omissions)
+        {
+            Console.Error.WriteLine($"mgrp: {file}: {omission}");
+        }
+
+        return await CephCommand.AskSocketAsync(arguments, module, cancellationToken);
+    }
+
+    private async Task<int> RunOnClusterAsync(SidecarOptions options, bool failsFast, CancellationToken cancellationToken)
+    {
+        var configuration = ClusterConnector.FindConfiguration(arguments);
+        var timeout = arguments.Connection.Timeout ?? ConnectTimeout;
+        Task<ClusterClient> ConnectAsync() => waits.ForAsync("the monitors", () =>
+            ClusterConnector.ConnectAsync(configuration, timeout, failsFast, Console.Error, loggers, cancellationToken));
+        var recordPath = arguments.ValuesOf("record").LastOrDefault();
+        var recording = await Recording.StartAsync(recordPath, ConnectAsync, module: null, cancellationToken);
+        options = options with { Host = options.Host with { Interceptor = recording?.Recorder } };
+        await using var client = await ConnectAsync();
+        await using var sidecar = await waits.ForAsync("the monitors to send their maps", async () =>
+        {
+            await (failsFast ? client.Monitors.RequireQuorumAsync(cancellationToken) : Task.CompletedTask);
+            return await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
+        });
+        var module = await StartModuleAsync(sidecar, cancellationToken);
+        ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
+        var code = await CephCommand.AskSocketAsync(arguments, module, cancellationToken);
+        recording?.Save();
+        return code;
+    }
+
+    /// <summary>Warnings are printed only after this, so that the first line of a failed start is its cause.</summary>
+    private async Task<SingleModule> StartModuleAsync(SidecarHost sidecar, CancellationToken cancellationToken)
+    {
+        if (likely.Declarations is null && finder.FindLoadError(likely) is null)
+        {
+            // The guess declares its commands as it starts. If it has the command, nothing below loads it again.
+            var guess = await RunOnlyAsync(sidecar, likely.Name, cancellationToken);
+            if (guess is { State: ModuleState.Running, Declarations.CanRun: true })
+            {
+                likely.Remember(guess.Declarations);
+            }
+        }
+
+        var module = await finder.FindAsync(sidecar.Modules, cancellationToken);
+        module.Unpack(cancellationToken);
+        sidecar.Modules.Recall(module.Name, module.Declarations!);
+        foreach (var option in _given)
+        {
+            await option.ApplyAsync(sidecar, module, cancellationToken);
+        }
+
+        var status = await RunOnlyAsync(sidecar, module.Name, cancellationToken);
+        if (status?.State != ModuleState.Running)
+        {
+            // With cached declarations, this was the first attempt to load it.
+            var problem = status?.State == ModuleState.Unsupported
+                ? $"does not load: {status.Reason}"
+                : $"did not start: {status?.Reason}; --verbose prints its log";
+            throw new CommandLineException($"module {module.Name} {problem}", ExitCode.Failure);
+        }
+
+        if (sidecar.Modules.FindSandboxWarning(module.Name) is { } warning)
+        {
+            Console.Error.WriteLine($"mgrp: warning: module {module.Name}: {warning}");
+        }
+
+        return new SingleModule(sidecar, module.Name, waits);
+    }
+
+    private async Task<ModuleStatus?> RunOnlyAsync(SidecarHost sidecar, string module, CancellationToken cancellationToken)
+    {
+        using var wait = waits.Begin($"module {module} to start");
+        await sidecar.RunOnlyAsync(module, cancellationToken);
+        return sidecar.Modules.Modules.FirstOrDefault(known => known.Name == module);
+    }
+
+    private static SavedCluster ToCluster(ClusterSnapshot snapshot)
+    {
+        var options = snapshot.Options.Select(static JsonNode (option) => new JsonObject
+        {
+            ["section"] = option.Section, ["mask"] = option.Mask, ["name"] = option.Name, ["value"] = option.Value,
+        });
+        return new SavedCluster(
+            snapshot.MonMap, snapshot.OsdMap, snapshot.FsMap, snapshot.PgMap, snapshot.Metadata, new([.. options]), snapshot.Health,
+            DataSource.Of(snapshot), snapshot.MgrMapJson);
+    }
+}
