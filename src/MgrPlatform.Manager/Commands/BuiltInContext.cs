@@ -27,7 +27,7 @@ public sealed record BuiltInContext(PgMapSnapshot Map, UTime Now)
     public Func<DaemonKey, DaemonState?> FindDaemon { get; init; } = static _ => null;
 
     /// <summary>The devices by ID, in order.</summary>
-    internal Func<OrderedDictionary<string, DeviceUse>> Devices { get; init; } = static () => [];
+    internal DeviceIndex Devices { get; init; } = DeviceIndex.Empty;
 
     /// <summary>The device records in the monitors' config-key store, by full key.</summary>
     public IReadOnlyDictionary<string, string> DeviceRecords { get; init; } = new SortedList<string, string>();

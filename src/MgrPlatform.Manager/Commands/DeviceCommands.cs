@@ -14,7 +14,7 @@ internal static class DeviceCommands
         var table = new TextTable(("DEVICE", false), ("HOST:DEV", false), ("DAEMONS", false), ("WEAR", true), ("LIFE EXPECTANCY", false));
         return Reply(
             call,
-            context.Devices().Values,
+            context.Devices.ById.Values,
             table,
             device =>
             [
@@ -26,7 +26,7 @@ internal static class DeviceCommands
     public static BuiltInReply One(CommandCall call, BuiltInContext context)
     {
         var id = call.Arguments.Find("devid") ?? "";
-        if (!context.Devices().TryGetValue(id, out var device))
+        if (!context.Devices.ById.TryGetValue(id, out var device))
         {
             return BuiltInReply.Refuse(Errno.NotFound, $"device {id} not found");
         }
@@ -53,7 +53,7 @@ internal static class DeviceCommands
             return BuiltInReply.Refuse(Errno.NotFound, $"daemon {who} not found");
         }
 
-        var devices = context.Devices();
+        var devices = context.Devices.ById;
         var table = new TextTable(("DEVICE", false), ("HOST:DEV", false), ("EXPECTED FAILURE", false));
         return Reply(
             call,
@@ -68,7 +68,7 @@ internal static class DeviceCommands
         var table = new TextTable(("DEVICE", false), ("DEV", false), ("DAEMONS", false), ("EXPECTED FAILURE", false));
         return Reply(
             call,
-            context.Devices().Values.Where(device => device.IsOn(host)),
+            context.Devices.OnHost(host),
             table,
             device =>
             [

@@ -41,8 +41,10 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
 
     public IReadOnlyCollection<DaemonState> Daemons => Array.ConvertAll(Records, static record => record.State);
 
+    private DaemonRecord[] Records => Sorted.Records;
+
     /// <summary>Sorted by type and ID. Sorted again only after a daemon was added or removed, or its metadata changed.</summary>
-    private DaemonRecord[] Records
+    private SortedRecords Sorted
     {
         get
         {
@@ -54,7 +56,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
                 _sorted = sorted = new SortedRecords(version, [.. records]);
             }
 
-            return sorted.Records;
+            return sorted;
         }
     }
 
@@ -324,7 +326,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
 
     /// <summary>The status that services reported, and when they were last seen.</summary>
     public IReadOnlyList<(DaemonState Daemon, double StatusReceivedAt, double LastSeen)> Services() =>
-        [.. Records
+        [.. Sorted.Services
             .Where(static record => record.Owner is { IsService: true })
             .Select(static record => (record.State, record.StatusReceivedAt, record.LastSeen))];
 
@@ -396,5 +398,8 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         }
     }
 
-    private sealed record SortedRecords(long Version, DaemonRecord[] Records);
+    private sealed record SortedRecords(long Version, DaemonRecord[] Records)
+    {
+        public DaemonRecord[] Services { get; } = Array.FindAll(Records, static record => record.Registrant is not null);
+    }
 }

@@ -33,8 +33,7 @@ public sealed class ClusterState
     private TaskCompletionSource _nextOsdMap = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private uint _osdEpoch;
     private ConfigSnapshot? _published; // What the document "config" shows.
-    private volatile IReadOnlyCollection<DaemonState> _daemons = [];
-    private volatile Lazy<OrderedDictionary<string, DeviceUse>> _devices = new();
+    private volatile DeviceIndex _devices = DeviceIndex.Empty;
     private ImmutableArray<Func<string, Document?>> _sources = [];
 
     public ClusterState(RunningOptions options)
@@ -81,7 +80,7 @@ public sealed class ClusterState
     public ImmutableSortedDictionary<string, string> DeviceRecords { get; private set; } = NoTexts;
 
     /// <summary>The devices by ID, in order.</summary>
-    internal OrderedDictionary<string, DeviceUse> Devices => _devices.Value;
+    internal DeviceIndex Devices => _devices;
 
     /// <summary>The version that this manager reports. An upgrade begins with the managers, so it may exceed the monitors'.</summary>
     public CephBuild? Build { get; set; }
@@ -124,7 +123,7 @@ public sealed class ClusterState
         // ceph-mgr matches only the prefix of the name, so any other name with this prefix gives an empty document, not an error.
         return DeviceList.IsOne(name)
             ? new Document(
-                name, Documents.Find("devices")!.Version, () => JsonBytes.Write(json => DeviceList.WriteOne(_devices.Value, name, json)))
+                name, Documents.Find("devices")!.Version, () => JsonBytes.Write(json => DeviceList.WriteOne(_devices.ById, name, json)))
             : name.StartsWith("osd_map", StringComparison.Ordinal) ? new Document(name, 1, static () => EmptyObject)
             : null;
     }
@@ -159,7 +158,7 @@ public sealed class ClusterState
                 break;
             case MonitorEvent.KeysChanged { Keys.Prefix: DeviceRecord.KeyPrefix } changed:
                 DeviceRecords = Changed(DeviceRecords, changed.Keys);
-                PublishDevices();
+                PublishDevices(_devices.WithRecords(DeviceRecords));
                 break;
             case MonitorEvent.DigestArrived digest:
                 MonStatus = digest.MonStatus;
@@ -198,10 +197,9 @@ public sealed class ClusterState
     /// <param name="modifiedOptions">The options that some daemon does not have at its default.</param>
     public void SetDaemons(IReadOnlyCollection<DaemonState> daemons, IReadOnlyCollection<string> modifiedOptions)
     {
-        _daemons = daemons;
         Documents.Replace("osd_metadata", () => Metadata(daemons, "osd"));
         Documents.Replace("mds_metadata", () => Metadata(daemons, "mds"));
-        PublishDevices();
+        PublishDevices(_devices.WithDaemons(daemons));
         Documents.Publish("modified_config_options", JsonBytes.Write(json =>
         {
             json.WriteStartObject();
@@ -290,11 +288,10 @@ public sealed class ClusterState
         events.Add(new BackendEvent.Notified(NotifyTypes.OsdMap, NoId, document.Version));
     }
 
-    private void PublishDevices()
+    private void PublishDevices(DeviceIndex devices)
     {
-        var (daemons, records) = (_daemons, DeviceRecords);
-        var devices = _devices = new(() => DeviceList.Index(daemons, records));
-        Documents.Replace("devices", () => JsonBytes.Write(json => DeviceList.Write(devices.Value.Values, json)));
+        _devices = devices;
+        Documents.Replace("devices", () => JsonBytes.Write(json => DeviceList.Write(devices.ById.Values, json)));
     }
 
     private static ImmutableSortedDictionary<string, string> Changed(ImmutableSortedDictionary<string, string> before, MKVData keys)

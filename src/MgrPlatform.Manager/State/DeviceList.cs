@@ -8,11 +8,6 @@ internal static class DeviceList
 {
     private const string Prefix = "device ";
 
-    /// <summary>By ID, in order. The module <c>devicehealth</c> asks for each device separately.</summary>
-    public static OrderedDictionary<string, DeviceUse> Index(
-        IEnumerable<DaemonState> daemons, IReadOnlyDictionary<string, string> records) =>
-        new(DeviceUse.Of(daemons, records).Select(static device => KeyValuePair.Create(device.Id, device)), StringComparer.Ordinal);
-
     public static void Write(IEnumerable<DeviceUse> devices, Utf8JsonWriter json)
     {
         json.WriteStartObject();

@@ -7,20 +7,22 @@ namespace MgrPlatform.Manager.State;
 /// <param name="Id">Its model and serial number.</param>
 /// <param name="Locations">The host, device name and path of each attachment, sorted.</param>
 /// <param name="Daemons">The daemons that use it, sorted.</param>
-internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string Name, string Path)> Locations, IReadOnlyList<string> Daemons)
+internal sealed record DeviceUse(
+    string Id, IReadOnlyList<(string Host, string Name, string Path)> Locations, IReadOnlyList<DaemonKey> Daemons)
 {
     public required DeviceRecord Record { get; init; }
 
+    /// <param name="daemons">At least all that use these devices.</param>
     /// <param name="records">The records by full key. A device with a record stays listed when no daemon uses it.</param>
-    public static IEnumerable<DeviceUse> Of(IEnumerable<DaemonState> daemons, IReadOnlyDictionary<string, string> records)
+    public static IEnumerable<DeviceUse> Of(
+        IEnumerable<string> ids, IEnumerable<DaemonState> daemons, IReadOnlyDictionary<string, string> records)
     {
         var uses = daemons.SelectMany(Devices).ToLookup(static use => use.Id, StringComparer.Ordinal);
-        return uses.Select(static device => device.Key).Union(records.Keys.Select(static key => key[DeviceRecord.KeyPrefix.Length..]))
-            .Order(StringComparer.Ordinal)
+        return ids.Where(id => uses.Contains(id) || records.ContainsKey(DeviceRecord.KeyPrefix + id))
             .Select(id => new DeviceUse(
                 id,
                 [.. uses[id].Select(static use => use.Location).Distinct().Order()],
-                [.. uses[id].Select(static use => use.Daemon).Distinct().Order(StringComparer.Ordinal)])
+                [.. uses[id].Select(static use => use.Daemon).Distinct().OrderBy(static key => key.ToString(), StringComparer.Ordinal)])
             {
                 Record = DeviceRecord.Of(id, records),
             });
@@ -28,20 +30,7 @@ internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string N
 
     /// <summary>The devices of one daemon, sorted.</summary>
     public static IEnumerable<string> IdsOf(DaemonState daemon) =>
-        Devices(daemon).Select(static use => use.Id).Distinct().Order(StringComparer.Ordinal);
-
-    public bool IsOn(string host)
-    {
-        for (var at = 0; at < Locations.Count; at++)
-        {
-            if (Locations[at].Host == host)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+        Pairs(daemon.Metadata.GetValueOrDefault("device_ids", "")).Values.Distinct().Order(StringComparer.Ordinal);
 
     public void Write(Utf8JsonWriter json)
     {
@@ -61,7 +50,7 @@ internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string N
         json.WriteStartArray("daemons");
         foreach (var daemon in Daemons)
         {
-            json.WriteStringValue(daemon);
+            json.WriteStringValue(daemon.ToString());
         }
 
         json.WriteEndArray();
@@ -69,11 +58,11 @@ internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string N
         json.WriteEndObject();
     }
 
-    private static IEnumerable<(string Id, (string Host, string Name, string Path) Location, string Daemon)> Devices(DaemonState daemon)
+    private static IEnumerable<(string Id, (string Host, string Name, string Path) Location, DaemonKey Daemon)> Devices(DaemonState daemon)
     {
         var paths = Pairs(daemon.Metadata.GetValueOrDefault("device_paths", ""));
         return Pairs(daemon.Metadata.GetValueOrDefault("device_ids", ""))
-            .Select(pair => (pair.Value, (daemon.Hostname, pair.Key, paths.GetValueOrDefault(pair.Key, "")), daemon.Key.ToString()));
+            .Select(pair => (pair.Value, (daemon.Hostname, pair.Key, paths.GetValueOrDefault(pair.Key, "")), daemon.Key));
     }
 
     // "sda=MODEL_SERIAL,sdb=…"

@@ -22,7 +22,7 @@ internal sealed class BuiltInSources(
         Services = () => services.Current,
         ServiceStatus = ServiceStatus,
         FindDaemon = daemons.Find,
-        Devices = () => state.Devices,
+        Devices = state.Devices,
         DeviceRecords = state.DeviceRecords,
         IsConnected = osd => ConnectionsOf(osd).Any(),
         OptionsOf = OptionsOf,

@@ -23,7 +23,7 @@ public sealed class DaemonCommandTests
     private static readonly BuiltInContext Context = new(PgMapSnapshot.Empty, default)
     {
         FindDaemon = static key => Array.Find(Daemons, daemon => daemon.Key == key),
-        Devices = static () => DeviceList.Index(Daemons, ImmutableDictionary<string, string>.Empty),
+        Devices = DeviceIndex.Empty.WithDaemons(Daemons),
         OptionsOf = static (type, id) => (type, id) == ("osd", "0") ? Options() : null,
     };
 
