@@ -25,8 +25,8 @@ public sealed class ClusterClient : IAsyncDisposable
     {
         _ownTransport = transport is null ? new SocketTransport() : null;
         var us = new LocalEntity(EntityType.Client, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), Supported: Features.Client);
-        _endpoint = new MessengerEndpoint(
-            us, MessengerOptions.Default, transport ?? _ownTransport!, time, loggers.CreateLogger<MessengerEndpoint>());
+        var messenger = MessengerOptions.Default with { Tick = TimeSpan.FromSeconds(1) }; // A client has no acknowledgements to send.
+        _endpoint = new MessengerEndpoint(us, messenger, transport ?? _ownTransport!, time, loggers.CreateLogger<MessengerEndpoint>());
 
         // A tool accepts no connections, so it needs no rotating keys even under a daemon's name. The monitors have none for
         // 'mon.'.

@@ -15,12 +15,18 @@ public sealed class DirectoryEvents : IDisposable
     /// <summary>ext4, XFS, Btrfs, ZFS, tmpfs and overlayfs. A network file system does not report what other machines write.</summary>
     private static readonly uint[] LocalFileSystems = [0xEF53, 0x58465342, 0x9123683E, 0x2FC12FC1, 0x01021994, 0x794C7630];
 
+    /// <summary>Copying a large tree must not keep a CPU busy with its events.</summary>
+    private static readonly TimeSpan ReadPause = TimeSpan.FromMilliseconds(100);
+
     private readonly Lock _lock = new();
     private readonly SafeFileHandle _queue = new(Libc.CreateInotify(Libc.NonBlocking | Libc.CloseOnExec), ownsHandle: true);
     private long _version;
 
     /// <summary>All hosts of a process share it, because a user can have only 128 inotify instances by default.</summary>
-    public static DirectoryEvents Shared { get; } = new();
+    public static DirectoryEvents Shared { get; } = StartShared();
+
+    /// <summary>Raised on any thread when <see cref="ReadVersion"/> finds events. The shared instance calls that by itself.</summary>
+    public event Action? Changed;
 
     /// <summary>Watches a directory and its direct entries until it is deleted.</summary>
     /// <param name="directory">UTF-8, with a terminating zero.</param>
@@ -42,6 +48,7 @@ public sealed class DirectoryEvents : IDisposable
             for (var reads = 0; reads < MaxReads && Libc.Read(_queue, events) > 0; reads++)
             {
                 _version++;
+                Changed?.Invoke();
             }
 
             return _version;
@@ -49,4 +56,22 @@ public sealed class DirectoryEvents : IDisposable
     }
 
     public void Dispose() => _queue.Dispose();
+
+    private static DirectoryEvents StartShared()
+    {
+        var events = new DirectoryEvents();
+        new Thread(events.Follow) { IsBackground = true, Name = "File events" }.UnsafeStart();
+        return events;
+    }
+
+    private unsafe void Follow()
+    {
+        while (!_queue.IsInvalid)
+        {
+            var entry = new Libc.PollEntry((int)_queue.DangerousGetHandle());
+            _ = Libc.Poll(&entry, 1, -1);
+            ReadVersion();
+            Thread.Sleep(ReadPause);
+        }
+    }
 }

@@ -49,12 +49,12 @@ public static class ProcessTable
         return numbers;
     }
 
-    /// <summary>The exact CPU time of all threads, with one system call. Null when the process is gone.</summary>
-    public static long? CpuNanoseconds(int processId)
-    {
-        // The clock id that clock_getcpuclockid(3) computes.
-        return Libc.GetClockTime((~processId << 3) | 2, out var time) == 0 ? time.TotalNanoseconds : null;
-    }
+    /// <summary>The exact CPU time of all threads, with one system call. Null if there is no such process, or it is a thread.</summary>
+    public static long? CpuNanoseconds(int processId) =>
+        Libc.GetClockTime(CpuClockOf(processId), out var time) == 0 ? time.TotalNanoseconds : null;
+
+    /// <summary>The clock id that clock_getcpuclockid(3) computes.</summary>
+    internal static int CpuClockOf(int processId) => (~processId << 3) | 2;
 
     /// <summary>Negative when the process is gone.</summary>
     public static int SessionOf(int processId) => Libc.SessionOf(processId);

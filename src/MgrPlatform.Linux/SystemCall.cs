@@ -29,6 +29,8 @@ public readonly record struct SystemCall(int X64, int Arm64)
     public static readonly SystemCall FchmodAt = new(268, 53), FchownAt = new(260, 54), SetXattr = new(188, 5), RemoveXattr = new(197, 14),
         ReadLinkAt = new(267, 78), Pread = new(17, 67), RecvMsg = new(47, 212);
 
+    public static readonly SystemCall TimerCreate = new(222, 107), TimerSetTime = new(223, 110), TimerDelete = new(226, 111);
+
     /// <summary>They reach other processes of the user, or parts of the kernel that no module needs.</summary>
     public static readonly SystemCall[] NeverAllowed =
     [

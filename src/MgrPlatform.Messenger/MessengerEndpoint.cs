@@ -4,6 +4,7 @@ using MgrPlatform.Messenger.Connections;
 using MgrPlatform.Messenger.Listening;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Threading;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
@@ -202,36 +203,36 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
 
     private async Task TickAsync()
     {
-        using var timer = new PeriodicTimer(_context.Options.Tick, _context.Time);
-        try
+        var due = new AsyncSignal();
+        await using var stop = _stopped.Token.Register(() => due.Set());
+        using var timer = _context.Time.CreateAlignedTimer(() => due.Set(isInline: true), _context.Options.Tick);
+        for (var tick = 1L; !_stopped.IsCancellationRequested; tick++)
         {
-            for (var tick = 1L; await timer.WaitForNextTickAsync(_stopped.Token); tick++)
+            await due.WaitAsync();
+            CheckConnections(checksLossy: tick % _context.Options.TicksPerLossyCheck == 0);
+        }
+    }
+
+    private void CheckConnections(bool checksLossy)
+    {
+        foreach (var link in _halfOpen.Snapshot())
+        {
+            link.Tick();
+        }
+
+        var connections = Connections;
+        foreach (var connection in connections)
+        {
+            if (checksLossy || !connection.IsLossy)
             {
-                foreach (var link in _halfOpen.Snapshot())
-                {
-                    link.Tick();
-                }
-
-                var connections = Connections;
-                var checksLossy = tick % _context.Options.TicksPerLossyCheck == 0;
-                foreach (var connection in connections)
-                {
-                    if (checksLossy || !connection.IsLossy)
-                    {
-                        connection.Tick();
-                    }
-                }
-
-                foreach (var greedy in HeldTotal.Greedy(
-                    connections, static one => one.HeldBytes, static one => one.IsLossy, _context.Options.HeldTotal))
-                {
-                    greedy.CutOff("the total buffer limit was exceeded, and this connection has one of the largest buffers");
-                }
+                connection.Tick();
             }
         }
-        catch (OperationCanceledException)
+
+        var limit = _context.Options.HeldTotal;
+        foreach (var greedy in HeldTotal.Greedy(connections, static one => one.HeldBytes, static one => one.IsLossy, limit))
         {
-            // The endpoint has stopped.
+            greedy.CutOff("the total buffer limit was exceeded, and this connection has one of the largest buffers");
         }
     }
 }

@@ -16,6 +16,9 @@ public sealed record MessengerOptions
     /// <summary>A peer that has been silent for this long is disconnected. Time spent in the local handler does not count.</summary>
     public TimeSpan KeepaliveTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>A peer that reads nothing for this long is disconnected. By default it is <see cref="KeepaliveTimeout"/>.</summary>
+    public TimeSpan? WriteTimeout { get; init; }
+
     /// <summary>The initial delay before a lossless session reconnects. It doubles after each failure, with 25% random jitter.</summary>
     public TimeSpan ReconnectDelay { get; init; } = TimeSpan.FromSeconds(0.1);
 

@@ -11,16 +11,20 @@ public sealed class ReferenceTests
     {
         ["Wire"] = [],
         ["Linux"] = [],
-        ["Messenger"] = ["Linux", "Wire"],
-        ["Commands"] = ["Linux", "Wire"],
+        ["Threading"] = [],
+        ["Messenger"] = ["Linux", "Threading", "Wire"],
+        ["Commands"] = ["Linux", "Threading", "Wire"],
         ["Configuration"] = ["Wire"],
         ["Client"] = ["Commands", "Configuration", "Linux", "Messenger", "Wire"],
         ["Consensus"] = [],
         ["Monitor"] = ["Commands", "Configuration", "Consensus", "Linux", "Messenger", "Wire"],
         ["Placement"] = ["Commands", "Configuration", "Modules", "Monitor", "PluginSdk", "Snapshots", "Wire"],
         ["Manager"] =
-            ["Client", "Commands", "Configuration", "Linux", "Messenger", "Modules", "Placement", "PluginSdk", "Snapshots", "Wire"],
-        ["Modules"] = ["Commands", "Configuration", "Linux", "PluginSdk", "Script"],
+        [
+            "Client", "Commands", "Configuration", "Linux", "Messenger", "Modules", "Placement", "PluginSdk", "Snapshots", "Threading",
+            "Wire",
+        ],
+        ["Modules"] = ["Commands", "Configuration", "Linux", "PluginSdk", "Script", "Threading"],
         ["Script"] = [],
         ["Script.Native"] = ["Script"],
         ["SharedRunner"] = ["Linux", "PluginSdk.Runner", "Script"],
@@ -38,7 +42,7 @@ public sealed class ReferenceTests
         ["Cli"] =
         [
             "CephTool", "Client", "Commands", "Configuration", "DevCluster", "DevHost", "Linux", "Logging", "Manager", "Messenger",
-            "Modules", "Monitor", "Snapshots", "Wire",
+            "Modules", "Monitor", "Snapshots", "Threading", "Wire",
         ],
         ["PluginSdk"] = [],
         ["PluginSdk.Runner"] = ["PluginSdk"],

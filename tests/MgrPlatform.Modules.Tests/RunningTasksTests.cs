@@ -1,3 +1,5 @@
+using MgrPlatform.Threading;
+
 namespace MgrPlatform.Modules.Tests;
 
 public sealed class RunningTasksTests

@@ -1,4 +1,5 @@
 using System.Text;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Hosting;
 
 namespace MgrPlatform.Cli.Daemons;
@@ -7,8 +8,6 @@ namespace MgrPlatform.Cli.Daemons;
 internal sealed class ServiceNotices : BackgroundService
 {
     public const string SocketVariable = "NOTIFY_SOCKET";
-
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private volatile Func<CancellationToken, Task<string>>? _askStatus;
 
@@ -31,9 +30,9 @@ internal sealed class ServiceNotices : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Interval);
-        while (Environment.GetEnvironmentVariable(SocketVariable) is not null && await timer.WaitForNextTickAsync(stoppingToken))
+        while (Environment.GetEnvironmentVariable(SocketVariable) is not null)
         {
+            await TimeProvider.System.DelayUntilNextAsync(AlignedTimers.IdlePeriod, stoppingToken);
             if (_askStatus is { } ask)
             {
                 Notify($"WATCHDOG=1\nSTATUS={await ask(stoppingToken)}");

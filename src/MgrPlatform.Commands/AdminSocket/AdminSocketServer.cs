@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Commands.AdminSocket;

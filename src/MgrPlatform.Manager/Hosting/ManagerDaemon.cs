@@ -14,6 +14,7 @@ using MgrPlatform.Manager.Term;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Threading;
 using MgrPlatform.Wire.Maps.Mgr;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -25,7 +26,6 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 {
     private const int MergeInputsAbove = 256;
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan TimerSlack = TimeSpan.FromMilliseconds(10); // A timer may fire slightly early.
 
     private readonly ManagerOptions _options;
     private readonly Func<ActiveTerm> _openTerm;
@@ -149,7 +149,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         var its = term?.Turns;
         while (Volatile.Read(ref _turns) == own || (Role == ManagerRole.Active && term is not null && _term == term && term.Turns == its))
         {
-            await Task.Delay(TickInterval, _time, cancellationToken);
+            await _time.DelayUntilNextAsync(AlignedTimers.IdlePeriod, cancellationToken);
         }
     }
 
@@ -300,7 +300,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
             _turns++;
             effects.Clear();
             FollowMapProblem(effects);
-            _machine.Step(input, _time.GetElapsedTime(_started), effects);
+            _machine.Step(input, _time.GetTimerClock(), effects);
             foreach (var effect in effects)
             {
                 await ExecuteAsync(effect);
@@ -320,11 +320,11 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     /// <summary>An idle manager wakes up only for its beacons.</summary>
     private void PaceTicks()
     {
-        var idle = _readyEpoch.IsHeld || _queries.IsDue ? TimeSpan.Zero : _machine.IdleTime(_time.GetElapsedTime(_started));
+        var idle = _readyEpoch.IsHeld || _queries.IsDue ? TimeSpan.Zero : _machine.IdleTime(_time.GetTimerClock());
         var skipsTicks = idle > TickInterval;
         if (skipsTicks || _isSkippingTicks)
         {
-            _timer?.Change(skipsTicks ? idle + TimerSlack : TickInterval / 2, TickInterval);
+            _timer?.Change(skipsTicks ? idle : TickInterval / 2, skipsTicks ? _options.Role.BeaconInterval : TickInterval);
         }
 
         _isSkippingTicks = skipsTicks;
@@ -340,7 +340,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         }
 
         _mapProblem = maps.Problem;
-        var now = _time.GetElapsedTime(_started);
+        var now = _time.GetTimerClock();
         if (maps.Problem is { } problem)
         {
             Log.BeaconsStopped(_logger, _identity.ManagerId, problem);

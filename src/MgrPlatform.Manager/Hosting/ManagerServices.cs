@@ -7,6 +7,7 @@ using MgrPlatform.Manager.Term;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Threading;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,7 +21,7 @@ namespace MgrPlatform.Manager.Hosting;
 internal static class ManagerServices
 {
     // The manager's own connections are lossy, so a tick sends no acknowledgements. It only checks timeouts of several seconds.
-    private static readonly MessengerOptions Outgoing = MessengerOptions.Default with { Tick = TimeSpan.FromSeconds(1) };
+    private static readonly MessengerOptions Outgoing = MessengerOptions.Default with { Tick = AlignedTimers.IdlePeriod };
 
     public static IServiceCollection AddManager(this IServiceCollection services, ManagerOptions options, ConfigSnapshot config) => services
         .AddSingleton(options)

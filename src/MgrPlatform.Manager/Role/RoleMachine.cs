@@ -49,7 +49,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     public TimeSpan IdleTime(TimeSpan now)
     {
         var isSettled = Role == ManagerRole.Standby || (Role == ManagerRole.Active && _commands.IsSettled && !_hasNews);
-        return isSettled && _lastBeacon is { } last ? last + options.BeaconInterval - now : TimeSpan.Zero;
+        return isSettled && _lastBeacon is { } last ? NextBeaconAfter(last) - now : TimeSpan.Zero;
     }
 
     /// <param name="now">From any beginning; never smaller than before.</param>
@@ -274,11 +274,15 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         Advance(now, effects);
         // A client unknown to the monitors could still write after a failover. The changes of one tick share one beacon.
         var isAtOnce = (Role == ManagerRole.Active && _commands.Tick(_takeTables, now)) || (IsStartingOrActive && _hasNews);
-        if (isAtOnce || _lastBeacon is not { } last || now - last >= options.BeaconInterval)
+        if (isAtOnce || _lastBeacon is not { } last || now >= NextBeaconAfter(last))
         {
             Beacon(now, effects);
         }
     }
+
+    /// <summary>At a multiple of the interval, when the manager's other timers fire too.</summary>
+    private TimeSpan NextBeaconAfter(TimeSpan last) =>
+        last + options.BeaconInterval - TimeSpan.FromTicks(last.Ticks % options.BeaconInterval.Ticks);
 
     private void Beacon(TimeSpan now, ICollection<RoleEffect> effects)
     {

@@ -8,6 +8,7 @@ using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Sidecar;
@@ -104,7 +105,7 @@ internal sealed class ClientSource : IClusterSource
                 Errno.TimedOut, _client.Monitors.Maps.Problem ?? $"the monitors did not send their maps; {ClientCommands.NeededCaps}");
         }
 
-        _timer = _time.CreateTimer(_ => _inputs.Post(new TermInput.Tick()), null, TickPeriod, TickPeriod);
+        _timer = _time.CreateAlignedTimer(() => _inputs.Post(new TermInput.Tick()), TickPeriod);
     }
 
     public bool Has(string document) => true;

@@ -75,7 +75,7 @@ internal sealed class TermLoop(
                 server.SendChangedQueries();
                 break;
             case TermInput.AllOsdsReported:
-                timer.Restart(); // The first report to the monitors need not wait for the next tick.
+                timer.PostTick(); // The first report to the monitors need not wait for the next tick.
                 break;
             case TermInput.MetadataKnown known:
                 metadata.TakeMetadata(known);

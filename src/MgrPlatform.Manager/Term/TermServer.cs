@@ -11,6 +11,7 @@ using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Threading;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -24,8 +25,13 @@ internal sealed partial class TermServer : IDaemonServerOwner, IAsyncDisposable
     {
         Unauthenticated = 8192,
         UnauthenticatedPerAddress = 4096,
-        Tick = TimeSpan.FromSeconds(1), // A tick visits every session, and lossy ones have no acknowledgements to send.
-        TicksPerLossyCheck = 5,
+        Tick = AlignedTimers.IdlePeriod, // A tick visits every session, and lossy ones have no acknowledgements to send.
+        TicksPerLossyCheck = 3,
+
+        // A dead session costs only memory. ceph-mgr sends no keepalives, and closes a silent session after 15 minutes.
+        KeepaliveInterval = TimeSpan.FromSeconds(60),
+        KeepaliveTimeout = TimeSpan.FromSeconds(90),
+        WriteTimeout = MessengerOptions.Default.KeepaliveTimeout,
     };
 
     private readonly DaemonStateIndex _daemons;

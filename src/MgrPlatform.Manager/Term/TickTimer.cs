@@ -1,5 +1,6 @@
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Role;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Manager.Term;
 
@@ -14,7 +15,7 @@ internal sealed class TickTimer(InputQueue<TermInput> inputs, TimeSpan period, T
     /// <summary>A tick is queued, or the loop is handling one.</summary>
     public bool IsPending => Volatile.Read(ref _isPending);
 
-    public void Start() => _timer = time.CreateTimer(_ => PostTick(), null, Period, Period);
+    public void Start() => _timer = time.CreateAlignedTimer(PostTick, Period);
 
     public ValueTask StopAsync() => _timer?.DisposeAsync() ?? ValueTask.CompletedTask;
 
@@ -23,12 +24,9 @@ internal sealed class TickTimer(InputQueue<TermInput> inputs, TimeSpan period, T
         if (changed != Period)
         {
             Period = changed;
-            _timer?.Change(changed, changed);
+            _timer?.Change(time.UntilNext(changed), changed);
         }
     }
-
-    /// <summary>Fires now, and counts the next period from now.</summary>
-    public void Restart() => _timer?.Change(TimeSpan.Zero, Period);
 
     /// <summary>Does nothing while a tick is pending. Ticks that piled up behind a slow one would leave no time for other inputs.</summary>
     public void PostTick()

@@ -1,4 +1,5 @@
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Messenger.Connections;

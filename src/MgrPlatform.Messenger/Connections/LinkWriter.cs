@@ -190,7 +190,8 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     private void StopStalled(TimeSpan time)
     {
         var options = context.Options;
-        var limit = options.KeepaliveTimeout + TimeSpan.FromSeconds((double)Volatile.Read(ref _flushing) / options.SlowestPeer);
+        var timeout = options.WriteTimeout ?? options.KeepaliveTimeout;
+        var limit = timeout + TimeSpan.FromSeconds((double)Volatile.Read(ref _flushing) / options.SlowestPeer);
         if (time > limit && link.Reason is null)
         {
             link.CutOff(new CloseReason(CloseKind.TimedOut, $"the peer did not read its messages within {limit.TotalSeconds:0.#} s"));

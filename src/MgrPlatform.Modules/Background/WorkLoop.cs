@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Background;
 

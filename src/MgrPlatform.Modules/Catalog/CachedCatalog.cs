@@ -20,11 +20,14 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
 
     private const int MaxInterval = 10;
 
-    /// <summary>A watched folder is still checked this often: a write through a hard link or a bind mount causes no event.</summary>
-    private const int WatchedInterval = 20;
+    /// <summary>A larger tree would use up the user's inotify watches.</summary>
+    private const int MaxWatches = 500;
 
-    /// <summary>An unwatched folder is read again after this many scans, in case its file system's times are unreliable.</summary>
-    private const int ScansPerRead = 120;
+    /// <summary>Every folder is checked after this long: a write through a hard link or a bind mount causes no event.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(8);
+
+    /// <summary>An unwatched folder is read again after this long, in case its file system's times are unreliable.</summary>
+    private static readonly TimeSpan ReadInterval = TimeSpan.FromMinutes(1);
 
     private Dictionary<string, Folder> _folders = new(StringComparer.Ordinal);
 
@@ -34,42 +37,64 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     /// <summary>How many times an entry was checked.</summary>
     public long Checks { get; private set; }
 
+    /// <summary>A folder has just changed, or has events that the last scan did not check. Thread-safe.</summary>
+    public bool IsSettling { get; private set; }
+
+    /// <summary>The names of the plugins whose changes only a scan would find. Thread-safe.</summary>
+    public IReadOnlyList<string> Unwatched { get; private set; } = [];
+
     /// <summary>Makes the next scan read every folder.</summary>
     public void Clear() => _folders.Clear();
 
     /// <inheritdoc cref="PluginCatalog.Scan(IEnumerable{string})"/>
-    public ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths)
+    public ImmutableSortedDictionary<string, Plugin> Scan(IReadOnlyList<string> paths)
     {
+        foreach (var path in paths)
+        {
+            events.TryWatch(Entry.Encode(path)); // For new plugins. Each time, because the directory may have been replaced.
+        }
+
         var eventVersion = events.ReadVersion();
         var seen = new Dictionary<string, Folder>(_folders.Count, StringComparer.Ordinal);
         var found = PluginCatalog.Scan(paths, path =>
         {
-            var folder = _folders.TryGetValue(path, out var known) && IsUnchanged(known, eventVersion) ? known : Read(path);
+            var folder = _folders.TryGetValue(path, out var known) && IsUnchanged(path, known, eventVersion) ? known : Read(path);
             seen[path] = folder;
             return folder.Plugin;
         });
         _folders = seen;
+        IsSettling = seen.Values.Any(folder => folder.IsWatched is not { } watched || (watched && folder.EventVersion != eventVersion));
+        Unwatched = [.. from pair in seen where pair.Value.IsWatched == false || pair.Value.IsBehindLink select Path.GetFileName(pair.Key)];
         return found;
     }
 
-    private bool IsUnchanged(Folder folder, long eventVersion)
+    private static bool IsBehindLink(string? path) =>
+        path is not null && (Posix.TryStat(path) is { IsLink: true } || IsBehindLink(Path.GetDirectoryName(path)));
+
+    private bool IsUnchanged(string path, Folder folder, long eventVersion)
     {
         folder.Scans++;
-        if (folder.Entries is not { } entries || (folder.IsWatched != true && folder.Scans >= ScansPerRead))
+        if (folder.Entries is not { } entries || (folder.IsWatched != true && time.GetElapsedTime(folder.ReadAt) >= ReadInterval))
         {
             return false;
         }
 
         var isQuiet = folder.IsWatched == true && folder.EventVersion == eventVersion;
-        var interval = isQuiet ? WatchedInterval : Math.Min(1 + (entries.Length / EntriesPerScan), MaxInterval);
-        if (folder.Scans % interval != 0)
+        var interval = Math.Min(1 + (entries.Length / EntriesPerScan), MaxInterval);
+        var isOverdue = time.GetElapsedTime(folder.CheckedAt) >= CheckInterval * (isQuiet ? interval : 1);
+        if (!isOverdue && (isQuiet || folder.Scans % interval != 0))
         {
             return IsUnchanged(entries[0]); // A link in the folder's path can be changed without an event.
         }
 
-        // Before the check, so that no change is missed. A large tree would use up the user's inotify watches.
-        folder.IsWatched ??= entries.Length < EntriesPerScan && Array.TrueForAll(entries, TryWatch);
+        if (folder.IsWatched is null)
+        {
+            folder.IsWatched = TryWatch(entries); // Before the check, so that no change is missed.
+            folder.IsBehindLink = IsBehindLink(path);
+        }
+
         folder.EventVersion = eventVersion;
+        folder.CheckedAt = time.GetTimestamp();
         return Array.TrueForAll(entries, IsUnchanged);
     }
 
@@ -79,12 +104,26 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         return Posix.VersionOf(entry.Path) == entry.Version;
     }
 
-    private bool TryWatch(Entry entry) => Posix.TryStat(Encoding.UTF8.GetString(entry.Path.AsSpan(..^1))) switch
+    /// <summary>A file needs no watch of its own, because its directory has one.</summary>
+    private bool TryWatch(Entry[] entries)
     {
-        { IsLink: true } => false,
-        { IsDirectory: true } => events.TryWatch(entry.Path),
-        _ => true, // Its directory is watched.
-    };
+        List<byte[]> directories = [];
+        foreach (var entry in entries)
+        {
+            var status = Posix.TryStat(Encoding.UTF8.GetString(entry.Path.AsSpan(..^1)));
+            if (status is { IsLink: true })
+            {
+                return false;
+            }
+
+            if (status is { IsDirectory: true })
+            {
+                directories.Add(entry.Path);
+            }
+        }
+
+        return directories.Count <= MaxWatches && directories.TrueForAll(events.TryWatch);
+    }
 
     private Folder Read(string path)
     {
@@ -93,7 +132,7 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         var plugin = PluginCatalog.ReadIfPlugin(path);
         if (plugin?.Problem is not null)
         {
-            return new Folder(plugin, null); // It may not be fully readable.
+            return new Folder(plugin, null) { IsWatched = false }; // It may not be fully readable.
         }
 
         // Recorded after the read. Anything that has changed since the read began is too recent, and so is read again next time.
@@ -104,17 +143,19 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
             {
                 if (entry.Version.ChangedSeconds >= settled || entries.Count >= FolderFiles.Limit)
                 {
-                    return new Folder(plugin, null);
+                    // A tree that is too large, or a time in the future, does not settle.
+                    var willSettle = Math.Abs(entry.Version.ChangedSeconds - settled) <= 2 * SettleSeconds;
+                    return new Folder(plugin, null) { IsWatched = willSettle ? null : false };
                 }
 
                 entries.Add(entry);
             }
 
-            return new Folder(plugin, [.. entries]);
+            return new Folder(plugin, [.. entries]) { ReadAt = time.GetTimestamp() };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return new Folder(plugin, null);
+            return new Folder(plugin, null) { IsWatched = false };
         }
     }
 
@@ -129,9 +170,11 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
 
     private readonly record struct Entry(byte[] Path, Posix.FileVersion Version)
     {
+        public static byte[] Encode(string path) => Encoding.UTF8.GetBytes(path + '\0');
+
         public static Entry Of(string path)
         {
-            var bytes = Encoding.UTF8.GetBytes(path + '\0');
+            var bytes = Encode(path);
             return new Entry(bytes, Posix.VersionOf(bytes));
         }
     }
@@ -144,6 +187,12 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         public Entry[]? Entries { get; } = entries;
 
         public int Scans { get; set; }
+
+        public long ReadAt { get; init; }
+
+        public long CheckedAt { get; set; }
+
+        public bool IsBehindLink { get; set; }
 
         /// <summary>Null before the first check.</summary>
         public bool? IsWatched { get; set; }

@@ -6,7 +6,8 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Dispatch;
 
 /// <summary>Passes a command to the feature or the module that owns it.</summary>
-internal sealed class CommandRouter(HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleCommandTable commands)
+internal sealed class CommandRouter(
+    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleCommandTable commands, HostSignals signals)
 {
     /// <param name="entry">From the command table; null when the command is not there.</param>
     public async Task<CommandResult> ExecuteAsync(CommandEntry? entry, CommandRequest request, CancellationToken cancellationToken)
@@ -47,6 +48,7 @@ internal sealed class CommandRouter(HostEnvironment env, FeatureRegistry feature
             return CommandResult.Failure(Errno.NotSupported, $"module '{entry.Owner}' was removed");
         }
 
+        signals.KeepPolling(); // Starting a program takes too little CPU time to raise an alarm.
         var execute = () => agent.ExecuteAsync(request, cancellationToken);
         foreach (var filter in features.CommandFilters)
         {

@@ -35,11 +35,13 @@ internal sealed partial class EventForwarder(
                 break;
             case BackendEvent.OptionsChanged options:
                 PushOptions(options.Keys);
+                signals.KeepPolling();
                 break;
             case BackendEvent.StoreChanged store:
                 Push(PairChanges.Store, store.Keys, env.Backend.Store);
                 PushOptions([.. store.Keys.Select(ModuleSecrets.OptionKeyOf).OfType<string>()]);
                 features.StoreChanged?.Invoke(store.Keys);
+                signals.KeepPolling();
                 break;
             case BackendEvent.ModulesChanged:
                 signals.Wake();

@@ -29,6 +29,9 @@ internal sealed partial class ModuleRegistry(
     /// <summary>The package of an enabled module is being fetched.</summary>
     public bool IsFetching => Scanner.Coming.Overlaps(env.Backend.EnabledModules);
 
+    /// <inheritdoc cref="PluginScanner.NeedsScans"/>
+    public bool NeedsScans => Scanner.NeedsScans;
+
     public bool IsKeptWarm(ModuleAgent agent) => agent.Plugin is { Problem: null, Manifest.IsWarm: true } && IsWanted(agent);
 
     /// <summary>Operators disable this behind a load balancer, where only the active manager should respond.</summary>

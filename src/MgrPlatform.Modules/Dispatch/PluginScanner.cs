@@ -18,11 +18,15 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
     private readonly CachedCatalog _folders = new(TimeProvider.System, DirectoryEvents.Shared); // Files have the real time.
+    private volatile bool _isChanging;
     private ImmutableDictionary<string, string> _packages = [];
     private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
 
     /// <summary>Modules whose package is being fetched.</summary>
     public ImmutableHashSet<string> Coming { get; private set; } = [];
+
+    /// <summary>A change is in progress, or the kernel would not report one to an enabled module. Thread-safe.</summary>
+    public bool NeedsScans => _isChanging || _folders.IsSettling || _folders.Unwatched.Any(env.Backend.EnabledModules.Contains);
 
     public bool Has(string name) => _catalog.ContainsKey(name);
 
@@ -93,6 +97,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
         }
 
         (_packages, Coming) = (packages, coming);
+        _isChanging = _absentSince.Count > 0 || _changing.Keys.Any(found.ContainsKey);
 
         bool IsWhole(string name) =>
             name == atOnce || Coming.Contains(name) || packages.GetValueOrDefault(name) != _packages.GetValueOrDefault(name);

@@ -68,7 +68,8 @@ public static class HostServices
         .AddScoped(static s => new EventForwarder(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<HostSignals>()))
         .AddScoped(static s => new CommandRouter(
-            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(),
+            s.Get<HostSignals>()))
         .AddScoped(static s => new ModuleHost(
             s.Get<HostEnvironment>(), s.GetServices<Action<FeatureRegistry>>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(),
             s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(), s.Get<AgentFactory>(), s.Get<EventForwarder>(),
@@ -155,7 +156,8 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(), s.Get<HostSignals>()))
         .AddSingleton(ContainerMemory.Own)
         .AddScoped(static s => new TotalMemoryWatch(s.Get<HostEnvironment>(), s.Get<ContainerMemory>(), s.Get<SharedGroup>()))
-        .AddFeature(static s => new ModuleWatchdog(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<TotalMemoryWatch>()))
+        .AddFeature(static s => new ModuleWatchdog(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<TotalMemoryWatch>(), s.Get<HostSignals>()))
         .AddFeature(static s => new ModuleChecks(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRuntimes>(), s.Get<SharedGroup>()));
 

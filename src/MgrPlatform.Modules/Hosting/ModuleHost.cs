@@ -13,11 +13,8 @@ namespace MgrPlatform.Modules.Hosting;
 /// </summary>
 public sealed partial class ModuleHost : IAsyncDisposable
 {
-    /// <summary>Scans take a tenth of the time at most: a plugin with a large node_modules is looked at less often.</summary>
-    private const int PausePerScan = 9;
-
-    /// <summary>A module's change of state wakes the loop. The other causes of health checks can wait for a second.</summary>
-    private const int IdleTurnsPerCheck = 4;
+    /// <summary>A module's change of state wakes the loop. The other causes of health checks can wait for a few turns.</summary>
+    private const int PollsPerCheck = 4;
 
     private readonly HostEnvironment _env;
     private readonly FeatureRegistry _features;
@@ -145,18 +142,14 @@ public sealed partial class ModuleHost : IAsyncDisposable
     {
         var options = _env.Options;
         using var guard = new LoopGuard(_env.Backend, options.StallClock, _env.Logger, _stalls.OnStall);
-        var nextScan = _env.Clock() + options.ScanInterval;
+        using var scans = new ScanPace(_env, _registry, _signals);
         for (long turn = 0; !_signals.Stopping.IsCancellationRequested; turn++)
         {
-            var isWoken = await _signals.WaitForWakeAsync(options.AccountInterval);
+            var isWoken = await _signals.WaitForTurnAsync(options.AccountInterval, options.IdleInterval);
             guard.BeginTurn();
-            var now = _env.Clock();
-            if (options.ScanInterval > TimeSpan.Zero && now >= nextScan)
+            if (scans.IsDue())
             {
-                guard.Run("scan", () => _registry.Scan(isFirst: false));
-                var end = _env.Clock();
-                var pause = (end - now) * PausePerScan;
-                nextScan = end + (pause > options.ScanInterval ? pause : options.ScanInterval);
+                guard.Run("scan", scans.Scan);
             }
 
             guard.Run("modules", _registry.Apply);
@@ -170,7 +163,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             _signals.SignalChange(); // A package that fails to come changes no module.
             guard.Run("declarations", _declarations.Synchronize);
             DescribeDisabled();
-            if (isWoken || turn % IdleTurnsPerCheck == 0)
+            if (isWoken || _signals.WasIdle || turn % PollsPerCheck == 0)
             {
                 _reports.PublishChecks(guard);
                 Interlocked.Increment(ref _checkedTurns);

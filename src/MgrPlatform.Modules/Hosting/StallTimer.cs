@@ -1,3 +1,5 @@
+using MgrPlatform.Threading;
+
 namespace MgrPlatform.Modules.Hosting;
 
 /// <summary>Detects a step of a loop that does not return. Thread-safe.</summary>
@@ -5,7 +7,7 @@ public sealed class StallTimer : IDisposable
 {
     public const int StallSeconds = 60;
 
-    private const int CheckSeconds = 5;
+    private const int CheckSeconds = 6; // A multiple of the idle period.
 
     private readonly Lock _lock = new();
     private readonly Action<string> _onStall;
@@ -17,7 +19,7 @@ public sealed class StallTimer : IDisposable
     public StallTimer(TimeProvider time, Action<string> onStall)
     {
         _onStall = onStall;
-        _timer = time.CreateTimer(_ => Check(), null, TimeSpan.FromSeconds(CheckSeconds), TimeSpan.FromSeconds(CheckSeconds));
+        _timer = time.CreateAlignedTimer(Check, TimeSpan.FromSeconds(CheckSeconds));
     }
 
     public string? StalledStep

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -10,13 +11,30 @@ internal sealed class HostSignals(TimeProvider time) : IDisposable
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task<bool>? _woken;
     private bool _isReportDue = true;
+    private bool _mustPoll = true;
+    private bool _isAsleep;
 
     /// <summary>Cancelled first when the host stops.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
+    /// <summary>Whether the loop's last wait was the long one. Only the loop may read it.</summary>
+    public bool WasIdle { get; private set; }
+
     public Task StopAsync() => _stopping.CancelAsync();
 
     public void Wake() => _wake.Writer.TryWrite(true);
+
+    /// <summary>
+    /// Asks for a turn within the loop's short interval. Unlike <see cref="Wake"/>, it can be called at any rate. A step calls it for as
+    /// long as it has something to poll.
+    /// </summary>
+    public void KeepPolling()
+    {
+        if (!Interlocked.Exchange(ref _mustPoll, true) && Interlocked.Exchange(ref _isAsleep, false))
+        {
+            Wake();
+        }
+    }
 
     /// <summary>The modules, their options or their commands have changed, and the cluster needs a new report.</summary>
     public void RequestReport()
@@ -35,13 +53,36 @@ internal sealed class HostSignals(TimeProvider time) : IDisposable
     {
         while (Volatile.Read(ref _changed).Task is var changed && !condition())
         {
+            KeepPolling(); // Each turn signals a change, for the conditions that nothing else signals.
             await changed.WaitAsync(cancellationToken);
         }
     }
 
     /// <summary>Only the host's loop may call this.</summary>
     /// <returns>False after the timeout.</returns>
-    public async Task<bool> WaitForWakeAsync(TimeSpan timeout)
+    public async Task<bool> WaitForTurnAsync(TimeSpan pollInterval, TimeSpan idleInterval)
+    {
+        // In this order: a concurrent request must either be seen here, or find the loop asleep.
+        Volatile.Write(ref _isAsleep, true);
+        WasIdle = !Interlocked.Exchange(ref _mustPoll, false);
+        if (!WasIdle)
+        {
+            Volatile.Write(ref _isAsleep, false);
+        }
+
+        var isWoken = await WaitForWakeAsync(WasIdle ? time.UntilNext(idleInterval) : pollInterval);
+        Volatile.Write(ref _isAsleep, false);
+        if (isWoken)
+        {
+            KeepPolling(); // One more turn sees the consequences.
+        }
+
+        return isWoken;
+    }
+
+    public void Dispose() => _stopping.Dispose();
+
+    private async Task<bool> WaitForWakeAsync(TimeSpan timeout)
     {
         // The wait outlives a timeout. Cancelling it would cost an exception and a thread switch in every idle turn.
         _woken ??= _wake.Reader.WaitToReadAsync(Stopping).AsTask();
@@ -56,6 +97,4 @@ internal sealed class HostSignals(TimeProvider time) : IDisposable
         await tick.CancelAsync();
         return _wake.Reader.TryRead(out _);
     }
-
-    public void Dispose() => _stopping.Dispose();
 }

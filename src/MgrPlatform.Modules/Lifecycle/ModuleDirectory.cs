@@ -10,8 +10,11 @@ internal sealed class ModuleDirectory
     private volatile ImmutableSortedDictionary<string, ModuleAgent> _agents =
         ImmutableSortedDictionary.Create<string, ModuleAgent>(StringComparer.Ordinal);
 
+    // Each step of the host's loop visits all modules, and the dictionary's enumerator would be most of its cost.
+    private volatile ModuleAgent[] _all = [];
+
     /// <summary>Sorted by name.</summary>
-    public IEnumerable<ModuleAgent> All => _agents.Values;
+    public IReadOnlyList<ModuleAgent> All => _all;
 
     public ModuleAgent? Find(string name) => _agents.GetValueOrDefault(name);
 
@@ -21,9 +24,9 @@ internal sealed class ModuleDirectory
 
     public ModuleAgent[] NamedOrAll(CommandRequest request) => request.Command.ContainsKey("module") ? [NamedBy(request)] : [.. All];
 
-    public void Add(ModuleAgent agent) => _agents = _agents.SetItem(agent.Name, agent);
+    public void Add(ModuleAgent agent) => Replace(_agents.SetItem(agent.Name, agent));
 
-    public void Remove(ModuleAgent agent) => _agents = _agents.Remove(agent.Name);
+    public void Remove(ModuleAgent agent) => Replace(_agents.Remove(agent.Name));
 
     public void Notify(BackendEvent.Notified notified)
     {
@@ -31,5 +34,11 @@ internal sealed class ModuleDirectory
         {
             agent.Current?.Notifications.Offer(notified);
         }
+    }
+
+    private void Replace(ImmutableSortedDictionary<string, ModuleAgent> agents)
+    {
+        _agents = agents;
+        _all = [.. agents.Values];
     }
 }

@@ -30,6 +30,9 @@ internal sealed class ModuleRun
     // A call that holds the interpreter, such as a large JSON text, is no endless loop yet while a command has no deadline.
     private const int BusyTimeoutFactor = 4;
 
+    // Pings are most of what an idle module costs.
+    private const int IdlePingFactor = 3;
+
     private readonly Plugin _plugin;
     private readonly Func<PluginLimits> _limits;
     private readonly IRunner _runner;
@@ -87,6 +90,9 @@ internal sealed class ModuleRun
 
     /// <summary>Called with the location and traceback of an exception that no caller receives.</summary>
     public Action<string, string>? Crashed { get; init; }
+
+    /// <summary>It has no call in progress, and was not computing when it was last measured.</summary>
+    public bool IsIdle => _inFlight.IsEmpty && _account.BusySince is null;
 
     public IRunner Runner => _runner;
 
@@ -259,7 +265,7 @@ internal sealed class ModuleRun
             }
         }
 
-        return FindSilence(options.PingInterval, options.PingTimeout);
+        return FindSilence(options.PingInterval * (IsIdle ? IdlePingFactor : 1), options.PingTimeout);
     }
 
     /// <summary>The host may not have read the response to a ping, so the wait for it starts again.</summary>

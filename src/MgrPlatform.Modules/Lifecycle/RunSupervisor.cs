@@ -11,6 +11,7 @@ using MgrPlatform.Modules.Runtimes.DotNet;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;

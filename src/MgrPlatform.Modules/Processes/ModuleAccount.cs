@@ -121,7 +121,8 @@ public sealed class ModuleAccount
         if (usage is { } current && _usage is { } before && current.CpuTime >= before.CpuTime && elapsed > TimeSpan.Zero)
         {
             var percent = (current.CpuTime - before.CpuTime) / elapsed * 100;
-            Volatile.Write(ref _cpuPercent, (_cpuPercent * 0.75) + (percent * 0.25));
+            var weight = Math.Clamp(elapsed.TotalSeconds, 0.25, 1);
+            Volatile.Write(ref _cpuPercent, double.Lerp(_cpuPercent, percent, weight));
             _quietLooks = current.HasRunnable ? 0 : _quietLooks + 1;
             _busySince = _quietLooks > QuietLooks ? null : _busySince ?? (current.HasRunnable ? now : null);
         }

@@ -5,30 +5,38 @@ namespace MgrPlatform.Modules.Processes;
 
 /// <summary>
 /// All processes of the machine at one moment. A background process that has lost its parent can be found only in such a list. One list
-/// serves all modules, and only processes that are new since the previous list are read.
+/// serves all modules, and only processes that are new since the previous list are read. It can have processes that have exited.
 /// </summary>
 internal sealed class ProcessCensus
 {
+    /// <summary>Trying more ids than this costs more than listing /proc.</summary>
+    private const int MaxNewIds = 1000;
+
     /// <summary>The modules of one round of the watchdog share a list.</summary>
     private static readonly TimeSpan MinLifetime = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>In case a container fakes the last process id.</summary>
-    private static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(2);
+    /// <summary>Listing /proc drops the processes that have exited, and helps where a container fakes the last process id.</summary>
+    private static readonly TimeSpan ListingInterval = TimeSpan.FromSeconds(20);
 
     private static readonly Lock Gate = new();
     private static ProcessCensus? _latest;
+    private static long _checked;
 
-    private readonly Dictionary<int, Entry> _entries = [];
-    private readonly long _taken = Stopwatch.GetTimestamp();
-    private readonly long _lastProcessId = ProcessTable.LastProcessId();
+    private readonly Dictionary<int, Entry> _entries;
+    private readonly long _listed;
+    private readonly long _lastId;
 
-    /// <summary>A process has its id before /proc lists it, so only the second list with the same last id is surely complete.</summary>
-    private readonly bool _isComplete;
+    /// <summary>A process has its id before /proc lists it, so the list is surely complete only up to the previous last id.</summary>
+    private readonly long _completeId;
 
-    private ProcessCensus(ProcessCensus? previous)
+    private ProcessCensus(ProcessCensus? previous, long lastId)
     {
-        _isComplete = _lastProcessId > 0 && _lastProcessId == previous?._lastProcessId;
-        foreach (var id in ProcessTable.Numbers("/proc"))
+        _lastId = lastId;
+        _completeId = previous?._lastId ?? 0;
+        var newIds = previous?.FindNewIds(lastId);
+        _entries = newIds is null ? [] : new(previous!._entries);
+        _listed = newIds is null ? Stopwatch.GetTimestamp() : previous!._listed;
+        foreach (var id in newIds ?? ProcessTable.Numbers("/proc"))
         {
             // Kernel threads have session 0. A changed session means that the process called setsid, or that its id was reused.
             var session = ProcessTable.SessionOf(id);
@@ -37,11 +45,11 @@ internal sealed class ProcessCensus
                 continue;
             }
 
-            if (previous?._entries.GetValueOrDefault(id) is { } known && known.Session == session)
+            if (newIds is null && previous?._entries.GetValueOrDefault(id) is { } known && known.Session == session)
             {
                 _entries[id] = known;
             }
-            else if (ProcessTable.Stat(id) is { } stat)
+            else if (ProcessTable.Stat(id) is { } stat && _entries.GetValueOrDefault(id)?.Started != stat.Started)
             {
                 _entries[id] = new Entry(id, stat.Parent, stat.Session, stat.Started, ProcessTable.Variable(id, ChildFamily.Mark));
             }
@@ -50,20 +58,34 @@ internal sealed class ProcessCensus
 
     public IEnumerable<Entry> Entries => _entries.Values;
 
+    private bool IsListingDue => _completeId == 0 || Stopwatch.GetElapsedTime(_listed) >= ListingInterval;
+
     /// <summary>Returns the same object as before if no process has been started since. Safe from any thread.</summary>
     public static ProcessCensus Take()
     {
         lock (Gate)
         {
-            return _latest is { } latest && latest.IsCurrent() ? latest : _latest = new ProcessCensus(_latest);
+            if (_latest is not null && Stopwatch.GetElapsedTime(_checked) < MinLifetime)
+            {
+                return _latest;
+            }
+
+            _checked = Stopwatch.GetTimestamp();
+            var lastId = ProcessTable.LastProcessId();
+            if (_latest is not { IsListingDue: false } || _latest._completeId != lastId)
+            {
+                _latest = new ProcessCensus(_latest, lastId);
+            }
+
+            return _latest;
         }
     }
 
-    private bool IsCurrent()
-    {
-        var age = Stopwatch.GetElapsedTime(_taken);
-        return age < MinLifetime || (_isComplete && age < MaxLifetime && ProcessTable.LastProcessId() == _lastProcessId);
-    }
+    /// <summary>The kernel assigns ids in ascending order until it wraps around. Threads get them too, but have no process clock.</summary>
+    /// <returns>Null if /proc must be listed instead.</returns>
+    private IEnumerable<int>? FindNewIds(long lastId) => IsListingDue || lastId - _completeId is < 0 or > MaxNewIds
+        ? null
+        : Enumerable.Range((int)_completeId + 1, (int)(lastId - _completeId)).Where(static id => ProcessTable.CpuNanoseconds(id) >= 0);
 
     /// <param name="Parent">When the process was first seen.</param>
     /// <param name="Mark">Its value of <see cref="ChildFamily.Mark"/>.</param>

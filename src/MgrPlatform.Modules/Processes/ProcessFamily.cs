@@ -110,6 +110,7 @@ internal sealed class ProcessFamily
                 // A parent that waits for a child inherits its CPU time.
                 _cpuOfOrphans += _members.ContainsKey(member.Stat.Parent) ? TimeSpan.Zero : member.CpuTime;
                 _members.Remove(id);
+                member.Dispose();
             }
         }
     }
@@ -121,6 +122,7 @@ internal sealed class ProcessFamily
         var shared = 0L;
         var processes = 0;
         var hasRunnable = false;
+        var hasAlarm = true;
         HashSet<UnnamedFile> files = new(SameFile.Instance); // A child inherits its parent's descriptors.
         foreach (var member in _members.Values)
         {
@@ -131,6 +133,7 @@ internal sealed class ProcessFamily
                 shared += member.SharedBytes;
                 processes++;
                 hasRunnable |= member.HasRunnable;
+                hasAlarm &= member.HasAlarm;
                 files.UnionWith(member.Files);
             }
         }
@@ -142,6 +145,7 @@ internal sealed class ProcessFamily
         return new ProcessUsage(total, resident + unmapped, processes, hasRunnable)
         {
             DeletedFiles = [.. files.Where(static file => !file.IsMemory)],
+            HasAlarm = hasAlarm,
         };
     }
 

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Processes;
 /// Measures one process at a cost that follows its activity. A process that has not run cannot have allocated or started anything, and
 /// finding that out takes one system call.
 /// </summary>
-internal sealed class ProcessMeter(int processId, long started)
+internal sealed class ProcessMeter(int processId, long started) : IDisposable
 {
     /// <summary>A process that got less CPU time between two readings is not in a busy loop, so its threads are not read.</summary>
     private const long BusyNanoseconds = 1_000_000;
@@ -15,12 +15,16 @@ internal sealed class ProcessMeter(int processId, long started)
     /// <summary>Filling a memfd takes CPU time: this much is enough for a few tens of MiB.</summary>
     private const long FileScanNanoseconds = 5_000_000;
 
+    /// <summary>In this much CPU time, a process can allocate or write a few tens of MiB.</summary>
+    private const long AlarmNanoseconds = 10_000_000;
+
     /// <summary>Smaller changes are picked up after this long.</summary>
     private static readonly TimeSpan FileScanInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>A process with thousands of descriptors is scanned less often.</summary>
     private static readonly TimeSpan PausePerDescriptor = TimeSpan.FromMicroseconds(200);
 
+    private readonly CpuAlarm? _alarm = CpuAlarm.TryCreate(processId);
     private long? _cpu;
     private long? _cpuAtFileScan;
     private long _lastFileScan;
@@ -37,6 +41,9 @@ internal sealed class ProcessMeter(int processId, long started)
 
     public bool HasRunnable { get; private set; }
 
+    /// <summary>Whether <see cref="CpuAlarm.Expired"/> will be raised when the process becomes active.</summary>
+    public bool HasAlarm { get; private set; }
+
     public IReadOnlyList<UnnamedFile> Files { get; private set; } = [];
 
     /// <summary>Resident memory that may be a mapping of a memfd, and must not be counted twice.</summary>
@@ -47,6 +54,10 @@ internal sealed class ProcessMeter(int processId, long started)
     {
         var cpu = ProcessTable.CpuNanoseconds(processId);
         var hasRun = cpu is null || cpu != _cpu;
+        if (hasRun)
+        {
+            HasAlarm = _alarm?.TrySet(AlarmNanoseconds) == true;
+        }
 
         // A process that was runnable may have gone to sleep at no cost, or may still be waiting for a CPU.
         if (hasRun || HasRunnable)
@@ -62,6 +73,8 @@ internal sealed class ProcessMeter(int processId, long started)
 
         return hasRun;
     }
+
+    public void Dispose() => _alarm?.Dispose();
 
     private void ReadStat(bool mayBeBusy)
     {

@@ -10,4 +10,7 @@ public readonly record struct ProcessUsage(TimeSpan CpuTime, long ResidentBytes,
 {
     /// <summary>Files that were deleted and still take space because they are open. Null where that is not measured.</summary>
     public IReadOnlyList<UnnamedFile>? DeletedFiles { get; init; }
+
+    /// <summary>The kernel will report when these processes become active, so they need not be polled until then.</summary>
+    public bool HasAlarm { get; init; }
 }

@@ -68,6 +68,7 @@ internal sealed class CrashReports(
             ["backtrace"] = new JsonArray([.. backtrace.Select(static line => (JsonNode)line)]),
         };
         _waiting.Enqueue(Encoding.UTF8.GetBytes(report.ToJsonString()));
+        signals.KeepPolling();
     }
 
     /// <summary>Hands the next one over. Called by the host's loop.</summary>

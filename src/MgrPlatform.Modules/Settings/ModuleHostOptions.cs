@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Settings;
 
@@ -111,6 +112,9 @@ public sealed record ModuleHostOptions
 
     /// <summary>How often memory and CPU use are sampled.</summary>
     public TimeSpan AccountInterval { get; init; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Replaces <see cref="AccountInterval"/> while all modules are idle.</summary>
+    public TimeSpan IdleInterval { get; init; } = AlignedTimers.IdlePeriod;
 
     /// <summary>A module that uses a full core for this long is reported in health.</summary>
     public TimeSpan BusyTimeout { get; init; } = TimeSpan.FromSeconds(30);

@@ -32,6 +32,9 @@ internal sealed record MemoryPolicy
 
     public MemoryVerdict Verdict { get; private init; } = new MemoryVerdict.Enough();
 
+    /// <summary>Less than twice the reserve is free.</summary>
+    public bool IsScarce { get; private init; }
+
     private MemorySample? Last { get; init; }
 
     private MemorySample? Baseline { get; init; }
@@ -51,6 +54,7 @@ internal sealed record MemoryPolicy
         var baseline = isBaseline ? sample : Baseline ?? sample;
         var next = this with
         {
+            IsScarce = !isBaseline,
             Last = sample,
             LastRiseBytes = rise,
             Baseline = baseline,

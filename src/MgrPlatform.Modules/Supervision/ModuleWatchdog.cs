@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Processes;
@@ -7,10 +9,12 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Supervision;
 
 /// <summary>Enforces the resource limits of modules. Called by the host's loop.</summary>
-internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory modules, TotalMemoryWatch total) : IHostFeature
+internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory modules, TotalMemoryWatch total, HostSignals signals)
+    : IHostFeature, IDisposable
 {
     private const long Mebibyte = 1 << 20;
     private const int OverloadedWorkItems = 500;
+    private const double TimerTolerance = 0.9; // A timer may fire slightly early.
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<string, DataWatch> _data = new(StringComparer.Ordinal);
@@ -20,15 +24,19 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
     {
         registry.AddStep("limits", Watch);
         registry.AddCheck(new("MGR_MEMORY_LOW", "are short of memory"), () => total.Problems);
+        CpuAlarm.Expired += signals.KeepPolling;
     }
+
+    public void Dispose() => CpuAlarm.Expired -= signals.KeepPolling;
 
     /// <summary>Measures every module, and kills those that are over a limit or do not respond.</summary>
     private void Watch()
     {
         var now = env.Clock();
         var elapsed = now - (_lastWatch ??= now);
-        if (elapsed < env.Options.AccountInterval)
+        if (elapsed < env.Options.AccountInterval * TimerTolerance)
         {
+            signals.KeepPolling(); // An alarm that has expired is set again only by a measurement.
             return;
         }
 
@@ -38,7 +46,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             var run = agent.Loaded;
             var usage = run?.Runner.Usage;
             agent.Account.Update(usage, elapsed, now);
-            var candidates = agent.Runs.Candidates.ToList();
+            var candidates = agent.Runs.Candidates;
             if (run is null && candidates.Count == 0)
             {
                 _data.Remove(agent.Name);
@@ -49,6 +57,11 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             if ((run?.Plugin ?? agent.Plugin) is not { } plugin)
             {
                 continue;
+            }
+
+            if (candidates.Count > 0 || run is { IsIdle: false } || usage is { HasAlarm: false })
+            {
+                signals.KeepPolling();
             }
 
             var limits = run?.Limits ?? agent.LimitsOf(plugin, agent.Declarations);
@@ -71,11 +84,15 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         }
 
         total.Check(now);
+        if (total.IsScarce)
+        {
+            signals.KeepPolling();
+        }
     }
 
     /// <summary>A long garbage collection, a paused machine or a backlog of OSD reports is not the fault of any module.</summary>
     private bool HasHostStalled(TimeSpan lastWatch) =>
-        env.Clock() - lastWatch > env.Options.AccountInterval + MaxPause
+        env.Clock() - lastWatch > (signals.WasIdle ? env.Options.IdleInterval : env.Options.AccountInterval) + MaxPause
         || ThreadPool.PendingWorkItemCount > OverloadedWorkItems;
 
     private static string? FindExcess(string module, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when)
@@ -100,7 +117,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         $"(limits.{limit}; 'ceph config set mgr mgr/{module}/{limit} N' raises it)";
 
     /// <summary>A run that is still loading has no place in the machine yet, so its end is the failure of its start.</summary>
-    private void KillGreedyCandidates(ModuleAgent agent, List<IRunner> candidates, string? dataExcess)
+    private void KillGreedyCandidates(ModuleAgent agent, ImmutableList<IRunner> candidates, string? dataExcess)
     {
         if (candidates.Count == 0 || agent.Plugin is not { } plugin)
         {

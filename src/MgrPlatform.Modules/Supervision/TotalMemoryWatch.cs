@@ -26,6 +26,9 @@ internal sealed partial class TotalMemoryWatch(HostEnvironment env, ContainerMem
     /// <summary>The details of the health check.</summary>
     public IEnumerable<string> Problems => _shortage is { } shortage ? [shortage.Text] : [];
 
+    /// <inheritdoc cref="MemoryPolicy.IsScarce"/>
+    public bool IsScarce => _policy.IsScarce;
+
     private string HostName => env.Options.IsSidecar ? "the sidecar" : "the manager";
 
     /// <summary>Adds a runner to the next <see cref="Check"/>. What it allocated while it was loading is not growth of its run.</summary>

@@ -44,6 +44,7 @@ internal sealed class BenchHost(TestModuleHost test) : IAsyncDisposable
                 BuildSources = false,
                 ScanInterval = TimeSpan.Zero,
                 AccountInterval = new ModuleHostOptions { StateDirectory = "", SdkDirectory = "" }.AccountInterval,
+                IdleInterval = new ModuleHostOptions { StateDirectory = "", SdkDirectory = "" }.IdleInterval,
             }));
         try
         {

@@ -117,6 +117,21 @@ public sealed class CachedCatalogTests : IDisposable
         Assert.NotNull(Scan().Problem);
     }
 
+    [Theory]
+    [InlineData("plugins", "plugins/hello/code.py", "plugins/library/__init__.py")]
+    [InlineData("current", "current", "plugins")]
+    public void A_plugin_with_a_link_in_it_or_in_its_path_must_be_polled(string path, string link, string target)
+    {
+        File.CreateSymbolicLink(_folder.At(link), _folder.At(target));
+
+        _catalog.Scan([_folder.At(path)]);
+        Assert.True(_catalog.IsSettling);
+        _catalog.Scan([_folder.At(path)]);
+
+        Assert.False(_catalog.IsSettling);
+        Assert.Contains("hello", _catalog.Unwatched);
+    }
+
     /// <summary>The first scan reads a folder, and the second starts to watch it.</summary>
     private Plugin Watch()
     {
@@ -138,6 +153,8 @@ public sealed class CachedCatalogTests : IDisposable
     private sealed class AnHourLater : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddHours(1);
+
+        public override long GetTimestamp() => 0;
     }
 
     private sealed class Frozen(DateTimeOffset now) : TimeProvider

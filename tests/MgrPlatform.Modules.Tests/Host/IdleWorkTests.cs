@@ -11,9 +11,10 @@ public sealed class IdleWorkTests
     private const int Modules = 30;
     private const int Samples = 11;
     private const int MaxBytesPerTurn = 40 * 1024;
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(40);
 
     [Fact]
-    public async Task An_idle_host_allocates_little_and_evaluates_its_health_checks_in_every_fourth_turn()
+    public async Task An_idle_host_allocates_little_and_evaluates_its_health_checks_in_every_turn()
     {
         var meter = new TurnMeter();
         await using var test = await TestModuleHost.StartAsync(
@@ -26,13 +27,13 @@ public sealed class IdleWorkTests
 
                 backend.Enable("idle0");
             },
-            static options => options with { AccountInterval = TimeSpan.FromMilliseconds(10), ScanInterval = TimeSpan.Zero },
+            static options => options with { AccountInterval = Interval / 4, IdleInterval = Interval, ScanInterval = TimeSpan.Zero },
             configure: meter.Register);
         await test.UntilRunningAsync("idle0");
 
         var samples = await meter.MeasureAsync().WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
 
-        Assert.Equal(4, Median(samples.Select(static sample => sample.Turns)));
+        Assert.Equal(1, Median(samples.Select(static sample => sample.Turns)));
         Assert.InRange(Median(samples.Select(static sample => sample.Bytes)), 1, MaxBytesPerTurn);
     }
 

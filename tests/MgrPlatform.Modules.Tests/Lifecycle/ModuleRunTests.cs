@@ -261,11 +261,11 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_responsive_module_is_pinged_again_only_after_the_interval()
+    public void An_idle_module_is_pinged_again_only_after_three_intervals()
     {
         _run.FindFault(Options);
         _runner.Calls[0].Reply("{}");
-        _time.Advance(TimeSpan.FromSeconds(4));
+        _time.Advance(TimeSpan.FromSeconds(14));
         _run.FindFault(Options);
         Assert.Single(_runner.Calls);
 
@@ -285,7 +285,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         {
             run.FindFault(Options);
             _runner.Calls[^1].Reply("{}");
-            _time.Advance(Options.PingInterval / 2);
+            _time.Advance(Options.PingInterval * 1.5);
         }
 
         Assert.All(runs, static run => Assert.Null(run.FindFault(Options)));

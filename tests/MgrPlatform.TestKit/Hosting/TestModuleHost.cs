@@ -78,6 +78,7 @@ public sealed class TestModuleHost : IAsyncDisposable
             BuildSources = true,
             ScanInterval = TimeSpan.FromMilliseconds(100),
             AccountInterval = TimeSpan.FromMilliseconds(100),
+            IdleInterval = TimeSpan.FromMilliseconds(400),
             Restarts = new RestartBudget { FirstDelay = TimeSpan.FromMilliseconds(100) },
         };
         Directory.CreateDirectory(options.PluginPaths[0], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

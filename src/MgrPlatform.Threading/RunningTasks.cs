@@ -1,13 +1,10 @@
 using System.Runtime.ExceptionServices;
 
-namespace MgrPlatform;
+namespace MgrPlatform.Threading;
 
-/// <summary>
-/// Background tasks that their owner waits for when it stops. A task that fails is reported as soon as it fails. This file is compiled
-/// into each project that needs it, because the only project that all of them reference, Wire, must not use tasks.
-/// </summary>
+/// <summary>Background tasks that their owner waits for when it stops. A task that fails is reported as soon as it fails.</summary>
 /// <param name="logFault">Called once for each task that fails or is cancelled.</param>
-internal sealed class RunningTasks(Action<Exception> logFault)
+public sealed class RunningTasks(Action<Exception> logFault)
 {
     private readonly Lock _gate = new();
     private readonly HashSet<Task> _running = [];
