@@ -57,6 +57,7 @@ internal static class ManagerService
         CancellationToken cancellationToken)
     {
         ThreadPool.SetMinThreads(Threads, Threads);
+        using var trimmer = new HeapTrimmer();
         var verbosity = new LogVerbosity(level);
         using var loggers = new LoggerFactory([log], LogFilter.Of(verbosity));
         using var fatal = new FatalErrors(loggers.CreateLogger<ManagerDaemon>());

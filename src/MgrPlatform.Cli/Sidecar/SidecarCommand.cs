@@ -121,6 +121,7 @@ internal sealed class SidecarCommand(
     private async Task<int> ServeAsync(ServiceNotices notices, CancellationToken cancellationToken)
     {
         ThreadPool.SetMinThreads(Threads, Threads);
+        using var trimmer = new HeapTrimmer();
         await using var locked = ClusterLock.Take(directory.FullPath, "sidecar");
         CheckDirectory();
         await using var client = await ClusterClient.ConnectAsync(configuration, null, loggers, cancellationToken);

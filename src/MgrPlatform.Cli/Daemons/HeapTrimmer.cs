@@ -1,0 +1,40 @@
+using MgrPlatform.Threading;
+
+namespace MgrPlatform.Cli.Daemons;
+
+/// <summary>
+/// Returns memory to the system after a daemon's start and after other bursts of work. A small daemon allocates so little that its next
+/// full collection may be days away.
+/// </summary>
+internal sealed class HeapTrimmer : IDisposable
+{
+    /// <summary>Compacting stops all threads, so a larger heap is left to the runtime's background collections.</summary>
+    private const long MaxHeapBytes = 64 << 20;
+
+    /// <summary>More than the youngest generation takes back after a collection.</summary>
+    private const long MinGrowthBytes = 8 << 20;
+
+    /// <summary>A daemon that has allocated more than this since the last check is still busy.</summary>
+    private const long QuietBytes = 8 << 20;
+
+    private readonly ITimer _timer;
+    private long _allocated;
+    private long _trimmedBytes;
+
+    public HeapTrimmer() => _timer = TimeProvider.System.CreateAlignedTimer(Check, AlignedTimers.IdlePeriod * 5);
+
+    public void Dispose() => _timer.Dispose();
+
+    private void Check()
+    {
+        var before = _allocated;
+        _allocated = GC.GetTotalAllocatedBytes();
+        var heap = GC.GetGCMemoryInfo();
+        var hasGrown = heap.TotalCommittedBytes - _trimmedBytes > MinGrowthBytes;
+        if (hasGrown && _allocated - before < QuietBytes && heap.HeapSizeBytes - heap.FragmentedBytes < MaxHeapBytes)
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            _trimmedBytes = GC.GetGCMemoryInfo().TotalCommittedBytes;
+        }
+    }
+}
