@@ -11,6 +11,7 @@ import type { JobDefinition, Jobs } from './types/jobs.js';
 import type { Table } from './types/tables.js';
 
 export * from './documents.js';
+export * from './types/findings.js';
 export * from './types/metrics.js';
 export * from './types/placement.js';
 export * from './types/routes.js';

@@ -4,6 +4,7 @@ const { defineModule, MgrModule } = require('./lib/define.js');
 const { CommandError, HostError } = require('./lib/errors.js');
 const { JobStep } = require('./lib/jobs.js');
 const { RouteError, RouteResponse } = require('./lib/routes.js');
+const { Findings } = require('./lib/findings.js');
 const { Table } = require('./lib/table.js');
 
-module.exports = { defineModule, MgrModule, CommandError, HostError, JobStep, RouteError, RouteResponse, Table };
+module.exports = { defineModule, MgrModule, CommandError, Findings, HostError, JobStep, RouteError, RouteResponse, Table };

@@ -23,6 +23,8 @@ export interface TestReply {
   stdout_base64?: string;
   stderr: string;
   table?: Pick<Table, 'columns' | 'rows'>;
+  /** The findings as the manager receives them. The test host neither renders them nor applies `failOn`. */
+  findings?: Record<string, unknown>;
   /** The rows of a table as objects, as with `--format json`. */
   rows?: Record<string, TableCell>[];
 }

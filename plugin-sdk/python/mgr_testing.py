@@ -347,6 +347,8 @@ class LoadedModule:
         """Run a command of the module; a wrong result is the error that an operator would see. A Table is returned as JSON."""
         reply = self._command(prefix, inbuf, arguments)
         stdout = encode(_rows(reply["table"])).decode() if "table" in reply else _output(reply)
+        if "findings" in reply and not stdout:
+            stdout = encode(reply["findings"]).decode()
         return HandleCommandResult(reply["retval"], stdout, reply["stderr"])
 
     def table(self, prefix: str, inbuf: str = "", **arguments: Any) -> List[Dict[str, Any]]:

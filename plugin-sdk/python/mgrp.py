@@ -16,6 +16,7 @@ These names are not in `mgr_module` or on `MgrModule`, so they cannot collide wi
 from mgrp_runtime.argtypes import Argument
 from mgrp_runtime.document_types import Df, FsMap, Health, OsdMap, OsdStats, PgSummary
 from mgrp_runtime.durations import parse_duration
+from mgrp_runtime.findings import Finding, Findings, FindingsSection
 from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
 from mgrp_runtime.placement import (PlacementBucket, PlacementLimit, PlacementModel, PlacementOsd, PlacementPg, PlacementPool, ShardMove,
@@ -31,6 +32,7 @@ __all__ = [
     "Argument", "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table",
     "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "PlacementBucket", "PlacementLimit", "PlacementModel", "PlacementOsd", "PlacementPg", "PlacementPool", "ShardMove", "WhatIfResult",
+    "Finding", "Findings", "FindingsSection",
     "FixReview", "ProposedFix", "RuleLevel", "RuleNeeds", "RuleShortage",
     "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep",
     "placement_model",

@@ -3,11 +3,11 @@
 import errno
 import threading
 from datetime import datetime
-from typing import AbstractSet, Any, Dict, Iterable, List, Optional, Set
+from typing import AbstractSet, Annotated, Any, Dict, Iterable, List, Literal, Optional, Set
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule, Option
-from mgrp import Gauge, Table, every, now
-from object_format import ErrorResponse, ErrorResponseHandler, ObjectFormatAdapter, Responder
+from mgrp import Argument, Findings, Gauge, Table, every, now
+from object_format import ErrorResponse, ErrorResponseHandler, Format, ObjectFormatAdapter
 
 from . import output
 from .cluster import Cluster
@@ -19,14 +19,11 @@ from .report import Report, Result, read_health, run_check
 MUTE_PREFIX = "mute/"
 MAX_RETRY_DELAY_S = 900
 
-
-class ResultFormatter(ObjectFormatAdapter):
-    def __init__(self, report: Report) -> None:
-        super().__init__({**output.as_json(report.results), "health": output.health_as_json(report.health)})
-        self._report = report
-
-    def format_plain(self) -> str:
-        return output.health_as_text(self._report.health) + output.as_text(self._report.results)
+CHECK = Argument("The ID of a check; 'checkup checks' lists them", example="POOL_SIZE")
+ONLY_CHECK = Argument("Show only this check, with all its findings; 'checkup checks' lists the IDs", example="POOL_SIZE")
+SUBJECT = Argument("The pool, OSD or host of one finding; by default, the whole check", example="scratch")
+MUTES = Argument("Hide findings in this run: ID or ID:SUBJECT, separated by commas", example="HDD_NO_FLASH,POOL_SIZE:scratch")
+FAIL_ON = Argument("Exit with 125 if a finding has this severity or worse, or if a check is skipped", example="warning")
 
 
 class Module(MgrModule):
@@ -70,12 +67,20 @@ class Module(MgrModule):
         self._run(CHECKS)
 
     @CLIReadCommand("checkup")
-    @Responder(ResultFormatter, default_format="plain")
-    def checkup(self, check: Optional[str] = None, mute: str = "") -> Report:
-        """Run all checks, or one with all its findings; --mute takes ID or ID:SUBJECT, separated by commas"""
+    @ErrorResponseHandler()
+    def checkup(
+        self,
+        check: Annotated[Optional[str], ONLY_CHECK] = None,
+        mute: Annotated[str, MUTES] = "",
+        fail_on: Annotated[Optional[Literal["critical", "warning", "info"]], FAIL_ON] = None,
+        *,
+        format: Optional[str] = None,
+    ) -> Findings:
+        """Find risks that HEALTH_OK hides, and print the commands that fix them"""
         mutes = self._mutes() | {_mute_name(*entry.strip().split(":", 1)) for entry in mute.split(",") if entry}
         report = self._run(_select(check), mutes, is_selected=bool(check))
-        return report._replace(results=[result.without(mutes) for result in report.results])
+        report = report._replace(results=[result.without(mutes) for result in report.results])
+        return output.as_findings(report, mutes, fail_on, _serialize(report, format) if format and format != "plain" else "")
 
     @CLIReadCommand("checkup summary")
     def summary(self) -> Table:
@@ -84,7 +89,7 @@ class Module(MgrModule):
 
     @CLIReadCommand("checkup findings")
     @ErrorResponseHandler()
-    def findings(self, check: Optional[str] = None) -> Table:
+    def findings(self, check: Annotated[Optional[str], ONLY_CHECK] = None) -> Table:
         """List the findings of the last checkup"""
         return output.findings_table(self._last(_select(check)))
 
@@ -106,7 +111,7 @@ class Module(MgrModule):
 
     @CLIWriteCommand("checkup mute")
     @ErrorResponseHandler()
-    def mute(self, check: str, subject: Optional[str] = None) -> HandleCommandResult:
+    def mute(self, check: Annotated[str, CHECK], subject: Annotated[Optional[str], SUBJECT] = None) -> HandleCommandResult:
         """Hide the findings of a check, or only the one for a subject"""
         name = _mute_name(check, subject)
         self.set_store(MUTE_PREFIX + name, now().isoformat())
@@ -116,7 +121,7 @@ class Module(MgrModule):
 
     @CLIWriteCommand("checkup unmute")
     @ErrorResponseHandler()
-    def unmute(self, check: str, subject: Optional[str] = None) -> HandleCommandResult:
+    def unmute(self, check: Annotated[str, CHECK], subject: Annotated[Optional[str], SUBJECT] = None) -> HandleCommandResult:
         """Remove a mute"""
         name = _mute_name(check, subject)
         if name not in self._mutes():
@@ -169,6 +174,14 @@ class Module(MgrModule):
             if self._checked:
                 self.checked_gauge.set(self._checked.timestamp())
             self.set_health_checks(output.health_checks(results) if self.get_module_option("health_check") else {})
+
+
+def _serialize(report: Report, format_name: str) -> str:
+    data = {**output.as_json(report.results), "health": output.health_as_json(report.health)}
+    try:
+        return ObjectFormatAdapter(data).format(Format(format_name))
+    except ValueError as error:
+        raise ErrorResponse(str(error)) from error
 
 
 def _check_id(text: str) -> str:

@@ -1,20 +1,19 @@
-"""The results as text, JSON, tables and a health check."""
+"""The results as findings, JSON, tables and a health check."""
 
-import itertools
-import textwrap
 from collections import defaultdict
 from datetime import datetime
-from typing import Any, Dict, Iterator, List, Optional
+from typing import AbstractSet, Any, Dict, Iterator, List, Optional
 
+import mgrp
 from mgrp import Column, Table
 
 from .cluster import Json
-from .findings import CHECKS, INFO, SEVERITIES, Finding, count
-from .report import Result, with_findings
+from .findings import CHECKS, CRITICAL, INFO, SEVERITIES, WARNING, Finding, count
+from .report import Report, Result, with_findings
 
 MAX_SHOWN = 3
 MAX_SUBJECTS = 6
-WIDTH = 120
+HEALTH_SEVERITIES = {"HEALTH_OK": "ok", "HEALTH_ERR": CRITICAL}
 
 
 def as_json(results: List[Result]) -> Dict[str, Any]:
@@ -34,29 +33,21 @@ def health_as_json(health: Optional[Json]) -> Optional[Json]:
     return {"status": health["status"], "checks": checks}
 
 
-def health_as_text(health: Optional[Json]) -> str:
-    fields = health_as_json(health) or {"status": "unknown", "checks": []}
-    lines = [f"Ceph health: {fields['status']}"]
-    lines += (f"  {entry['id']}: {entry['message']}" if entry["message"] else f"  {entry['id']}" for entry in fields["checks"])
-    return "".join(_printable(line) + "\n" for line in lines) + "\n"
-
-
-def as_text(results: List[Result]) -> str:
-    lines: List[str] = []
-    for result in with_findings(results):
-        lines += _paragraph(result, is_selected=len(results) == 1)
-    skipped = defaultdict(list)
-    for result in results:
-        if result.skipped:
-            skipped[result.skipped].append(result.id)
-    for reason, ids in skipped.items():
-        names = "all checks" if len(ids) == len(CHECKS) else ", ".join(ids)
-        lines += textwrap.wrap(f"SKIPPED {names}: {reason}", WIDTH, subsequent_indent="  ")
-    totals = _totals(results)
-    findings = ", ".join(f"{totals[key]} {key}" for key in (*SEVERITIES, "muted") if totals[key])
-    checks = f"{totals['passed']} of {count(len(results), 'check')} passed, {totals['skipped']} skipped."
-    lines.append(f"{checks} Findings: {findings}." if findings else checks)
-    return "".join(_printable(line) + "\n" for line in lines)
+def as_findings(report: Report, mutes: AbstractSet[str] = frozenset(), fail_on: Optional[str] = None, stdout: str = "") -> mgrp.Findings:
+    """`stdout` is the output in a structured format. With it, only a page shows the findings."""
+    results = report.results
+    health = health_as_json(report.health) or {"status": "unknown", "checks": []}
+    gaps = _skipped([result for result in results if result.id not in mutes])
+    return mgrp.Findings(
+        [item for result in with_findings(results) for item in _items(result, is_selected=len(results) == 1, is_plain=not stdout)],
+        headline=f"Ceph health: {health['status']}",
+        severity=HEALTH_SEVERITIES.get(health["status"], WARNING),
+        context=[f"  {entry['id']}: {entry['message']}" if entry["message"] else f"  {entry['id']}" for entry in health["checks"]],
+        sections=[mgrp.FindingsSection("Skipped checks", lines=[f"SKIPPED {line}" for line in _skipped(results)])],
+        summary=[_summary(results)],
+        incomplete=f"Skipped {gaps[0]}" if gaps else None,
+        fail_on=fail_on,
+        stdout=stdout)
 
 
 def summary_table(results: List[Result], checked: Optional[datetime]) -> Table:
@@ -74,7 +65,7 @@ def findings_table(results: List[Result]) -> Table:
         shown = _shown(result, results)
         hidden = len(result.findings) - len(shown)
         for finding in shown:
-            more = f"Select the check {result.id} to see {hidden} more." if hidden and finding is shown[-1] else ""
+            more = _select_hint(result.id, hidden) if hidden and finding is shown[-1] else ""
             heading = f"{result.id} {finding.subject}"
             reason = _reason(result.id, finding)
             remedy = [_command(finding), finding.effect or "", finding.advice or ""]
@@ -107,34 +98,47 @@ def _shown(result: Result, results: List[Result]) -> List[Finding]:
     return result.findings if len(results) == 1 else result.findings[:MAX_SHOWN]
 
 
-def _paragraph(result: Result, is_selected: bool) -> Iterator[str]:
-    """Findings that differ only in their subject share a line."""
+def _items(result: Result, is_selected: bool, is_plain: bool) -> Iterator[mgrp.Finding]:
+    """In plain text, findings that differ only in their subject are merged. On a page, each needs its own button to mute it."""
     subjects: Dict[Finding, List[str]] = defaultdict(list)
     for finding in result.findings:
-        subjects[finding._replace(subject="")].append(finding.subject)
+        subjects[finding._replace(subject="") if is_plain else finding].append(finding.subject)
     shown = list(subjects) if is_selected else list(subjects)[:MAX_SHOWN]
-    for severity, findings in itertools.groupby(shown, lambda finding: finding.severity):
-        yield f"{severity.upper()} {result.id}: {CHECKS[result.id].risk}"
-        for finding in findings:
-            yield from _wrap(f"{_names(subjects[finding], is_selected)}: {finding.fact}", "  ", "      ")
-            if finding.fix:
-                yield f"    {_command(finding)}"
-            yield from _wrap(finding.effect or "", "    ", "    ")
-    if hidden := len(result.findings) - sum(len(subjects[finding]) for finding in shown):
-        yield f"  ... and {hidden} more; 'checkup {result.id}' lists all"
-    for advice in dict.fromkeys(finding.advice for finding in shown if finding.advice):
-        yield from _wrap(advice, "  ", "  ")
-    yield ""
+    hidden = len(result.findings) - sum(len(subjects[finding]) for finding in shown)
+    more = f"... and {hidden} more; 'checkup {result.id}' lists all" if is_plain else _select_hint(result.id, hidden)
+    for finding in shown:
+        yield mgrp.Finding(
+            finding.severity, finding.fact,
+            title=f"{result.id}: {CHECKS[result.id].risk}",
+            subject=_names(subjects[finding], is_selected),
+            fix=_command(finding), effect=finding.effect, advice=finding.advice,
+            more=more if hidden and finding is shown[-1] else None,
+            args={"check": result.id, "subject": finding.subject})
+
+
+def _select_hint(check_id: str, hidden: int) -> str:
+    return f"Select the check {check_id} to see {hidden} more."
+
+
+def _skipped(results: List[Result]) -> List[str]:
+    by_reason = defaultdict(list)
+    for result in results:
+        if result.skipped:
+            by_reason[result.skipped].append(result.id)
+    return [f"{'all checks' if len(ids) == len(CHECKS) else ', '.join(ids)}: {reason}" for reason, ids in by_reason.items()]
+
+
+def _summary(results: List[Result]) -> str:
+    totals = _totals(results)
+    findings = ", ".join(f"{totals[key]} {key}" for key in (*SEVERITIES, "muted") if totals[key])
+    checks = f"{totals['passed']} of {count(len(results), 'check')} passed, {totals['skipped']} skipped."
+    return f"{checks} Findings: {findings}." if findings else checks
 
 
 def _names(subjects: List[str], is_selected: bool) -> str:
     if is_selected or len(subjects) <= MAX_SUBJECTS:
         return ", ".join(subjects)
     return f"{', '.join(subjects[:MAX_SUBJECTS])} and {len(subjects) - MAX_SUBJECTS} more"
-
-
-def _wrap(text: str, first_indent: str, indent: str) -> List[str]:
-    return textwrap.wrap(text, WIDTH, initial_indent=first_indent, subsequent_indent=indent, break_on_hyphens=False, break_long_words=False)
 
 
 def _fields(check_id: str, finding: Finding) -> Dict[str, Any]:
@@ -159,8 +163,3 @@ def _totals(results: List[Result]) -> Dict[str, int]:
     totals["passed"] = sum(result.has_passed for result in results)
     totals["skipped"] = sum(bool(result.skipped) for result in results)
     return totals
-
-
-def _printable(line: str) -> str:
-    """Names can come from somebody else's report, and must not control the terminal."""
-    return "".join(character if character.isprintable() else "?" for character in line)

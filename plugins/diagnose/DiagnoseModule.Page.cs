@@ -15,9 +15,14 @@ public sealed partial class DiagnoseModule
         + "|SLOW_OPS|OSD_SLOW_PING_TIME_BACK|OSD_SLOW_PING_TIME_FRONT|PG_NOT_DEEP_SCRUBBED|PG_NOT_SCRUBBED|"
         + Slow.HistoryRecorder.CheckCode;
 
+    /// <summary>Ceph names these checks after the bucket type. A finding that explains OSD_DOWN explains them too.</summary>
+    private const string BucketChecks = "OSD_HOST_DOWN|OSD_CHASSIS_DOWN|OSD_RACK_DOWN|OSD_ROW_DOWN|OSD_PDU_DOWN|OSD_POD_DOWN"
+        + "|OSD_ROOM_DOWN|OSD_DATACENTER_DOWN|OSD_ZONE_DOWN|OSD_REGION_DOWN|OSD_ROOT_DOWN";
+
     [ModuleCommand("diagnose findings", Permission = "r", Description = "Show the diagnosis as a table, for the console")]
     public async Task<ResultTable> FindingsAsync(
-        [Argument(Choices = HealthChecks, Description = "Show only the causes of this health check")] string? healthCheck = null,
+        [Argument(Choices = $"{HealthChecks}|{BucketChecks}", Description = "Show only the causes of this health check")]
+        string? healthCheck = null,
         CancellationToken cancellationToken = default) =>
         DiagnosisTable.Format(await RunAsync(null, cancellationToken), healthCheck);
 }

@@ -7,6 +7,8 @@ namespace MgrPlatform.Plugins.Diagnose;
 /// <summary>Names the causes of an incident. It sends only commands that read.</summary>
 public sealed partial class DiagnoseModule : MgrModule
 {
+    private const string FailHelp = "Exit with 125 if a finding has this severity or worse, or if the diagnosis is incomplete";
+
     private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private IReadOnlyList<IAnalysis> Analyses => field ??=
@@ -24,14 +26,14 @@ public sealed partial class DiagnoseModule : MgrModule
     [ModuleCommand("diagnose", Permission = "r", Description = "Name the cause of blocked I/O, stuck PGs, slow OSDs and late scrubs")]
     public async Task<CommandReply> DiagnoseAsync(
         CommandContext context,
-        [Argument(Description = "Run only this analysis: monitors, managers, pgs, cephfs, slow, scrubs, crashes or changes")]
+        [Argument(Description = "Only this analysis: monitors, managers, pgs, cephfs, slow, scrubs, crashes or changes", Example = "pgs")]
         string? analysis = null,
+        [Argument(Name = "fail_on", Choices = "critical|warning|info", Description = FailHelp, Example = "warning")] string? failOn = null,
         CancellationToken cancellationToken = default)
     {
         var diagnosis = await RunAsync(analysis, cancellationToken);
-        return CommandReply.Success(context.WantsData
-            ? DiagnosisJson.Format(diagnosis).ToJsonString(Unescaped) + "\n"
-            : DiagnosisText.Format(diagnosis, showsAll: analysis is not null));
+        var json = context.WantsData ? DiagnosisJson.Format(diagnosis).ToJsonString(Unescaped) + "\n" : "";
+        return CommandReply.Success(json) with { Findings = DiagnosisFindings.Of(diagnosis, showsAll: analysis is not null, failOn) };
     }
 
     /// <param name="id">Null for all analyses.</param>

@@ -13,7 +13,7 @@ internal static class DiagnosisTable
         .Text("evidence", static row => string.Join(' ', row.Finding?.Evidence ?? []), "Evidence")
         .Text("affects", static row => row.Finding?.Affects ?? "", "Affects")
         .Text("advice", static row => $"{row.Finding?.Advice} {row.Finding?.Link}".Trim(), "Next step")
-        .Text("fix", static row => row.Finding?.Fix + (row.Finding is { Fix: not null, MovesData: true } ? "  # moves data" : ""), "Run")
+        .Text("fix", static row => row.Finding?.Fix ?? "", "Run")
         .Text("effect", static row => row.Finding?.Effect ?? "", "Effect");
 
     internal static List<Row> Rows(Diagnosis diagnosis, string? healthCheck)
@@ -22,9 +22,7 @@ internal static class DiagnosisTable
         var symptoms = diagnosis.Unexplained.Where(symptom => healthCheck is null || symptom.Id == healthCheck).ToList();
         List<Row> rows =
         [
-            .. findings.Select(static finding => new Row(
-                $"{finding.Id} {finding.Subject} ({DiagnosisText.Title(finding.Harm)})", DiagnosisJson.Severity(finding.Harm),
-                finding.Cause, finding)),
+            .. findings.Select(DiagnosisFindings.ToItem).Select(static item => new Row(item.Title!, item.Severity, item.Text, item)),
             .. symptoms.Select(static symptom => new Row($"The cause of {symptom.Id} is not known", "warning", symptom.Message)),
             .. diagnosis.Skipped.GroupBy(static skipped => skipped.Reason, static skipped => skipped.Id)
                 .Select(static group => new Row($"Skipped: {string.Join(", ", group)}", "info", group.Key)),
@@ -36,12 +34,12 @@ internal static class DiagnosisTable
 
         if (rows.Count == 0)
         {
-            rows.Add(new Row(DiagnosisText.Summary(diagnosis), "ok", DiagnosisText.Scope(diagnosis)));
+            rows.Add(new Row(DiagnosisFindings.Summary(diagnosis), "ok", DiagnosisFindings.Scope(diagnosis)));
         }
 
         var dismissed = diagnosis.Dismissed.Where(check => healthCheck is null || check.Key == healthCheck);
         return [.. rows, .. dismissed.Select(static check => new Row($"Dismissed: {check.Key}", "info", check.Value))];
     }
 
-    internal sealed record Row(string Heading, string Severity, string Reason, Finding? Finding = null);
+    internal sealed record Row(string Heading, string Severity, string Reason, ResultFinding? Finding = null);
 }

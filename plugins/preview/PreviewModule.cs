@@ -8,14 +8,16 @@ namespace MgrPlatform.Plugins.Preview;
 public sealed class PreviewModule : MgrModule
 {
     private const string FailLevels = "unsafe|incomplete|warning";
-    private const string FailHelp = "The mildest result that makes the command fail";
+    private const string FailHelp = "Exit with 125 for this result or a worse one; the default is unsafe";
 
     [ModuleCommand("preview", Permission = "r", Description = "Show what a command, or a runbook given with -i, would do")]
     public async Task<CommandReply> PreviewAsync(
         CommandContext context,
-        [Argument(Description = "A command, such as 'osd out 3' or 'reboot node-3'")] string[]? words = null,
-        [Argument(Description = "The host on which the runbook runs")] string? host = null,
-        [Argument(Description = "NAME=VALUE for a variable or a placeholder")] string[]? set = null,
+        [Argument(Description = "A Ceph command, or a step such as 'reboot node-3'; quote it if it has options", Example = "osd out 3")]
+        string[]? words = null,
+        [Argument(Description = "The host on which the runbook runs, for commands such as 'systemctl stop'", Example = "node-3")]
+        string? host = null,
+        [Argument(Description = "NAME=VALUE for a variable or a placeholder in the runbook", Example = "ID=3")] string[]? set = null,
         [Argument(Description = "Read lines that start with '# ' as commands")] bool prompts = false,
         [Argument(Name = "fail_on", Choices = FailLevels, Description = FailHelp)] string failOn = "unsafe",
         CancellationToken cancellationToken = default)
@@ -28,6 +30,7 @@ public sealed class PreviewModule : MgrModule
             Variables = ReadVariables(set ?? []),
             Prompts = prompts,
             Rebuilds = true,
+            OsdUsage = context.WantsData,
         };
         var assessment = await AssessAsync(change, cancellationToken);
         return assessment.Steps.Count > 0
@@ -38,13 +41,15 @@ public sealed class PreviewModule : MgrModule
     [ModuleCommand("preview add-hosts", Permission = "r", Description = "Show what adding hosts like an existing one would do")]
     public async Task<CommandReply> AddHostsAsync(
         CommandContext context,
-        [Argument(Range = "1|256", Description = "How many hosts to add")] int count,
-        [Argument(Description = "The host to copy, or several with commas, to spread the new ones over their racks")] string like,
+        [Argument(Range = "1|256", Description = "How many hosts to add", Example = "2")] int count,
+        [Argument(Description = "The host to copy, or several with commas, to spread the new ones over their racks", Example = "node-3")]
+        string like,
         [Argument(Name = "fail_on", Choices = FailLevels, Description = FailHelp)] string failOn = "unsafe",
         CancellationToken cancellationToken = default)
     {
         var model = await Host.GetPlacementModelAsync(cancellationToken);
-        var change = new PreviewRequest { NewOsds = NewHosts.Describe(model, count, like.Split(',')), Rebuilds = true };
+        var osds = NewHosts.Describe(model, count, like.Split(','));
+        var change = new PreviewRequest { NewOsds = osds, Rebuilds = true, OsdUsage = context.WantsData };
         return await ReplyAsync(context, await AssessAsync(change, cancellationToken), failOn, cancellationToken);
     }
 
@@ -82,15 +87,12 @@ public sealed class PreviewModule : MgrModule
         return variables;
     }
 
-    /// <returns>Null if the command succeeds.</returns>
-    private static string? FindFailure(PreviewResult assessment, string failOn) => assessment switch
+    /// <summary>The usage of every OSD is only for the chart, which the console requests in the same format.</summary>
+    private static string ToJson(PreviewResult assessment)
     {
-        { Verdict: "unsafe" } => $"the change is unsafe. {assessment.Reasons[0].Text}",
-        { Complete: false } when failOn != "unsafe" =>
-            $"the result is incomplete. {assessment.Reasons.First(static one => one.Code is "not_simulated" or "unknown_sizes").Text}",
-        { Verdict: "warning" } when failOn == "warning" => $"the change has a warning. {assessment.Reasons[0].Text}",
-        _ => null,
-    };
+        var members = assessment.Json.EnumerateObject().Where(static member => member.Name != AssessmentFindings.UsageMember);
+        return "{" + string.Join(',', members) + "}\n";
+    }
 
     private async Task<PreviewResult> AssessAsync(PreviewRequest change, CancellationToken cancellationToken)
     {
@@ -110,11 +112,7 @@ public sealed class PreviewModule : MgrModule
         var source = await Host.GetAsync("data_source", cancellationToken);
         var isEstimated = source?.Root.GetProperty("sizes_estimated").GetBoolean() == true;
         var note = isEstimated ? "The sizes in a report are estimates, so check the result on the cluster or on a snapshot." : "";
-        var output = context.WantsData ? assessment.Json.GetRawText() + "\n" : new AssessmentText(assessment).Format();
-
-        // A script that discards the output still logs why it failed.
-        return FindFailure(assessment, failOn) is { } failure
-            ? new CommandReply(-ErrorCode.Canceled, output, $"{failure} {note}".TrimEnd())
-            : CommandReply.Success(output, note);
+        var findings = new AssessmentFindings(assessment, isPlain: !context.WantsData).ToFindings(failOn);
+        return CommandReply.Success(context.WantsData ? ToJson(assessment) : "", note) with { Findings = findings };
     }
 }

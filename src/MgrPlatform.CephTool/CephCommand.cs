@@ -103,6 +103,11 @@ public static class CephCommand
             command["format"] = format.Requested;
         }
 
+        if (OutputTerminal.ShowsTextOf(arguments))
+        {
+            OutputTerminal.Describe(command, binding.Entry!);
+        }
+
         if (arguments.Verbose)
         {
             await Console.Error.WriteLineAsync($"Submitting command: {command.ToJsonString()}");

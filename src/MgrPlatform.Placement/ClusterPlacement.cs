@@ -82,7 +82,7 @@ public sealed class ClusterPlacement(OsdMapHistory maps, Func<IPgStatistics>? st
     }
 
     public void WriteAssessment(Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken) =>
-        new AssessmentWriter(json).Write(Assessment.Of(LoadBaseline(), request, cancellationToken));
+        new AssessmentWriter(json).Write(Assessment.Of(LoadBaseline(), request, cancellationToken), request.ListsOsds);
 
     public void WriteFixReviews(Utf8JsonWriter json, IReadOnlyList<FixRequest> fixes, bool isThorough, CancellationToken cancellationToken)
     {

@@ -23,7 +23,7 @@ public sealed class LayerTests
             "Actions", "Reports",
             "Dispatch", "Lifecycle",
             "Secrets", "Declarations", "Runtimes", "Sandbox", "Processes", "Packages", "Logs", "Settings", "Backend", "Catalog", "Storage",
-            "Options", "Tables", "Basics",
+            "Options", "Findings", "Tables", "Basics",
         ],
     };
 

@@ -361,6 +361,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
     {
         var result = await RunCommandAsync(prefix, arguments, format, input, cancellationToken).ConfigureAwait(false);
         var output = result["table"] is { } table ? ResultText.Format(ResultTable.ToObjects(table), "json") : (string)result["stdout"]!;
+        output = output.Length == 0 && result["findings"] is { } findings ? ResultText.Format(findings, "json") : output;
         return new CommandReply((int)result["retval"]!, output, (string)result["stderr"]!);
     }
 

@@ -12,6 +12,12 @@ public sealed record CommandReply(int Code, string Output, string Status)
     /// <summary>Rows that the manager prints instead of <see cref="Output"/>. A command method can also return the table itself.</summary>
     public ResultTable? Table { get; init; }
 
+    /// <summary>
+    /// Findings that the manager renders. If <see cref="Output"/> is not empty, the structured formats print it instead. A command method
+    /// can also return the findings themselves.
+    /// </summary>
+    public ResultFindings? Findings { get; init; }
+
     /// <summary>A success with a text for stdout.</summary>
     /// <param name="output">The text for stdout.</param>
     /// <param name="status">The text for stderr.</param>

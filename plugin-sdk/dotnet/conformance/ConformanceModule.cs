@@ -193,6 +193,25 @@ public sealed class ConformanceModule : MgrModule
         return $"{result.Status} {result.Headers["Content-Type"]} {result.Text}";
     }
 
+    [ModuleCommand("conformance findings", Permission = "r", Description = "Return findings")]
+    public CommandReply Findings()
+    {
+        var item = new ResultFinding
+        {
+            Severity = "warning", Text = "is small", Title = "SIZE", Subject = "rbd", Evidence = ["One."], Affects = "All.",
+            Advice = "Grow.", Link = "L", Fix = "ceph -s", Effect = "None.", More = "2 more",
+            Args = new Dictionary<string, string> { ["pool"] = "rbd" },
+        };
+        var chart = new FindingsSection { Table = ResultTable.Of([1]).Number("n", row => row), Chart = "bars" };
+        var findings = new ResultFindings
+        {
+            Items = [item], Headline = "Checked", Severity = "ok", Context = ["Now"], Summary = ["Done"],
+            Sections = [new() { Title = "Notes", Lines = ["A"] }, chart],
+            Incomplete = "No data.", FailOn = "warning", Failure = "bad",
+        };
+        return CommandReply.Success("[1]") with { Findings = findings };
+    }
+
     [ModuleCommand("conformance table", Permission = "r", Description = "Return a table")]
     public ResultTable Table() => ResultTable.Of(["a", "b"])
         .Text("name", row => row)

@@ -1,5 +1,5 @@
 // What plugin-sdk/protocol/transcripts/README.md asks of the conformance module, in JavaScript.
-import { CommandError, JobStep, RouteResponse, Table, defineModule } from 'mgrp';
+import { CommandError, Findings, JobStep, RouteResponse, Table, defineModule } from 'mgrp';
 import { placementReport } from './placement-report.mjs';
 
 const NONE = '(none)';
@@ -194,6 +194,17 @@ export default defineModule({
         const { status, headers, body } = await mgr.callRoute('other', 'POST', '/things', request);
         return `${status} ${headers['content-type']} ${body.toString()}`;
       },
+    },
+    'conformance findings': {
+      desc: 'Return findings', perm: 'r',
+      handler: () => new Findings([{
+        severity: 'warning', text: 'is small', title: 'SIZE', subject: 'rbd', evidence: ['One.'], affects: 'All.', advice: 'Grow.',
+        link: 'L', fix: 'ceph -s', effect: 'None.', more: '2 more', args: { pool: 'rbd' },
+      }], {
+        headline: 'Checked', severity: 'ok', context: ['Now'], summary: ['Done'],
+        sections: [{ title: 'Notes', lines: ['A'] }, { table: new Table({ n: 'number' }, [{ n: 1 }]), chart: 'bars' }],
+        incomplete: 'No data.', failOn: 'warning', failure: 'bad', stdout: '[1]',
+      }),
     },
     'conformance table': {
       desc: 'Return a table', perm: 'r',

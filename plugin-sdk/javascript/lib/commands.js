@@ -3,6 +3,7 @@
 const { Buffer, isUtf8 } = require('node:buffer');
 const { CommandError, traceback } = require('./errors.js');
 const { unknownProperties } = require('./properties.js');
+const { Findings, findingsReply } = require('./findings.js');
 const { Table } = require('./table.js');
 
 const EINVAL = -22;
@@ -79,6 +80,9 @@ function answerOf(value, format) {
   if (typeof value === 'string' || value instanceof Uint8Array) {
     return { retval: 0, ...stdoutOf(value), stderr: '' };
   }
+  if (value instanceof Findings) {
+    return findingsReply(value);
+  }
   if (value instanceof Table) {
     return { retval: 0, stdout: '', stderr: '', table: { columns: value.columns, rows: value.rows } };
   }
@@ -143,7 +147,7 @@ function answerOfThrown(error) {
 /** Refuses an answer beyond the limit: the reader is told, and the module's author too. */
 function withinLimit(answer, limit) {
   const output = answer.table === undefined ? answer.stdout ?? answer.stdout_base64 : JSON.stringify(answer.table);
-  const bytes = Buffer.byteLength(output) + Buffer.byteLength(answer.stderr);
+  const bytes = Buffer.byteLength(output) + Buffer.byteLength(answer.stderr) + Buffer.byteLength(JSON.stringify(answer.findings) ?? '');
   return bytes <= limit
     ? answer
     : fault(`the reply has ${bytes} bytes, and the limit is ${limit}: return less data`);

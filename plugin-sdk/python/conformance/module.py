@@ -5,6 +5,7 @@ import threading
 from typing import Annotated, Any, List, Optional, Union
 
 from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option, OSDMap
+import mgrp
 from mgrp import Column, Counter, Gauge, Histogram, Request, Response, ScheduleRun, Table, call_route, cron, every, route
 from mgrp import Argument, Job, JobStep, job, list_jobs, now, start_job
 
@@ -178,6 +179,16 @@ class Module(MgrModule):
         response = call_route("other", "POST", "/things", query={"q": ["1"]}, headers={"X-Trace": "t2"}, body=b"hi",
                               caller="admin", may_write=True)
         return HandleCommandResult(0, "%d %s %s" % (response.status, response.headers["content-type"], response.text), "")
+
+    @CLIReadCommand("conformance findings")
+    def findings(self) -> mgrp.Findings:
+        """Return findings"""
+        item = mgrp.Finding("warning", "is small", title="SIZE", subject="rbd", evidence=["One."], affects="All.", advice="Grow.",
+                            link="L", fix="ceph -s", effect="None.", more="2 more", args={"pool": "rbd"})
+        chart = mgrp.FindingsSection(table=Table([Column("n", "number")], [[1]]), chart="bars")
+        return mgrp.Findings([item], headline="Checked", severity="ok", context=["Now"], summary=["Done"],
+                             sections=[mgrp.FindingsSection("Notes", lines=["A"]), chart],
+                             incomplete="No data.", fail_on="warning", failure="bad", stdout="[1]")
 
     @CLIReadCommand("conformance table")
     def table(self) -> Table:

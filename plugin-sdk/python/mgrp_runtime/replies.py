@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 
 from .errors import CallRefused
+from .findings import Findings
 from .tables import Table
 from .wire import encode
 
@@ -14,7 +15,9 @@ if TYPE_CHECKING:
 
 
 def to_reply(result: Any) -> dict[str, Any]:
-    """A command's (retval, stdout, stderr) or Table for the wire."""
+    """A command's (retval, stdout, stderr), Table or Findings for the wire."""
+    if isinstance(result, Findings):
+        return {"retval": 0, "stdout": result.stdout, "stderr": "", "findings": result.to_wire()}
     if isinstance(result, Table):
         return {"retval": 0, "stdout": "", "stderr": "", "table": result.to_wire()}
     if not isinstance(result, (tuple, list)) or len(result) != 3:

@@ -40,7 +40,8 @@ class Guide(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         Path(folder.name, "module.py").write_text(source, encoding="utf-8")
-        documents = {"osd_map": {"osds": [{"osd": 1, "up": 1}]}, "df": {"pools": [{"name": "rbd", "stats": {"stored": 7}}]}}
+        documents = {"osd_map": {"osds": [{"osd": 1, "up": 1}], "pools": [{"pool_name": "rbd", "quota_max_bytes": 0}]},
+                     "df": {"pools": [{"name": "rbd", "stats": {"stored": 7}}]}}
         self.cluster = FakeCluster(documents=documents, commands={"osd unset": (0, "", "")})
         return self.cluster.load(folder.name, "guide")
 
@@ -50,6 +51,9 @@ class Guide(unittest.TestCase):
     def test_table(self) -> None:
         module = self.load(in_command('pools = self.get("df")["pools"]\n' + example("tables.md")))
         self.assertEqual([{"pool": "rbd", "stored": 7}], module.table("run"))
+
+    def test_findings(self) -> None:
+        self.assertIn("set-quota rbd max_bytes 1T", self.load(example("findings.md")).command("quotas").stdout)
 
     def test_option(self) -> None:
         self.assertEqual(30, self.load(in_class(example("options.md"))).module.get_module_option("interval"))

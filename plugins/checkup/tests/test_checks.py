@@ -14,7 +14,7 @@ from checkup import output
 from checkup.checks.pools import ONLY_IF_CLEAN, WAIT_FOR_RECOVERY
 from checkup.findings import CHECKS
 from checkup.module import Module
-from checkup.report import read_health
+from checkup.report import Report, read_health
 
 
 class Case(NamedTuple):
@@ -285,7 +285,7 @@ class FalseAlarmTests(unittest.TestCase):
         world.log.exception.assert_not_called()
 
     def test_a_well_configured_cluster_passes_everything(self):
-        self.assertEqual(f"{len(CHECKS)} of {len(CHECKS)} checks passed, 0 skipped.\n", output.as_text(World().run_all()))
+        self.assertEqual([f"{len(CHECKS)} of {len(CHECKS)} checks passed, 0 skipped."], reply_of(World().run_all())["summary"])
 
     def test_a_cluster_without_osds_or_pools(self):
         world = World(hosts=0)
@@ -412,45 +412,56 @@ class MissingDataTests(unittest.TestCase):
         self.assertEqual([[None] * 5 + [len(CHECKS), None]], output.summary_table(world.run_all(), None).rows)
 
 
+def reply_of(results, health=None, **options):
+    return output.as_findings(Report(health, results), **options).to_wire()
+
+
 class OutputTests(unittest.TestCase):
     def test_500_findings_take_a_few_lines_unless_their_check_is_selected(self):
         world = World(hosts=250)
         world.set_osds(reweight=0.9)
         results = [world.run("OSD_REWEIGHT"), world.run("POOL_SIZE")]
-        self.assertIn("... and 497 more", output.as_text(results))
-        self.assertLess(len(output.as_text(results).splitlines()), 15)
-        self.assertEqual(500, len(set(re.findall(r"osd\.\d+", output.as_text(results[:1])))))
+        more = [item.get("more") for item in reply_of(results)["items"]]
+        self.assertEqual([None, None, "... and 497 more; 'checkup OSD_REWEIGHT' lists all"], more)
+        self.assertEqual(500, len({item["subject"] for item in reply_of(results[:1])["items"]}))
         self.assertEqual(500, len(output.as_json(results)["findings"]))
 
     def test_equal_findings_share_a_line_and_are_muted_one_by_one(self):
         world = World(hosts=9)
         world.set_metadata(journal_rotational="1")
         results = [world.run("HDD_NO_FLASH").without({"HDD_NO_FLASH:h1"}), world.run("POOL_SIZE")]
-        self.assertIn("\n  h0, h2, h3, h4, h5, h6 and 2 more: has 2 HDD OSDs without flash\n", output.as_text(results))
-        self.assertIn("h6, h7, h8: has", output.as_text(results[:1]))
+        self.assertEqual(["h0, h2, h3, h4, h5, h6 and 2 more"], [item["subject"] for item in reply_of(results)["items"]])
+        self.assertIn("h6, h7, h8", reply_of(results[:1])["items"][0]["subject"])
+        self.assertEqual(["h0", "h2", "h3"], [item["args"]["subject"] for item in reply_of(results, stdout="{}")["items"]])
 
     def test_the_health_of_ceph_has_errors_first_and_is_unknown_without_monitors(self):
         world = World()
         world.health.update(
             A_WARNING={}, MDS_DAMAGE={"severity": "HEALTH_ERR", "summary": {"message": "1 MDSs report damaged metadata"}},
             MUTED={"muted": True})
-        self.assertEqual(
-            "Ceph health: HEALTH_ERR\n  MDS_DAMAGE: 1 MDSs report damaged metadata\n  A_WARNING\n\n",
-            output.health_as_text(read_health(world.cluster())))
+        reply = reply_of([], read_health(world.cluster()))
+        self.assertEqual(("Ceph health: HEALTH_ERR", "critical"), (reply["headline"], reply["severity"]))
+        self.assertEqual(["  MDS_DAMAGE: 1 MDSs report damaged metadata", "  A_WARNING"], reply["context"])
         world.has_monitors = False
-        self.assertEqual("Ceph health: unknown\n\n", output.health_as_text(read_health(world.cluster())))
+        reply = reply_of([], read_health(world.cluster()))
+        self.assertEqual(("Ceph health: unknown", "warning"), (reply["headline"], reply["severity"]))
 
-    def test_names_are_quoted_and_cannot_control_the_terminal(self):
+    def test_names_are_quoted(self):
         world = World()
         name = "it's $HOME; \x1b[2J"
         world.add_pool(name, size=2)
         result = world.run("POOL_SIZE")
         self.assertEqual(["ceph", "osd", "pool", "set", name, "size", "3"], shlex.split(result.findings[0].fix))
-        self.assertNotIn("\x1b", output.as_text([result]))
 
     def test_a_muted_check_has_not_passed(self):
         world = World()
         world.set_osds(reweight=0.9)
         result = world.run("OSD_REWEIGHT")
         self.assertEqual(11, len(result.without({"OSD_REWEIGHT:osd.1"}).findings))
-        self.assertEqual("0 of 1 check passed, 0 skipped. Findings: 12 muted.\n", output.as_text([result.without({"OSD_REWEIGHT"})]))
+        self.assertEqual(["0 of 1 check passed, 0 skipped. Findings: 12 muted."], reply_of([result.without({"OSD_REWEIGHT"})])["summary"])
+
+    def test_a_skipped_check_makes_the_result_incomplete_unless_it_is_muted(self):
+        world = World()
+        del world.crush["tunables"]
+        self.assertIn("CRUSH_TUNABLES", reply_of(world.run_all())["incomplete"])
+        self.assertNotIn("incomplete", reply_of(world.run_all(), mutes={"CRUSH_TUNABLES"}))

@@ -8,6 +8,7 @@ from world import TIB, World
 
 from checkup import output
 from checkup.findings import Skip
+from checkup.report import Report
 from mgr_module import HostError
 
 
@@ -20,7 +21,8 @@ class ReviewTests(unittest.TestCase):
         self.world.review_of = lambda fix: {"effect": "It moves a lot.", "bytes_moved": 3 * TIB}
         result = self.world.run("POOL_SIZE")
         self.assertEqual(3 * TIB, result.findings[0].bytes_moved)
-        self.assertIn("size 3  # moves data\n    It moves a lot.\n", output.as_text([result]))
+        (item,) = output.as_findings(Report(None, [result])).to_wire()["items"]
+        self.assertEqual(("ceph osd pool set rbd size 3  # moves data", "It moves a lot."), (item["fix"], item["effect"]))
 
     def test_a_withheld_fix_is_replaced_by_its_remedy(self):
         self.world.review_of = lambda fix: {"is_accepted": False, "effect": "No.", "remedy": "Wait.", "should_retry": True}

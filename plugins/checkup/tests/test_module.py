@@ -2,10 +2,13 @@
 
 import gzip
 import json
+import os
+import pty
 import re
 import subprocess
 import tempfile
 import unittest
+from contextlib import suppress
 
 from support import MGRP, PLUGIN, ROOT, eventually, full_tier, ids, needs_mgrp
 
@@ -36,6 +39,23 @@ class FileTests(unittest.TestCase):
             report = self.check(file.name)
         self.assertLessEqual({"MGR_STANDBY", "BALANCER_OFF", "SCRUB_INTERVAL", "LOSS_FULL"}, ids(report["skipped"]))
         self.assertIn("OSD_MAPS_KEPT", ids(report["findings"]))
+
+    @full_tier
+    def test_a_terminal_gets_wrapped_text_with_color_unless_that_is_turned_off(self):
+        for term, no_color, has_color in (("xterm", "", True), ("xterm", "1", False), ("dumb", "", False)):
+            reader, terminal = pty.openpty()
+            self.addCleanup(os.close, reader)
+            command = [MGRP, "run", "--from", SAMPLES / "format-1.snapshot", "checkup", "--fail-on", "info"]
+            environment = {**os.environ, "TERM": term, "NO_COLOR": no_color, "COLUMNS": "80"}
+            with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=terminal, stderr=subprocess.DEVNULL, env=environment) as run:
+                os.close(terminal)
+                text = b""
+                with suppress(OSError):  # A terminal reports its end with EIO.
+                    while chunk := os.read(reader, 65536):
+                        text += chunk
+            plain, colors = re.subn(r"\x1b\[[0-9;]+m", "", text.decode())
+            self.assertEqual((125, has_color), (run.returncode, colors > 0))
+            self.assertEqual([], [line for line in plain.splitlines() if len(line) > 80 and not line.startswith("    ceph ")])
 
 
 @full_tier

@@ -13,6 +13,7 @@ internal static class HttpStatus
         ErrorCode.PermissionDenied or ErrorCode.AccessDenied => StatusCodes.Status403Forbidden,
         ErrorCode.NotFound => StatusCodes.Status404NotFound,
         ErrorCode.Exists or ErrorCode.Busy => StatusCodes.Status409Conflict,
+        ErrorCode.Canceled => StatusCodes.Status422UnprocessableEntity, // An unsafe verdict, or a result that --fail-on rejects.
         ErrorCode.NotSupported => StatusCodes.Status501NotImplemented,
         ErrorCode.TryAgain => StatusCodes.Status503ServiceUnavailable,
         ErrorCode.TimedOut => StatusCodes.Status504GatewayTimeout,

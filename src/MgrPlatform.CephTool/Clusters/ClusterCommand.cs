@@ -71,6 +71,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
             var dialogue = new CommandExchange(cluster, format.Requested, input, stderr)
             {
                 IsVerbose = arguments.Verbose,
+                IsForTerminal = OutputTerminal.ShowsTextOf(arguments),
                 Period = arguments.Period,
                 Trailing = arguments.Trailing,
                 PrintAsync = (result, token) => printer.PrintAsync(result, name, token),

@@ -23,6 +23,9 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
     /// <summary>Whether to print each command to stderr before it is sent.</summary>
     public bool IsVerbose { get; init; }
 
+    /// <summary>Whether the reply is shown as text on a terminal.</summary>
+    public bool IsForTerminal { get; init; }
+
     /// <summary>The interval at which a polling command is repeated; zero to run it once.</summary>
     public TimeSpan Period { get; init; }
 
@@ -113,6 +116,11 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
         // Send a command directly to the manager if the monitors describe it as a manager command.
         var isManagers = (entry.Flags & CommandFlags.Manager) != 0 && target == new CommandTarget("mon", "");
         target = isManagers ? TargetedCommand.Manager : target;
+        if (isManagers && IsForTerminal)
+        {
+            OutputTerminal.Describe(command, entry);
+        }
+
         return entry.Declaration.Poll ? PollAsync(target, command, cancellationToken)
             : entry.Prefix == "module logs" && command["follow"]?.GetValue<bool>() == true ? FollowAsync(target, command, cancellationToken)
             : SendAsync(target, command, cancellationToken);

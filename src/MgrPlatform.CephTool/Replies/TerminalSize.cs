@@ -5,7 +5,7 @@ internal static class TerminalSize
 {
     private const int DefaultColumns = 80;
 
-    public static int Columns => Console.IsOutputRedirected ? DefaultColumns : Console.WindowWidth;
+    public static int Columns => Console.IsOutputRedirected || Console.WindowWidth <= 0 ? DefaultColumns : Console.WindowWidth;
 
     /// <summary>The number of rows after which a polling command must repeat its header.</summary>
     public static int Rows => Console.IsOutputRedirected ? int.MaxValue : Math.Max(Console.WindowHeight - 3, 1);

@@ -24,6 +24,9 @@ public sealed record AssessmentRequest(string Script)
 
     /// <summary>Whether the recovery after each failure is simulated too.</summary>
     public bool Rebuilds { get; init; }
+
+    /// <summary>Whether the result lists the usage of every OSD.</summary>
+    public bool ListsOsds { get; init; }
 }
 
 /// <param name="Fixed">The raw usage of the empty OSD.</param>

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Findings;
 using MgrPlatform.Modules.Tables;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -16,6 +17,12 @@ internal static class CommandMessages
         {
             command = command.DeepClone().AsObject();
             command["format"] = "json";
+        }
+
+        if (ClientTerminal.Of(command) is not null)
+        {
+            command = command.DeepClone().AsObject();
+            ClientTerminal.RemoveFrom(command);
         }
 
         writer.WritePropertyName("cmd");
@@ -34,8 +41,8 @@ internal static class CommandMessages
     }
 
     /// <returns>Null when the response does not have the members of a result.</returns>
-    /// <exception cref="FormatException">Its table is invalid.</exception>
-    public static CommandResult? Read(JsonElement response, string format, bool isCephPlugin)
+    /// <exception cref="FormatException">Its table or its findings are invalid.</exception>
+    public static CommandResult? Read(JsonElement response, string format, bool isCephPlugin, ClientTerminal? terminal = null)
     {
         if (response.ValueKind != JsonValueKind.Object
             || !response.TryGetProperty("retval", out var value) || value.ValueKind != JsonValueKind.Number
@@ -44,6 +51,11 @@ internal static class CommandMessages
             || !TryReadOutput(response, out var output))
         {
             return null;
+        }
+
+        if (response.TryGetProperty("findings", out var findings) && findings.ValueKind != JsonValueKind.Null)
+        {
+            return FindingsReply.Render(new CommandResult(code, output, status.GetString()!), findings, format, terminal);
         }
 
         if (response.TryGetProperty("table", out var table) && table.ValueKind != JsonValueKind.Null)

@@ -414,14 +414,15 @@ internal sealed class ModuleRun
         var text = $"module '{_plugin.Name}' returned an invalid result for '{request.Prefix}'";
         try
         {
-            if (CommandMessages.Read(response, request.Format, _plugin.IsCephPlugin) is { } result)
+            if (CommandMessages.Read(response, request.Format, _plugin.IsCephPlugin, ClientTerminal.Of(request.Command)) is { } result)
             {
                 return result;
             }
         }
         catch (Exception error) when (error is FormatException or Commands.CommandException)
         {
-            text = $"module '{_plugin.Name}' returned an invalid table for '{request.Prefix}': {error.Message}";
+            var what = response.TryGetProperty("findings", out _) ? "invalid findings" : "an invalid table";
+            text = $"module '{_plugin.Name}' returned {what} for '{request.Prefix}': {error.Message}";
         }
 
         _account.CountFailure(text, _time.GetUtcNow());

@@ -53,6 +53,7 @@ internal static class ChangeReader
             UpmapItems = UpmapItems(change),
             NewOsds = Read(change, "new_osds", $"be a list of up to {MaxNewOsds} new OSDs", NewOsds) ?? [],
             Rebuilds = parameters.TryGetProperty("rebuilds", out var rebuilds) && rebuilds.ValueKind == JsonValueKind.True,
+            ListsOsds = parameters.TryGetProperty("osd_usage", out var usage) && usage.ValueKind == JsonValueKind.True,
         };
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
@@ -11,9 +10,6 @@ internal static class TableFormats
     /// <summary>The table with its columns, so that the console can render it.</summary>
     public const string ForConsole = "table-json";
 
-    /// <summary>A longer cell does not widen its column.</summary>
-    private const int MaxColumnWidth = 80;
-
     public static ReadOnlyMemory<byte> Render(ResultTable table, string format)
     {
         if (format == ForConsole)
@@ -23,34 +19,7 @@ internal static class TableFormats
 
         return StructuredOutput.IsStructured(format)
             ? StructuredOutput.Render(writer => WriteObjects(writer, table), format)
-            : Encoding.UTF8.GetBytes(Plain(table));
-    }
-
-    private static string Plain(ResultTable table)
-    {
-        var columns = table.Columns;
-        List<string[]> lines =
-        [
-            [.. columns.Select(static column => column.Title)],
-            .. table.Rows.Select(row => row.Select((cell, index) => CellText.Plain(cell, columns[index].Kind)).ToArray()),
-        ];
-        int[] widths = [.. columns.Select((_, index) => Math.Min(MaxColumnWidth, lines.Max(line => Width(line[index]))))];
-        var text = new StringBuilder();
-        foreach (var line in lines)
-        {
-            var cells = line.Select((cell, index) => Pad(cell, widths[index], columns[index].Kind));
-            text.Append(string.Join("  ", cells).TrimEnd()).Append('\n');
-        }
-
-        return text.ToString();
-    }
-
-    private static int Width(string text) => Ascii.IsValid(text) ? text.Length : new StringInfo(text).LengthInTextElements;
-
-    private static string Pad(string cell, int width, CellKind kind)
-    {
-        var padding = new string(' ', Math.Max(0, width - Width(cell)));
-        return kind is CellKind.Text or CellKind.Time ? cell + padding : padding + cell;
+            : Encoding.UTF8.GetBytes(string.Join('\n', TableText.Lines(table)) + '\n');
     }
 
     private static void WriteObjects(Utf8JsonWriter writer, ResultTable table)
@@ -71,7 +40,7 @@ internal static class TableFormats
         writer.WriteEndArray();
     }
 
-    private static void WriteWithColumns(Utf8JsonWriter writer, ResultTable table)
+    public static void WriteWithColumns(Utf8JsonWriter writer, ResultTable table)
     {
         writer.WriteStartObject();
         writer.WriteStartArray("columns");

@@ -5,7 +5,7 @@ namespace MgrPlatform.Placement.Assessments;
 /// <summary>Writes the result of <c>get_assessment</c>.</summary>
 internal sealed class AssessmentWriter(Utf8JsonWriter json)
 {
-    public void Write(Assessment assessment)
+    public void Write(Assessment assessment, bool listsOsds)
     {
         json.WriteStartObject();
         json.WriteNumber("epoch", assessment.Before.Map.Epoch);
@@ -33,8 +33,22 @@ internal sealed class AssessmentWriter(Utf8JsonWriter json)
         json.WriteNumber("dropped_upmaps", assessment.DroppedUpmaps);
         WriteOutlook("before", assessment.Before, assessment.Baseline.Usage);
         WriteOutlook("after", assessment.After, assessment.Baseline.Usage);
+        if (listsOsds)
+        {
+            WriteOsds(assessment.Before, assessment.After);
+        }
+
         json.WriteEndObject();
     }
+
+    private void WriteOsds(Outlook before, Outlook after) =>
+        json.WriteObjects("osd_usage", before.Projection.Osds.Union(after.Projection.Osds).Order(), osd =>
+        {
+            json.WriteNumber("osd", osd);
+            WriteLevel("before", before.LevelOf(osd));
+            WriteLevel("after", after.LevelOf(osd));
+            json.WriteBoolean("is_up", after.States.IsUp(osd));
+        });
 
     private void WriteMovement(Movement movement, bool hasSkipped)
     {
@@ -98,13 +112,18 @@ internal sealed class AssessmentWriter(Utf8JsonWriter json)
     private void WriteFullest((int Osd, double Level)? fullest)
     {
         json.WriteSize("fullest_osd", fullest?.Osd);
-        if (fullest is var (_, level))
+        WriteLevel("fullest", fullest?.Level);
+    }
+
+    private void WriteLevel(string name, double? level)
+    {
+        if (level is { } known && double.IsFinite(known))
         {
-            json.WriteNumber("fullest", level);
+            json.WriteNumber(name, known);
         }
         else
         {
-            json.WriteNull("fullest");
+            json.WriteNull(name);
         }
     }
 

@@ -81,7 +81,7 @@ internal sealed class PgJudge
         : null;
 
     private Reason? FindNotRecovered() => Find(static change => change.FallsBelowMinSize) is { } pgs
-        ? Unsafe("not_recovered", $"Fewer than min_size complete shards remain for {Name(pgs)}, so 'osd ok-to-stop' refuses this.")
+        ? Unsafe("not_recovered", $"Fewer than min_size complete shards remain for {Name(pgs)}.")
         : null;
 
     private Reason? FindTooFewSites() => Find(static change => change.BecomesUnplaced && change.New.Unmapped == 0) is { } pgs

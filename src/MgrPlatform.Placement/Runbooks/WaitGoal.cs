@@ -68,7 +68,7 @@ internal sealed partial record WaitGoal(string Description)
                 },
             _ => null,
         };
-        return goal ?? throw new NotSimulatedException("it is unknown what it waits for; loop on ok-to-stop, safe-to-destroy or HEALTH_OK");
+        return goal ?? throw new NotSimulatedException("it is unknown what it waits for; loop on the PG states or on safe-to-destroy");
 
         bool Has(string text) => test.Contains(text, StringComparison.Ordinal);
     }

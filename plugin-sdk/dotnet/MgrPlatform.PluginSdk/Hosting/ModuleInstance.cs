@@ -283,7 +283,11 @@ public sealed class ModuleInstance : IAsyncDisposable
     {
         var reply = await Loaded().ReplyAsync(parameters, cancellationToken).ConfigureAwait(false);
         var result = new JsonObject { ["retval"] = reply.Code, ["stdout"] = reply.Output, ["stderr"] = reply.Status };
-        if (reply.Table is { } table)
+        if (reply.Findings is { } findings)
+        {
+            result["findings"] = findings.ToJson();
+        }
+        else if (reply.Table is { } table)
         {
             result["stdout"] = "";
             result["table"] = table.ToJson();

@@ -25,7 +25,7 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
         var (output, status) = ((string)reply["stdout"]!, (string)reply["stderr"]!);
         var fits = (output.Length + (long)status.Length) * 3 <= Bytes
             || (long)Encoding.UTF8.GetByteCount(output) + Encoding.UTF8.GetByteCount(status) <= Bytes;
-        return fits && (reply["table"] is null || Fits(reply)) ? reply : new JsonObject
+        return fits && ((reply["table"] ?? reply["findings"]) is null || Fits(reply)) ? reply : new JsonObject
         {
             ["retval"] = -ErrorCode.Invalid,
             ["stdout"] = "",

@@ -19,6 +19,7 @@ internal static class ResultText
         null => CommandReply.Success(),
         CommandReply reply => reply,
         ResultTable table => CommandReply.Success() with { Table = table },
+        ResultFindings findings => CommandReply.Success() with { Findings = findings },
         string text => CommandReply.Success(text),
         Action<Utf8JsonWriter> write => CommandReply.Success(Written(write, format)),
         _ => CommandReply.Success(Format(PlainJson.From(result), format)),

@@ -95,7 +95,10 @@ public sealed class PlacementModel
         IHostChannel channel, PreviewRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var parameters = new JsonObject { ["change"] = request.ToChange(), ["rebuilds"] = request.Rebuilds };
+        var parameters = new JsonObject
+        {
+            ["change"] = request.ToChange(), ["rebuilds"] = request.Rebuilds, ["osd_usage"] = request.OsdUsage,
+        };
         return new PreviewResult(await CallAsync(channel, "get_assessment", parameters, cancellationToken).ConfigureAwait(false));
     }
 

@@ -17,6 +17,9 @@ public sealed class PreviewRequest
     /// <summary>Whether to simulate the recovery after each failure too, which takes longer.</summary>
     public bool Rebuilds { get; init; }
 
+    /// <summary>Whether <see cref="PreviewResult.Json"/> has <c>osd_usage</c>, with each OSD's usage before and after.</summary>
+    public bool OsdUsage { get; init; }
+
     /// <summary>The host on which the script runs, for commands such as <c>systemctl stop ceph.target</c>.</summary>
     public string? Host { get; init; }
 

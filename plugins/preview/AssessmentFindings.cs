@@ -1,12 +1,17 @@
 using System.Globalization;
+using System.Text.Json;
 using MgrPlatform.Plugins.Rebalance;
+using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Preview;
 
-/// <summary>Formats an assessment for a terminal. The verdict comes first, and a pool is listed only if its free space changes.</summary>
-internal sealed class AssessmentText(PreviewResult assessment)
+/// <summary>An assessment as findings. A pool is listed only if its free space changes.</summary>
+/// <param name="isPlain">Whether they are for plain text, which has little room and may have no color.</param>
+internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
 {
+    public const string UsageMember = "osd_usage";
+
     /// <summary>Pinning is worth a mention if it leaves at most this share of the bytes.</summary>
     private const double MuchLess = 0.5;
 
@@ -20,22 +25,29 @@ internal sealed class AssessmentText(PreviewResult assessment)
     private readonly PreviewState _after = assessment.After;
     private readonly bool _isComplete = assessment.Complete;
 
-    public string Format()
+    public ResultFindings ToFindings(string failOn) => new()
     {
-        var reasons = assessment.Reasons;
-        string[] verdict =
-        [
-            $"Verdict: {assessment.Verdict}{(_isComplete ? "" : " (incomplete)")}",
-            .. assessment.Conditions.Select(static condition => $"Now: {condition}"),
-            .. reasons.Select(static reason => $"- {reason.Text}"),
-            .. reasons.Select(static reason => reason.Remedy).OfType<string>().Distinct(),
-        ];
+        Headline = $"Verdict: {assessment.Verdict}{(_isComplete ? "" : " (incomplete)")}",
+        Context = [.. assessment.Conditions.Select(static condition => $"Now: {condition}")],
+        Items = [.. assessment.Reasons.Select(ToFinding)],
+        Sections = [.. Sections()],
+        Incomplete = _isComplete ? null : assessment.Reasons.First(static one => one.Code is "not_simulated" or "unknown_sizes").Text,
+        FailOn = failOn,
+        Failure = assessment.Verdict == "unsafe" ? "the change is unsafe" : "the change has a warning",
+    };
 
-        // Any figure of an incomplete assessment could be wrong.
-        var comparison = _isComplete
-            ? TextLayout.Table(["", "BEFORE", "AFTER"], [.. StateRows(), .. FailureRows(), .. SpaceRows(), .. PoolRows()])
-            : "";
-        return TextLayout.Paragraphs(string.Join('\n', verdict), StepTable(), string.Join('\n', DescribeMovement()), comparison) + "\n";
+    private static ResultFinding ToFinding(PreviewReason reason) =>
+        new() { Severity = reason.Severity == "unsafe" ? "critical" : "warning", Text = reason.Text, Advice = reason.Remedy };
+
+    private static ResultTable<JsonElement> UsageTable(JsonElement osds)
+    {
+        return ResultTable.Of(osds.EnumerateArray())
+            .Text("osd", static osd => $"osd.{osd.GetProperty("osd")}")
+            .Percent("before", static osd => Level(osd.GetProperty("before")), "Before")
+            .Percent("after", static osd => Level(osd.GetProperty("after")), "After")
+            .Text("state", static osd => osd.GetProperty("is_up").GetBoolean() ? "up" : "down", "State");
+
+        static double? Level(JsonElement level) => level.ValueKind == JsonValueKind.Number ? level.GetDouble() : null;
     }
 
     private static string Count(long? count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
@@ -65,6 +77,30 @@ internal sealed class AssessmentText(PreviewResult assessment)
 
     private static string PoolsOf(PreviewSpace space) => string.Join(", ", space.Pools);
 
+    private IEnumerable<FindingsSection> Sections()
+    {
+        if (assessment.Steps.Count > 1)
+        {
+            yield return new() { Title = "Steps", Table = StepTable() };
+        }
+
+        yield return new() { Title = "Effects", Lines = [.. DescribeMovement()] };
+        if (!_isComplete)
+        {
+            yield break; // Any figure could be wrong.
+        }
+
+        var comparison = ResultTable.Of<string[]>([.. StateRows(), .. FailureRows(), .. SpaceRows(), .. PoolRows()])
+            .Text("metric", static row => row[0], title: "")
+            .Text("before", static row => row[1])
+            .Text("after", static row => row[2]);
+        yield return new() { Title = "Before and after", Table = comparison };
+        if (assessment.Json.TryGetProperty(UsageMember, out var osds))
+        {
+            yield return new() { Title = "OSD usage after all backfill", Table = UsageTable(osds), Chart = "usage" };
+        }
+    }
+
     private IEnumerable<string> DescribeMovement()
     {
         if (assessment.NewOsds is [_, ..] osds)
@@ -81,7 +117,7 @@ internal sealed class AssessmentText(PreviewResult assessment)
 
         if (assessment.Steps is [var only] && only.Reply.Trim() is { Length: > 0 } reply)
         {
-            yield return $"Ceph would reply: {reply}";
+            yield return $"Ceph would reply: {reply.ReplaceLineEndings(" ")}";
         }
 
         var shards = assessment.ShardsMoved;
@@ -168,16 +204,16 @@ internal sealed class AssessmentText(PreviewResult assessment)
     }
 
     /// <summary>Of a long script, it lists only the steps that change the verdict.</summary>
-    private string StepTable()
+    private ResultTable<PreviewStep> StepTable()
     {
         var steps = assessment.Steps;
         var firstUnsafe = steps.FirstOrDefault(static step => step.Verdict == "unsafe");
         var shown = steps.Where((step, index) => steps.Count <= MaxSteps || index == 0 || StateOf(step) != StateOf(steps[index - 1]));
-        var rows = shown.Select(step => new[]
-        {
-            $"{step.Line}", step == firstUnsafe ? "UNSAFE <--" : StateOf(step), Shorten(step.Command), Explain(step),
-        });
-        return steps.Count > 1 ? TextLayout.Table(["LINE", "SO FAR", "COMMAND", "UNDERSTOOD AS"], rows) : "";
+        return ResultTable.Of(shown)
+            .Text("line", static step => $"{step.Line}")
+            .Text("severity", step => isPlain && step == firstUnsafe ? "UNSAFE <--" : StateOf(step), "SO FAR")
+            .Text("command", step => isPlain ? Shorten(step.Command) : step.Command)
+            .Text("meaning", Explain, "UNDERSTOOD AS");
 
         static string StateOf(PreviewStep step) => step.IsSimulated || step.Verdict == "unsafe" ? step.Verdict : "not simulated";
     }

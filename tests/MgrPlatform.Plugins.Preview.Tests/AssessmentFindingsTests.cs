@@ -1,9 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Plugins.Preview.Tests;
 
-public sealed class AssessmentTextTests
+public sealed class AssessmentFindingsTests
 {
     private const string State = """
         {"inactive_pgs": 0, "degraded_pgs": 0, "fullest_osd": 1, "fullest": 0.5, "most_pgs": 9, "free": {"rbd": 1024}, "space": [],
@@ -16,7 +17,10 @@ public sealed class AssessmentTextTests
          "epoch": 1, "dropped_upmaps": 0, "before": {{State}}, "after": {{State}} }
         """)!;
 
-    private string Text => new AssessmentText(new(JsonElement.Parse(_assessment.ToJsonString()))).Format();
+    private ResultFindings Findings => new AssessmentFindings(new(JsonElement.Parse($"{_assessment}")), isPlain: true).ToFindings("unsafe");
+
+    /// <summary>The lines and rows of all sections.</summary>
+    private string Text => string.Join('\n', Findings.Sections.Select(static section => string.Join('\n', LinesOf(section)) + '\n'));
 
     [Fact]
     public void Unknown_sizes_are_not_shown_as_zero()
@@ -36,10 +40,14 @@ public sealed class AssessmentTextTests
     {
         _assessment["verdict"] = "warning";
         _assessment["complete"] = false;
+        _assessment["reasons"] = JsonNode.Parse("""[{"severity": "warning", "code": "not_simulated", "text": "Why.", "remedy": null}]""");
         _assessment["shards_moved"] = 0;
         _assessment["conditions"] = new JsonArray("1 OSD is down: osd.3.");
 
-        Assert.Equal("Verdict: warning (incomplete)\nNow: 1 OSD is down: osd.3.\n\nIt is unknown whether data moves.\n", Text);
+        Assert.Equal("Verdict: warning (incomplete)", Findings.Headline);
+        Assert.Equal(["Now: 1 OSD is down: osd.3."], Findings.Context);
+        Assert.Equal("It is unknown whether data moves.\n", Text);
+        Assert.Equal("Why.", Findings.Incomplete);
     }
 
     [Fact]
@@ -73,6 +81,17 @@ public sealed class AssessmentTextTests
             ["verdict"] = line < 70 ? "safe" : "unsafe",
         })]);
 
-        Assert.Matches("AS\n1 +safe +x +no effect\n50 +not simulated +x *\n51 +safe .*\n70 +UNSAFE <-- +x +stop osd.3\n\n", Text);
+        Assert.Matches("^1 +safe +x +no effect\n50 +not simulated +x *\n51 +safe .*\n70 +UNSAFE <-- +x +stop osd.3\n\n", Text);
     }
+
+    [Fact]
+    public void The_chart_marks_down_osds_and_keeps_unknown_usage()
+    {
+        _assessment["osd_usage"] = JsonNode.Parse("""[{"osd": 3, "before": null, "after": 0.5, "is_up": false}]""");
+
+        Assert.Equal("""[["osd.3",null,0.5,"down"]]""", Findings.Sections[^1].Table!.ToJson()["rows"]!.ToJsonString());
+    }
+
+    private static IEnumerable<string> LinesOf(FindingsSection section) =>
+        section.Table?.ToJson()["rows"]!.AsArray().Select(static row => string.Join(' ', row!.AsArray())) ?? section.Lines;
 }

@@ -1,0 +1,84 @@
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Plugins.Diagnose;
+
+/// <summary>A diagnosis as findings, which the host renders.</summary>
+internal static class DiagnosisFindings
+{
+    private const int MaxShownOfKind = 5;
+
+    /// <param name="showsAll">Whether to print every finding of a kind that has many.</param>
+    public static ResultFindings Of(Diagnosis diagnosis, bool showsAll, string? failOn = null)
+    {
+        var limit = showsAll ? int.MaxValue : MaxShownOfKind;
+        var hidden = diagnosis.Findings.GroupBy(static finding => finding.Id).SelectMany(kind => kind.Skip(limit)).ToList();
+        var checks = diagnosis.Health is { } health ? DiagnosisJson.Checks(health) : [];
+        return new ResultFindings
+        {
+            Headline = $"Ceph health: {diagnosis.Health?.Status ?? "unknown"}",
+            Severity = diagnosis.Health?.Status switch { "HEALTH_OK" => "ok", "HEALTH_ERR" => "critical", _ => "warning" },
+            Context = [.. checks.Select(static check => $"  {check.Key}: {check.Value.Summary.Message}")],
+            Items = [.. diagnosis.Findings.Except<Finding>(hidden, ReferenceEqualityComparer.Instance).Select(ToItem)],
+            Sections = [new() { Title = "Notes", Lines = Notes(diagnosis, hidden) }],
+            Summary = [Summary(diagnosis), Scope(diagnosis)],
+            Incomplete = diagnosis switch
+            {
+                { Skipped: [var skipped, ..] } => $"Skipped {skipped.Id}: {skipped.Reason}",
+                { Unexplained: [var symptom, ..] } => $"The cause of {symptom.Id} is not known.",
+                _ => null,
+            },
+            FailOn = failOn,
+        };
+    }
+
+    public static ResultFinding ToItem(Finding finding) => new()
+    {
+        Severity = DiagnosisJson.Severity(finding.Harm),
+        Title = $"{finding.Id} {finding.Subject} ({Title(finding.Harm)})",
+        Text = finding.Cause,
+        Evidence = finding.Evidence,
+        Affects = finding.Affects,
+        Advice = finding.Advice,
+        Link = finding.Link,
+        Fix = finding is { Fix: not null, MovesData: true } ? $"{finding.Fix}  # moves data" : finding.Fix,
+        Effect = finding.Effect,
+    };
+
+    private static string Title(Harm harm) => harm switch
+    {
+        Harm.BlockedIo => "blocked I/O",
+        Harm.LostRedundancy => "lost redundancy",
+        Harm.Slowness => "slowness",
+        _ => "no fault",
+    };
+
+    public static string Summary(Diagnosis diagnosis)
+    {
+        var causes = diagnosis.Findings.Count(static finding => finding.Harm != Harm.None);
+        var summary = causes > 0 ? $"Found {Wording.Count(causes, "cause")}." : "Found no cause.";
+        if (diagnosis.Unexplained.Count > 0)
+        {
+            summary += $" The cause of {Wording.Count(diagnosis.Unexplained.Count, "symptom")} is not known.";
+        }
+
+        if (diagnosis.Skipped.Count > 0)
+        {
+            summary += " The diagnosis is incomplete.";
+        }
+
+        return summary == "Found no cause." && diagnosis.Findings.Count == 0 ? "Found no fault." : summary;
+    }
+
+    public static string Scope(Diagnosis diagnosis) => $"Examined: {string.Join(", ", diagnosis.Examined.DefaultIfEmpty("nothing"))}.";
+
+    private static string[] Notes(Diagnosis diagnosis, List<Finding> hidden) =>
+    [
+        .. hidden.CountBy(static finding => finding.Id)
+            .Select(static kind => $"... and {kind.Value:N0} more of {kind.Key}; '-f json' lists all"),
+        .. diagnosis.Dismissed.GroupBy(static check => check.Value, static check => check.Key)
+            .Select(static group => $"DISMISSED {string.Join(", ", group)}: {group.Key}"),
+        .. diagnosis.Unexplained.Select(static symptom => $"UNEXPLAINED {symptom.Id}: {symptom.Message}"),
+        .. diagnosis.Skipped.GroupBy(static skipped => skipped.Reason, static skipped => skipped.Id)
+            .Select(static group => $"SKIPPED {string.Join(", ", group)}: {group.Key}"),
+    ];
+}

@@ -1,0 +1,45 @@
+using MgrPlatform.PluginSdk.Documents;
+
+namespace MgrPlatform.Plugins.Diagnose.Tests;
+
+public sealed class DiagnosisFindingsTests
+{
+    [Fact]
+    public void A_health_check_that_no_finding_explains_is_listed_as_unexplained()
+    {
+        var check = new HealthReportCheck { Summary = new HealthSummary { Message = "bad" } };
+        var checks = new Dictionary<string, HealthReportCheck> { ["A"] = check, ["B"] = check, ["C"] = check with { Muted = true } };
+        var diagnosis = new Diagnosis { Health = new HealthReport { Status = "HEALTH_WARN", Checks = checks } };
+        diagnosis.Findings.Add(new Finding("SLOW", Harm.Slowness, "osd.1", "It is slow.") { Extent = 9 });
+        diagnosis.Findings.Add(new Finding("DOWN", Harm.BlockedIo, "a", "It is down.") { Explains = ["A"], Fix = "ceph -s" });
+
+        diagnosis.Examined.Add("pgs");
+        diagnosis.AccountForHealthChecks();
+        diagnosis.SortByHarm();
+
+        var findings = DiagnosisFindings.Of(diagnosis, showsAll: false);
+        Assert.Equal(("Ceph health: HEALTH_WARN", "warning"), (findings.Headline, findings.Severity));
+        Assert.Equal(["  A: bad", "  B: bad"], findings.Context);
+        Assert.Equal(
+            [("critical", "DOWN a (blocked I/O)", "It is down.", "ceph -s"), ("warning", "SLOW osd.1 (slowness)", "It is slow.", null)],
+            findings.Items.Select(static item => (item.Severity, item.Title, item.Text, item.Fix)));
+        Assert.Equal(["UNEXPLAINED B: bad"], findings.Sections[0].Lines);
+        Assert.Equal(["Found 2 causes. The cause of 1 symptom is not known.", "Examined: pgs."], findings.Summary);
+        Assert.Equal("The cause of B is not known.", findings.Incomplete);
+    }
+
+    [Fact]
+    public void A_skipped_analysis_is_not_shown_as_healthy()
+    {
+        var diagnosis = new Diagnosis();
+        Assert.Equal("Found no fault.", DiagnosisFindings.Summary(diagnosis));
+
+        diagnosis.Skipped.Add(new SkippedAnalysis("pgs", "no data"));
+        Assert.Equal("Found no cause. The diagnosis is incomplete.", DiagnosisFindings.Summary(diagnosis));
+        Assert.Equal("Skipped pgs: no data", DiagnosisFindings.Of(diagnosis, showsAll: false).Incomplete);
+    }
+
+    [Fact]
+    public void A_name_is_quoted_for_the_shell() =>
+        Assert.Equal(@"ceph osd pool set 'it'\''s $x' size 3", Wording.Ceph("osd pool set", "it's $x", "size", 3));
+}
