@@ -12,6 +12,7 @@ using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Benchmarks.Messenger;
 using MgrPlatform.Benchmarks.Quorum;
 using MgrPlatform.Benchmarks.Scale;
+using MgrPlatform.Benchmarks.Small;
 
 if (args is [Crowd.Word, ..])
 {
@@ -36,7 +37,7 @@ IBenchmark[] all =
     new ScaffoldedTest(), new MessengerThroughput(), new ConnectionSetUp(), new PlacementLoad(), new RebalancePlan(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(), new StoreWrite(),
     ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ScaleMemory(), new ReplicaStart(),
-    new SingleCommand(), new SidecarLoad(), new AdvisorCost(), new DiagnoseCost(),
+    new SingleCommand(), new SidecarLoad(), new AdvisorCost(), new DiagnoseCost(), new SmallManagers(), new SmallSidecar(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
 ];
 if (arguments.IsHelp)

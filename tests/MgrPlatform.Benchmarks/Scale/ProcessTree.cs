@@ -20,6 +20,11 @@ internal sealed class ProcessTree(IReadOnlyList<int> roots)
 
     public double OwnCpuSeconds() => roots.Sum(static root => ReadCpuClock(root) ?? throw new IOException($"daemon {root} has exited"));
 
+    /// <summary>Voluntary and involuntary ones, by thread.</summary>
+    public Dictionary<string, long> ContextSwitches() => Members().SelectMany(Threads).ToDictionary(static thread => thread, SwitchesOf);
+
+    public Dictionary<string, long> OwnContextSwitches() => roots.SelectMany(Threads).ToDictionary(static thread => thread, SwitchesOf);
+
     /// <summary>Proportional set size. All memory values include the documents that an mgrp manager keeps in <c>/dev/shm</c>.</summary>
     public double MemoryMib() => SumMib(Members(), "smaps_rollup", "Pss:") + DocumentsMib();
 
@@ -58,13 +63,19 @@ internal sealed class ProcessTree(IReadOnlyList<int> roots)
         return members;
     }
 
-    private static List<int> Children(int process)
+    private static IEnumerable<int> Children(int process) => Threads(process)
+        .SelectMany(static thread => Read($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        .Select(static number => int.Parse(number, CultureInfo.InvariantCulture));
+
+    private static long SwitchesOf(string thread) => Read($"{thread}/status").Split('\n')
+        .Where(static line => line.Contains("voluntary_ctxt_switches:", StringComparison.Ordinal))
+        .Sum(static line => long.Parse(line.Split(':')[1], CultureInfo.InvariantCulture));
+
+    private static string[] Threads(int process)
     {
         try
         {
-            var lists = Directory.GetDirectories($"/proc/{process}/task").Select(static task => Read($"{task}/children"));
-            var numbers = lists.SelectMany(static list => list.Split(' ', StringSplitOptions.RemoveEmptyEntries));
-            return [.. numbers.Select(static number => int.Parse(number, CultureInfo.InvariantCulture))];
+            return Directory.GetDirectories($"/proc/{process}/task");
         }
         catch (IOException)
         {

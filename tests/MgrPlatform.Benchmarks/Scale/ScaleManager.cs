@@ -88,15 +88,20 @@ internal sealed class ScaleManager : IAsyncDisposable
         return modules.RootElement.EnumerateArray().Sum(static module => module.GetProperty("restarts").GetInt64());
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Also deletes the documents that a killed mgrp leaves behind.</summary>
+    public static async Task KillAsync(Process manager)
     {
-        _process.Kill(entireProcessTree: true);
-        await _process.WaitForExitAsync();
-        foreach (var folder in Directory.GetDirectories("/dev/shm", $"mgrp-{_process.Id}-*"))
+        manager.Kill(entireProcessTree: true);
+        await manager.WaitForExitAsync();
+        foreach (var folder in Directory.GetDirectories("/dev/shm", $"mgrp-{manager.Id}-*"))
         {
             Directory.Delete(folder, recursive: true);
         }
+    }
 
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync(_process);
         _process.Dispose();
     }
 }
