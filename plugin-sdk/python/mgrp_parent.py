@@ -99,6 +99,7 @@ def _tell(**news: int) -> None:
 def main() -> None:
     _set_environment(dict(os.environ))  # Where that is forbidden it ends here, and the host starts each runner itself.
     gc.disable()
+    importlib.import_module("mgrp_runtime.breakpoints")
     importlib.import_module("mgrp_runtime.runner")
     importlib.import_module("mgrp_runtime.shared_memory")
     needed = set(sys.modules)

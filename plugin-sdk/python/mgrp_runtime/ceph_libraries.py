@@ -7,8 +7,21 @@ import importlib
 import os
 import sys
 
+from .import_paths import keep_forking
+
 # None of these may start a thread or keep a file open when it is imported.
 _COMMON = ("mgr_module", "hashlib", "pickle", "prettytable", "uuid", "yaml", "ceph.deployment.drive_group")
+
+# Two or three of the default modules import each of these. The SDK's substitutes would hide a package that is installed later.
+_IF_INSTALLED = ("calendar", "ceph.cephadm.images", "natsort", "object_format", "pathlib", "rbd")
+
+
+def _import_all(names: tuple[str, ...], path: list[str]) -> None:
+    before, sys.path[:] = sys.path[:], path
+    for name in names:
+        with contextlib.suppress(Exception):  # A module that needs it imports it again, and reports the error.
+            importlib.import_module(name)
+    sys.path[:] = before
 
 
 def _version_of(file: str) -> tuple[int, int] | None:
@@ -33,15 +46,19 @@ class CephLibraries:
 
     def __init__(self, directory: str, sdk: str):
         prefer_standard_distutils()
-        known, path = set(sys.modules), sys.path[:]
-        sys.path[:] = [directory, *(entry for entry in path if entry != sdk), sdk, os.path.join(sdk, "standins")]
-        for name in _COMMON:
-            with contextlib.suppress(Exception):  # A module that needs it imports it again, and reports the error.
-                importlib.import_module(name)
-        sys.path[:] = path
+        known = set(sys.modules)
+        installed = [directory, *(entry for entry in sys.path if entry != sdk)]
+        _import_all(_COMMON, [*installed, sdk, os.path.join(sdk, "standins")])
+        _import_all(_IF_INSTALLED, installed)
+        keep_forking()
         files = [getattr(sys.modules[name], "__file__", None) for name in set(sys.modules) - known]
-        self._versions = {file: _version_of(file) for file in files if file}
+        # One string, because using the scattered originals would write to their pages, and each runner would keep its own copy of those.
+        self._files = "\0".join(filter(None, files))
+        self._versions = self._read_versions()
 
     def have_changed(self) -> bool:
         """After a package upgrade, a module's new code must not run on the old libraries."""
-        return any(_version_of(file) != version for file, version in self._versions.items())
+        return self._read_versions() != self._versions
+
+    def _read_versions(self) -> list[tuple[int, int] | None]:
+        return [_version_of(file) for file in self._files.split("\0")]
