@@ -12,6 +12,8 @@ import threading
 
 from . import scope
 from .errors import HostError, NoClusterAccess
+from .librados import CLIENT_OPTIONS
+from .timer_slack import coarse_timers
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -83,14 +85,15 @@ def _connect(login: "Any") -> str:
     librados.rados_conf_set.argtypes = [ctypes.c_void_p, ctypes.c_char_p, ctypes.c_char_p]
     if login["conf"]:
         _check("rados_conf_read_file", librados.rados_conf_read_file(cluster, login["conf"].encode()))
-    for option, value in dict(login["options"], admin_socket="").items():
+    for option, value in dict(login["options"], **CLIENT_OPTIONS).items():
         _check("rados_conf_set", librados.rados_conf_set(cluster, option.encode(), value.encode()))
     librados.rados_cct.argtypes = [ctypes.c_void_p]
     librados.rados_cct.restype = ctypes.c_void_p
     extension = ctypes.CDLL(_LIBRARY)
     extension.cephsqlite_setcct.argtypes = [ctypes.c_void_p, ctypes.c_void_p]
     addresses = ctypes.c_char_p()
-    _check("cephsqlite_setcct", extension.cephsqlite_setcct(librados.rados_cct(cluster), ctypes.byref(addresses)))
+    with coarse_timers():
+        _check("cephsqlite_setcct", extension.cephsqlite_setcct(librados.rados_cct(cluster), ctypes.byref(addresses)))
     return (addresses.value or b"").decode()
 
 

@@ -6,12 +6,21 @@ import errno
 import threading
 
 from .errors import HostError, NoClusterAccess
+from .timer_slack import coarse_timers
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Optional
 
     from .host_calls import HostCalls
+
+CLIENT_OPTIONS = {
+    # The manager's own socket is where the file says, and librados would complain that it is taken.
+    "admin_socket": "",
+    # Each client would wake up every second for a cluster log that only daemons have. The same timer starts the search for another
+    # monitor, so it is no slower than the default of mon_client_hunt_interval.
+    "mon_client_log_interval": "3",
+}
 
 
 class Librados:
@@ -62,10 +71,10 @@ class Librados:
             raise
         import rados
         client = rados.Rados(name=login["name"], clustername=login["cluster"], conffile=login["conf"])
-        # The manager's own socket is where the file says, and librados would complain that it is taken.
-        for option, value in dict(login["options"], admin_socket="").items():
+        for option, value in dict(login["options"], **CLIENT_OPTIONS).items():
             client.conf_set(option, value)
-        client.connect()
+        with coarse_timers():
+            client.connect()
         try:
             self._host.register_client(None, client.get_addrs())
         except BaseException:

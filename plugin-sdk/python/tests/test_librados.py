@@ -68,8 +68,31 @@ class ModulesOwnClient(unittest.TestCase):
         same, port, did = eval(runner.command("open")["stdout"])
         self.assertEqual((same, port), (True, 1))
         self.assertEqual(did, [{"name": "mgr.x", "clustername": "ceph", "conffile": "/etc/ceph/ceph.conf"},
-                               ("keyring", "/k"), ("admin_socket", "")])
+                               ("keyring", "/k"), ("admin_socket", ""), ("mon_client_log_interval", "3")])
         self.assertEqual(self.cluster.clients, [("probe", "10.0.0.1:0/1")])
+
+    def test_only_the_threads_of_librados_get_coarse_timers(self):
+        rados = RADOS + """
+import ctypes, threading
+def print_slack():
+    print(ctypes.CDLL(None).prctl(30, 0, 0, 0, 0), flush=True)  # PR_GET_TIMERSLACK
+class Rados(Rados):
+    def connect(self):
+        super().connect()
+        thread = threading.Thread(target=print_slack)
+        thread.start()
+        thread.join()
+    def get_addrs(self):
+        print_slack()
+        return super().get_addrs()
+print_slack()
+"""
+        runner = self.start(LOGIN, {"rados.py": rados})
+        runner.command("open")
+        runner.call("shutdown", {"deadline_ms": 5000})
+        runner.wait_exit()
+        before, of_librados, after = runner.stdout().split()[:3]
+        self.assertEqual((of_librados, after), ("10000000", before))
 
     def test_it_is_closed_at_the_modules_end(self):
         runner = self.start(LOGIN, {"rados.py": RADOS})
