@@ -86,12 +86,15 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 4
+          # Sized for the bundled modules and up to about 1,000 OSDs. Keep the requests equal to the limits: only in a Guaranteed pod
+          # can the sidecar make the OOM killer prefer a module to itself.
           resources:
             requests:
-              cpu: 100m
-              memory: 512Mi
+              cpu: 500m
+              memory: 1Gi
             limits:
-              memory: 2Gi
+              cpu: 500m
+              memory: 1Gi
           volumeMounts:
             - name: data
               mountPath: /var/lib/mgrp
