@@ -40,7 +40,7 @@ public sealed class CephCommandTests
     }
 
     [Theory]
-    [InlineData("mgrp: unknown command 'fly'; see 'mgrp --help'\n", "fly")]
+    [InlineData("mgrp: unknown command 'fly'; see 'mgrp module --help'\n", "module", "fly")]
     [InlineData("mgrp: Option '--lang' is required; see 'mgrp module new --help'\n", "module", "new", "x")]
     [InlineData(
         "mgrp: Argument 'js' not recognized. Must be one of: 'python', 'javascript', 'typescript', 'dotnet', 'csharp'; "

@@ -59,6 +59,7 @@ public sealed class ShortFormTests : IDisposable
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task No_bundled_command_has_an_argument_with_the_name_of_a_flag()
     {
         var finder = new ModuleFinder(new RunArguments(["run"]), _folder.FullName, WaitIndicator.Hidden, NullLoggerFactory.Instance);
@@ -74,6 +75,7 @@ public sealed class ShortFormTests : IDisposable
     [Trait("matrix", "full")]
     [InlineData("preview osd out 3 --help", 0, "add-hosts")]
     [InlineData("help rebalance", 0, "rebalance plan")]
+    [InlineData("fly", ExitCode.Usage, "mgrp: unknown command 'fly'; see 'mgrp --help'\n")]
     [InlineData("run chekup", Errno.Invalid, "did you mean 'mgrp run checkup'?")]
     [InlineData("rebalance plna", ExitCode.Usage, "did you mean 'mgrp rebalance plan'?")]
     [InlineData("checkup --form x", Errno.Invalid, "did you mean --from?")]
