@@ -18,6 +18,8 @@ public sealed class PrometheusModule : MgrModule
 
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
 
+    private TaskCompletionSource _settingsChanged = NewSignal();
+
     [ModuleOption(Description = "IP address or host name to listen on; :: listens on all addresses", Localized = true)]
     public string ServerAddr { get; private set; } = "::";
 
@@ -85,8 +87,8 @@ public sealed class PrometheusModule : MgrModule
         var tls = new MonitoringTls(Host);
         await using var listener = new Listener(Host, tls, context => ReplyAsync(context, exporter), Log);
         await await Task.WhenAny(
-            RepeatAsync(10 * Beat, () => tls.RefreshAsync(cancellationToken), cancellationToken),
-            RepeatAsync(Beat, () => ListenAsync(listener, cancellationToken), cancellationToken),
+            RepeatAsync(10 * Beat, () => RefreshTlsAsync(tls, cancellationToken), cancellationToken),
+            KeepListeningAsync(listener, cancellationToken),
             RepeatAsync(5 * Beat, () => KeepHistoryAsync(cancellationToken), cancellationToken),
             RepeatAsync(
                 5 * Beat,
@@ -109,6 +111,14 @@ public sealed class PrometheusModule : MgrModule
         }
     }
 
+    protected override Task ConfigChangedAsync(CancellationToken cancellationToken)
+    {
+        Interlocked.Exchange(ref _settingsChanged, NewSignal()).TrySetResult();
+        return Task.CompletedTask;
+    }
+
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private static Task LinkAsync(HttpContext context, string root)
     {
         context.Response.ContentType = "text/html; charset=utf-8";
@@ -124,21 +134,44 @@ public sealed class PrometheusModule : MgrModule
         return context.Response.WriteAsync("not found; the metrics are at /metrics\n", context.RequestAborted);
     }
 
-    /// <summary>Repeats a step even after it fails, because a monitor outage must not stop the exporter.</summary>
+    /// <summary>Only logs a failed call, because a monitor outage must not stop the exporter.</summary>
+    private async Task TryAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch (ModuleCallException refused)
+        {
+            Log.LogWarning("A call to the manager failed and will be retried: {Reason}", refused.Message);
+        }
+    }
+
     private async Task RepeatAsync(TimeSpan pause, Func<Task> step, CancellationToken cancellationToken)
     {
         while (true)
         {
-            try
-            {
-                await step();
-            }
-            catch (ModuleCallException refused)
-            {
-                Log.LogWarning("A call to the manager failed and will be retried: {Reason}", refused.Message);
-            }
-
+            await TryAsync(step);
             await Task.Delay(pause, Host.Time, cancellationToken);
+        }
+    }
+
+    private async Task RefreshTlsAsync(MonitoringTls tls, CancellationToken cancellationToken)
+    {
+        await tls.RefreshAsync(cancellationToken);
+        await ConfigChangedAsync(cancellationToken);
+    }
+
+    /// <summary>This also polls, because no notification reports a change of cephadm's options or a port that became free.</summary>
+    private async Task KeepListeningAsync(Listener listener, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var changed = Volatile.Read(ref _settingsChanged).Task;
+            await TryAsync(() => ListenAsync(listener, cancellationToken));
+            await changed.WaitAsync(listener.Uri is null ? Beat : 5 * Beat, Host.Time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 

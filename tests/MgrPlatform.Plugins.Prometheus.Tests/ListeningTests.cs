@@ -1,0 +1,18 @@
+using MgrPlatform.PluginSdk.Testing;
+
+namespace MgrPlatform.Plugins.Prometheus.Tests;
+
+public sealed class ListeningTests
+{
+    [Fact]
+    public async Task A_new_address_takes_effect_without_a_timer()
+    {
+        await using var exporter = await ExporterFixture.StartAsync(static setup => setup.Time = new ManualTimeProvider());
+
+        await exporter.Host.SetOptionAsync("server_addr", "127.0.0.2");
+
+        await exporter.Host.UntilAsync(static host => host.PublishedUri?.StartsWith("http://127.0.0.2:", StringComparison.Ordinal) == true);
+        var page = await exporter.Client.GetStringAsync(exporter.Host.PublishedUri + "metrics", TestContext.Current.CancellationToken);
+        Assert.Contains("\nceph_health_status 0\n", page, StringComparison.Ordinal);
+    }
+}
