@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Replies;
 using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.CephTool.Words;
-using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool;
@@ -88,14 +87,14 @@ public static class CephCommand
         var commands = await connection.DescribeAsync(cancellationToken);
         if (arguments.Help)
         {
-            await Console.Out.WriteAsync(TerminalStream.Clean(CommandHelp.Render(commands, arguments.Words, TerminalSize.Columns)));
+            await CommandUsage.PrintHelpAsync(commands, arguments.Words, "ceph");
             return ExitCode.Success;
         }
 
-        var binding = ArgumentBinder.Bind(commands, arguments.Trailing.Restore(commands, arguments.Words));
+        var binding = arguments.Bind(commands);
         if (binding.Command is not { } command)
         {
-            return await new ReplyPrinter(format, arguments).PrintAsync(binding.Failure, cancellationToken);
+            return await CommandUsage.PrintErrorAsync(arguments, binding.Error, cancellationToken);
         }
 
         if (format.Requested is not null)
