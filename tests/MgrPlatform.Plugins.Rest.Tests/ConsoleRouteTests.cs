@@ -70,18 +70,20 @@ public sealed class ConsoleRouteTests
     }
 
     [Theory]
-    [InlineData("3 OSDs are down")]
-    [InlineData(null)]
-    public async Task The_error_of_a_command_has_its_output_if_there_is_any(string? output)
+    [InlineData("3 OSDs are down", ErrorCode.Busy, HttpStatusCode.Conflict)]
+    [InlineData(null, ErrorCode.Busy, HttpStatusCode.Conflict)]
+    [InlineData("Verdict: unsafe", ErrorCode.Canceled, HttpStatusCode.UnprocessableEntity)]
+    [InlineData(null, ErrorCode.Canceled, HttpStatusCode.InternalServerError)]
+    public async Task The_error_of_a_command_has_its_output_if_there_is_any(string? output, int errno, HttpStatusCode expected)
     {
         await using var rest = await RestFixture.StartAsync(setup => setup.AnswerCommand = (_, command) =>
             $"{command["prefix"]}" == "get_command_descriptions"
                 ? CommandReply.Success(MonitorCommands)
-                : new CommandReply(-ErrorCode.Busy, output ?? "", "not safe"));
+                : new CommandReply(-errno, output ?? "", "not safe"));
 
         var (status, problem) = await rest.SendAsync("GET", "cluster/command?prefix=osd+stat");
 
-        Assert.Equal(HttpStatusCode.Conflict, status);
+        Assert.Equal(expected, status);
         Assert.Equal("not safe", (string?)problem!["detail"]);
         Assert.Equal(output, (string?)problem["stdout"]);
     }

@@ -46,7 +46,7 @@ class Guide(unittest.TestCase):
         return self.cluster.load(folder.name, "guide")
 
     def test_command(self) -> None:
-        self.assertEqual("Hello, Ada", self.load(example("commands.md")).command("greet", person="Ada").stdout)
+        self.assertEqual("Hello, Ada", self.load(example("commands.md", "class Module")).command("greet", person="Ada").stdout)
 
     def test_table(self) -> None:
         module = self.load(in_command('pools = self.get("df")["pools"]\n' + example("tables.md")))

@@ -1,6 +1,5 @@
 """Each check passes, is triggered and is cleared. test_ceph.py runs the printed commands on a real cluster."""
 
-import re
 import shlex
 import unittest
 from datetime import datetime

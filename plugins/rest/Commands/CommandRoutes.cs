@@ -144,7 +144,7 @@ internal static class CommandRoutes
         if (!reply.IsSuccess)
         {
             var detail = reply.Status.Length > 0 ? reply.Status : $"'{prefix}' failed";
-            throw new ProblemException(HttpStatus.OfErrno(reply.Code), detail, reply.Code) { Stdout = reply.Output };
+            throw new ProblemException(HttpStatus.OfReply(reply), detail, reply.Code) { Stdout = reply.Output };
         }
 
         await Responses.WriteAsync(context, new JsonObject

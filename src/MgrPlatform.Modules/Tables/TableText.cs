@@ -9,6 +9,9 @@ internal static class TableText
     /// <summary>A longer cell does not widen its column.</summary>
     private const int MaxColumnWidth = 80;
 
+    /// <summary>Each wrapped line repeats the padding of all columns, so this bounds the size of the output.</summary>
+    private const int MaxWrappedColumns = 8;
+
     private const int MinWrappedWidth = 14;
     private const string Gap = "  ";
 
@@ -23,7 +26,7 @@ internal static class TableText
             .. table.Rows.Select(row => row.Select((cell, index) => CellText.Plain(cell, columns[index].Kind)).ToArray()),
         ];
         int[] widths = [.. columns.Select((_, index) => Math.Min(MaxColumnWidth, rows.Max(row => Width(row[index]))))];
-        if (maxWidth is { } room)
+        if (maxWidth is { } room && columns.Length <= MaxWrappedColumns)
         {
             Narrow(widths, rows, room - (Gap.Length * (widths.Length - 1)));
             rows = [.. rows.SelectMany(row => Wrap(row, widths))];
