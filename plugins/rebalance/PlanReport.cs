@@ -16,7 +16,8 @@ internal sealed record PlanReport(
     IReadOnlyList<string> Limits,
     IReadOnlyList<string> Warnings,
     IReadOnlyList<OsdUsage> Osds,
-    IReadOnlyList<string> Commands)
+    IReadOnlyList<string> Commands,
+    PlanSummary Summary)
 {
     public static async Task<PlanReport> CreateAsync(
         ModuleHost host, PlacementModel model, PlanOptions options, PrintedCommands printing, CancellationToken cancellationToken)
@@ -30,16 +31,20 @@ internal sealed record PlanReport(
         var refusals = outcome.Refused.Select(static pg => $"PG {pg.Key} is left out, so the gain may be lower: {pg.Value}.");
         var moves = plan.Moves.Where(move => !outcome.Refused.ContainsKey(move.Pg.Id)).ToList();
         var hasCommands = printing.AllowsEstimates || !await PlanInput.AreSizesEstimatedAsync(host, cancellationToken);
+        var bytes = moves.Sum(static move => move.Bytes);
+        var jobs = (await host.Jobs.ListAsync(cancellationToken)).Where(static job => !job.IsFinished).Select(static job =>
+            $"This plan ignores the moves that the job '{job.Title}' has queued. 'rebalance usage' shows their result.");
         return new PlanReport(
             model.Epoch,
-            moves.Sum(static move => move.Bytes),
+            bytes,
             moves.Sum(static move => move.Transfers.Count),
             outcome.Commands.Count,
             plan.Space,
             PoolSpace.Of(plan.Space.SelectMany(static space => space.Pools).Select(name => model.Pools[name]), outcome),
             plan.Limits,
-            [.. refusals, .. await PlanInput.ListWarningsAsync(host, model, cancellationToken)],
+            [.. jobs, .. refusals, .. await PlanInput.ListWarningsAsync(host, model, cancellationToken)],
             plan.Osds,
-            hasCommands ? await printing.FormatAsync(host, outcome, cancellationToken) : []);
+            hasCommands ? await printing.FormatAsync(host, outcome, cancellationToken) : [],
+            PlanSummary.Of(model, plan.Space, bytes));
     }
 }

@@ -10,6 +10,7 @@ internal static class PlanText
     public static string Format(PlanReport report) => TextLayout.Paragraphs(
         TextLayout.Table(Header, report.Space.Select(Row)),
         Summary(report),
+        Backfill(report.Summary),
         PoolSpace.Table(report.Pools),
         TextLayout.List("What limits the gain:", report.Limits),
         TextLayout.List("Warnings:", report.Warnings));
@@ -26,6 +27,11 @@ internal static class PlanText
         var shards = $"{Wording.Count(report.ShardsToMove, "shard")} of {Wording.Count(report.PgsToMove, "PG")}";
         return $"The plan moves {ByteSize.Format(report.BytesToMove)} ({shards}){gain}.";
     }
+
+    private static string Backfill(PlanSummary summary) => summary.Moving > 0
+        ? $"Backfill is already moving {ByteSize.Format(summary.Moving)}, and the tables assume that it has finished.\n"
+            + $"The fullest OSD is at {Wording.Percent(summary.FullestNow)} now."
+        : "";
 
     private static string[] Row(SpaceEstimate space) =>
     [

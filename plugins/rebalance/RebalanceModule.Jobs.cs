@@ -43,11 +43,11 @@ public sealed partial class RebalanceModule : IDisposable
 
     [ModuleCommand("rebalance start", Description = "Balance the OSDs gradually; with --continuous, keep them balanced")]
     public Task<string> StartAsync(
-        [Argument(Name = "class")] string? deviceClass = null,
-        string? pool = null,
-        string? maxBytes = null,
-        bool continuous = false,
-        bool ignoreWeights = false,
+        [Argument(Name = "class", Description = ArgumentTexts.Class, Example = "hdd")] string? deviceClass = null,
+        [Argument(Description = ArgumentTexts.Pool, Example = "rbd")] string? pool = null,
+        [Argument(Description = ArgumentTexts.MaxBytes, Example = "500G")] string? maxBytes = null,
+        [Argument(Description = "Keep the OSDs balanced until the job is stopped", Example = "true")] bool continuous = false,
+        [Argument(Description = ArgumentTexts.IgnoreWeights)] bool ignoreWeights = false,
         CancellationToken cancellationToken = default)
     {
         var state = new JobState
@@ -63,12 +63,12 @@ public sealed partial class RebalanceModule : IDisposable
 
     [ModuleCommand("rebalance drain", Description = "Move all data off OSDs or CRUSH buckets; with --dry-run, only check that it fits")]
     public Task<CommandReply> DrainAsync(
-        string[] names,
-        bool dryRun = false,
-        bool commands = false,
-        bool reverse = false,
-        bool allowEstimates = false,
-        bool ignoreWeights = false,
+        [Argument(Description = ArgumentTexts.Names, Example = "node-001")] string[] names,
+        [Argument(Description = "Only check that the data fits", Example = "true")] bool dryRun = false,
+        [Argument(Description = ArgumentTexts.Commands)] bool commands = false,
+        [Argument(Description = ArgumentTexts.Reverse)] bool reverse = false,
+        [Argument(Description = ArgumentTexts.AllowEstimates)] bool allowEstimates = false,
+        [Argument(Description = ArgumentTexts.IgnoreWeights)] bool ignoreWeights = false,
         CancellationToken cancellationToken = default)
     {
         var request = new DrainRequest(names, dryRun, ignoreWeights, new PrintedCommands(commands, reverse, allowEstimates));
@@ -82,16 +82,17 @@ public sealed partial class RebalanceModule : IDisposable
     }
 
     [ModuleCommand("rebalance undrain", Description = "Let balancing fill drained OSDs or CRUSH buckets again")]
-    public Task<string> UndrainAsync(string[] names, CancellationToken cancellationToken) =>
+    public Task<string> UndrainAsync(
+        [Argument(Description = ArgumentTexts.Names, Example = "osd.3 osd.4")] string[] names, CancellationToken cancellationToken) =>
         InTurnAsync(() => Drains.UndrainAsync(names, cancellationToken), cancellationToken);
 
     [ModuleCommand("rebalance hold", Description = "Cancel backfill by pinning remapped PGs where their data is")]
     public async Task<CommandReply> HoldAsync(
         CommandContext context,
-        string[]? names = null,
-        string? pool = null,
-        bool commands = false,
-        bool reverse = false,
+        [Argument(Description = "Only PGs that move to or from these OSDs or CRUSH buckets", Example = "node-001")] string[]? names = null,
+        [Argument(Description = ArgumentTexts.Pool, Example = "rbd")] string? pool = null,
+        [Argument(Description = ArgumentTexts.Commands)] bool commands = false,
+        [Argument(Description = ArgumentTexts.Reverse)] bool reverse = false,
         CancellationToken cancellationToken = default)
     {
         var hold = new HoldCommand(Host, names ?? [], pool, new PrintedCommands(commands, reverse));
@@ -111,7 +112,9 @@ public sealed partial class RebalanceModule : IDisposable
     }
 
     [ModuleCommand("rebalance undo", Description = "Gradually give PGs the OSDs that they had before the last job, or before hold")]
-    public Task<string> UndoAsync([Argument(Choices = "balance|drain|hold")] string what, CancellationToken cancellationToken) =>
+    public Task<string> UndoAsync(
+        [Argument(Choices = "balance|drain|hold", Description = "What to revert", Example = "drain")] string what,
+        CancellationToken cancellationToken) =>
         InTurnAsync(() => UndoCommand.RunAsync(Host, _undo, what, cancellationToken), cancellationToken);
 
     [ModuleCommand("rebalance stop", Description = "Cancel the jobs; PGs that are already moving continue")]
@@ -145,7 +148,9 @@ public sealed partial class RebalanceModule : IDisposable
     }
 
     [ModuleCommand("rebalance usage", Permission = "r", Description = "Show each OSD's usage now and after the job or the plan")]
-    public async Task<ResultTable> UsageAsync(bool summary = false, CancellationToken cancellationToken = default)
+    public async Task<ResultTable> UsageAsync(
+        [Argument(Description = "Show the totals instead of each OSD")] bool summary = false,
+        CancellationToken cancellationToken = default)
     {
         var preview = await InTurnAsync(() => _previews.GetAsync(Host, [_drain, _undo, _balance], cancellationToken), cancellationToken);
         return summary ? preview.ToSummary() : preview.ToTable();

@@ -8,13 +8,13 @@ public sealed partial class RebalanceModule : MgrModule
     [ModuleCommand("rebalance plan", Permission = "r", Description = "Show how much usable space balancing would gain")]
     public async Task<object> PlanAsync(
         CommandContext context,
-        [Argument(Name = "class")] string? deviceClass = null,
-        string? pool = null,
-        string? maxBytes = null,
-        bool commands = false,
-        bool reverse = false,
-        bool allowEstimates = false,
-        bool ignoreWeights = false,
+        [Argument(Name = "class", Description = ArgumentTexts.Class, Example = "hdd")] string? deviceClass = null,
+        [Argument(Description = ArgumentTexts.Pool, Example = "rbd")] string? pool = null,
+        [Argument(Description = ArgumentTexts.MaxBytes, Example = "500G")] string? maxBytes = null,
+        [Argument(Description = ArgumentTexts.Commands)] bool commands = false,
+        [Argument(Description = ArgumentTexts.Reverse)] bool reverse = false,
+        [Argument(Description = ArgumentTexts.AllowEstimates)] bool allowEstimates = false,
+        [Argument(Description = ArgumentTexts.IgnoreWeights)] bool ignoreWeights = false,
         CancellationToken cancellationToken = default)
     {
         var model = await Host.GetPlacementModelAsync(cancellationToken);

@@ -91,7 +91,8 @@ public sealed class RestModule : MgrModule
 
     /// <summary>Switches the need for a key on or off.</summary>
     [ModuleCommand("enable_auth", Permission = Admin, Description = "Enable or disable API key authentication")]
-    public async Task<CommandReply> EnableAuthAsync([Argument(Choices = "true|false")] bool val, CancellationToken cancellationToken)
+    public async Task<CommandReply> EnableAuthAsync(
+        [Argument(Choices = "true|false", Description = "Whether requests need an API key")] bool val, CancellationToken cancellationToken)
     {
         await Auth.SetAsync(val, cancellationToken);
         await ConfigChangedAsync(cancellationToken);
@@ -101,12 +102,16 @@ public sealed class RestModule : MgrModule
 
     /// <summary>Creates a key and shows it, once.</summary>
     [ModuleCommand("auth_key_create", Permission = Admin, Description = "Create an API key and print it once")]
-    public Task<string> CreateKeyAsync(string keyName, CancellationToken cancellationToken, bool readOnly = false) =>
+    public Task<string> CreateKeyAsync(
+        [Argument(Description = "The key's name, which clients send as the user name", Example = "grafana")] string keyName,
+        CancellationToken cancellationToken,
+        [Argument(Description = "Allow only requests that change nothing", Example = "true")] bool readOnly = false) =>
         Keys.CreateAsync(keyName, readOnly, cancellationToken);
 
     /// <summary>Deletes a key.</summary>
     [ModuleCommand("auth_key_delete", Permission = Admin, Description = "Delete an API key")]
-    public async Task<CommandReply> DeleteKeyAsync(string keyName, CancellationToken cancellationToken)
+    public async Task<CommandReply> DeleteKeyAsync(
+        [Argument(Description = "The key's name", Example = "grafana")] string keyName, CancellationToken cancellationToken)
     {
         var existed = await Keys.DeleteAsync(keyName, cancellationToken);
         _events.CloseRevoked();

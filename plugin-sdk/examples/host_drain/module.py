@@ -28,7 +28,7 @@ class Module(MgrModule):
             return HandleCommandResult(-errno.ENOENT, "", f"there is no host '{host}'; see 'ceph drain hosts'")
         if not all(other.finished for other in list_jobs()):  # Two drains would fill each other's hosts.
             return HandleCommandResult(-errno.EBUSY, "", "a drain is in progress; see 'ceph module job ls'")
-        start_job("drain", key=host, title=f"Draining {host}", state={"total": 0})
+        start_job("drain", key=host, title=f"Draining {host}", state={"bytes": 0})
         return HandleCommandResult(0, "", f"draining {host}; see 'ceph module job ls'")
 
     @job()
@@ -60,5 +60,9 @@ class Module(MgrModule):
             return JobStep.blocked(f"no OSD can take PG {left[0].id}")
         for command in commands:
             self.check_mon_command(command)
-        total = max(job.state["total"], len(left))
-        return JobStep.next(state={"total": total}, progress=1 - len(left) / total, message=f"{len(left)} PGs left")
+
+        remaining = sum((pg.shard_bytes or 1) * len(source.intersection([*pg.mapped, *pg.acting])) for pg in left)
+        total = job.state.get("bytes") or remaining
+        down = sorted({osd for pg in left for osd in pg.mapped if osd in model.osds and not model.osds[osd].is_up})
+        message = f"{len(left)} PGs left" + (f"; waiting for osd.{down[0]}, which is down" if down else "")
+        return JobStep.next(state={"bytes": total}, progress=max(0, 1 - remaining / total), message=message)

@@ -19,8 +19,9 @@ internal sealed class PreviewCache
         var start = host.Time.GetTimestamp();
         if (_preview is null || start >= _expiry || job?.Title != _jobTitle)
         {
-            var state = job is null ? new JobState() : JobRunner.StateOf(job);
-            _preview = UsagePreview.Of(await JobRunner.ReadAsync(host, state, cancellationToken), state, queue, cancellationToken);
+            var state = job is null ? null : JobRunner.StateOf(job);
+            var view = await JobRunner.ReadAsync(host, state ?? new JobState(), cancellationToken);
+            _preview = UsagePreview.Of(view, state, queue, cancellationToken);
             var end = host.Time.GetTimestamp();
             _expiry = end + (LifetimePerCost * (end - start));
             _jobTitle = job?.Title;

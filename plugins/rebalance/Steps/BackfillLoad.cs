@@ -97,14 +97,14 @@ internal sealed class BackfillLoad
     {
         if (!pg.IsReadyToMove() || pg.ShardBytes is null)
         {
-            return new Wait($"PG {pg.Id} is {pg.State}", Waits.RemedyFor(Model, pg)) { CanEnd = !pg.IsInconsistent() && !pg.IsTooFull() };
+            return Waits.ForPg(Model, pg) with { CanEnd = !pg.IsInconsistent() && !pg.IsTooFull() };
         }
 
         foreach (var osd in pg.Acting.Concat(transfers.Select(static transfer => transfer.Target)))
         {
             if (_urgent.TryGetValue(osd, out var other))
             {
-                return new Wait($"PG {other.Id} on osd.{osd} is {other.State}", Waits.RemedyFor(Model, other));
+                return Waits.ForPg(Model, other, osd);
             }
         }
 
@@ -113,9 +113,9 @@ internal sealed class BackfillLoad
 
     private Wait? FindLimit(PlacementPg pg, Transfer[] transfers, bool isRepair)
     {
-        if (OsdsOf(pg, transfers).Any(osd => _backfills.GetValueOrDefault(osd) >= _limits.MaxBackfills))
+        if (OsdsOf(pg, transfers).Where(osd => _backfills.GetValueOrDefault(osd) >= _limits.MaxBackfills).ToList() is [var busy, ..])
         {
-            return new Wait("max_backfills is reached");
+            return new Wait($"max_backfills is reached on osd.{busy}");
         }
 
         // A PG that is larger than the allowed share moves alone.

@@ -38,10 +38,13 @@ internal sealed record JobState
     /// <summary>Whether the last plan has moves that have not started.</summary>
     public bool HasPendingMoves { get; init; }
 
-    /// <summary>Null before the first plan.</summary>
+    /// <summary>Null until it is known.</summary>
     public long? BytesLeft { get; init; }
 
-    /// <summary>Null before the first plan, and for a continuous job.</summary>
+    /// <summary>The most data that a drain has found on its OSDs. Earlier versions did not store it.</summary>
+    public long? BytesToDrain { get; init; }
+
+    /// <summary>Null until it is known, and for a continuous job.</summary>
     public double? Progress { get; init; }
 
     public PlanOptions Restrict(PlanOptions options) => options with
@@ -52,6 +55,20 @@ internal sealed record JobState
         IgnoresWeights = IgnoresWeights,
         AssumesDeletion = true,
     };
+
+    /// <summary>A drain's progress is the share of the data that has left, so it does not depend on any plan.</summary>
+    public JobState WithBytesOnDrainedOsds(long left)
+    {
+        if (left == 0)
+        {
+            return this with { BytesLeft = 0 }; // Only the job's end confirms that the OSDs are empty.
+        }
+
+        var progress = Progress ?? 0;
+        var total = Math.Max(left, BytesToDrain ?? (long)(left / (1 - progress)));
+        var share = 1 - ((double)left / total);
+        return this with { BytesLeft = left, BytesToDrain = total, Progress = Math.Max(progress, share) };
+    }
 
     /// <summary>Additional work slows the progress down, but never takes any back.</summary>
     public JobState WithBytesLeft(long left)

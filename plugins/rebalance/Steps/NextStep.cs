@@ -44,6 +44,7 @@ internal sealed class NextStep
         ClusterView view, StepLimits limits, JobState state, JobMemory memory, CancellationToken cancellationToken)
     {
         var step = new NextStep(view, limits, state, memory);
+        step.TrackProgress(memory.Queue);
         return step.TakeBackInactiveMoves()
             ?? step.FindReasonToStop()
             ?? step.CorrectBackfill()
@@ -134,7 +135,8 @@ internal sealed class NextStep
         }
 
         var pending = queue.FindPending(Model);
-        TrackProgress(queue, pending);
+        var isFinished = BytesLeftIn(queue, pending) == 0;
+        _state = _state with { HasPendingMoves = pending.Count > 0 };
         List<Remap> started = [];
         List<Wait> obstacles = [];
         foreach (var (pg, move) in pending.TakeWhile(_ => started.Count < MaxRemaps))
@@ -149,8 +151,8 @@ internal sealed class NextStep
             started.Add(move);
         }
 
-        var passing = obstacles.Find(static obstacle => obstacle.CanEnd);
-        if (_state.BytesLeft == 0 || (_load.Moving.Count == 0 && passing is null))
+        var passing = FindPassing(obstacles);
+        if (isFinished || (_load.Moving.Count == 0 && passing is null))
         {
             _memory = _memory with { Queue = null };
             return null;
@@ -168,11 +170,39 @@ internal sealed class NextStep
         return WaitFor(new Wait(message, remedy) { IsForDeletion = obstacles.Exists(static obstacle => obstacle.IsForDeletion) });
     }
 
-    private void TrackProgress(MoveQueue queue, List<(PlacementPg Pg, Remap Move)> pending)
+    /// <summary>The obstacle to report among those that can end. An OSD that is down comes first, because it needs an operator.</summary>
+    private static Wait? FindPassing(List<Wait> obstacles) =>
+        obstacles.Where(static obstacle => obstacle.CanEnd).MaxBy(static obstacle => obstacle.IsForDownOsd);
+
+    /// <summary>Runs in every step, because moves also finish while a job waits.</summary>
+    /// <param name="queue">The last plan, even if it is out of date.</param>
+    private void TrackProgress(MoveQueue? queue)
+    {
+        if (Waits.ForStatistics(Model, _scope) is not null)
+        {
+            return;
+        }
+
+        if (_state.Drain is { } drained)
+        {
+            _state = _state.WithBytesOnDrainedOsds(Model.Pgs.Sum(pg => pg.Weight() * CountShardsOn(drained, pg)));
+        }
+        else if (queue is not null)
+        {
+            _state = _state.WithBytesLeft(BytesLeftIn(queue, queue.FindPending(Model)));
+        }
+    }
+
+    // A source can leave the acting set before its shard has been copied, as an OSD that is down does.
+    private int CountShardsOn(IReadOnlySet<int> osds, PlacementPg pg) =>
+        _memory.Watch.FindUnfinished(pg) is { } move ? pg.Osds().Union(move.From).Count(osds.Contains)
+        : pg.Uses(osds) ? pg.Osds().Count(osds.Contains)
+        : 0;
+
+    private long BytesLeftIn(MoveQueue queue, List<(PlacementPg Pg, Remap Move)> pending)
     {
         var unfinished = pending.Select(static entry => entry.Pg).Concat(_load.Moving).Select(static pg => pg.Id).ToHashSet();
-        var left = queue.Moves.Where(move => unfinished.Contains(move.Pg)).Sum(static move => Math.Max(1, move.Bytes));
-        _state = _state.WithBytesLeft(left) with { HasPendingMoves = pending.Count > 0 };
+        return queue.Moves.Where(move => unfinished.Contains(move.Pg)).Sum(static move => Math.Max(1, move.Bytes));
     }
 
     private Decision Plan(CancellationToken cancellationToken) => _state switch
@@ -251,18 +281,18 @@ internal sealed class NextStep
         var queue = MoveQueue.Of(moves, _view);
         var pending = queue.FindPending(Model);
         _memory = _memory with { Queue = queue };
-        _state = _state with { BytesLeft = null }; // A smaller plan is no progress.
-        TrackProgress(queue, pending);
+        _state = _state with { BytesLeft = null, HasPendingMoves = pending.Count > 0 }; // A smaller plan is no progress.
+        TrackProgress(queue);
 
         var nextLoad = new BackfillLoad(_view, _scope, _limits, _memory with { Peaks = _load.GetPeaks() });
         var obstacles = pending.Select(entry => nextLoad.FindObstacle(entry.Pg, entry.Move)).OfType<Wait>().ToList();
         if (obstacles.Count < pending.Count)
         {
-            var message = $"planned to move {ByteSize.Format(_state.BytesLeft)} in {Wording.Count(moves.Count, "PG")}";
+            var message = $"planned to move {ByteSize.Format(BytesLeftIn(queue, pending))} in {Wording.Count(moves.Count, "PG")}";
             return Result(Outcome.Running, message, [], _memory.Progress?.LastProgress ?? _view.Now);
         }
 
-        var obstacle = obstacles.Find(static obstacle => obstacle.CanEnd) ?? obstacles[0];
+        var obstacle = FindPassing(obstacles) ?? obstacles[0];
         return WaitOrBlock(obstacle with { Reason = $"no move can start, because {obstacle.Reason}" });
     }
 

@@ -9,5 +9,7 @@ internal sealed record Wait(string Reason, string? Remedy = null)
 
     public bool IsForDeletion { get; init; }
 
+    public bool IsForDownOsd { get; init; }
+
     public string WithRemedy => Remedy is null ? Reason : $"{Reason}; {Remedy}";
 }

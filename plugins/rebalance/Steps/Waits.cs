@@ -52,20 +52,34 @@ internal static class Waits
             ? new Wait($"waiting for osd.{osd.Id} to delete the PGs that have moved", DeletionRemedy) { IsForDeletion = true }
             : null;
 
-    public static Wait? ForPgs(PlacementModel model, string awaited, IEnumerable<PlacementPg> pgs) => pgs.ToList() is [var first, ..] all
-        ? new Wait($"waiting for {awaited}: {Wording.Count(all.Count, "PG")}, such as {first.Id} ({first.State})", RemedyFor(model, first))
-        : null;
+    public static Wait? ForPgs(PlacementModel model, string awaited, IEnumerable<PlacementPg> pgs)
+    {
+        var all = pgs.ToList();
+        if (all.MaxBy(pg => FindDownOsd(model, pg) is not null) is not { } example)
+        {
+            return null;
+        }
+
+        var state = FindDownOsd(model, example) is { } down ? $"{example.State}; osd.{down.Id} is down" : example.State;
+        return new Wait(
+            $"waiting for {awaited}: {Wording.Count(all.Count, "PG")}, such as {example.Id} ({state})", RemedyFor(model, example));
+    }
+
+    /// <summary>A move waits for a PG that is not clean.</summary>
+    /// <param name="osd">The OSD that the move shares with that PG, if it moves another PG.</param>
+    public static Wait ForPg(PlacementModel model, PlacementPg pg, int? osd = null) => FindDownOsd(model, pg) is { } down
+        ? new Wait($"osd.{down.Id} is down and PG {pg.Id} is {pg.State}", RemedyFor(model, pg)) { IsForDownOsd = true }
+        : new Wait($"PG {pg.Id}{(osd is null ? "" : $" on osd.{osd}")} is {pg.State}", RemedyFor(model, pg));
 
     /// <summary>What an operator can do about a PG that does not become clean.</summary>
     public static string RemedyFor(PlacementModel model, PlacementPg pg)
     {
-        var osds = pg.Osds().Select(model.Osds.GetValueOrDefault).OfType<PlacementOsd>().ToList();
-        if (osds.Find(static osd => !osd.IsUp) is { } down)
+        if (FindDownOsd(model, pg) is { } down)
         {
             return $"osd.{down.Id} is down, so start it or run 'ceph osd out {down.Id}'";
         }
 
-        if (pg.IsPeering() && osds.Find(PgLimit.IsReached) is { } crowded)
+        if (pg.IsPeering() && OsdsOf(model, pg).FirstOrDefault(PgLimit.IsReached) is { } crowded)
         {
             // An OSD that has room again does not always create the PGs that it has refused.
             return $"osd.{crowded.Id} has reached its limit of {crowded.MaxPgs} PGs, so raise osd_max_pg_per_osd_hard_ratio "
@@ -79,4 +93,10 @@ internal static class Waits
 
         return pg.IsTooFull() ? "free some space or add OSDs" : $"see 'ceph health detail' and 'ceph pg {pg.Id} query'";
     }
+
+    private static PlacementOsd? FindDownOsd(PlacementModel model, PlacementPg pg) =>
+        OsdsOf(model, pg).FirstOrDefault(static osd => !osd.IsUp);
+
+    private static IEnumerable<PlacementOsd> OsdsOf(PlacementModel model, PlacementPg pg) =>
+        pg.Osds().Select(model.Osds.GetValueOrDefault).OfType<PlacementOsd>();
 }

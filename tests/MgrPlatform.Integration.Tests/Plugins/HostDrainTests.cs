@@ -42,7 +42,8 @@ public sealed class HostDrainTests
         await cluster.AskAsync("osd unset nobackfill");
 
         var done = await UntilJobAsync(cluster, static job => (bool)job["finished"]!);
-        Assert.Equal(("done", $"{first["started"]}", pgs), ($"{done["status"]}", $"{done["started"]}", (int)done["state"]!["total"]!));
+        Assert.Equal(("done", $"{first["started"]}"), ($"{done["status"]}", $"{done["started"]}"));
+        Assert.Equal((long)first["state"]!["bytes"]!, (long)done["state"]!["bytes"]!);
         Assert.Equal(0, await CountPgsAsync(cluster));
         await cluster.UntilNotTextAsync("status", "Draining");
     }
@@ -73,6 +74,19 @@ public sealed class HostDrainTests
         await Eventually.SeeAsync(() => CountPgsAsync(cluster), static pgs => pgs == 0, "the host is empty", Token);
         await Eventually.SeeAsync(
             () => CephAsync("module", "job", "ls"), static jobs => jobs.Contains(" done ", StringComparison.Ordinal), "it is done", Token);
+    }
+
+    [Fact]
+    public async Task A_drain_names_the_down_osd_that_it_waits_for()
+    {
+        await using var cluster = await StartClusterAsync();
+        await MgrpAsync(cluster, "ceph", "module", "install", "-i", Pack(cluster, "1.0.0"));
+        await cluster.Dev.Storage.StopAsync("osd.6", Token);
+
+        await cluster.AskAsync($"drain start {Host}");
+
+        var job = await UntilJobAsync(cluster, static job => (double?)job["progress"] > 0);
+        Assert.EndsWith("waiting for osd.6, which is down", $"{job["message"]}", StringComparison.Ordinal);
     }
 
     private static Task<TestCluster> StartClusterAsync() => TestCluster.StartAsync(static options =>

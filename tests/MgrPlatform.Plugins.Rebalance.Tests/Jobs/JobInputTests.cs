@@ -96,9 +96,7 @@ public sealed class JobInputTests
         var preview = UsagePreview.Of(view, new JobState(), null, TestContext.Current.CancellationToken);
 
         Assert.Contains(new UsagePreview.Row(2, "hdd", null, null), preview.Osds);
-        Assert.Null(preview.BytesToMove);
-        Assert.Null(preview.UsableNow);
-        Assert.Null(preview.UsableAfter);
+        Assert.Equal(new PlanSummary(null, null, null, null, null, null), preview.Summary);
     }
 
     [Fact]
@@ -109,8 +107,8 @@ public sealed class JobInputTests
 
         var preview = UsagePreview.Of(view, new JobState(), null, TestContext.Current.CancellationToken);
 
-        Assert.True(preview.UsableAfter > preview.UsableNow);
-        Assert.Equal(plan.Space.Sum(static space => space.Now?.UsableBytes), preview.UsableNow);
-        Assert.Equal(plan.Space.Sum(static space => space.After?.UsableBytes), preview.UsableAfter);
+        Assert.True(preview.Summary.Gain > 0);
+        Assert.Equal(plan.Space.Sum(static space => space.Now?.UsableBytes), preview.Summary.UsableNow);
+        Assert.Equal(plan.Space.Sum(static space => space.After?.UsableBytes), preview.Summary.UsableNow + preview.Summary.Gain);
     }
 }
