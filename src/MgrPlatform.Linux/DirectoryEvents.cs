@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace MgrPlatform.Linux;
@@ -28,15 +29,15 @@ public sealed class DirectoryEvents : IDisposable
     /// <summary>Raised on any thread when <see cref="ReadVersion"/> finds events. The shared instance calls that by itself.</summary>
     public event Action? Changed;
 
-    /// <summary>Watches a directory and its direct entries until it is deleted.</summary>
-    /// <param name="directory">UTF-8, with a terminating zero.</param>
+    /// <summary>Watches a file, or a directory and its direct entries, until it is deleted. Links are followed.</summary>
     /// <returns>False if its changes will not be reported.</returns>
-    public bool TryWatch(byte[] directory)
+    public bool TryWatch(string path)
     {
+        var bytes = Encoding.UTF8.GetBytes(path + '\0');
         Span<byte> status = stackalloc byte[StatfsLength];
-        return Libc.Statfs(directory, status) == 0
+        return Libc.Statfs(bytes, status) == 0
             && LocalFileSystems.Contains(MemoryMarshal.Read<uint>(status))
-            && Libc.AddWatch(_queue, directory, AnyChange) >= 0;
+            && Libc.AddWatch(_queue, bytes, AnyChange) >= 0;
     }
 
     /// <summary>A number that grows with every change. An overflow of the kernel's queue counts as a change.</summary>

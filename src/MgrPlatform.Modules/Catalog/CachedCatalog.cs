@@ -20,9 +20,6 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
 
     private const int MaxInterval = 10;
 
-    /// <summary>A larger tree would use up the user's inotify watches.</summary>
-    private const int MaxWatches = 500;
-
     /// <summary>Every folder is checked after this long: a write through a hard link or a bind mount causes no event.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(8);
 
@@ -51,27 +48,24 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     {
         foreach (var path in paths)
         {
-            events.TryWatch(Entry.Encode(path)); // For new plugins. Each time, because the directory may have been replaced.
+            events.TryWatch(path); // For new plugins. Each time, because the directory may have been replaced.
         }
 
         var eventVersion = events.ReadVersion();
         var seen = new Dictionary<string, Folder>(_folders.Count, StringComparer.Ordinal);
         var found = PluginCatalog.Scan(paths, path =>
         {
-            var folder = _folders.TryGetValue(path, out var known) && IsUnchanged(path, known, eventVersion) ? known : Read(path);
+            var folder = _folders.TryGetValue(path, out var known) && IsUnchanged(known, eventVersion) ? known : Read(path);
             seen[path] = folder;
             return folder.Plugin;
         });
         _folders = seen;
         IsSettling = seen.Values.Any(folder => folder.IsWatched is not { } watched || (watched && folder.EventVersion != eventVersion));
-        Unwatched = [.. from pair in seen where pair.Value.IsWatched == false || pair.Value.IsBehindLink select Path.GetFileName(pair.Key)];
+        Unwatched = [.. from pair in seen where pair.Value.IsWatched == false select Path.GetFileName(pair.Key)];
         return found;
     }
 
-    private static bool IsBehindLink(string? path) =>
-        path is not null && (Posix.TryStat(path) is { IsLink: true } || IsBehindLink(Path.GetDirectoryName(path)));
-
-    private bool IsUnchanged(string path, Folder folder, long eventVersion)
+    private bool IsUnchanged(Folder folder, long eventVersion)
     {
         folder.Scans++;
         if (folder.Entries is not { } entries || (folder.IsWatched != true && time.GetElapsedTime(folder.ReadAt) >= ReadInterval))
@@ -84,15 +78,11 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         var isOverdue = time.GetElapsedTime(folder.CheckedAt) >= CheckInterval * (isQuiet ? interval : 1);
         if (!isOverdue && (isQuiet || folder.Scans % interval != 0))
         {
-            return IsUnchanged(entries[0]); // A link in the folder's path can be changed without an event.
+            return IsUnchanged(entries[0]); // A directory in the folder's path can be replaced without an event.
         }
 
-        if (folder.IsWatched is null)
-        {
-            folder.IsWatched = TryWatch(entries); // Before the check, so that no change is missed.
-            folder.IsBehindLink = IsBehindLink(path);
-        }
-
+        // Before the check, so that no change is missed.
+        folder.IsWatched ??= FolderWatch.TryStart(events, entries.Select(static entry => Encoding.UTF8.GetString(entry.Path[..^1])));
         folder.EventVersion = eventVersion;
         folder.CheckedAt = time.GetTimestamp();
         return Array.TrueForAll(entries, IsUnchanged);
@@ -102,27 +92,6 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     {
         Checks++;
         return Posix.VersionOf(entry.Path) == entry.Version;
-    }
-
-    /// <summary>A file needs no watch of its own, because its directory has one.</summary>
-    private bool TryWatch(Entry[] entries)
-    {
-        List<byte[]> directories = [];
-        foreach (var entry in entries)
-        {
-            var status = Posix.TryStat(Encoding.UTF8.GetString(entry.Path.AsSpan(..^1)));
-            if (status is { IsLink: true })
-            {
-                return false;
-            }
-
-            if (status is { IsDirectory: true })
-            {
-                directories.Add(entry.Path);
-            }
-        }
-
-        return directories.Count <= MaxWatches && directories.TrueForAll(events.TryWatch);
     }
 
     private Folder Read(string path)
@@ -170,11 +139,9 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
 
     private readonly record struct Entry(byte[] Path, Posix.FileVersion Version)
     {
-        public static byte[] Encode(string path) => Encoding.UTF8.GetBytes(path + '\0');
-
         public static Entry Of(string path)
         {
-            var bytes = Encode(path);
+            var bytes = Encoding.UTF8.GetBytes(path + '\0');
             return new Entry(bytes, Posix.VersionOf(bytes));
         }
     }
@@ -191,8 +158,6 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         public long ReadAt { get; init; }
 
         public long CheckedAt { get; set; }
-
-        public bool IsBehindLink { get; set; }
 
         /// <summary>Null before the first check.</summary>
         public bool? IsWatched { get; set; }

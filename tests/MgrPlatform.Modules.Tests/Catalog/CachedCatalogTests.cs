@@ -118,18 +118,33 @@ public sealed class CachedCatalogTests : IDisposable
     }
 
     [Theory]
-    [InlineData("plugins", "plugins/hello/code.py", "plugins/library/__init__.py")]
-    [InlineData("current", "current", "plugins")]
-    public void A_plugin_with_a_link_in_it_or_in_its_path_must_be_polled(string path, string link, string target)
+    [InlineData("plugins/hello/code.py", "../../links/middle", "../plugins/library/__init__.py")]
+    [InlineData("plugins/linked", "../links/middle/hello", "../plugins")]
+    public void A_link_in_the_middle_of_a_chain_is_watched(string link, string target, string finalTarget)
     {
-        File.CreateSymbolicLink(_folder.At(link), _folder.At(target));
-
-        _catalog.Scan([_folder.At(path)]);
-        Assert.True(_catalog.IsSettling);
-        _catalog.Scan([_folder.At(path)]);
-
+        Directory.CreateDirectory(_folder.At("links"));
+        File.CreateSymbolicLink(_folder.At("links/middle"), finalTarget);
+        File.CreateSymbolicLink(_folder.At(link), target);
+        Watch();
         Assert.False(_catalog.IsSettling);
-        Assert.Contains("hello", _catalog.Unwatched);
+        Assert.Empty(_catalog.Unwatched);
+        var before = _events.ReadVersion();
+
+        File.Delete(_folder.At("links/middle"));
+
+        Assert.NotEqual(before, _events.ReadVersion());
+    }
+
+    [Theory]
+    [InlineData("missing.py")]
+    [InlineData("../hello/code.py")]
+    public void A_plugin_with_a_broken_link_must_be_polled(string target)
+    {
+        File.CreateSymbolicLink(_folder.At("plugins/hello/code.py"), target);
+
+        Watch();
+
+        Assert.Equal(["hello"], _catalog.Unwatched);
     }
 
     /// <summary>The first scan reads a folder, and the second starts to watch it.</summary>
