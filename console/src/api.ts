@@ -44,6 +44,9 @@ export function outputOf(error: unknown): Reply | undefined {
 async function request(path: string, settings: RequestInit): Promise<Response> {
   const key = sessionStorage.getItem('key');
   const response = await fetch(ROOT + path, { ...settings, headers: key ? { Authorization: `Bearer ${key}` } : {} }).catch(() => {
+    if (settings.signal?.aborted) {
+      throw new Error('The request to the manager timed out.');
+    }
     throw new Error("The manager is not responding. After a failover, 'ceph mgr services' shows the new address.");
   });
   if (response.status === 401) {
@@ -60,6 +63,10 @@ async function request(path: string, settings: RequestInit): Promise<Response> {
 
 export async function get<T>(path: string): Promise<T> {
   return (await request(path, { signal: AbortSignal.timeout(PATIENCE_MS) })).json();
+}
+
+export async function post<T>(path: string, body: object, timeoutSeconds: number): Promise<T> {
+  return (await request(path, { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(1000 * timeoutSeconds) })).json();
 }
 
 export function queryOf(values: Values): string {

@@ -1,13 +1,10 @@
 import type { Values } from './api';
 
-// {name} stands for an argument's value.
+// Only what the host's assessment does not report. {name} stands for an argument's value.
 const LOSSES: [RegExp, string][] = [
-  [/^osd pool (rm|delete)$/, 'Pool {pool} and every object, image and file in it will be lost.'],
   [/^osd pool rmsnap$/, 'Snapshot {snap} of pool {pool} will be lost.'],
-  [/^osd (destroy|purge|lost)$/, 'All data on OSD {id} will be lost. Data with no replica on another OSD cannot be recovered.'],
+  [/^osd lost$/, 'All data on OSD {id} will be lost. Data with no replica on another OSD cannot be recovered.'],
   [/^osd force-create-pg$/, 'All objects in PG {pgid} will be lost.'],
-  [/^fs volume rm$/, 'File system {vol_name}, its pools and all its files will be lost.'],
-  [/^fs (rm|reset)$/, 'The state of file system {fs_name} will be lost, and its clients will lose access to their files.'],
   [/^fs subvolume rm$/, 'Subvolume {sub_name} of {vol_name} and all its files will be lost.'],
   [/^rbd task add remove$/, 'Image {image_spec} will be lost.'],
   [/^orch device zap$/, 'All data on {path} of {hostname} will be lost.'],
@@ -27,9 +24,6 @@ const CHANGES: [RegExp, string][] = [
   [/^module job cancel$/, 'Job {job} of module {module} will be cancelled. It cannot be resumed.'],
   [/^config set$/, '{name} will be set to {value}.'],
   [/^config rm$/, '{name} will be reset to its default.'],
-  [/^osd out$/, 'All data on OSD {ids} will be moved to other OSDs.'],
-  [/^osd pause$/, 'All client reads and writes will stop.'],
-  [/^fs fail$/, 'File system {fs_name} will become unavailable to all clients.'],
   [/^mgr fail$/, 'A standby manager will become active. The console will be at its address.'],
 ];
 
@@ -53,8 +47,5 @@ export function consequenceOf(prefix: string, values: Values, help = ''): { text
   if (known) {
     return { text: known[1].replace(/\{(\w+)\}/g, (_blank, name: string) => quoted(values[name])), destroys: LOSSES.includes(known) };
   }
-  const named = Object.entries(values).filter(([name, value]) => value !== true && name !== 'inbuf')
-    .map(([name, value]) => `${name} ${quoted(value)}`).join(', ');
-  const destroys = REMOVES.test(prefix.replaceAll('_', ' '));
-  return { text: `Action: ${help || prefix}${named && ` (${named})`}.${destroys ? ' Removed data will be lost.' : ''}`, destroys };
+  return { text: help.replace(/^./, (first) => first.toUpperCase()), destroys: REMOVES.test(prefix.replaceAll('_', ' ')) };
 }

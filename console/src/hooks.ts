@@ -1,5 +1,5 @@
 import { createContext, type RefObject } from 'preact';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, get, sentence, type Session } from './api';
 import type { PagesByModule } from './pageModel';
 
@@ -43,7 +43,7 @@ export function useLive<T>(path: string, seconds: number, types: string[] = []):
 export function useWidth(): [RefObject<HTMLDivElement>, number] {
   const box = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const observer = new ResizeObserver(([entry]) => setWidth(Math.floor(entry.contentRect.width)));
     observer.observe(box.current!);
     return () => observer.disconnect();

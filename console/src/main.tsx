@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { events, get, listen, setKey, type Session } from './api';
+import { DownContext, useDown, useStatus } from './clusterState';
 import { PagesContext, SessionContext, useLive } from './hooks';
 import { RatiosContext, type FullRatios } from './limits';
 import { HostContext, MANAGER, type ModuleHost } from './moduleHost';
@@ -14,6 +15,7 @@ import { ModulePages } from './pages/ModulePages';
 import { Modules } from './pages/Modules';
 import { Osds } from './pages/Osds';
 import { Pools } from './pages/Pools';
+import { Health } from './parts/Health';
 import { ObserveNote } from './parts/ObserveNote';
 import { DEFAULT_RANGE, RangeContext } from './parts/TimeRange';
 
@@ -25,6 +27,23 @@ function switchTheme() {
   localStorage.setItem('theme', (dataset.theme = isDark ? 'light' : 'dark'));
 }
 
+interface NavigationProps { page?: string; module?: string; modulePages?: PagesByModule; onChoose: () => void }
+
+function Navigation({ page, module, modulePages = {}, onChoose }: NavigationProps) {
+  const added = Object.entries(modulePages)
+    .sort(([, [one]], [, [other]]) => one.title.localeCompare(other.title, 'en', { numeric: true }));
+  return (
+    <nav onClick={onChoose}>
+      {Object.entries(PAGES).map(([id, title]) => <a href={`#${id}`} aria-current={id === page && 'page'}>{title}</a>)}
+      {added.length > 0 && <hr />}
+      {added.map(([owner, pages]) => (
+        <a key={owner} href={linkToPage(owner, pages, 0)} title={`${pages[0].title} (module ${owner})`}
+          aria-current={owner === module && 'page'}>{pages[0].title}</a>
+      ))}
+    </nav>
+  );
+}
+
 function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) {
   const [hash, setHash] = useState(location.hash);
   const range = useState(Number(sessionStorage.getItem('range')) || DEFAULT_RANGE);
@@ -32,6 +51,9 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
   const [modulePages] = useLive<PagesByModule>('page', 3, ['changed']);
   const [host = MANAGER] = useLive<ModuleHost>('module_host', 3, ['changed']);
   const [ratios = {}] = useLive<FullRatios>('cluster/full_ratios', 30, ['osd_map']);
+  const cluster = useStatus();
+  const down = useDown(cluster.status);
+  const [isMenuOpen, setMenuOpen] = useState(false);
   const [, asked, name, tab, query = ''] = /^#(\w+)(?:\/([\w+.-]+))?(?:\/([\w-]+))?(?:\?(.*))?$/.exec(hash) ?? [];
   const module = asked === 'pages' ? name : undefined;
   const page = module ? undefined : (Object.hasOwn(PAGES, asked) ? asked : 'cluster') as keyof typeof PAGES;
@@ -43,39 +65,42 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
     return () => ending.abort();
   }, []);
   useEffect(() => void (page && (document.title = `${PAGES[page]} · MgrPlatform`)), [page]);
+  useEffect(() => {
+    setMenuOpen(false);
+    scrollTo(0, 0);
+  }, [page, module]);
   return (
     <SessionContext.Provider value={session}>
-      <header>
-        <b class="brand"><img src="icon.svg" alt="" />MgrPlatform</b>
-        <nav>
-          {Object.entries(PAGES).map(([id, title]) => <a href={`#${id}`} aria-current={id === page && 'page'}>{title}</a>)}
-          {Object.entries(modulePages ?? {}).map(([owner, pages]) => (
-            <a key={owner} class="added" href={linkToPage(owner, pages, 0)} title={`Module ${owner}`}
-              aria-current={owner === module && 'page'}>{pages[0].title}</a>
-          ))}
-        </nav>
-        {host.cli !== MANAGER.cli && <span class="badge info">sidecar</span>}
-        <span class="faint who">{session.name}{session.read_only && ' (read-only)'}</span>
-        <button onClick={switchTheme} aria-label="Switch between light and dark theme">◐</button>
-        {session.name && <button onClick={onLeave}>Log out</button>}
-      </header>
-      <main>
-        <HostContext.Provider value={host}>
-          <ObserveNote module="rest" effect="the console cannot change anything" />
-          {module && module !== 'rest' && <ObserveNote module={module} effect="its changes are recorded and not sent" />}
-          <RangeContext.Provider value={range}>
-            <RatiosContext.Provider value={ratios}>
-              {page === 'cluster' && <PagesContext.Provider value={modulePages ?? {}}><Cluster /></PagesContext.Provider>}
-              {page === 'osds' && <Osds />}
-              {page === 'pools' && <Pools />}
-              {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
-              {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
-              {page === 'logs' && <Logs />}
-              {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
-            </RatiosContext.Provider>
-          </RangeContext.Provider>
-        </HostContext.Provider>
-      </main>
+      <DownContext.Provider value={down}>
+        <header class={isMenuOpen ? 'open' : ''}>
+          <b class="brand"><img src="icon.svg" alt="" /><span class="wide">MgrPlatform</span></b>
+          <Health {...cluster} />
+          <button class="menu" aria-expanded={isMenuOpen} onClick={() => setMenuOpen(!isMenuOpen)}>Menu</button>
+          <Navigation {...{ page, module, modulePages }} onChoose={() => setMenuOpen(false)} />
+          <div class="bar account">
+            {host.cli !== MANAGER.cli && <span class="badge info">sidecar</span>}
+            <span class="faint grow">{session.name}{session.read_only && ' (read-only)'}</span>
+            <button onClick={switchTheme} aria-label="Switch between light and dark theme">◐</button>
+            {session.name && <button onClick={onLeave}>Log out</button>}
+          </div>
+        </header>
+        <main>
+          <HostContext.Provider value={host}>
+            <ObserveNote module={module} />
+            <RangeContext.Provider value={range}>
+              <RatiosContext.Provider value={ratios}>
+                {page === 'cluster' && <PagesContext.Provider value={modulePages ?? {}}><Cluster {...cluster} /></PagesContext.Provider>}
+                {page === 'osds' && <Osds />}
+                {page === 'pools' && <Pools />}
+                {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
+                {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
+                {page === 'logs' && <Logs />}
+                {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
+              </RatiosContext.Provider>
+            </RangeContext.Provider>
+          </HostContext.Provider>
+        </main>
+      </DownContext.Provider>
     </SessionContext.Provider>
   );
 }

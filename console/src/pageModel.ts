@@ -13,6 +13,7 @@ export interface Section {
   view: TableView | 'metric' | 'jobs' | 'form';
   title: string; command: string; args: Record<string, string>; columns: string[]; metric: string;
   jobs: string[]; thresholds: Threshold[]; actions: RowAction[];
+  fields: string[]; input_label: string; output: '' | 'text' | 'structured';
 }
 
 /** An entry of "pages" in a module's manifest. */

@@ -4,13 +4,13 @@ import { choicesOf, press, rowsOf, section, see, submit, testPage } from './kit.
 testPage('checkup', { dev: ['--osds', '24', '--pgs', '1024'] }, async (page, dev) => {
   const findings = section(page, 'Findings');
   await see(findings, 'Select the check HDD_NO_FLASH to see 5 more.');
-  assert.ok((await rowsOf(page, 'Skipped checks')).some(([check]) => check === 'MON_COUNT'));
+  await see(page, /^SKIPPED .*MON_COUNT/);
 
   await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '1');
   await dev.ceph('osd', 'set', 'noout');
-  await submit(page, 'checkup');
+  await press(page, 'Refresh');
   await see(findings, 'ceph osd pool set rbd min_size 2');
-  await section(page, 'checkup summary').getByRole('img', { name: 'critical' }).waitFor();
+  await see(page.locator('.verdict.bad'), /Findings: \d+ critical/);
   assert.ok((await choicesOf(page.getByLabel('Inputs'), 'check')).includes('MON_COUNT'));
 
   await page.locator('[href^="#pages/checkup/mutes"]').click();
@@ -22,7 +22,7 @@ testPage('checkup', { dev: ['--osds', '24', '--pgs', '1024'] }, async (page, dev
   await findings.getByRole('listitem').filter({ hasText: '4 more' }).getByRole('button', { name: 'Select check' }).click();
   await findings.getByRole('listitem').filter({ hasText: 'HDD_NO_FLASH' }).nth(6).getByRole('button', { name: 'Mute' }).click();
   await press(page, 'Run checkup mute');
-  await see(findings, 'muted HDD_NO_FLASH:node-');
+  await see(page, 'muted HDD_NO_FLASH:node-');
 
   await page.locator('[href^="#pages/checkup/mutes"]').click();
   await page.getByRole('button', { name: 'Unmute' }).first().click();

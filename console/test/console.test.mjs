@@ -1,15 +1,21 @@
+// The tests that CI runs. They share one browser, and one cluster in which a host is down.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { go, launch, logIn, open, press, see, startDev } from './kit.mjs';
+import { checkLayout, fillCommand, go, hold, launch, logIn, open, press, rowsOf, section, see, startDev, submit } from './kit.mjs';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
+const ASSESSMENT = '**/cluster/assessment';
 let dev, browser, page;
 
+const health = (tab = page) => section(tab, 'Cluster health');
+const dialog = () => page.getByRole('dialog');
+const runButton = () => dialog().getByRole('button', { name: 'Run' });
+
 before(async () => {
-  dev = await startDev('--mgrs', '1');
+  dev = await startDev('--mgrs', '1', '--osds', '24', '--pgs', '256', '--backfill-speed', '0');
+  dev.type('stop host node-001');
+  for (const module of ['checkup', 'diagnose', 'preview', 'rebalance']) dev.type(`mgr module enable ${module}`);
   await dev.ceph('module', 'install', '-i', await dev.packGreeter('1.0.0'));
   browser = await launch();
   page = await open(browser, dev.address);
@@ -17,30 +23,13 @@ before(async () => {
 afterEach(() => assert.deepEqual(page.troubles.splice(0), []));
 after(() => Promise.all([browser?.close(), dev?.stop()]));
 
-async function fillCommand(prefix, values) {
-  await go(page, `commands/${prefix.replaceAll(' ', '+')}`);
-  await page.getByRole('heading', { name: prefix }).waitFor();
-  for (const [name, value] of Object.entries(values)) {
-    const field = page.locator(`[name=${name}]`);
-    await (value === true ? field.check() : field.fill(value));
-  }
-  await press(page, 'Run');
-}
-
-async function tabTo(place) {
-  for (let tabs = 0; !await place.evaluate((element) => element === document.activeElement); tabs++) {
-    assert.ok(tabs < 40, `Tab does not reach ${place}`);
-    await page.keyboard.press('Tab');
-  }
-}
-
 test('only the key that was printed lets in, and a reload keeps it', async () => {
   await logIn(page, 'console:wrong');
   await see(page, 'This key is not valid.');
   await logIn(page, ` ${dev.key} `);
-  await see(page, '3 of 3 up');
+  await see(page, '21 of 24 up');
   await page.reload();
-  await see(page, 'HEALTH_OK');
+  await see(page, 'HEALTH_WARN');
 });
 
 test('all its files are less than 300 KB, compressed', async () => {
@@ -49,166 +38,180 @@ test('all its files are less than 300 KB, compressed', async () => {
   assert.ok(files.length >= 2 && gzipSync(files.join()).length < 300_000);
 });
 
-test('an OSD that stops is told of, with what to do', async () => {
-  dev.type('stop osd.2');
-  await see(page, '2 of 3 up');
-  await see(page, 'systemctl start ceph-osd@2');
+test('with a host down, every page shows the health and fits both widths', async () => {
+  await see(health(), 'node-001 down');
+  await see(health(), 'Degraded data');
+  for (const [hash, sign] of Object.entries({
+    cluster: 'Open in Diagnose', osds: 'node-001', pools: 'copies', modules: 'rebalance', 'modules/greeter': 'How often to greet',
+    'commands/osd+pool+create': 'pg_num', logs: 'OSD_DOWN', 'pages/checkup': 'HDD_NO_FLASH', 'pages/checkup/mutes': 'no rows',
+    'pages/diagnose': 'node-001', 'pages/diagnose/scrub-rates': 'LATE', 'pages/preview': 'whole runbook', 'pages/preview/add-hosts': 'like',
+    'pages/rebalance': '3 down', 'pages/rebalance/drain': 'Undrain',
+  })) {
+    await go(page, hash);
+    await see(page.getByRole('main'), sign);
+    await checkLayout(page, hash.replace(/\W/g, '-'), async () => assert.match(await health().innerText(), /HEALTH_WARN\s+3 OSDs down/));
+  }
+});
+
+test('problems come before the figures, and link to Diagnose', async () => {
+  await go(page, 'cluster');
+  const check = page.locator('.check', { hasText: 'OSD_HOST_DOWN' });
+  await check.evaluate((details) => void (details.open = true));
+  await see(check, 'Open in Diagnose');
+  await checkLayout(page, 'cluster', async () => {
+    const [problem, figure] = await Promise.all(['.check', '.tile'].map((kind) => page.locator(kind).first().boundingBox()));
+    assert.ok(problem.y <= figure.y && problem.x <= figure.x);
+  });
+  await check.getByText('Open in Diagnose').click();
+  await see(section(page, 'Findings'), 'node-001');
+});
+
+test("a module's table marks the OSDs that are down", async () => {
+  await Promise.all(['osd.1', 'osd.13'].map((osd) => dev.ceph('greet', osd)));
+  await go(page, 'pages/greeter');
+  assert.deepEqual((await rowsOf(page, 'Guest book')).map(([guest]) => guest).sort(), ['osd.1 down', 'osd.13']);
+  await checkLayout(page, 'pages-greeter');
+});
+
+test('Preview shows a pasted runbook step by step', async () => {
+  await go(page, 'pages/preview');
+  await see(page, 'The host on which the runbook runs');
+  assert.equal(await page.locator('[name=words]').count(), 0, 'words would replace the runbook');
+  await submit(page, 'preview', { inbuf: 'ceph osd set norebalance\nceph osd out 12\nssh node-003 reboot\nceph osd unset norebalance' });
+  await see(page.locator('.verdict.bad'), 'Verdict: unsafe');
+  assert.deepEqual((await rowsOf(page, 'Steps')).map(([line, verdict]) => [line, verdict === 'unsafe']).slice(0, 3),
+    [['1', false], ['2', false], ['3', true]]);
+  assert.deepEqual((await rowsOf(page, 'Before and after'))[0].slice(0, 2), ['Inactive PGs', '0']);
+  await see(page.getByRole('figure'), 'nearfull 85 %');
+  await checkLayout(page, 'preview-runbook');
+});
+
+test('a result disappears when its input changes, and a late reply is dropped', async () => {
+  const [input, result] = [page.locator('[name=inbuf]'), section(page, 'Result')];
+  await go(page, 'pages/preview');
+  await checkLayout(page, 'preview-cleared', async () => {
+    assert.match(await submit(page, 'preview', { inbuf: 'ceph osd set noscrub' }), /Verdict: safe/);
+    await input.fill('ceph osd set pause');
+    assert.equal(await result.count(), 0);
+  });
+
+  await input.fill('ceph osd set noscrub');
+  const late = await hold(page, '**/cluster/command', () => press(page, 'Run'));
+  await input.fill('ceph osd set pause');
+  await late.release();
+  assert.equal(await result.count(), 0);
+  assert.match(await submit(page, 'preview'), /Verdict: unsafe/);
+});
+
+test('an unsafe change needs an override, which is not the one for a pending assessment', async () => {
+  const pending = await hold(page, ASSESSMENT, () => fillCommand(page, 'osd stop', { ids: '9 10 11' }));
+  assert.equal(await runButton().isDisabled(), true);
+  await page.getByLabel('Run it without waiting').check();
+  await pending.release();
+  await see(dialog().locator('.verdict.bad'), 'Verdict: unsafe');
+  await checkLayout(page, 'confirm-unsafe', async () => {
+    assert.match(await dialog().innerText(), /node-001[^]*I\/O stops[^]*Inactive PGs\s+0\s+[1-9]/);
+    assert.equal(await runButton().isDisabled(), true);
+    await page.getByLabel('Run it although it is unsafe').check();
+    assert.equal(await runButton().isDisabled(), false);
+    await page.getByLabel('Run it although it is unsafe').uncheck();
+  });
+  await press(page, 'Cancel');
+  assert.match(await dev.ceph('osd', 'stat'), /21 up/);
+});
+
+test('an open confirmation follows the cluster, and a failed or incomplete assessment is not safe', async () => {
+  await fillCommand(page, 'osd add-noout', { ids: '9' });
+  await see(dialog().locator('.verdict.good'), 'Verdict: safe');
+  await checkLayout(page, 'confirm-safe');
+  assert.equal(await runButton().isDisabled(), false);
+
+  await page.route(ASSESSMENT, (route) => route.fulfill({ status: 503, json: { detail: 'The monitors have no quorum.' } }));
+  await dev.ceph('osd', 'set', 'noscrub');
+  await see(dialog(), 'The assessment failed');
+  assert.doesNotMatch(await dialog().innerText(), /safe/);
+  assert.equal(await runButton().isDisabled(), true);
+  await checkLayout(page, 'confirm-failed');
+  await press(page, 'Cancel');
+  await page.unroute(ASSESSMENT);
+
+  await fillCommand(page, 'osd pool rmsnap', { pool: 'rbd', snap: 'old' });
+  await page.getByLabel('Run it although the assessment is incomplete').waitFor();
+  assert.equal(await runButton().isDisabled(), true);
+  await press(page, 'Cancel');
+});
+
+test('the line that is assessed names an optional choice that follows an omitted argument', async () => {
+  await fillCommand(page, 'osd pool create', { pool: 'named', pg_num: '4', autoscale_mode: 'off' });
+  await see(dialog(), 'ceph osd pool create named --pg-num=4 --autoscale-mode=off');
+  await see(dialog(), 'Verdict:');
+  await press(page, 'Cancel');
+});
+
+test('when replies stop, the health becomes unknown and the assessment times out', async (context) => {
+  const other = await open(browser, dev.address);
+  context.after(() => other.close());
+  await other.clock.install();
+  await logIn(other, dev.key);
+  await see(health(other), 'HEALTH_WARN');
+  await hold(other, '**/cluster/status', () => other.clock.fastForward(5000));
+  await hold(other, ASSESSMENT, () => fillCommand(other, 'osd pause', {}));
+  await other.route(/cluster\/(status|assessment)/, () => {});
+  await other.clock.fastForward(16_000);
+  await see(health(other), 'Health unknown');
+  assert.doesNotMatch(await health(other).innerText(), /HEALTH_|down/);
+  await other.clock.fastForward(60_000);
+  await see(other.getByRole('dialog'), 'timed out');
+  assert.equal(await other.getByRole('button', { name: 'Run osd pause' }).isDisabled(), true);
+  await checkLayout(other, 'unknown');
+});
+
+test('the navigation holds twenty modules', async () => {
+  // Twenty processes would cost too much, so the real list is extended.
+  await page.route('**/api/v2/page', async (route) => {
+    const json = await (await route.fetch()).json();
+    for (let number = Object.keys(json).length + 1; number <= 20; number++) {
+      json[`site${number}`] = [{ ...json.greeter[0], title: `Site ${number} capacity report` }];
+    }
+    await route.fulfill({ json });
+  });
   await go(page, 'osds');
-  await page.getByTitle('osd.2: down, in').waitFor();
-  dev.type('start osd.2');
-  await page.getByTitle('osd.2: up, in').waitFor();
-  dev.type('latency osd.1 250');
-  await press(page, 'Latency');
-  assert.equal(await page.locator('.osd.bad').innerText(), '1');
+  const links = page.locator('nav [href^="#pages/"]');
+  await links.nth(19).waitFor();
+  await checkLayout(page, 'navigation', async (isPhone) => {
+    assert.ok((await page.locator('header').boundingBox()).height < 60);
+    if (isPhone) await press(page, 'Menu');
+    await links.last().click({ trial: true });
+  });
+  await page.unrouteAll({ behavior: 'wait' });
 });
 
-test('a module is reloaded, rolled back, disabled and enabled', async () => {
-  const runs = async () => JSON.parse(await dev.ceph('module', 'ls', '-f', 'json')).find(({ name }) => name === 'greeter').runs;
-  await dev.ceph('module', 'upgrade', 'greeter', '-i', await dev.packGreeter('2.0.0'), '--watch', '0');
-  await go(page, 'modules');
-  await page.getByRole('link', { name: 'greeter' }).click();
-  const earlier = await runs();
-  await press(page, 'Reload');
-  await press(page, 'Run module reload');
-  await see(page.getByRole('status'), 'greeter');
-  assert.equal(await runs(), earlier + 1);
-  for (const [button, prefix, sign] of [
-    ['Roll back to 1.0.0', 'module rollback', 'python 1.0.0'], ['Disable', 'mgr module disable', /^disabled$/],
-    ['Enable', 'mgr module enable', /^running$/],
-  ]) {
-    await press(page, button);
-    await press(page, `Run ${prefix}`);
-    await see(page, sign);
-  }
-});
-
-test("a module's page shows what it may do and what it did, and switches its mode", async () => {
-  await go(page, 'modules/greeter');
-  await see(page, 'Greets.');
-  for (const fact of ['the package is not signed', 'Sends log', /enforced \(/, 'May connect to port 443']) {
-    await see(page.getByLabel('Trust'), fact);
-  }
-  await see(page, 'The module has sent no changing commands.');
-  for (const [mode, result] of [['observe', 'observed'], ['act', 'ok']]) {
-    await press(page, `Switch to ${mode}`);
-    await press(page, 'Run module mode');
-    await see(page.getByRole('status'), `is in ${mode} mode`);
-    await dev.ceph('announce', `in ${mode} mode ${MARKUP}`);
-    const row = page.getByRole('table', { name: 'Actions' }).getByRole('row').nth(1).filter({ hasText: `in ${mode} mode ${MARKUP}` });
-    await row.getByText(result, { exact: true }).waitFor();
-    await see(row, "command 'announce' by client.admin");
-  }
-  const log = await dev.ceph('log', 'last', '100');
-  assert.match(log, /in act mode/);
-  assert.doesNotMatch(log, /in observe mode/);
-});
-
-test('an option is set within its limits', async () => {
-  await go(page, 'modules/greeter');
-  await see(page, 'How often to greet (int, min 1, max 5)');
-  const field = page.getByLabel('times', { exact: true });
-  await field.fill('6');
-  assert.equal(await field.evaluate((input) => input.validity.rangeOverflow), true);
-  await field.fill('2');
-  await press(page, 'Save times');
-  await press(page, 'Run config set');
-  await page.getByRole('button', { name: 'Save times', disabled: true }).waitFor();
-  assert.equal(await dev.ceph('config', 'get', 'mgr', 'mgr/greeter/times'), '2');
-});
-
-test('a command is found, run and read by keyboard alone', async () => {
-  await tabTo(page.getByRole('link', { name: 'Commands' }));
+test('a deletion names the loss, Enter is no yes, and the override runs it', async () => {
+  await dev.ceph('config', 'set', 'mon', 'mon_allow_pool_delete', 'true');
+  await fillCommand(page, 'osd pool rm', { pool: 'rbd', pool2: 'rbd', yes_i_really_really_mean_it: true });
+  await see(dialog(), "The data of pool 'rbd' is deleted.");
   await page.keyboard.press('Enter');
-  await tabTo(page.getByPlaceholder(/Search \d{3} commands/));
-  await page.keyboard.type('ceph osd tree\n');
-  await see(page, 'ceph osd tree');
-  await page.keyboard.press('Enter');
-  await see(page.getByLabel('Output'), 'root default');
-  await tabTo(page.getByRole('button', { name: 'Table' }));
-  await page.keyboard.press('Space');
-  await page.getByRole('cell', { name: 'osd.1' }).waitFor();
-  await page.keyboard.press('Tab');
-  await page.keyboard.press('Space');
-  await see(page.getByLabel('Output'), '"nodes": [');
+  await page.locator('dialog').waitFor({ state: 'detached' });
+  assert.match(await dev.ceph('osd', 'pool', 'ls'), /^rbd$/m);
+  await press(page, 'Run');
+  await page.getByLabel('Run it although it is unsafe').check();
+  await runButton().click();
+  await see(page.getByRole('status'), "pool 'rbd'");
+  assert.doesNotMatch(await dev.ceph('osd', 'pool', 'ls'), /^rbd$/m);
 });
 
 test('what users write stays text, in the page and in the line for the shell', async () => {
-  await fillCommand('greet', { whom: `</script>${MARKUP}'$HOME` });
+  await fillCommand(page, 'greet', { whom: `</script>${MARKUP}'$HOME` });
   await see(page, `ceph greet '</script>${MARKUP}'\\''$HOME'`);
   await see(page.getByLabel('Output'), `hello </script>${MARKUP}`);
   await go(page, 'modules/greeter');
   await see(page.getByLabel('Log'), `greeting </script>${MARKUP}`);
-  await fillCommand('osd pool create', { pool: MARKUP, pg_num: '4' });
+  await fillCommand(page, 'osd pool create', { pool: MARKUP, pg_num: '4' });
   await press(page, 'Run osd pool create');
   await go(page, 'pools');
   await press(page, MARKUP);
   await page.getByRole('heading', { name: MARKUP }).waitFor();
   assert.equal(await page.locator('main img').count(), 0);
-});
-
-test("a module's page plots its metrics, shows its table live and runs its schedule", async () => {
-  await page.getByRole('navigation').getByRole('link', { name: 'Guest book' }).click();
-  const table = page.getByRole('table', { name: 'Guest book' });
-  await see(table, MARKUP);
-  await dev.ceph('greet', 'ada');
-  await dev.ceph('greet', 'ada');
-  await see(table, '3 KiB');
-  await press(page, 'TIMES');
-  await press(page, 'TIMES ▲');
-  assert.deepEqual(await table.getByRole('row').nth(1).getByRole('cell').allInnerTexts(), ['ada', '2', '3 KiB', '66.7 %']);
-  assert.equal(await page.locator('main img').count(), 0);
-  await page.getByRole('link', { name: 'Manage module greeter' }).click();
-  const plot = page.getByLabel('Metric greetings_total');
-  await plot.locator('canvas').waitFor();
-  await see(plot, '3 in total');
-  await plot.locator('.u-series').filter({ hasText: 'whom=ada' }).getByText(/\d\/s$/).waitFor();
-  assert.equal(await page.locator('main img').count(), 0);
-  await see(page.getByLabel('Interfaces'), 'GET /api/v2/module/greeter/routes/files/{name}');
-  await see(page.getByLabel('Schedules'), 'every 1h');
-  for (const [action, sign] of [['Run', /\([\d.]+ m?s\)/], ['Pause', /^paused$/], ['Resume', /^waiting$/]]) {
-    await press(page, `${action} tidy`);
-    await press(page, `Run module schedule ${action.toLowerCase()}`);
-    await see(page, sign);
-  }
-  await page.getByLabel('Interfaces').getByRole('link', { name: 'Guest book' }).click();
-  await see(page, 'The table has no rows.');
-});
-
-test("a secret is never shown, and a module's check comes first, with its own advice", async () => {
-  await go(page, 'modules/greeter');
-  const seen = [];
-  const note = (request) => seen.push(request.url());
-  page.on('request', note);
-  writeFileSync(join(dev.cwd, 'pin'), 'hush-4711');
-  await dev.ceph('module', 'secret', 'set', 'greeter', 'pin', '-i', 'pin');
-  await dev.ceph('osd', 'set', 'noout');
-  await see(page, 'secret, set');
-  seen.push(await page.content());
-  await fillCommand('knock', { word: 'hush-0815' });
-  await see(page.getByRole('dialog'), "ceph knock '***'");
-  assert.equal(await page.locator('[name=word]').getAttribute('type'), 'password');
-  seen.push(await page.locator('body').innerText());
-  await press(page, 'Run knock');
-  await see(page.getByLabel('Output'), '9 letters');
-
-  await go(page, 'cluster');
-  await see(page, 'ceph osd unset noout');
-  await see(page, 'A guest knocked with the <b>wrong</b> word.');
-  const first = await page.locator('.check').first().innerText();
-  assert.match(first, /VISITOR[^]*Remedy: Knock again\./);
-  assert.equal(first.match(/at the door/g).length, 1);
-  await page.getByLabel('Throughput').locator('canvas').waitFor();
-
-  await go(page, 'logs');
-  await see(page.getByLabel('Cluster log'), 'noout flag(s) set');
-  await press(page, 'Audit log');
-  await page.getByLabel('Filter').fill('knock');
-  await see(page.getByLabel('Audit log'), "sends 'knock'");
-  seen.push(await page.content());
-  page.off('request', note);
-  assert.doesNotMatch(seen.join(), /hush-/);
-  await dev.ceph('knock', 'welcome');
-  await dev.ceph('osd', 'unset', 'noout');
 });
 
 test("a module's response runs no script in the console's origin and sets no cookie", async () => {
@@ -237,66 +240,27 @@ test("a module's response runs no script in the console's origin and sets no coo
   await page.goto(dev.address);
 });
 
-test('a change that is confirmed is sent, however soon the page is left', async () => {
-  await fillCommand('osd pool create', { pool: 'hasty', pg_num: '1' });
-  await page.getByRole('button', { name: 'Run osd pool create' }).evaluate((button) => {
-    button.click();
-    location.hash = 'pools';
-    dispatchEvent(new Event('hashchange')); // Before the browser's next frame.
-  });
-  await page.getByRole('button', { name: 'hasty' }).waitFor();
-});
-
-test('a list is left while it scrolls', async () => {
-  await go(page, 'commands');
-  const list = page.getByRole('region', { name: 'Commands' });
-  await list.getByRole('link').first().waitFor();
-  const scrolled = await list.evaluate(async (box) => {
-    box.scrollTop = 500;
-    const { scrollTop } = box;
-    location.hash = 'pools';
-    dispatchEvent(new Event('hashchange'));
-    // A browser tells of scrolling with its next frame, also to an element that has left the page by then.
-    await new Promise((resolve) => requestAnimationFrame(resolve));
-    return scrollTop;
-  });
-  await page.getByRole('heading', { name: 'Pools' }).waitFor();
-  assert.equal(scrolled, 500);
-  assert.deepEqual(page.troubles, []);
-});
-
-test('what destroys asks first and names the loss, and Enter is no yes', async () => {
-  await dev.ceph('config', 'set', 'mon', 'mon_allow_pool_delete', 'true');
-  await dev.ceph('osd', 'pool', 'create', 'doomed', '1');
-  await fillCommand('osd pool rm', { pool: 'doomed', pool2: 'doomed', yes_i_really_really_mean_it: true });
-  await see(page.getByRole('dialog'), 'Pool “doomed” and every object, image and file in it will be lost.');
-  await page.keyboard.press('Enter');
-  await page.locator('dialog').waitFor({ state: 'detached' });
-  assert.match(await dev.ceph('osd', 'pool', 'ls'), /doomed/);
-  await press(page, 'Run');
-  await press(page, 'Run osd pool rm');
-  await see(page.getByRole('status'), "pool 'doomed'");
-  assert.doesNotMatch(await dev.ceph('osd', 'pool', 'ls'), /doomed/);
-});
-
 test('a read-only key sees all pages, on a phone and in the dark, until it is deleted', async () => {
   await press(page, 'Log out');
   await page.setViewportSize({ width: 360, height: 740 });
   await page.emulateMedia({ colorScheme: 'dark' });
   await logIn(page, `guest:${await dev.ceph('auth_key_create', 'guest', '--read-only')}`);
   for (const [hash, sign] of Object.entries({
-    cluster: 'placement groups', osds: /^2$/, pools: 'fsdata', modules: 'greeter',
-    logs: 'The logs require a full API key.', 'pages/greeter': 'The table has no rows.',
+    cluster: 'placement groups', osds: /^2$/, pools: 'copies', modules: 'greeter',
+    logs: 'The logs require a full API key.', 'pages/greeter': 'osd.13',
     'commands/osd+out': 'This command requires a full API key.', 'modules/greeter': 'How often to greet',
   })) {
     await go(page, hash);
-    await see(page, sign);
+    await see(page.getByRole('main'), sign);
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360, hash);
   }
   assert.equal(await page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor), 'rgb(17, 21, 27)');
   assert.equal(await page.getByRole('button', { name: 'Reload' }).isDisabled(), true);
   assert.equal(await page.getByRole('button', { name: 'Switch to observe' }).isDisabled(), true);
   await see(page, 'The action log requires a full API key.');
+  await go(page, 'pages/preview');
+  assert.match(await submit(page, 'preview', { inbuf: 'ceph osd pause' }), /Verdict: unsafe/);
+  await checkLayout(page, 'preview-dark');
   await dev.ceph('auth_key_delete', 'guest');
   await page.getByLabel('Key', { exact: true }).waitFor();
 });

@@ -12,6 +12,8 @@ import { chromium } from 'playwright-core';
 
 const MGRP = resolve(process.env.MGRP ?? join(import.meta.dirname, '../../artifacts/bin/MgrPlatform.Cli/debug/mgrp'));
 const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 120_000);
+const DESKTOP = { width: 1360, height: 800 };
+const PHONE = { width: 390, height: 800 };
 
 const GREETER = `
 import time
@@ -163,7 +165,7 @@ export async function startSidecar(dev, ...options) {
 
 /** The login page. `page.troubles` gathers exceptions, alerts and requests to other places. */
 export async function open(browser, address, settings = {}) {
-  const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1200, height: 760 }, locale: 'en-GB', ...settings });
+  const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: DESKTOP, locale: 'en-GB', ...settings });
   page.setDefaultTimeout(PATIENCE_MS);
   page.troubles = [];
   page.on('pageerror', (error) => page.troubles.push(error.stack));
@@ -176,12 +178,13 @@ export async function open(browser, address, settings = {}) {
 export async function logIn(page, key) {
   await page.getByLabel('Key').fill(key);
   await page.keyboard.press('Enter');
-  await page.getByRole('navigation').or(page.getByRole('alert')).first().waitFor();
+  await page.getByRole('banner').or(page.getByRole('alert')).first().waitFor();
 }
 
 export const go = (page, hash) => page.evaluate((to) => void (location.hash = to), hash);
+const nextFrame = (page) => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
-export const see = (place, text) => place.getByText(text).first().waitFor();
+export const see = (place, text) => place.getByText(text).filter({ visible: true }).first().waitFor();
 export const section = (page, name) => page.getByRole('region', { name, exact: true });
 
 /** The cells of a table's visible rows, once it has a row. */
@@ -198,14 +201,42 @@ export async function choicesOf(place, name) {
   return options.evaluateAll((all) => all.map((option) => option.value));
 }
 
-/** Fills in a command's form, runs and confirms it, and returns its error and output. */
-export async function submit(page, prefix, values = {}) {
+async function fillForm(page, prefix, values) {
   const form = page.getByRole('form', { name: prefix, exact: true });
   for (const [name, value] of Object.entries(values)) {
     const field = form.locator(`[name=${name}]`);
     const type = await field.evaluate((element) => element.type);
     await (type === 'checkbox' ? field.setChecked(value) : type === 'select-one' ? field.selectOption(value) : field.fill(`${value}`));
   }
+  return form;
+}
+
+/** Opens a command on the Commands page, fills it in and presses Run. */
+export async function fillCommand(page, prefix, values) {
+  await go(page, `commands/${prefix.replaceAll(' ', '+')}`);
+  await press(await fillForm(page, prefix, values), 'Run');
+}
+
+/** Holds back the request that an action causes. Its release returns when the page has had the reply for a frame. */
+export async function hold(page, url, action) {
+  let onRequest;
+  const requested = new Promise((resolve) => (onRequest = resolve));
+  await page.route(url, onRequest, { times: 1 });
+  await Promise.all([page.waitForRequest(url), action()]);
+  const route = await requested;
+  return {
+    abort: () => route.abort(),
+    async release() {
+      await route.continue();
+      await (await route.request().response()).finished();
+      await nextFrame(page);
+    },
+  };
+}
+
+/** Fills in a command's form, runs and confirms it, and returns its error and output. */
+export async function submit(page, prefix, values = {}) {
+  const form = await fillForm(page, prefix, values);
   await press(form, 'Run');
   if (await form.locator('.badge').innerText() === 'write') await press(page, `Run ${prefix}`);
   const results = form.locator('xpath=following-sibling::*[not(self::dialog)]');
@@ -213,15 +244,46 @@ export async function submit(page, prefix, values = {}) {
   return (await results.allInnerTexts()).join('\n');
 }
 
-/** Saves STEM.png, and STEM-phone.png once the charts have been drawn again at that width. */
+async function resize(page, size) {
+  await page.setViewportSize(size);
+  await nextFrame(page); // Charts and tables adapt to the new width.
+}
+
+/** Saves STEM.png and STEM-phone.png. */
 export async function shootAtBothWidths(page, stem) {
-  const desktop = page.viewportSize();
-  await page.screenshot({ path: `${stem}.png`, fullPage: true });
-  await page.setViewportSize({ ...desktop, width: 390 });
-  await page.waitForFunction(() => [...document.querySelectorAll('canvas, .bars line')]
-    .every((drawn) => drawn.getBoundingClientRect().right < innerWidth));
-  await page.screenshot({ path: `${stem}-phone.png`, fullPage: true });
-  await page.setViewportSize(desktop);
+  await shoot(page, `${stem}.png`);
+  await resize(page, PHONE);
+  await shoot(page, `${stem}-phone.png`);
+  await resize(page, DESKTOP);
+}
+
+/** Saves the whole page, or only the window if a dialog or the menu is open. A taller window keeps the navigation at full height. */
+export async function shoot(page, path) {
+  const size = page.viewportSize();
+  const height = await page.evaluate(() => (document.querySelector('dialog, .open') ? innerHeight : document.documentElement.scrollHeight));
+  await resize(page, { ...size, height });
+  await page.screenshot({ path });
+  await resize(page, size);
+}
+
+/** The elements that are wider than their box. Terminal output keeps its columns, and an ellipsis is deliberate. */
+function findOverflow() {
+  const boxes = [...document.querySelectorAll('html, header, nav, dialog, .card, .entry, .grow, .long:not(.text), .blocks, .assessment')];
+  return boxes.filter((box) => box.scrollWidth > box.clientWidth + 1).map((box) => `${box.tagName}.${box.className}: ${box.scrollWidth}`);
+}
+
+/** Runs a check at both widths, and asserts that nothing overflows. SCREENSHOTS names a directory for pictures. */
+export async function checkLayout(page, name, check) {
+  try {
+    for (const size of [DESKTOP, PHONE]) {
+      await resize(page, size);
+      await check?.(size === PHONE);
+      if (process.env.SCREENSHOTS) await shoot(page, join(process.env.SCREENSHOTS, `${name}-${size.width}.png`));
+      assert.deepEqual({ name, size, overflow: await page.evaluate(findOverflow) }, { name, size, overflow: [] });
+    }
+  } finally {
+    await page.setViewportSize(DESKTOP);
+  }
 }
 
 /** Tests a module's page in a cluster of its own. SCREENSHOT names a file for a picture of the page at the end. */

@@ -1,6 +1,6 @@
 // Takes the screenshots of the bundled modules' pages for docs/operators/console.md. They need a generated cluster.
 import { join } from 'node:path';
-import { go, launch, logIn, open, see, shootAtBothWidths, startDev } from './kit.mjs';
+import { fillCommand, go, launch, logIn, open, see, shoot, shootAtBothWidths, startDev, submit } from './kit.mjs';
 
 const folder = process.argv[2] ?? join(import.meta.dirname, '../../docs/operators/console');
 const dev = await startDev('--osds', '24', '--pgs', '512', '--backfill-speed', '0');
@@ -8,6 +8,8 @@ const browser = await launch();
 try {
   const page = await open(browser, dev.address);
   await logIn(page, dev.key);
+  dev.type('stop host node-001');
+  await see(page, 'degraded');
   await dev.ceph('osd', 'set-nearfull-ratio', '0.65');
   await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '1');
   for (const [module, query, sign] of [['rebalance', '', '24 bars'], ['checkup', '?check=POOL_MIN_SIZE', 'min_size 2']]) {
@@ -18,6 +20,14 @@ try {
     await page.getByText('Loading…').first().waitFor({ state: 'detached' });
     await shootAtBothWidths(page, join(folder, module));
   }
+  await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '2');
+  await dev.ceph('mgr', 'module', 'enable', 'preview');
+  await go(page, 'pages/preview');
+  await submit(page, 'preview', { inbuf: 'ceph osd set noout\nceph osd out 12\nssh node-003 reboot' });
+  await shootAtBothWidths(page, join(folder, 'preview'));
+  await fillCommand(page, 'osd stop', { ids: '9' });
+  await see(page, 'Verdict: unsafe');
+  await shoot(page, join(folder, 'confirmation.png'));
 } finally {
   await Promise.all([browser.close(), dev.stop()]);
 }

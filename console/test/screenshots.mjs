@@ -1,13 +1,13 @@
 // Makes the pictures of docs/operators/console.md, in some two minutes: plots need readings. The pools' past is made up.
 import { join } from 'node:path';
-import { go, launch, logIn, open, press, section, see, shootAtBothWidths, startDev } from './kit.mjs';
+import { go, launch, logIn, open, press, section, see, shoot, shootAtBothWidths, startDev } from './kit.mjs';
 
 const folder = process.argv[2] ?? join(import.meta.dirname, '../../docs/operators/console');
 const dev = await startDev('--osds', '48', '--plugin-path', join(import.meta.dirname, 'planner'));
 const browser = await launch();
 try {
   const page = await open(browser, dev.address);
-  const shoot = (name) => page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
+  const shootOne = (name) => shoot(page, join(folder, `${name}.png`));
   const shootBoth = (name) => shootAtBothWidths(page, join(folder, name));
   await dev.ceph('module', 'install', '-i', await dev.packGreeter('1.0.0'));
   // Moving the OSDs degrades the pools, and Ceph then overstates their sizes.
@@ -23,7 +23,7 @@ try {
     await dev.ceph('config-key', 'set', `mgr/rest/growth/${id}`, past.join(' '));
     await dev.ceph('osd', 'pool', 'set-quota', name, 'max_bytes', `${stored * (6 - id)}`);
   }
-  await shoot('login');
+  await shootOne('login');
   await logIn(page, dev.key);
   await page.getByLabel('Time range').selectOption('300');
   for (const [round, whom] of ['world', 'rack-a', 'rack-a', 'night shift', 'world', 'rack-a', 'everybody'].entries()) {
@@ -53,13 +53,13 @@ try {
     for (const button of buttons) await press(page, button);
     await page.locator(sign).first().waitFor({ state: 'attached' });
     if (name.startsWith('module')) await page.waitForResponse(/module$/);
-    await shoot(name);
+    await shootOne(name);
   }
   await go(page, 'pages/planner');
   await see(page, '1,000 bars');
   await see(page, '112 PGs left');
   await page.locator('canvas').waitFor();
-  await shoot('page');
+  await shootOne('page');
   await go(page, 'pages/planner/forecast');
   await section(page, 'Growth').locator('canvas').waitFor();
   await shootBoth('forecast');

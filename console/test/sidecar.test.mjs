@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { go, launch, logIn, open, press, see, startDev, startSidecar, submit } from './kit.mjs';
+import { checkLayout, fillCommand, go, launch, logIn, open, press, see, startDev, startSidecar, submit } from './kit.mjs';
 
 test('the console of a sidecar reports what it cannot do, and the commands that it offers work', async (context) => {
   const dev = await startDev('--dir', 'cluster', '--mgrs', '1');
@@ -10,10 +10,11 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
   const sidecar = await startSidecar(dev, '--plugin-path', join(dev.cwd, 'greeter'));
   context.after(() => sidecar.stop().then(dev.stop));
   await sidecar.ceph('mgr', 'module', 'enable', 'greeter');
+  await sidecar.ceph('mgr', 'module', 'enable', 'preview');
   const browser = await launch();
   context.after(() => browser.close());
   const page = await open(browser, sidecar.address, { permissions: ['clipboard-read', 'clipboard-write'] });
-  const noteOf = (module) => page.getByRole('complementary', { name: `Observe mode of ${module}` });
+  const note = page.getByRole('complementary', { name: 'Observe mode' });
   async function copy(place) {
     await press(place, 'Copy');
     await see(place, 'Copied');
@@ -24,7 +25,9 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
   for (const hash of ['cluster', 'osds', 'pools', 'modules', 'commands', 'logs', 'pages/greeter', 'modules/greeter']) {
     await go(page, hash);
     await page.locator(`nav [aria-current=page][href="#${hash.replace('modules/greeter', 'modules')}"]`).waitFor();
-    await see(noteOf('rest'), 'the console cannot change anything');
+    await see(note, 'the console cannot change anything');
+    assert.equal(await page.getByText(/observe mode/i).count(), 1);
+    await see(page.getByRole('banner'), /^HEALTH_/);
   }
   await press(page, 'Disable');
   await press(page, 'Run mgr module disable');
@@ -38,14 +41,31 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
   assert.match(await submit(page, 'greet', { whom: 'Ada' }), /hello Ada/);
   assert.match(await sidecar.shell(await copy(page.getByRole('form', { name: 'greet' }))), /hello Ada/);
 
-  await sidecar.shell(await copy(noteOf('rest')));
-  await noteOf('rest').waitFor({ state: 'detached' });
+  await fillCommand(page, 'osd pause', {});
+  await see(page.getByRole('dialog'), 'Verdict: unsafe');
+  await press(page, 'Cancel');
+
+  await go(page, 'pages/preview');
+  assert.match(await submit(page, 'preview', { inbuf: 'ceph osd pause' }), /Verdict: unsafe/);
+  await note.getByText('Allow changes').click();
+  await checkLayout(page, 'sidecar');
+  const offer = await copy(note);
+  assert.doesNotMatch(offer, /preview/);
+  await sidecar.shell(offer);
+  await note.waitFor({ state: 'detached' });
   await go(page, 'commands/announce');
   assert.match(await submit(page, 'announce', { text: 'held back' }), /module 'greeter' is in observe mode, so 1 change/);
   await go(page, 'pages/greeter');
-  await sidecar.shell(await copy(noteOf('greeter')));
+  await note.getByText('Allow changes').click();
+  await sidecar.shell(await copy(note));
   await go(page, 'commands/announce');
   await submit(page, 'announce', { text: 'sent for real' });
   assert.match(await dev.ceph('--dir', 'cluster', 'log', 'last', '100'), /sent for real/);
+
+  dev.type('stop mon.a');
+  await see(page.getByRole('banner'), 'Health unknown');
+  await fillCommand(page, 'osd set', { key: 'noout' });
+  await page.getByLabel(/^Run it (without an assessment|although the assessment is incomplete)/).waitFor();
+  await checkLayout(page, 'sidecar-outage');
   assert.deepEqual(page.troubles, []);
 });

@@ -1,30 +1,12 @@
 import type { ComponentChildren } from 'preact';
 import type { History } from '../api';
+import type { ClusterState, Rate, Status } from '../clusterState';
 import { bytes, count, percent } from '../format';
-import { useLive } from '../hooks';
 import { Meter, Problem } from '../parts/Notes';
 import { Plot, type Mood } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
-import { ClusterJobs, type ProgressEvents } from './ClusterJobs';
-import { HealthChecks, MOODS, type Check, type Severity } from './HealthChecks';
-
-type Rate = `${'read' | 'write'}_${'bytes_sec' | 'op_per_sec'}` | 'recovering_bytes_per_sec';
-
-interface Status {
-  fsid: string;
-  health: { status: Severity; checks: Record<string, Check> };
-  quorum_names: string[];
-  active_manager: string;
-  monmap: { num_mons: number };
-  mgrmap: { num_standbys: number };
-  osdmap: { num_osds: number; num_up_osds: number; num_in_osds: number };
-  fsmap: { by_rank: { name: string; status: string }[]; 'up:standby'?: number };
-  pgmap: Partial<Record<Rate, number>> & {
-    pgs_by_state: { state_name: string; count: number }[];
-    num_pgs: number; num_pools: number; num_objects: number; data_bytes: number; bytes_used: number; bytes_total: number;
-  };
-  progress_events?: ProgressEvents;
-}
+import { ClusterJobs } from './ClusterJobs';
+import { HealthChecks } from './HealthChecks';
 
 const THROUGHPUT: [Rate, string][] = [['read_bytes_sec', 'read'], ['write_bytes_sec', 'write'], ['recovering_bytes_per_sec', 'recovery']];
 
@@ -92,8 +74,7 @@ function PlacementGroups({ pgmap }: Pick<Status, 'pgmap'>) {
   );
 }
 
-export function Cluster() {
-  const [status, problem] = useLive<Status>('cluster/status', 5, ['osd_map', 'mon_map', 'fs_map', 'health', 'pg_summary']);
+export function Cluster({ status, problem }: ClusterState) {
   return (
     <>
       <Problem text={problem} />
@@ -101,19 +82,18 @@ export function Cluster() {
         <div class={problem ? 'stack stale' : 'stack'}>
           <div class="bar">
             <h1>Cluster</h1>
-            {problem
-              ? <span role="status" class="badge bad">status unknown</span>
-              : <span role="status" class={`badge ${MOODS[status.health.status]}`}>{status.health.status}</span>}
-            <span class="faint grow">{status.fsid}</span>
+            <span class="faint grow"><span class="wide">{status.fsid}</span></span>
             <TimeRange />
           </div>
-          <Tiles status={status} />
-          <div class="plots" key="plots">
+          <div class="plots">
             <div class="stack optional">
               <HealthChecks checks={status.health.checks} />
               <ClusterJobs events={status.progress_events ?? {}} />
             </div>
-            <div class="plots" key="plots"><PlacementGroups pgmap={status.pgmap} /><Throughput /></div>
+            <div class="stack figures">
+              <Tiles status={status} />
+              <div class="plots"><PlacementGroups pgmap={status.pgmap} /><Throughput /></div>
+            </div>
           </div>
         </div>
       )}

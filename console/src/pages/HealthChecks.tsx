@@ -17,6 +17,10 @@ const OPEN_CHECKS = 3;
 
 const rankOf = (check: Check) => (check.muted ? 2 : check.severity === 'HEALTH_ERR' ? 0 : 1);
 
+/** Errors come first and muted checks last. */
+export const sortedChecks = (checks: Record<string, Check>): [string, Check][] => (
+  Object.entries(checks).sort(([, one], [, other]) => rankOf(one) - rankOf(other)));
+
 function HealthCheck({ code, check, isOpen, links }: { code: string; check: Check; isOpen: boolean; links: HealthLink[] }) {
   const [first, ...more] = (check.detail ?? []).map((line) => line.message).filter((line) => line !== check.summary.message);
   return (
@@ -35,9 +39,9 @@ function HealthCheck({ code, check, isOpen, links }: { code: string; check: Chec
   );
 }
 
-/** Errors come first and muted checks last. Only the first few are expanded. */
+/** Only the first few are expanded. */
 export function HealthChecks({ checks }: { checks: Record<string, Check> }) {
-  const sorted = Object.entries(checks).sort(([, one], [, other]) => rankOf(one) - rankOf(other));
+  const sorted = sortedChecks(checks);
   const linksFor = useHealthLinks();
   return sorted.length === 0 ? null : (
     <section class="checks" aria-label="Health checks">

@@ -1,5 +1,5 @@
 import { useEffect } from 'preact/hooks';
-import type { Values } from '../api';
+import { events, type Values } from '../api';
 import { useLive } from '../hooks';
 import { inputsOf, linkToPage, pageId, setInputs, type Page, type PagesByModule, type Section } from '../pageModel';
 import { Problem } from '../parts/Notes';
@@ -24,7 +24,7 @@ function Inputs({ page, commands, inputs }: Props) {
   }
   return (
     <form class="card inputs" aria-label="Inputs" onSubmit={apply}>
-      {fields.map((argument) => <Field argument={argument} initial={inputs[argument.name]} marksOptional={false} />)}
+      {fields.map((argument) => <Field argument={argument} initial={inputs[argument.name]} isCompact />)}
       <button class="main">Show</button>
     </form>
   );
@@ -51,7 +51,7 @@ function Sections(props: Props) {
       return <Problem text={`The command '${section.command}' is not available.`} />;
     }
     return section.view === 'form'
-      ? <CommandForm command={command} embedding={{ title: section.title, fixed: section.args, initial: inputs }} />
+      ? <CommandForm command={command} section={section} initial={inputs} />
       : <OutputSection section={section} view={section.view} call={call!} output={outputs.get(call!.line)} {...{ commands, inputs }} />;
   }
   return (
@@ -83,6 +83,7 @@ export function ModulePages({ module, id, query, all }: { module: string; id?: s
   const pages = all && Object.hasOwn(all, module) ? all[module] : [];
   const page = pages.find((_page, index) => !id || pageId(pages, index) === id);
   const title = page?.title ?? module;
+  const isPolled = page?.sections.some(({ command, view }) => command && view !== 'form');
   useEffect(() => void (document.title = `${title} · MgrPlatform`), [title]);
   return (
     <div class="stack">
@@ -90,7 +91,8 @@ export function ModulePages({ module, id, query, all }: { module: string; id?: s
         <h1>{title}</h1>
         {status && status.state !== 'running' && <State module={status} />}
         <span class="grow" />
-        <a href={`#modules/${module}`}>Manage module {module}</a>
+        <a href={`#modules/${module}`}>Manage<span class="wide"> module {module}</span></a>
+        {isPolled && <button onClick={() => events.dispatchEvent(new Event('changed'))}>Refresh</button>}
       </div>
       {pages.length > 1 && (
         <div class="tabs">
@@ -98,7 +100,6 @@ export function ModulePages({ module, id, query, all }: { module: string; id?: s
         </div>
       )}
       <Problem text={problem || status?.reason} />
-      {status?.mode === 'observe' && <p class="note warn">The module is in observe mode. Its changes are recorded and not sent.</p>}
       {page
         ? <PageBody key={JSON.stringify(page)} module={module} page={page} query={query} />
         : all && <p class="note">Module {module} is not running, or has no such page.</p>}

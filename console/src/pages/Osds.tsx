@@ -6,7 +6,7 @@ import { LongList } from '../parts/LongList';
 import { NEARFULL_MARGIN, Problem } from '../parts/Notes';
 
 type Osd = [id: number, isUp: boolean, isIn: boolean, used: number | null, latencyMs: number, groups: number];
-interface Host { rack: string; host: string; osds: Osd[] }
+export interface Host { rack: string; host: string; osds: Osd[] }
 interface Line { title: string; osds?: Osd[] }
 
 const CELL = 48;
@@ -43,10 +43,19 @@ const loadOf = ([, , , used, latency, pgs]: Osd) => (
   used === null ? 'usage unknown' : `${percent(used)} used, ${count(latency)} ms, ${pgs} PGs`);
 const describe = (osd: Osd) => `osd.${osd[0]}: ${stateOf(osd)}, ${loadOf(osd)}`;
 
+/** By rack and host. Those with an OSD that is down come first. */
+function problemsFirst(hosts: Host[]): Host[] {
+  const affected = new Set(hosts.filter(({ osds }) => osds.some(([, isUp]) => !isUp)));
+  const racks = new Set([...affected].map(({ rack }) => rack));
+  const byRack = ({ rack: one }: Host, { rack: other }: Host) => Number(racks.has(other)) - Number(racks.has(one)) || BY_NAME(one, other);
+  const byHost = (one: Host, other: Host) => Number(affected.has(other)) - Number(affected.has(one)) || BY_NAME(one.host, other.host);
+  return hosts.toSorted((one, other) => byRack(one, other) || byHost(one, other));
+}
+
 function linesOf(hosts: Host[], filter: string, perLine: number): Line[] {
   const lines: Line[] = [];
   let lastRack = '';
-  for (const { rack, host, osds } of hosts.toSorted((one, other) => BY_NAME(one.rack, other.rack) || BY_NAME(one.host, other.host))) {
+  for (const { rack, host, osds } of problemsFirst(hosts)) {
     const found = `${rack} ${host}`.toLowerCase().includes(filter)
       ? osds
       : osds.filter((osd) => `osd.${osd[0]} ${stateOf(osd)}`.includes(filter));

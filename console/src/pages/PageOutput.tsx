@@ -1,21 +1,18 @@
-import type { FunctionComponent } from 'preact';
-import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { events, outputOf, run, sentence, type Reply, type Values } from '../api';
+import { DownContext } from '../clusterState';
 import { dateTime } from '../format';
 import { SessionContext, useRepeat } from '../hooks';
-import { limitsOf, RatiosContext, valueOf } from '../limits';
 import { setInputs, type RowAction, type Section, type TableView } from '../pageModel';
-import { Bars } from '../parts/Bars';
 import { useChange, type Ask } from '../parts/Confirm';
-import { HintedTable, isTable, type Cell, type Table, type ViewProps } from '../parts/HintedTable';
+import { isFindings } from '../parts/Findings';
+import { isTable } from '../parts/HintedTable';
 import { Problem } from '../parts/Notes';
-import { Lines, List, problemOf, Tiles, withColumns } from '../parts/TableViews';
+import { StructuredOutput } from '../parts/StructuredOutput';
 import { lineOf, type Command } from './CommandForm';
 import { linkTo } from './Commands';
 
 const RETRY_SECONDS = 5;
-const MAX_TEXT_LENGTH = 100_000;
-const VIEWS: Record<TableView, FunctionComponent<ViewProps>> = { table: HintedTable, list: List, tiles: Tiles, bars: Bars, lines: Lines };
 
 interface Call {
   prefix: string;
@@ -51,6 +48,9 @@ export function useOutputs(calls: Call[], seconds: number): Map<string, Output> 
     events.addEventListener('changed', () => (dueTimes.current = new Map()), ending);
     return () => ending.abort();
   }, []);
+  // A page with a long interval must not go on describing a healthy cluster.
+  const downCount = useContext(DownContext).osds.size;
+  useLayoutEffect(() => void (dueTimes.current = new Map()), [downCount]);
   useRepeat(calls.map(({ line }) => line).join('\n'), async () => {
     const [due, start] = [dueTimes.current, performance.now()];
     for (const { prefix, values, line } of calls) {
@@ -86,42 +86,6 @@ function RowButtons({ actions, cells, commands, inputs, onRun }: RowButtonsProps
   return <span class="buttons">{actions.map(button)}</span>;
 }
 
-interface TableProps extends Pick<RowButtonsProps, 'commands' | 'inputs' | 'onRun'> {
-  label: string; view: TableView; section: Section; table: Table
-}
-
-function TableOutput({ label, view, section, table, ...context }: TableProps) {
-  const { columns: keys, thresholds, actions } = section;
-  const ratios = useContext(RatiosContext);
-  const shown = useMemo(() => {
-    const { columns, rows } = withColumns(table, keys);
-    return { columns: columns.map((column) => ({ ...column, limits: limitsOf(column.key, thresholds, ratios) })), rows };
-  }, [table, ratios.nearfull, ratios.full]);
-  // Actions also use the columns that the section hides.
-  const wholeRows = useMemo(() => new Map(shown.rows.map((row, index) => [row, table.rows[index]])), [shown]);
-  const named = [...keys, ...thresholds.flatMap(({ columns }) => columns), ...actions.map(({ input }) => input).filter(Boolean)];
-  const missing = named.find((wanted) => !table.columns.some(({ key }) => key === wanted));
-  const problem = missing ? `The page names the column '${missing}', which the command did not return.` : problemOf(view, shown);
-  if (problem) {
-    return <Problem text={problem} />;
-  }
-  if (shown.rows.length === 0 && view !== 'table') {
-    return <p class="faint">Nothing to show.</p>;
-  }
-  function buttons(row: Cell[]) {
-    const cells = table.columns.map(({ key }, index) => [key, String(wholeRows.get(row)![index] ?? '')]).filter(([, text]) => text);
-    return <RowButtons actions={actions} cells={Object.fromEntries(cells)} {...context} />;
-  }
-  const View = VIEWS[view];
-  const unknown = thresholds.find((threshold) => valueOf(threshold, ratios) === undefined);
-  return (
-    <>
-      {unknown && <p class="note warn">The cluster's {unknown.from} ratio is unknown, so the values are not compared with it.</p>}
-      <View label={label} table={shown} buttons={actions.length > 0 ? buttons : undefined} />
-    </>
-  );
-}
-
 interface SectionProps { section: Section; view: TableView; call: Call; output?: Output; commands: Command[]; inputs: Values }
 
 export function OutputSection({ section, view, call, output = {}, commands, inputs }: SectionProps) {
@@ -137,11 +101,11 @@ export function OutputSection({ section, view, call, output = {}, commands, inpu
       {!reply && !failure && <p class="faint">{waiting}</p>}
       {reply && (
         <div class={isStale ? 'stale' : undefined}>
-          {isTable(reply.output)
-            ? <TableOutput label={label} view={view} section={section} table={reply.output} onRun={ask} {...{ commands, inputs }} />
-            : <pre>{(reply.stdout || reply.stderr).slice(0, MAX_TEXT_LENGTH)}</pre>}
+          <StructuredOutput {...{ label, view, section, reply }}
+            rowButtons={(cells) => <RowButtons actions={section.actions} onRun={ask} {...{ cells, commands, inputs }} />} />
         </div>
       )}
+      {time && isFindings(reply?.output) && <small class="faint">As of {dateTime(time)}</small>}
       {dialog}
     </section>
   );

@@ -1,4 +1,5 @@
-import { useMemo, useState } from 'preact/hooks';
+import { useContext, useMemo, useState } from 'preact/hooks';
+import { DownContext, namesDown } from '../clusterState';
 import { count, type Format } from '../format';
 import { useWidth } from '../hooks';
 import { LEVEL_MOODS, reachedBy, type Limit } from '../limits';
@@ -15,6 +16,8 @@ const SLANT_DEGREES = 60;
 
 interface PanelProps {
   labels: string[];
+  /** For each row, whether it is an OSD or a host that is down. */
+  downs: boolean[];
   series: Series[];
   marks: number[];
   format: Format;
@@ -66,7 +69,7 @@ function LimitCounts({ series: { values, limits } }: { series: Series }) {
   );
 }
 
-function Panel({ labels, series, marks, format, width, selected, onSelect }: PanelProps) {
+function Panel({ labels, downs, series, marks, format, width, selected, onSelect }: PanelProps) {
   const slot = (width - LEFT) / labels.length;
   // At least a pixel, so that one outlier among thousands of bars stays visible.
   const bar = slot < 3 ? Math.max(1, slot) : Math.min(MAX_BAR, 0.8 * slot / series.length);
@@ -79,10 +82,14 @@ function Panel({ labels, series, marks, format, width, selected, onSelect }: Pan
       values.map((value, row) => (value !== null && value >= from ? box(row, y(from), y(value)) : '')).join(''));
     return {
       excesses: limits.map((limit) => ({ mood: LEVEL_MOODS[limit.level], path: partAbove(limit) })),
-      known: values.map((value, row) => (value === null ? '' : box(row, y(0), y(value)))).join(''),
+      known: values.map((value, row) => (value === null || downs[row] ? '' : box(row, y(0), y(value)))).join(''),
+      offline: values.map((value, row) => (value !== null && downs[row] ? box(row, y(0), y(value)) : '')).join(''),
       unknown: values.map((value, row) => (value === null ? box(row, TOP, TOP + HEIGHT) : '')).join(''),
     };
   }), [labels, width]);
+  const downRows = [...downs.keys()].filter((row) => downs[row]);
+  const bands = (top: number, height: number) => (
+    downRows.map((row) => `M${LEFT + row * slot} ${top}v${height}h${Math.max(2, slot)}V${top}z`).join(''));
   const labelLength = Math.min(MAX_LABEL_LENGTH, most(labels.map(({ length }) => length)));
   const labelWidth = labelLength * CHARACTER;
   // Slanted labels let every bar have one. Among many bars, every few have an upright one.
@@ -94,11 +101,12 @@ function Panel({ labels, series, marks, format, width, selected, onSelect }: Pan
   const isCrowded = (value: number) => [...lines.values()].some((other) => other.value > value && y(value) - y(other.value) < LINE_HEIGHT);
   function labelAt(text: string, row: number) {
     const place = `translate(${middleOf(row)} ${TOP + HEIGHT + 12})`;
+    const style = downs[row] ? 'label bad' : 'label';
     if (isSlanted) {
-      return <text class="label" transform={`${place} rotate(-${SLANT_DEGREES})`} text-anchor="end" y={4}>{shortened(text)}</text>;
+      return <text class={style} transform={`${place} rotate(-${SLANT_DEGREES})`} text-anchor="end" y={4}>{shortened(text)}</text>;
     }
     const isShown = row % stride === 0 && middleOf(row) + labelWidth / 2 <= width;
-    return isShown ? <text class="label" transform={place} text-anchor="middle" y={4}>{shortened(text)}</text> : [];
+    return isShown ? <text class={style} transform={place} text-anchor="middle" y={4}>{shortened(text)}</text> : [];
   }
   function point(event: PointerEvent) {
     const row = Math.floor((event.clientX - (event.currentTarget as Element).getBoundingClientRect().left - LEFT) / slot);
@@ -113,6 +121,7 @@ function Panel({ labels, series, marks, format, width, selected, onSelect }: Pan
             <LimitCounts series={one} />
           </span>
         ))}
+        {downRows.length > 0 && <span class="badge down">{count(downRows.length)} down</span>}
       </p>
       <svg height={TOP + HEIGHT + bottom} aria-hidden="true" onPointerMove={point} onPointerLeave={() => onSelect()}>
         {marks.map((mark) => (
@@ -120,8 +129,10 @@ function Panel({ labels, series, marks, format, width, selected, onSelect }: Pan
             <line x2={width - LEFT} /><text x={-8} y={4} text-anchor="end">{format(mark)}</text>
           </g>
         ))}
-        {paths.map(({ known, unknown }, index) => (
-          <><path class="unknown" d={unknown} /><path fill={colourOf(series[index])} d={known} /></>
+        <path class="outage bad" d={bands(TOP, HEIGHT)} />
+        <path class="excess bad" d={bands(TOP + HEIGHT, 4)} />
+        {paths.map(({ known, unknown, offline }, index) => (
+          <><path class="unknown" d={unknown} /><path class="offline" d={offline} /><path fill={colourOf(series[index])} d={known} /></>
         ))}
         {paths.flatMap(({ excesses }) => excesses.map(({ mood, path }) => <path class={`excess ${mood}`} d={path} />))}
         {[...lines].map(([text, { level, value }]) => (
@@ -143,14 +154,18 @@ export function Bars({ label, table }: { label: string; table: Table }) {
   const [box, width] = useWidth();
   const [order, setOrder] = useState(0);
   const [pointed, setPointed] = useState<number>();
-  const { rows, labels, groups } = useMemo(() => {
+  const down = useContext(DownContext);
+  const { rows, labels, downs, groups } = useMemo(() => {
+    // A table can describe another time than now.
+    const state = columns.findIndex(({ key }) => key === 'state');
     const sorted = order > 0 ? table.rows.toSorted((one, other) => compare(other[order], one[order])) : table.rows;
     return {
       rows: sorted,
       labels: sorted.map(([cell]) => textOf(cell, columns[0])),
+      downs: sorted.map((row) => row[state] === 'down' || (row[state] !== 'up' && namesDown(down, row[0], columns[0].key))),
       groups: seriesByKind({ columns, rows: sorted }).map((group) => ({ ...group, marks: marksOf(group.series, group.kind) })),
     };
-  }, [table, order]);
+  }, [table, order, down]);
   const selected = pointed !== undefined && pointed < rows.length ? pointed : undefined;
   const details = selected === undefined
     ? `${count(rows.length)} ${rows.length === 1 ? 'bar' : 'bars'}. Point at one or use the arrow keys to see its values.`
@@ -169,13 +184,15 @@ export function Bars({ label, table }: { label: string; table: Table }) {
         {width > LEFT && groups.flatMap(({ kind, series, marks }) => {
           const fit = rows.length * series.length * MIN_GROUPED_BAR <= width - LEFT;
           return (fit ? [series] : series.map((one) => [one])).map((shown) => (
-            <Panel labels={labels} series={shown} marks={marks} format={formatOf(kind)!} width={width}
+            <Panel labels={labels} downs={downs} series={shown} marks={marks} format={formatOf(kind)!} width={width}
               selected={selected} onSelect={setPointed} />
           ));
         })}
       </div>
       <div class="bar">
-        <p class={selected === undefined ? 'grow faint' : 'grow'} aria-live="polite">{details}</p>
+        <p class={selected === undefined ? 'grow faint' : 'grow'} aria-live="polite">
+          {details}{selected !== undefined && downs[selected] && <> <span class="badge down">down</span></>}
+        </p>
         <select aria-label="Order" onChange={(event) => setOrder(Number(event.currentTarget.value))}>
           <option value={0}>Default order</option>
           {columns.map((column, index) => index > 0 && isNumeric(column) && <option value={index}>Sort by {titleOf(column)}</option>)}

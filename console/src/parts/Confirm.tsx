@@ -1,16 +1,22 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, run, sentence, type Values } from '../api';
+import { useReview } from '../assessment';
 import { consequenceOf } from '../consequences';
 import { shellLine } from '../format';
+import { NoteView, WrappedTable } from './Findings';
 import { Problem, ShellLine } from './Notes';
 
 interface Change { prefix: string; values: Values; line: string; help?: string }
 
-/** Asks before a change. The focus is on Cancel: Enter, pressed twice, changes nothing. */
+/** Asks before a change, and shows its assessment. The focus is on Cancel: Enter, pressed twice, changes nothing. */
 export function Confirm({ change, onAnswer }: { change: Change; onAnswer: (isMeant: boolean) => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const { text, destroys } = consequenceOf(change.prefix, change.values, change.help);
+  const { note, comparison, override } = useReview(change.line, change.values, destroys);
+  const [agreedKey, setAgreedKey] = useState<string>();
+  const isBlocked = override !== undefined && override.key !== agreedKey;
+  const isHarmful = destroys || note.severity === 'unsafe';
   useLayoutEffect(() => dialog.current!.showModal(), []);
   // A dialog tells of its closing with the next frame, when the page may be another: a yes does not wait for that.
   function agree() {
@@ -20,11 +26,20 @@ export function Confirm({ change, onAnswer }: { change: Change; onAnswer: (isMea
   return (
     <dialog ref={dialog} onClose={({ currentTarget }) => currentTarget.returnValue === 'yes' || onAnswer(false)} aria-labelledby="question">
       <h2 id="question">{destroys ? 'This cannot be undone' : 'Change the cluster?'}</h2>
-      <p>{text}</p>
+      {text && <p>{text}</p>}
       <ShellLine line={change.line} />
+      <section class="stack assessment" aria-label="Assessment" aria-live="polite">
+        <NoteView note={note} />
+        {comparison && <WrappedTable label="Before and after" table={comparison} />}
+      </section>
+      {override && (
+        <label class="tick" key={override.key}>
+          <input type="checkbox" checked={!isBlocked} onChange={() => setAgreedKey(isBlocked ? override.key : undefined)} />{override.text}
+        </label>
+      )}
       <div class="bar end">
         <button autofocus onClick={() => dialog.current!.close()}>Cancel</button>
-        <button class={destroys ? 'main bad' : 'main'} onClick={agree}>Run {change.prefix}</button>
+        <button class={isHarmful ? 'main bad' : 'main'} disabled={isBlocked} onClick={agree}>Run {change.prefix}</button>
       </div>
     </dialog>
   );

@@ -1,7 +1,9 @@
 import type { ComponentChildren } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useContext, useMemo, useState } from 'preact/hooks';
+import { DownContext, namesDown } from '../clusterState';
 import { bytes, dateTime, duration, number, percent, type Format } from '../format';
 import { LEVEL_MOODS, reachedBy, type Limit } from '../limits';
+import { DownMark } from './Health';
 import { LongList } from './LongList';
 
 export type Cell = string | number | boolean | null;
@@ -21,7 +23,9 @@ const FORMATS: Record<string, Format | undefined> = {
   duration,
   time: (seconds) => dateTime(1000 * seconds),
 };
-const SEVERITIES = { bad: /^(critical|error|high)$/i, warn: /^(warning|medium)$/i, info: /^(info|low)$/i, good: /^ok$/i };
+const SEVERITIES = {
+  bad: /^(critical|error|high|unsafe)$/i, warn: /^(warning|medium|not simulated)$/i, info: /^(info|low)$/i, good: /^(ok|safe)$/i,
+};
 const BY_NAME = new Intl.Collator('en', { numeric: true }).compare;
 
 export function isTable(output: unknown): output is Table {
@@ -70,7 +74,9 @@ export function CellText({ cell, column }: { cell: Cell; column: Column }) {
     return <span class="faint">unknown</span>;
   }
   const isSeverity = column.key === 'severity' && typeof cell === 'string';
-  return isSeverity ? <span class={`badge ${moodOfSeverity(cell)}`}>{cell}</span> : <>{textOf(cell, column)}</>;
+  return isSeverity
+    ? <span class={`badge ${moodOfSeverity(cell)}`}>{cell}</span>
+    : <>{textOf(cell, column)}<DownMark cell={cell} columnKey={column.key} /></>;
 }
 
 /** In average characters. Capitals are wider. */
@@ -89,11 +95,13 @@ export function HintedTable({ label, table: { columns, rows }, buttons }: ViewPr
   const [order, setOrder] = useState<{ column: number; sign: number }>();
   const sorted = useMemo(
     () => (order ? rows.toSorted((one, other) => order.sign * compare(one[order.column], other[order.column])) : rows), [rows, order]);
+  const down = useContext(DownContext);
   const titles = columns.map(titleOf);
   const widths = columns.map((column, index) => {
     const longest = Math.max(titles[index].length + 3, ...rows.slice(0, 200).map((row) => widthOf(textOf(row[index], column))));
     const decoration = column.limits?.length || column.key === 'severity' ? 24 : 0;
-    return `minmax(${8.5 * Math.min(40, longest) + decoration}px, 1fr)`;
+    const mark = down.osds.size > 0 && rows.some((row) => namesDown(down, row[index], column.key)) ? 64 : 0;
+    return `minmax(${8.5 * Math.min(40, longest) + decoration + mark}px, 1fr)`;
   });
   const alignment = (column: Column) => (isNumeric(column) ? 'right' : '');
   const sortBy = (column: number) => setOrder({ column, sign: order?.column === column ? -order.sign : 1 });

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { count } from '../format';
 import { LEVEL_MOODS, reachedBy } from '../limits';
 import type { TableView } from '../pageModel';
+import { DownMark } from './Health';
 import {
   CellText, formatOf, isNumeric, moodOfSeverity, seriesByKind, textOf, titleOf, type Cell, type Column, type Table, type ViewProps,
 } from './HintedTable';
@@ -27,7 +28,7 @@ export function problemOf(view: TableView, { columns }: Table): string {
 }
 
 /** The first rows, and a button for more. Rows of different heights do not fit a LongList. */
-function useFirstRows({ rows }: Table) {
+export function useFirstRows({ rows }: Table) {
   const [limit, setLimit] = useState(BATCH_ROWS);
   const more = rows.length > limit && <button onClick={() => setLimit(2 * limit)}>Show more ({count(rows.length - limit)} left)</button>;
   return [rows.slice(0, limit), more] as const;
@@ -56,6 +57,8 @@ export function Tiles({ table }: { table: Table }) {
   );
 }
 
+const marked = (text: string, { key }: Column) => <>{text}<DownMark cell={text} columnKey={key} /></>;
+
 export function List({ label, table, buttons }: ViewProps) {
   const [rows, more] = useFirstRows(table);
   return (
@@ -67,12 +70,12 @@ export function List({ label, table, buttons }: ViewProps) {
         return (
           <div class={`entry ${moodOfSeverity(severity?.text ?? '')}`} role="listitem">
             <div class="bar apart">
-              <p><b>{heading?.text}</b> {severity && <span class="badge">{severity.text}</span>}</p>
+              <p><b>{heading && marked(heading.text, heading.column)}</b> {severity && <span class="badge">{severity.text}</span>}</p>
               {buttons?.(row)}
             </div>
             <dl class="facts">
               {details.filter(({ text }) => text).map(({ column, text, isKnown }) => (
-                <><dt>{titleOf(column)}</dt><dd>{column.key === 'fix' && isKnown ? <ShellLine line={text} /> : text}</dd></>
+                <><dt>{titleOf(column)}</dt><dd>{column.key === 'fix' && isKnown ? <ShellLine line={text} /> : marked(text, column)}</dd></>
               ))}
             </dl>
           </div>

@@ -57,7 +57,7 @@ internal static class ResponseSchemas
         ["ModulePage"] = "title:string command:string refresh_s:number inputs:string[] sections:PageSection[] arguments:PageArgument{}",
         ["PageArgument"] = "example:string choices:string choices_command:string",
         ["PageSection"] = "view:string title:string command:string args:string{} columns:string[] metric:string jobs:string[] "
-            + "thresholds:PageThreshold[] actions:RowAction[] input_label:string output:string",
+            + "thresholds:PageThreshold[] actions:RowAction[] fields:string[] input_label:string output:string",
         ["PageThreshold"] = "columns:string[] level:string from:number|string",
         ["RowAction"] = "title:string command:string input:string",
         ["ModuleSchedule"] = "module:string name:string desc:string schedule:string state:string last_run:string? "

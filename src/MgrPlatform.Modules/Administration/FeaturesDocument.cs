@@ -73,6 +73,7 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
         ["args"] = new JsonObject(section.Arguments.Select(static argument => Member(argument.Key, argument.Value))),
         ["columns"] = List(section.Columns),
         ["metric"] = section.Metric,
+        ["fields"] = List(section.Fields),
         ["input_label"] = section.InputLabel,
         ["output"] = section.Output,
         ["jobs"] = List(section.Jobs),

@@ -92,7 +92,8 @@ internal static class PageRules
         }
 
         var arguments = ArgumentsOf(command);
-        if (section.Arguments.Keys.Except(arguments.Select(static argument => argument.Name)).FirstOrDefault() is { } unknown)
+        var named = section.Arguments.Keys.Concat(section.Fields);
+        if (named.Except(arguments.Select(static argument => argument.Name)).FirstOrDefault() is { } unknown)
         {
             return $"has no argument '{unknown}'";
         }

@@ -21,6 +21,9 @@ public sealed record PageSection(string View)
 
     public string Metric { get; init; } = "";
 
+    /// <summary>The optional arguments that a form asks for, or empty for all.</summary>
+    public ImmutableArray<string> Fields { get; init; } = [];
+
     /// <summary>The label of a form's text area, whose content is sent as with <c>ceph -i</c>.</summary>
     public string InputLabel { get; init; } = "";
 

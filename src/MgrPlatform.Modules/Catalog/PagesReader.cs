@@ -36,7 +36,7 @@ internal sealed class PagesReader(List<string> problems)
         ["lines"] = TableFields,
         ["metric"] = ["view", "title", "metric"],
         ["jobs"] = ["view", "title", "jobs"],
-        [PageSection.FormView] = ["view", "title", "command", "args", "input_label", "output"],
+        [PageSection.FormView] = ["view", "title", "command", "args", "fields", "input_label", "output"],
     };
 
     public ImmutableArray<PluginPage> Read(JsonElement pages)
@@ -97,6 +97,7 @@ internal sealed class PagesReader(List<string> problems)
             Title = OptionalText(json, path, "title"),
             Command = fields.Contains("command") ? Text(json, path, "command") : "",
             Metric = fields.Contains("metric") ? Text(json, path, "metric") : "",
+            Fields = Names(json, path, "fields"),
             InputLabel = OptionalText(json, path, "input_label"),
             Output = json.TryGetProperty("output", out _) ? OneOf(json, path, "output", Outputs) : "",
             Columns = Names(json, path, "columns"),

@@ -93,6 +93,8 @@ public sealed class PagesTests
     [Theory]
     [InlineData("[]", """{"view": "form", "command": "a start"}""", null)]
     [InlineData("[]", """{"view": "form", "command": "a start", "input_label": "Hosts", "output": "structured"}""", null)]
+    [InlineData("[]", """{"view": "form", "command": "a start", "fields": ["pin"]}""", null)]
+    [InlineData("[]", """{"view": "form", "command": "a start", "fields": ["pni"]}""", "has no argument 'pni'")]
     [InlineData("[]", """{"view": "bars", "command": "a plan", "args": {"n": 3}}""", null)]
     [InlineData("""["n"]""", """{"command": "a plan"}""", null)]
     [InlineData("[]", """{"view": "form", "command": "osd purge"}""", "which the module does not declare")]

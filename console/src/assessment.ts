@@ -1,0 +1,102 @@
+// The host's assessment of a change, as the confirmation shows it.
+import { useContext, useState } from 'preact/hooks';
+import { post, type Values } from './api';
+import { bytes, count, percent } from './format';
+import { useRepeat } from './hooks';
+import { HostContext, isBuiltIn, isForHost } from './moduleHost';
+import type { Note } from './parts/Findings';
+import type { Table } from './parts/HintedTable';
+
+const TIMEOUT_SECONDS = 60;
+const REFRESH_SECONDS = 30;
+
+interface State { inactive_pgs: number; degraded_pgs: number; fullest: number | null; fullest_osd: number | null }
+
+interface Assessment {
+  verdict: 'safe' | 'warning' | 'unsafe';
+  complete: boolean;
+  conditions: string[];
+  reasons: { severity: string; code: string; text: string; remedy: string | null }[];
+  shards_moved: number;
+  bytes_moved: number | null;
+  before: State;
+  after: State;
+}
+
+export interface Review {
+  note: Note;
+  comparison?: Table;
+  /** What the user must agree to before the change can run. The agreement holds only while the key stays the same. */
+  override?: { key: string; text: string };
+}
+
+const plain = (text: string) => ({ severity: '', text });
+
+const PENDING: Review = {
+  note: { title: 'Assessing the change…', severity: 'unknown', lines: [] },
+  override: { key: 'pending', text: 'Run it without waiting for the assessment' },
+};
+
+const NOT_SIMULATED: Review = {
+  note: { title: 'Not assessed', severity: 'unknown', lines: [plain('What a module does to the cluster is not simulated.')] },
+};
+
+function reviewOfFailure(failure: string): Review {
+  return {
+    note: { title: 'The assessment failed', severity: 'warning', lines: [plain(failure), plain('The effect of this change is unknown.')] },
+    override: { key: 'failed', text: 'Run it without an assessment' },
+  };
+}
+
+function comparisonOf({ before, after }: Assessment): Table | undefined {
+  const row = (title: string, describe: (state: State) => string) => [title, describe(before), describe(after)];
+  const rows = [
+    row('Inactive PGs', (state) => count(state.inactive_pgs)),
+    row('Degraded PGs', (state) => count(state.degraded_pgs)),
+    row('Fullest OSD', ({ fullest, fullest_osd: osd }) => (fullest === null ? 'unknown' : `${percent(fullest)} (osd.${osd})`)),
+  ];
+  const columns = [{ key: 'metric', title: '' }, { key: 'before' }, { key: 'after' }];
+  return rows.some(([, one, other]) => one !== other) ? { columns, rows } : undefined;
+}
+
+function overrideOf({ verdict, complete, reasons }: Assessment, destroys: boolean): Review['override'] {
+  if (verdict === 'unsafe') {
+    const codes = reasons.filter(({ severity }) => severity === 'unsafe').map(({ code }) => code);
+    return { key: `unsafe ${codes}`, text: 'Run it although it is unsafe' };
+  }
+  // Many routine commands are not simulated. Asking for each would teach the user to agree without reading.
+  const isRisky = !complete && (destroys || reasons.some(({ code }) => code === 'unknown_sizes'));
+  return isRisky ? { key: 'incomplete', text: 'Run it although the assessment is incomplete' } : undefined;
+}
+
+function reviewOf(assessment: Assessment, destroys: boolean): Review {
+  const { verdict, complete, conditions, reasons, shards_moved: shards, bytes_moved: size } = assessment;
+  const remedies = new Set(reasons.flatMap(({ remedy }) => remedy ?? []));
+  const movement = shards > 0 && complete && size !== null ? [`Data to move: ${bytes(size)}.`] : [];
+  return {
+    note: {
+      title: `Verdict: ${verdict}${complete ? '' : ' (incomplete)'}`,
+      severity: verdict,
+      lines: [...conditions.map((text) => plain(`Now: ${text}`)), ...reasons, ...[...movement, ...remedies].map(plain)],
+    },
+    comparison: complete ? comparisonOf(assessment) : undefined,
+    override: overrideOf(assessment, destroys),
+  };
+}
+
+/** Assesses a command line, and again when the cluster changes, because the dialog can stay open for long. */
+export function useReview(line: string, { inbuf }: Values, destroys: boolean): Review {
+  const host = useContext(HostContext);
+  const command = line.slice('ceph '.length);
+  const [review, setReview] = useState(isBuiltIn(command) ? NOT_SIMULATED : PENDING);
+  const failure = useRepeat(line, async () => {
+    if (!isBuiltIn(command)) {
+      // The commands of some of Ceph's modules are simulated.
+      const assessment = await post<Assessment>('cluster/assessment', { script: line, inbuf }, TIMEOUT_SECONDS);
+      const isUnknown = !assessment.complete && assessment.reasons.every(({ code }) => code === 'not_simulated');
+      const found = reviewOf(assessment, destroys);
+      setReview(isUnknown && isForHost(host, command) ? { ...found, ...NOT_SIMULATED } : found);
+    }
+  }, REFRESH_SECONDS, ['osd_map', 'mon_map', 'fs_map']);
+  return failure ? reviewOfFailure(failure) : review;
+}

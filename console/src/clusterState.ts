@@ -1,0 +1,73 @@
+// What every page knows about the cluster: its status, and which OSDs are down.
+import { createContext } from 'preact';
+import { useMemo, useRef, useState } from 'preact/hooks';
+import { get } from './api';
+import { useRepeat } from './hooks';
+import type { ProgressEvents } from './pages/ClusterJobs';
+import type { Check, Severity } from './pages/HealthChecks';
+import type { Host } from './pages/Osds';
+
+const REFRESH_SECONDS = 5;
+const STALE_SECONDS = 15;
+
+export type Rate = `${'read' | 'write'}_${'bytes_sec' | 'op_per_sec'}` | 'recovering_bytes_per_sec';
+
+export interface Status {
+  fsid: string;
+  health: { status: Severity; checks: Record<string, Check> };
+  quorum_names: string[];
+  active_manager: string;
+  monmap: { num_mons: number };
+  mgrmap: { num_standbys: number };
+  osdmap: { num_osds: number; num_up_osds: number; num_in_osds: number };
+  fsmap: { by_rank: { name: string; status: string }[]; 'up:standby'?: number };
+  pgmap: Partial<Record<Rate, number>> & {
+    pgs_by_state: { state_name: string; count: number }[];
+    num_pgs: number; num_pools: number; num_objects: number; data_bytes: number; bytes_used: number; bytes_total: number;
+  };
+  progress_events?: ProgressEvents;
+}
+
+/** If there is a problem, the status is the last one that was received. */
+export interface ClusterState { status?: Status; problem: string }
+
+export function useStatus(): ClusterState {
+  const [status, setStatus] = useState<Status>();
+  const [isStale, setStale] = useState(false);
+  const receivedAt = useRef(Date.now());
+  const failure = useRepeat('status', async () => {
+    setStatus(await get<Status>('cluster/status'));
+    receivedAt.current = Date.now();
+    setStale(false);
+  }, REFRESH_SECONDS, ['osd_map', 'mon_map', 'fs_map', 'health', 'pg_summary']);
+  // A request that hangs has not failed yet, and a hidden tab sends none.
+  useRepeat('age', async () => setStale(Date.now() - receivedAt.current > 1000 * STALE_SECONDS), 1);
+  return { status, problem: failure || (isStale ? `No status has arrived for more than ${STALE_SECONDS} s.` : '') };
+}
+
+export const countDown = (status?: Status): number => (status ? status.osdmap.num_osds - status.osdmap.num_up_osds : 0);
+
+/** Names such as osd.3, and the hosts on which all OSDs are down. */
+export interface Down { osds: Set<string>; hosts: Set<string> }
+
+function downIn(hosts: Host[]): Down {
+  return {
+    osds: new Set(hosts.flatMap(({ osds }) => osds).filter(([, isUp]) => !isUp).map(([id]) => `osd.${id}`)),
+    hosts: new Set(hosts.filter(({ host, osds }) => host && osds.every(([, isUp]) => !isUp)).map(({ host }) => host)),
+  };
+}
+
+export const DownContext = createContext(downIn([]));
+
+/** The list of all OSDs is large, so it is read only while some are down. */
+export function useDown(status?: Status): Down {
+  const [hosts, setHosts] = useState<Host[]>([]);
+  const many = countDown(status);
+  useRepeat(String(many), async () => setHosts(many > 0 ? await get<Host[]>('cluster/osd_usage') : []), 30, ['osd_map']);
+  return useMemo(() => downIn(many > 0 ? hosts : []), [hosts, many]);
+}
+
+/** Whether a cell names an OSD or a host that is down. A bare number or host name counts only in a column with that key. */
+export function namesDown({ osds, hosts }: Down, cell: unknown, key: string): boolean {
+  return osds.has(`${cell}`) || (key === 'osd' && osds.has(`osd.${cell}`)) || (key === 'host' && hosts.has(`${cell}`));
+}
