@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Plugins.Rest.Tests;
 
@@ -21,6 +22,26 @@ public sealed class OpenApiTests
         });
         Assert.Equal("get_cluster_pool_by_id", $"{paths["/api/v2/cluster/pool/{id}"]!["get"]!["operationId"]}");
         Assert.NotNull(paths["/api/v2/events"]!["get"]!["responses"]!["200"]!["content"]!["text/event-stream"]);
+    }
+
+    [Fact]
+    public async Task Forms_and_the_document_get_the_description_and_example_of_an_argument()
+    {
+        const string Commands = """
+            {"a": {"sig": ["probe", {"name": "osds", "type": "CephInt", "n": "N"}], "perm": "r",
+                   "arg_help": {"osds": {"desc": "The OSDs", "example": "3 4"}}}}
+            """;
+        await using var rest = await RestFixture.StartAsync(static setup => setup.AnswerCommand = (_, _) => CommandReply.Success(Commands));
+
+        var listed = (await rest.GetAsync("command"))[0]!["arguments"]![0]!;
+        var document = await rest.GetAsync("openapi.json");
+
+        Assert.Equal(("The OSDs", "3 4"), ($"{listed["description"]}", $"{listed["example"]}"));
+        var operations = document["paths"]!["/api/v2/command/probe"]!;
+        Assert.Equal("The OSDs", $"{operations["get"]!["parameters"]![0]!["description"]}");
+        Assert.Equal(
+            """{"type":"array","items":{"type":"integer"},"description":"The OSDs","examples":[[3,4]]}""",
+            operations["post"]!["requestBody"]!["content"]![0]!["schema"]!["properties"]!["osds"]!.ToJsonString());
     }
 
     [Theory]
