@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using MgrPlatform.Plugins.Rebalance;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Plugins.Rebalance;
+namespace MgrPlatform.Plugins;
 
 /// <summary>Sizes as operators write them. As in Ceph, all units are powers of 1024.</summary>
 internal static class ByteSize

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Plugins.Rebalance;
+namespace MgrPlatform.Plugins;
 
 /// <summary>Tables and lists for a terminal. An empty part gives an empty text.</summary>
 internal static class TextLayout

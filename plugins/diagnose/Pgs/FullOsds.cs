@@ -1,4 +1,3 @@
-using MgrPlatform.Plugins.Rebalance;
 using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Diagnose.Pgs;

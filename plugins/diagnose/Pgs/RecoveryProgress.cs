@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MgrPlatform.Plugins.Rebalance;
 
 namespace MgrPlatform.Plugins.Diagnose.Pgs;
 

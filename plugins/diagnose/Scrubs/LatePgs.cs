@@ -1,5 +1,4 @@
 using System.Globalization;
-using MgrPlatform.Plugins.Rebalance;
 
 namespace MgrPlatform.Plugins.Diagnose.Scrubs;
 
