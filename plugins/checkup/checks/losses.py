@@ -11,6 +11,8 @@ MARKED_OUT = ("osd", "host", "machine", "chassis")
 
 @check("LOSS_INACTIVE", "PGs that fall below min_size after the loss of an OSD, a machine or a CRUSH bucket block I/O.")
 def loss_inactive(cluster: Cluster) -> Findings:
+    # The losses are simulated on top of those that have already happened, so the layout may not be the cause.
+    down = next((osd.id for osd in cluster.osds if not osd.is_up), None)
     for failure in _failures(cluster):
         if not failure["stopped_pgs"]:
             continue
@@ -19,7 +21,10 @@ def loss_inactive(cluster: Cluster) -> Findings:
         fact = f"its loss stops {count(failure['stopped_pgs'], 'PG')} of {where}"
         # Many clusters record their racks, but are not meant to survive the loss of one.
         severity = WARNING if failure["is_expected"] else INFO
-        yield Finding(severity, failure["name"], fact, moves_data=True, advice=_how_to_survive(failure["type"]))
+        if down is None:
+            yield Finding(severity, failure["name"], fact, moves_data=True, advice=_how_to_survive(failure["type"]))
+        else:
+            yield Finding(severity, failure["name"], fact, advice=f"Start the OSDs that are down, such as osd.{down}, and check again.")
     cluster.require_statistics()
     if degraded := sum(_shards(pg.acting) < pg.pool.size for pg in cluster.placement.pgs):
         raise SkipForNow(f"shards of {count(degraded, 'PG')} are already missing, so a loss can stop more PGs than the map shows")

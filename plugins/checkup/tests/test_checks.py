@@ -199,6 +199,12 @@ class SafeFixTests(unittest.TestCase):
                 finding = world.run(check_id).findings[0]
                 self.assertEqual((None, WAIT_FOR_RECOVERY), (finding.fix, finding.advice))
 
+    def test_a_loss_is_not_blamed_on_the_layout_while_an_osd_is_down(self):
+        world = World()
+        world.failures.append(failure("host", "h1", stopped_pgs=3))
+        world.osds[0].set(is_up=False)
+        self.assertEqual("Start the OSDs that are down, such as osd.0, and check again.", world.run("LOSS_INACTIVE").findings[0].advice)
+
     def test_the_majority_decides_the_unit_of_weights(self):
         world = World(hosts=50)
         world.set_metadata(bluestore_bdev_size=8 * TIB)
