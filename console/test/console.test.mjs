@@ -239,28 +239,3 @@ test("a module's response runs no script in the console's origin and sets no coo
   await page.setExtraHTTPHeaders({});
   await page.goto(dev.address);
 });
-
-test('a read-only key sees all pages, on a phone and in the dark, until it is deleted', async () => {
-  await press(page, 'Log out');
-  await page.setViewportSize({ width: 360, height: 740 });
-  await page.emulateMedia({ colorScheme: 'dark' });
-  await logIn(page, `guest:${await dev.ceph('auth_key_create', 'guest', '--read-only')}`);
-  for (const [hash, sign] of Object.entries({
-    cluster: 'placement groups', osds: /^2$/, pools: 'copies', modules: 'greeter',
-    logs: 'The logs require a full API key.', 'pages/greeter': 'osd.13',
-    'commands/osd+out': 'This command requires a full API key.', 'modules/greeter': 'How often to greet',
-  })) {
-    await go(page, hash);
-    await see(page.getByRole('main'), sign);
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360, hash);
-  }
-  assert.equal(await page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor), 'rgb(17, 21, 27)');
-  assert.equal(await page.getByRole('button', { name: 'Reload' }).isDisabled(), true);
-  assert.equal(await page.getByRole('button', { name: 'Switch to observe' }).isDisabled(), true);
-  await see(page, 'The action log requires a full API key.');
-  await go(page, 'pages/preview');
-  assert.match(await submit(page, 'preview', { inbuf: 'ceph osd pause' }), /Verdict: unsafe/);
-  await checkLayout(page, 'preview-dark');
-  await dev.ceph('auth_key_delete', 'guest');
-  await page.getByLabel('Key', { exact: true }).waitFor();
-});

@@ -8,11 +8,7 @@ const browser = await launch();
 try {
   const page = await open(browser, dev.address);
   await logIn(page, dev.key);
-  dev.type('stop host node-001');
-  await see(page, 'degraded');
-  await dev.ceph('osd', 'set-nearfull-ratio', '0.65');
-  await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '1');
-  for (const [module, query, sign] of [['rebalance', '', '24 bars'], ['checkup', '?check=POOL_MIN_SIZE', 'min_size 2']]) {
+  async function shootPage(module, query, sign) {
     await dev.ceph('mgr', 'module', 'enable', module);
     await page.locator(`nav [href="#pages/${module}"]`).waitFor();
     await go(page, `pages/${module}${query}`);
@@ -20,7 +16,14 @@ try {
     await page.getByText('Loading…').first().waitFor({ state: 'detached' });
     await shootAtBothWidths(page, join(folder, module));
   }
+  await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '1');
+  await shootPage('checkup', '?check=POOL_MIN_SIZE', 'min_size 2');
   await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '2');
+  dev.type('stop host node-001');
+  await see(page, 'Degraded data');
+  await dev.ceph('osd', 'set-nearfull-ratio', '0.65');
+  await shootPage('rebalance', '', '3 down');
+  await dev.ceph('osd', 'set-nearfull-ratio', '0.85');
   await dev.ceph('mgr', 'module', 'enable', 'preview');
   await go(page, 'pages/preview');
   await submit(page, 'preview', { inbuf: 'ceph osd set noout\nceph osd out 12\nssh node-003 reboot' });
