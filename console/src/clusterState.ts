@@ -1,7 +1,7 @@
 // What every page knows about the cluster: its status, and which OSDs are down.
 import { createContext } from 'preact';
-import { useMemo, useRef, useState } from 'preact/hooks';
-import { get } from './api';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { events, get } from './api';
 import { useRepeat } from './hooks';
 import type { ProgressEvents } from './pages/ClusterJobs';
 import type { Check, Severity } from './pages/HealthChecks';
@@ -31,6 +31,13 @@ export interface Status {
 /** If there is a problem, the status is the last one that was received. */
 export interface ClusterState { status?: Status; problem: string }
 
+/** The status comes from the monitors. Modules read the manager's copy of the health, which can follow seconds later. */
+function refreshPages(): void {
+  const refresh = () => events.dispatchEvent(new Event('changed'));
+  refresh();
+  events.addEventListener('health', refresh, { once: true });
+}
+
 export function useStatus(): ClusterState {
   const [status, setStatus] = useState<Status>();
   const [isStale, setStale] = useState(false);
@@ -42,6 +49,9 @@ export function useStatus(): ClusterState {
   }, REFRESH_SECONDS, ['osd_map', 'mon_map', 'fs_map', 'health', 'pg_summary']);
   // A request that hangs has not failed yet, and a hidden tab sends none.
   useRepeat('age', async () => setStale(Date.now() - receivedAt.current > 1000 * STALE_SECONDS), 1);
+  // When HEALTH_OK ends, a module's page must not go on showing it until its next refresh.
+  const isHealthy = status?.health.status === 'HEALTH_OK' && !failure;
+  useEffect(() => (isHealthy ? refreshPages : undefined), [isHealthy]);
   return { status, problem: failure || (isStale ? `No status has arrived for more than ${STALE_SECONDS} s.` : '') };
 }
 

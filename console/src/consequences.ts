@@ -47,5 +47,7 @@ export function consequenceOf(prefix: string, values: Values, help = ''): { text
   if (known) {
     return { text: known[1].replace(/\{(\w+)\}/g, (_blank, name: string) => quoted(values[name])), destroys: LOSSES.includes(known) };
   }
-  return { text: help.replace(/^./, (first) => first.toUpperCase()), destroys: REMOVES.test(prefix.replaceAll('_', ' ')) };
+  // Help with placeholders, such as 'set <key>', says less than the command line.
+  const text = /<\w+>/.test(help) ? '' : help.replace(/^./, (first) => first.toUpperCase());
+  return { text, destroys: REMOVES.test(prefix.replaceAll('_', ' ')) };
 }

@@ -6,8 +6,10 @@ testPage('checkup', { dev: ['--osds', '24', '--pgs', '1024'] }, async (page, dev
   await see(findings, 'Select the check HDD_NO_FLASH to see 5 more.');
   await see(page, /^SKIPPED .*MON_COUNT/);
 
-  await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '1');
+  await see(section(page, 'Cluster health'), 'HEALTH_OK');
   await dev.ceph('osd', 'set', 'noout');
+  await see(page, 'Ceph health: HEALTH_WARN');
+  await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '1');
   await press(page, 'Refresh');
   await see(findings, 'ceph osd pool set rbd min_size 2');
   await see(page.locator('.verdict.bad'), /Findings: \d+ critical/);

@@ -272,6 +272,16 @@ function findOverflow() {
   return boxes.filter((box) => box.scrollWidth > box.clientWidth + 1).map((box) => `${box.tagName}.${box.className}: ${box.scrollWidth}`);
 }
 
+/** A chart or table that has just appeared needs a few frames to measure its box. */
+async function lastingOverflow(page) {
+  let overflow = await page.evaluate(findOverflow);
+  for (let frames = 0; overflow.length > 0 && frames < 20; frames++) {
+    await nextFrame(page);
+    overflow = await page.evaluate(findOverflow);
+  }
+  return overflow;
+}
+
 /** Runs a check at both widths, and asserts that nothing overflows. SCREENSHOTS names a directory for pictures. */
 export async function checkLayout(page, name, check) {
   try {
@@ -279,7 +289,7 @@ export async function checkLayout(page, name, check) {
       await resize(page, size);
       await check?.(size === PHONE);
       if (process.env.SCREENSHOTS) await shoot(page, join(process.env.SCREENSHOTS, `${name}-${size.width}.png`));
-      assert.deepEqual({ name, size, overflow: await page.evaluate(findOverflow) }, { name, size, overflow: [] });
+      assert.deepEqual({ name, size, overflow: await lastingOverflow(page) }, { name, size, overflow: [] });
     }
   } finally {
     await page.setViewportSize(DESKTOP);
