@@ -1,4 +1,4 @@
-"""The generated SDK references in docs/reference are current and complete."""
+"""The generated SDK and module references in docs/reference are current and complete."""
 
 import json
 import re
@@ -11,6 +11,7 @@ sys.path.append(str(SDK / "reference"))
 
 import dotnet_api  # noqa: E402
 import javascript_api  # noqa: E402
+import module_pages  # noqa: E402
 import python_api  # noqa: E402
 import sdk_pages  # noqa: E402
 
@@ -27,9 +28,13 @@ def signatures(api):
 class Reference(unittest.TestCase):
 
     def test_the_pages_are_up_to_date(self):
-        for name, generated in sdk_pages.pages().items():
+        for name, generated in {**sdk_pages.pages(), **module_pages.pages()}.items():
             stored = (sdk_pages.REFERENCE / name).read_text(encoding="utf-8")
             self.assertTrue(stored == generated, f"docs/reference/{name} is stale; run docs/reference/generate.sh")
+
+    def test_an_id_without_a_description_and_a_description_without_an_id_are_named(self):
+        with self.assertRaisesRegex(ValueError, r"add \['NEW_CHECK'\], and remove \[.*'POOL_SIZE'"):
+            module_pages.described("checkup", "ID", {"NEW_CHECK"})
 
     def test_every_public_dotnet_member_is_found(self):
         types = signatures(dotnet_api.read())

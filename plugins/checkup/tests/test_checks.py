@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import Callable, NamedTuple, Optional
 from unittest.mock import Mock, patch
 
-from support import PLUGIN
+from support import ROOT
 from world import TIB, World, failure
 
 from checkup import output
@@ -150,10 +150,10 @@ class CheckTests(unittest.TestCase):
                 case.repair(world)
                 self.assertTrue(world.run(check_id).has_passed)
 
-    def test_each_check_has_a_case_and_is_in_the_readme(self):
+    def test_each_check_has_a_case_and_is_in_the_reference(self):
         self.assertEqual(set(CHECKS), {case.expected.split()[0] for case in CASES})
-        readme = (PLUGIN / "README.md").read_text()
-        self.assertEqual([], [check_id for check_id in CHECKS if f"`{check_id}`" not in readme])
+        reference = (ROOT / "docs/reference/checkup-checks.md").read_text()
+        self.assertEqual([], [check_id for check_id in CHECKS if f"`{check_id}`" not in reference])
 
     def test_both_loss_checks_share_one_simulation(self):
         world = World()
