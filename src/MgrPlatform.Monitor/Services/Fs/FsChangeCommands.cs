@@ -60,7 +60,8 @@ internal sealed class FsChangeCommands(FsWriter writer)
 
         var metadata = FindPool(metadataName);
         var data = FindPool(dataName);
-        if (!call.Arguments.Flag("force") && writer.HasObjects(metadata))
+        var contents = writer.ContentsOf(metadata);
+        if (!call.Arguments.Flag("force") && contents.HasObjects)
         {
             throw new CommandException(
                 Errno.Invalid, $"pool '{metadataName}' already contains some objects. Use an empty pool instead.");
@@ -77,6 +78,10 @@ internal sealed class FsChangeCommands(FsWriter writer)
         CheckPool(data, dataName, FsPools.Use.DefaultData, call);
         CheckPool(metadata, metadataName, FsPools.Use.Metadata, call);
         Refuse.If(metadata == data, Errno.Invalid, "data and metadata pools must not be the same");
+        Refuse.If(
+            contents.MayHaveMore && !call.Arguments.Flag("force"),
+            Errno.Busy,
+            $"pool '{metadataName}' may contain objects: {PoolContents.MissingStatistics}, or pass --force");
         var id = WantedId(call);
         var settings = InitialSettings(call, name);
         FsPools.Tag(writer, metadata, "metadata", name);

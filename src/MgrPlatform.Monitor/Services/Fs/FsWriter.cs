@@ -1,8 +1,6 @@
 using MgrPlatform.Monitor.Configuration;
-using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Fs;
-using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Primitives;
 
@@ -48,12 +46,7 @@ internal sealed class FsWriter(MonitorContext monitor)
     /// <summary>Makes the pending OSD map part of the FS map's proposal.</summary>
     public void ProposeOsdMap() => Osds.Propose(immediately: true);
 
-    /// <summary>Whether the manager's last PG digest shows objects in the pool. It can be out of date.</summary>
-    public bool HasObjects(long pool)
-    {
-        var digest = monitor.Services.OfType<MgrStatService>().FirstOrDefault()?.Digest;
-        return digest?.Pools.GetValueOrDefault((int)pool)?.Stats[ObjectStat.Objects] > 0;
-    }
+    public PoolContents ContentsOf(long pool) => Osds.ContentsOf(pool);
 
     /// <summary>Removes an MDS from the map. If it holds a rank, it may still be writing, so it is blocklisted too.</summary>
     public void Fail(ulong gid)

@@ -30,7 +30,7 @@ internal sealed class MapMaintenance(OsdMapWriter writer)
     // writes.
     public bool EnforceQuotas()
     {
-        if (writer.Digest() is not { } digest)
+        if (writer.Digest() is null)
         {
             return false;
         }
@@ -38,14 +38,13 @@ internal sealed class MapMaintenance(OsdMapWriter writer)
         var any = false;
         foreach (var (id, name) in Pending.PoolNames())
         {
-            if (Pending.FindPool(id) is not { } pool || !digest.Pools.TryGetValue((int)id, out var contents))
-            {
-                continue;
-            }
-
+            var pool = Pending.FindPool(id)!;
+            var contents = writer.ContentsOf(id);
             var reached = PoolFullness.QuotaReached(pool, contents.Stats);
             var isReached = reached is not null;
-            if (PoolFullness.IsFullByQuota(pool) == isReached)
+            var hasQuota = pool.QuotaMaxBytes > 0 || pool.QuotaMaxObjects > 0;
+            var isCertain = isReached || contents.IsComplete || !hasQuota;
+            if (!isCertain || PoolFullness.IsFullByQuota(pool) == isReached)
             {
                 continue;
             }

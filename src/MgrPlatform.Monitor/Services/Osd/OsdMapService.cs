@@ -94,9 +94,12 @@ public sealed class OsdMapService : PaxosService
     /// <summary>Whether an invalid upmap is accepted and then dropped, as by ceph-mon, instead of being refused.</summary>
     internal bool AcceptsInvalidUpmaps { get; init; }
 
-    /// <summary>The changes for the next epoch. Available only on the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
+    /// <summary>For a prediction, which has no PG digest and must not report a refusal that the real monitors would not give.</summary>
+    internal bool AssumesEmptyPools { get; init; }
+
     internal FailureDetector FailureDetector => _liveness;
 
+    /// <summary>The changes for the next epoch. Available only on the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
     internal PendingOsdMap Pending => _pending ?? throw new InvalidOperationException("the OSD map has no pending changes here");
 
     internal PgCreations PendingCreations { get; private set; } = new();
@@ -117,6 +120,11 @@ public sealed class OsdMapService : PaxosService
     internal IOsdKeys? Keys { get; set; }
 
     internal PgMapDigest? Digest() => DigestSource();
+
+    /// <param name="pool">A pool of the pending map.</param>
+    internal PoolContents ContentsOf(long pool) => AssumesEmptyPools
+        ? new PoolContents(ObjectStatSum.Zero, IsComplete: true, IsNew: false)
+        : PoolContents.Of(Digest(), pool, Pending.FindPool(pool)!, Monitor.Now);
 
     /// <summary>Repeats the reply to a pool operation of librados.</summary>
     public override void ReplyAgain(MonitorOperation operation, CommandResult reply) => Monitor.Reply(

@@ -40,6 +40,8 @@ internal sealed class OsdMapWriter
 
     public PgMapDigest? Digest() => _service.Digest();
 
+    public PoolContents ContentsOf(long pool) => _service.ContentsOf(pool);
+
     public bool IsUsedByFilesystem(long pool) => _service.FilesystemUses?.Invoke(pool) == true;
 
     public void ProposeImmediately() => _service.Propose(immediately: true);

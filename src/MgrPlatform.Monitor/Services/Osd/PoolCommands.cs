@@ -99,41 +99,9 @@ internal sealed class PoolCommands(OsdMapWriter writer)
                 + "pass the pool name *twice*, followed by --yes-i-really-really-mean-it.");
         }
 
-        CheckRemovable(name, id);
         return PoolDeletion.TryDelete(writer, id, mayFake: !call.Arguments.Flag("yes_i_really_really_mean_it_not_faking"))
             ? CommandOutcome.AfterCommit($"pool '{name}' removed")
             : CommandOutcome.Retry;
-    }
-
-    private void CheckRemovable(string name, long id)
-    {
-        var pool = Pending.FindPool(id)!;
-        if (writer.IsUsedByFilesystem(id))
-        {
-            throw new CommandException(Errno.Busy, $"pool '{name}' is in use by CephFS");
-        }
-
-        if (pool.TierOf >= 0 || pool.Tiers.Count > 0)
-        {
-            var names = Pending.PoolNames();
-            throw new CommandException(Errno.Busy, pool.TierOf >= 0
-                ? $"pool '{name}' is a tier of '{names.GetValueOrDefault(pool.TierOf)}'"
-                : $"pool '{name}' has tiers {string.Join(' ', pool.Tiers.Select(tier => names.GetValueOrDefault((long)tier)))}");
-        }
-
-        if (!writer.Options.AllowPoolDelete)
-        {
-            throw new CommandException(
-                Errno.PermissionDenied,
-                "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true "
-                + "before you can destroy a pool");
-        }
-
-        if ((pool.Flags & PoolFlags.NoDelete) != 0)
-        {
-            throw new CommandException(
-                Errno.PermissionDenied, $"pool deletion is disabled; you must unset nodelete flag for the pool first");
-        }
     }
 
     private CommandOutcome Rename(CommandCall call)
@@ -170,7 +138,16 @@ internal sealed class PoolCommands(OsdMapWriter writer)
         var field = call.Arguments.String("field");
         var isBytes = field == "max_bytes";
         var value = OsdArguments.Size(call.Arguments.String("val"), binary: isBytes);
-        Pending.NewPools[id] = isBytes ? pool with { QuotaMaxBytes = (ulong)value } : pool with { QuotaMaxObjects = (ulong)value };
+        pool = isBytes ? pool with { QuotaMaxBytes = (ulong)value } : pool with { QuotaMaxObjects = (ulong)value };
+
+        // Incomplete statistics never clear the flag by themselves, but an operator must be able to resume writes during an outage.
+        if (writer.Digest() is not null && writer.ContentsOf(id) is { IsComplete: false } contents
+            && PoolFullness.QuotaReached(pool, contents.Stats) is null)
+        {
+            pool = PoolFullness.WithQuotaReached(pool, isReached: false);
+        }
+
+        Pending.NewPools[id] = pool;
         return CommandOutcome.AfterCommit($"set-quota {field} = {value} for pool {name}");
     }
 

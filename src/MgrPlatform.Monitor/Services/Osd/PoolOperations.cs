@@ -4,7 +4,6 @@ using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Sessions;
-using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -94,7 +93,7 @@ internal sealed class PoolOperations(OsdMapWriter writer, Action<MonitorOperatio
 
         return change.Operation switch
         {
-            DeletePool => Delete(change.Pool, pool),
+            DeletePool => Delete(change.Pool),
             CreateSnap => writer.Snapshots.AddSnapshot(change, pool),
             DeleteSnap => writer.Snapshots.RemoveSnapshot(change, pool),
             CreateSelfManagedSnap => writer.Snapshots.AddSelfManagedSnapshot(change.Pool, pool),
@@ -124,18 +123,6 @@ internal sealed class PoolOperations(OsdMapWriter writer, Action<MonitorOperatio
         return PoolOpOutcome.Changed([]);
     }
 
-    private CommandOutcome Delete(long id, PgPool pool)
-    {
-        if (writer.IsUsedByFilesystem(id) || pool.TierOf >= 0 || pool.Tiers.Count > 0)
-        {
-            throw new CommandException(Errno.Busy, "");
-        }
-
-        if (!writer.Options.AllowPoolDelete || (pool.Flags & PoolFlags.NoDelete) != 0)
-        {
-            throw new CommandException(Errno.PermissionDenied, "");
-        }
-
-        return PoolDeletion.TryDelete(writer, id, mayFake: true) ? PoolOpOutcome.Changed([]) : CommandOutcome.Retry;
-    }
+    private CommandOutcome Delete(long id) =>
+        PoolDeletion.TryDelete(writer, id, mayFake: true) ? PoolOpOutcome.Changed([]) : CommandOutcome.Retry;
 }

@@ -47,7 +47,7 @@ public sealed class ScratchMonitor : IDisposable
         };
         _config = MonitorSettings.Unset.With(ConfigLevel.Monitor, options);
         context.Configure(_config);
-        _service = new OsdMapService(context) { AcceptsInvalidUpmaps = true };
+        _service = new OsdMapService(context) { AcceptsInvalidUpmaps = true, AssumesEmptyPools = true };
         context.Services = [_service];
         _commands = _service.Commands.Where(static command => command.WriteHandler is not null).ToDictionary(static one => one.Prefix);
         _store.Apply(_service.Seed(map.Epoch, WireWriter.Encode(map, OsdReleases.Encoding(map.Daemons.RequireOsdRelease))));

@@ -1,4 +1,5 @@
 using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Encoding;
@@ -14,9 +15,9 @@ internal sealed class OsdCluster
 {
     private readonly SortedDictionary<int, MonitorSession> _sessions = [];
 
-    public OsdCluster(int osds, OsdMapOptions? options = null)
+    public OsdCluster(int osds, OsdMapOptions? options = null, Func<MonitorContext, PaxosService[]>? others = null)
     {
-        Leader = new LoneLeader(context => [new OsdMapService(context)], osds: options);
+        Leader = new LoneLeader(context => [new OsdMapService(context), .. others?.Invoke(context) ?? []], osds: options);
         for (var osd = 0; osd < osds; osd++)
         {
             Leader.Command("osd new", ("uuid", Uuid(osd).ToString()));

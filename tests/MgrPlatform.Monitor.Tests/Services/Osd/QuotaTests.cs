@@ -12,12 +12,14 @@ public sealed class QuotaTests
     private readonly OsdCluster _cluster = new(1);
     private long _objects;
     private long _bytes;
+    private long _unknownPgs;
 
     public QuotaTests()
     {
         _cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 8));
         _cluster.Service.DigestSource = () => new PgMapDigest
         {
+            UnknownPgCount = _unknownPgs,
             Pools = new SortedDictionary<int, PoolStat> { [1] = PoolStat.Zero with { Stats = Contents() } },
         };
     }
@@ -51,6 +53,33 @@ public sealed class QuotaTests
 
         Write(objects: 7);
 
+        Assert.Equal(PoolFlags.None, Flags());
+    }
+
+    [Fact]
+    public void Incomplete_statistics_can_stop_writes_but_do_not_resume_them()
+    {
+        _cluster.Leader.Command("osd pool set-quota", ("pool", "p"), ("field", "max_objects"), ("val", "5"));
+        _unknownPgs = 4;
+        Write(objects: 6);
+        Write(objects: 3);
+        Assert.Equal(Stopped, Flags());
+
+        _unknownPgs = 0;
+        Write(objects: 3);
+        Assert.Equal(PoolFlags.None, Flags());
+    }
+
+    [Fact]
+    public void Raising_a_quota_resumes_writes_while_statistics_are_incomplete()
+    {
+        _cluster.Leader.Command("osd pool set-quota", ("pool", "p"), ("field", "max_objects"), ("val", "5"));
+        _unknownPgs = 4;
+        Write(objects: 6);
+        Assert.Equal(Stopped, Flags());
+
+        _cluster.Leader.Command("osd pool set-quota", ("pool", "p"), ("field", "max_objects"), ("val", "50"));
+        Write(objects: 6);
         Assert.Equal(PoolFlags.None, Flags());
     }
 

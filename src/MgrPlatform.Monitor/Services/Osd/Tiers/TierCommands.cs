@@ -79,8 +79,8 @@ internal sealed class TierCommands(OsdMapWriter writer)
             basePool.Pool.TierOf >= 0, Errno.Invalid, $"pool {basePool} is already a tier of {NameOf(basePool.Pool.TierOf)}, {OneLevel}");
         Refuse.If(tier.Pool.Tiers.Count > 0, Errno.Invalid, $"pool {tier} has tiers already; {OneLevel}");
         Refuse.If(tier.Pool.TierOf >= 0, Errno.Invalid, $"tier pool {tier} is already a tier of {NameOf(tier.Pool.TierOf)}");
-        Refuse.If(HasAny(tier, ObjectStat.Objects)
-            && !isForced, Errno.NotEmpty, $"tier pool {tier} is not empty; --force-nonempty to force");
+        var contents = writer.ContentsOf(tier.Id);
+        Refuse.If(contents.HasObjects && !isForced, Errno.NotEmpty, $"tier pool {tier} is not empty; --force-nonempty to force");
         Refuse.If(tier.Pool.Type == PoolType.Erasure, Errno.NotSupported, $"tier pool {tier} is an ec pool, which cannot be a tier");
 
         // A tier shares the snapshot IDs of its base pool, and its own IDs would collide with them.
@@ -88,6 +88,7 @@ internal sealed class TierCommands(OsdMapWriter writer)
             tier.Pool.Snaps.Count > 0 || tier.Pool.SnapSequence > basePool.Pool.SnapSequence,
             Errno.NotEmpty,
             $"tier pool {tier} has snapshot state; it cannot be added as a tier without breaking the pool");
+        Refuse.If(contents.MayHaveMore && !isForced, Errno.Busy, $"tier pool {tier} may not be empty: {PoolContents.MissingStatistics}");
     }
 
     private void Join(NamedPool basePool, NamedPool tier)
@@ -138,7 +139,9 @@ internal sealed class TierCommands(OsdMapWriter writer)
         {
             var unable = $"unable to set cache-mode '{name}' on";
             Refuse.If(tier.Mode == CacheMode.WriteBack, Errno.Invalid, $"{unable} a 'writeback' pool; only 'proxy','readproxy' allowed.");
-            Refuse.If(HasAny(tier, ObjectStat.ObjectsDirty), Errno.Busy, $"{unable} pool {tier}: dirty objects found");
+            var contents = writer.ContentsOf(tier.Id);
+            Refuse.If(contents.Stats[ObjectStat.ObjectsDirty] > 0, Errno.Busy, $"{unable} pool {tier}: dirty objects found");
+            Refuse.If(contents.MayHaveMore, Errno.Busy, $"{unable} pool {tier}: {PoolContents.MissingStatistics}");
         }
 
         Pending.NewPools[tier.Id] = tier.Pool with { CacheMode = (byte)mode, Flags = tier.Pool.Flags | PoolFlags.IncompleteClones };
@@ -191,8 +194,6 @@ internal sealed class TierCommands(OsdMapWriter writer)
         Pending.NewPools[basePool] = WithForcedResend(basePool) with { ReadTier = overlay, WriteTier = overlay };
         Pending.NewPools[tier] = WithForcedResend(tier);
     }
-
-    private bool HasAny(NamedPool pool, ObjectStat what) => writer.Digest()?.Pools.GetValueOrDefault((int)pool.Id)?.Stats[what] > 0;
 
     private string NameOf(long id) => $"'{Pending.PoolNames().GetValueOrDefault(id)}'";
 
