@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Services.Health;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Maps.Health;
@@ -15,6 +16,8 @@ public sealed class MgrGuardTests
     private readonly TestCluster _cluster = new TestCluster(3).Start();
 
     private MgrService Service => _cluster.Leader.Service<MgrService>();
+
+    private IReadOnlyDictionary<string, HealthMute> Mutes => _cluster.Leader.Service<HealthService>().Mutes;
 
     [Fact]
     public void A_new_leader_gives_the_active_manager_the_whole_grace_period()
@@ -99,6 +102,38 @@ public sealed class MgrGuardTests
     }
 
     [Fact]
+    public void A_mute_survives_the_incomplete_reports_of_a_new_manager()
+    {
+        var successor = FailOverWithMute(count: 3);
+
+        Report(successor, count: 0);
+        Elect();
+        Pass(3);
+        Report(successor, count: 1);
+        Report(successor, count: 3);
+        Assert.Equal(3, Assert.Single(Mutes).Value.Count);
+
+        Report(successor, count: 4);
+        Assert.Empty(Mutes);
+    }
+
+    [Fact]
+    public void A_mute_is_cleared_if_the_new_manager_does_not_raise_its_check()
+    {
+        var successor = FailOverWithMute(count: 3);
+
+        Report(successor, count: 0);
+        for (var i = 0; i < 6; i++)
+        {
+            Assert.Single(Mutes);
+            successor.Send(Beacon(Second));
+            Pass(20);
+        }
+
+        Assert.Empty(Mutes);
+    }
+
+    [Fact]
     public void A_manager_that_returns_in_the_epoch_of_its_removal_keeps_its_metadata()
     {
         var leader = new LoneLeader(static monitor => [new MgrService(monitor)], TestCluster.Fsid);
@@ -122,6 +157,22 @@ public sealed class MgrGuardTests
         manager.Send(Beacon(gid));
         Pass(1);
         return manager;
+    }
+
+    private TestClient FailOverWithMute(int count)
+    {
+        Report(Start(First), count);
+        _cluster.Connect("a").Type("health mute RECENT_CRASH");
+        var successor = Start(Second);
+        _cluster.Connect("a").Type("mgr fail");
+        return successor;
+    }
+
+    private void Report(TestClient manager, int count)
+    {
+        var checks = new SortedDictionary<string, HealthCheck> { ["RECENT_CRASH"] = new(HealthSeverity.Warning, "crashes", [], count) };
+        manager.Send(new MMonMgrReport { HealthChecks = count == 0 ? HealthCheckMap.Empty : new HealthCheckMap(checks) });
+        Pass(3);
     }
 
     private void Elect()

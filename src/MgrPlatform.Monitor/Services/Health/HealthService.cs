@@ -1,4 +1,5 @@
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
@@ -16,6 +17,12 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     private const string LeaderKey = "leader";
 
     private static readonly Codec<OrderedDictionary<string, HealthMute>> MutesCodec = Codecs.Map(Codecs.String, Codecs.Of<HealthMute>());
+
+    /// <summary>How long a new manager may take to hear from the OSDs and to start its modules.</summary>
+    private static readonly TimeSpan ManagerStartGrace = TimeSpan.FromMinutes(2);
+
+    /// <summary>The muted checks that a manager has raised. Every monitor tracks them, so that they survive an election.</summary>
+    private readonly HashSet<string> _mutedManagerChecks = new(StringComparer.Ordinal);
 
     private readonly VersionCheck _versions = new(monitor);
     private readonly SortedDictionary<string, HealthMute> _pendingMutes = new(StringComparer.Ordinal);
@@ -83,6 +90,8 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
             Report();
         }
 
+        _mutedManagerChecks.UnionWith(Monitor.Service<MgrStatService>().HealthChecks.Keys);
+        _mutedManagerChecks.RemoveWhere(code => !Mutes.ContainsKey(code));
         if (!IsWriteable)
         {
             return;
@@ -142,7 +151,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
                 Monitor.Log(LogLevel.Information, $"Health alert mute {mute.Code} cleared ({reason})");
                 isChanged = true;
             }
-            else if (!mute.Sticky && check!.Count < mute.Count)
+            else if (!mute.Sticky && !AwaitsManager(mute) && check!.Count < mute.Count)
             {
                 _pendingMutes[mute.Code] = mute with { Count = check.Count };
                 isChanged = true;
@@ -151,6 +160,10 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
 
         return isChanged;
     }
+
+    /// <summary>The first reports of a new manager lack checks, or count too little, although nothing has improved.</summary>
+    private bool AwaitsManager(HealthMute mute) => _mutedManagerChecks.Contains(mute.Code)
+        && Monitor.Now.ToTimeSpan() - Monitor.Service<MgrService>().Map.ActiveChange.ToTimeSpan() < ManagerStartGrace;
 
     private string? ReasonToClear(HealthMute mute, HealthCheck? check)
     {
@@ -166,7 +179,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
 
         if (check is null)
         {
-            return "health alert cleared";
+            return AwaitsManager(mute) ? null : "health alert cleared";
         }
 
         if (mute.Count > 0)
