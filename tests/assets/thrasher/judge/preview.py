@@ -17,7 +17,7 @@ def assess(mgrp: Path, source: list[str], script: str) -> dict[str, Any]:
     except json.JSONDecodeError:
         return {"verdict": "error", "complete": False, "reasons": run.stderr.splitlines()[-1:]}
     reasons = [f"{reason['code']}: {reason['text']}" for reason in assessment["reasons"]]
-    return {"verdict": assessment["verdict"], "complete": assessment.get("complete", True), "reasons": reasons}
+    return {"verdict": assessment["verdict"], "complete": assessment["complete"], "reasons": reasons}
 
 
 def save_snapshot(mgrp: Path, source: list[str], file: Path) -> None:

@@ -35,6 +35,11 @@ class State:
         return self.flags(pg) & {"active", "stale"} == {"active"}
 
     @property
+    def has_all_pgs(self) -> bool:
+        """A PG without a report is never probed, so harm to it would go unnoticed."""
+        return set(self.pgs) == {f"{pool['pool']}.{number:x}" for pool in self.osd_map["pools"] for number in range(pool["pg_num"])}
+
+    @property
     def is_healthy(self) -> bool:
         return not self.osds("up", False) and all(self.flags(pg) == {"active", "clean"} for pg in self.pgs)
 
@@ -57,7 +62,7 @@ class StateReader:
         while True:
             state = self._fresh(deadline)
             repeats = repeats + 1 if previous and previous.summary == state.summary else 0
-            if repeats >= _ROUNDS_UNTIL_STUCK or (repeats and self._has_peered(state)):
+            if state.has_all_pgs and (repeats >= _ROUNDS_UNTIL_STUCK or (repeats and self._has_peered(state))):
                 return state
             previous = state
 
@@ -91,8 +96,7 @@ class StateReader:
         return _output(request, self._connection.osd_command(osd, request, b""))
 
     def _has_peered(self, state: State) -> bool:
-        expected = {f"{pool['pool']}.{number:x}" for pool in state.osd_map["pools"] for number in range(pool["pg_num"])}
-        return set(state.pgs) == expected and all(self._is_final(state, pg) for pg in state.pgs)
+        return all(self._is_final(state, pg) for pg in state.pgs)
 
     def _is_final(self, state: State, pg: str) -> bool:
         report = state.pgs[pg]
