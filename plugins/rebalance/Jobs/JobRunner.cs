@@ -89,6 +89,15 @@ internal sealed class JobRunner(string name)
         var map = await host.GetAsync<OsdMapDocument>(cancellationToken);
         var options = await PlanInput.ReadOptionsAsync(host, model, cancellationToken);
         var view = new ClusterView(model, options, host.Time.GetUtcNow()) { Flags = map.FlagsSet };
+        if (state.Continuous)
+        {
+            // A drain that is paused or blocked waits for the operator, so no other job may continue it.
+            var reserved = (await host.Jobs.ListAsync(cancellationToken))
+                .Where(static job => job is { Name: RebalanceModule.DrainJob, IsFinished: false })
+                .SelectMany(static job => StateOf(job).Drain!);
+            return view with { KeptEmpty = options.Excluded.Except(reserved).ToHashSet() };
+        }
+
         return state.Undo is { } undone
             ? view with { Undo = await UndoPlanner.PlanAsync(model, new Journal(host, undone), options.Excluded, cancellationToken) }
             : view;

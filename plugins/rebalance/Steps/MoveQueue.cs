@@ -31,7 +31,7 @@ internal sealed record MoveQueue(IReadOnlyList<Remap> Moves, int Layout, DateTim
         foreach (var osd in view.Model.Osds.Values)
         {
             hash.Add((osd.Id, osd.IsUp, osd.IsIn, osd.Reweight, osd.CrushWeight, osd.DeviceClass, view.Options.Excluded.Contains(osd.Id)));
-            hash.Add(osd.MaxPgs);
+            hash.Add((osd.MaxPgs, view.KeptEmpty.Contains(osd.Id)));
         }
 
         foreach (var pool in view.Model.Pools.Values.DistinctBy(static pool => (pool.Rule, pool.Size)))

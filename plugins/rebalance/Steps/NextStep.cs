@@ -253,6 +253,11 @@ internal sealed class NextStep
         }
 
         _memory = _memory with { UnsettledSince = null };
+        if (PlanToKeepEmpty(cancellationToken) is { Count: > 0 } moves)
+        {
+            return Adopt(moves);
+        }
+
         var options = Options with { MinGain = _state.HasPendingMoves ? MinGainToFinish : _view.Options.MinGain };
         var plan = BalancePlanner.Plan(Model, options, cancellationToken);
         if (plan.Moves.Count > 0)
@@ -269,6 +274,22 @@ internal sealed class NextStep
         _state = _state with { HasPendingMoves = false };
         var reason = _state.MaxBytes is null ? "no further move gains enough space" : "no further useful move fits in --max-bytes";
         return Finish(string.Join("; ", DescribePinnedPools().Prepend(reason)));
+    }
+
+    /// <summary>A merge or a recovery can put PGs on a drained OSD, and no job may cancel that backfill.</summary>
+    private List<Remap> PlanToKeepEmpty(CancellationToken cancellationToken)
+    {
+        if (!Model.Pgs.Any(pg => pg.Uses(_view.KeptEmpty)))
+        {
+            return [];
+        }
+
+        var moves = DrainPlanner.Plan(Model, _view.KeptEmpty, Options, cancellationToken).Moves
+            .Where(move => (_state.Pool ?? move.Pg.Pool.Name) == move.Pg.Pool.Name && BalancePlanner.FindObstacle(move.Pg) is null)
+            .Where(move => move.Transfers.All(transfer => IsInScope(transfer.Source) && IsInScope(transfer.Target)));
+        return [.. moves.Select(Remap.Of)];
+
+        bool IsInScope(int osd) => _scope.Contains(Model.Osds[osd]);
     }
 
     private IEnumerable<string> DescribePinnedPools() => Model.Pools.Values

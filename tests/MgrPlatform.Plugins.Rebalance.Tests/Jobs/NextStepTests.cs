@@ -31,6 +31,18 @@ public sealed class NextStepTests
     }
 
     [Theory]
+    [InlineData(null, true)]
+    [InlineData("other", false)]
+    public void A_continuous_job_moves_the_pgs_of_its_pools_off_a_drained_osd(string? pool, bool becomesEmpty)
+    {
+        _cluster.AddPool("other", 8, new FakeRule()).Fill(0.5);
+        var job = new SimulatedJob(_cluster, 0) { State = new JobState { Continuous = true, Pool = pool }, KeptEmpty = { 0 } };
+
+        Assert.Equal(Outcome.Done, job.Finish().Outcome);
+        Assert.Equal(becomesEmpty, _cluster.Used(0) == 0);
+    }
+
+    [Theory]
     [InlineData("unknown")]
     [InlineData("activating")]
     [InlineData("stale+active+clean")]

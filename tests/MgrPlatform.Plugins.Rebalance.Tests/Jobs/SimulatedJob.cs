@@ -16,6 +16,8 @@ internal sealed class SimulatedJob(FakeCluster cluster, params int[] drain)
 
     public DateTimeOffset Now { get; set; } = DateTimeOffset.UnixEpoch;
 
+    public HashSet<int> KeptEmpty { get; } = [];
+
     public List<string> Flags { get; } = [];
 
     /// <summary>By OSD, the bytes that have arrived but are missing from the statistics of the next step.</summary>
@@ -85,7 +87,7 @@ internal sealed class SimulatedJob(FakeCluster cluster, params int[] drain)
         var model = cluster.ToModel();
         cluster.Osds.ForEach(osd => osd.Overhead += Unreported.GetValueOrDefault(osd.Id));
         Unreported.Clear();
-        return new ClusterView(model, Options, Now) { Flags = Flags };
+        return new ClusterView(model, Options, Now) { Flags = Flags, KeptEmpty = KeptEmpty };
     }
 
     private void AssertSafe(List<FakePg> started)

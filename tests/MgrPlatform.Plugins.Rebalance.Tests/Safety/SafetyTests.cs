@@ -125,6 +125,23 @@ public sealed class SafetyTests
         await scenario.UntilAsync("the host is empty", () => !scenario.Model.Pgs.Any(pg => Uses(pg, scenario.Audit.Drained)));
     }
 
+    [Fact]
+    public async Task A_continuous_job_does_not_continue_a_paused_drain()
+    {
+        await using var scenario = await Scenario.StartAsync(seed: 1, fullest: 0.4);
+        Assert.True(await TryDrainAsync(scenario, "osd.0"));
+        Assert.Single(scenario.Jobs).Pause();
+        var before = CountPgs();
+
+        await scenario.RunAsync("start", new { continuous = true });
+        await scenario.UntilAsync("some PGs have moved", () => scenario.Audit.StartedMoves > 5);
+
+        Assert.NotEqual(0, before);
+        Assert.Equal(before, CountPgs());
+
+        int CountPgs() => scenario.Model.Pgs.Count(static pg => pg.Up.Contains(0));
+    }
+
     [Theory]
     [MemberData(nameof(Seeds), 0)]
     public async Task A_job_is_blocked_or_done_while_an_OSD_is_dead_and_continues_when_it_is_out(int seed)

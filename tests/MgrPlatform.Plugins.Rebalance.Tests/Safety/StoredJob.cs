@@ -17,6 +17,12 @@ internal sealed class StoredJob(string name, string title, JsonNode? state)
 
     public bool IsFinished => Status == "done";
 
+    public void Pause()
+    {
+        Status = "paused";
+        Due = DateTimeOffset.MaxValue;
+    }
+
     public void Apply(JsonObject step, DateTimeOffset now)
     {
         Status = $"{step["result"]}" == "next" ? "running" : $"{step["result"]}";
