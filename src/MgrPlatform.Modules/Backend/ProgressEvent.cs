@@ -4,6 +4,6 @@ namespace MgrPlatform.Modules.Backend;
 /// <param name="Fraction">From 0 to 1.</param>
 public sealed record ProgressEvent(string Owner, string Id, string Message, double Fraction, bool AddToCephStatus)
 {
-    /// <summary>The line with a bar that the module has drawn itself, as Ceph's <c>progress</c> does; otherwise null.</summary>
+    /// <summary>The line that replaces the manager's bar, such as a job's status or the bar of Ceph's <c>progress</c>; or null.</summary>
     public string? Bar { get; init; }
 }

@@ -35,8 +35,11 @@ internal sealed class JobReports(
         var remaining = status.RemainingSeconds is { } seconds ? $"{CellText.Duration(seconds)} remaining" : null;
         string?[] parts = [status.StatusText, status.Percent, remaining, ModuleText.Cut(status.Note, MaxNoteLength)];
         var details = string.Join(", ", parts.Where(static part => !string.IsNullOrEmpty(part)));
-        var text = $"{ModuleText.OneLine(status.Job.Title)}\n      {details}";
-        return new ProgressEvent("", $"job/{status.Module}/{status.Job.Id}", text, status.Job.Progress ?? 0, AddToCephStatus: true);
+        var title = ModuleText.OneLine(status.Job.Title);
+        return new ProgressEvent("", $"job/{status.Module}/{status.Job.Id}", title, status.Job.Progress ?? 0, AddToCephStatus: true)
+        {
+            Bar = details,
+        };
     }
 
     private static RunMetrics ToMetrics(IEnumerable<JobStatus> jobs)

@@ -139,7 +139,8 @@ public sealed class JobHostTests
         await host.RunAsync("walker start a");
         await host.Backend.UntilAsync(static backend => !backend.Progress.IsEmpty, "there is a progress event", Eventually.Limit);
 
-        Assert.Equal("Walking\n      running (observed), 25%", host.Backend.Progress["job/walker/walk/a"].Message);
+        var progress = host.Backend.Progress["job/walker/walk/a"];
+        Assert.Equal(("Walking", "running (observed), 25%"), (progress.Message, progress.Bar));
         var actions = (await host.RunAsync("module actions walker")).OutputText;
         Assert.Matches("command 'walker start' .* job start walk/a", actions);
         Assert.Matches("job 'walk/a' +observed +osd set", actions);
