@@ -170,6 +170,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             agent.Remember(declarations is null
                 ? ModuleDescription.AfterFailure(agent.Description, plugin.Stamp, problem ?? "", env.Clock())
                 : new ModuleDescription(plugin.Stamp, declarations, problem ?? ""));
+            shared.Features.RunEnded?.Invoke(agent.Name, RunnerStart.DescribingRun);
             shared.Launcher.DescribeGate.Release();
         }
     }

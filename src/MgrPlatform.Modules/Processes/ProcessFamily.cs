@@ -6,7 +6,7 @@ namespace MgrPlatform.Modules.Processes;
 /// A runner's process with all that it started, including background processes that have lost their parent. A process joins by its
 /// parent, its session or the mark in its environment, and stays a member until it exits. Safe from any thread.
 /// </summary>
-internal sealed class ProcessFamily
+internal sealed class ProcessFamily : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<int, ProcessMeter> _members = [];
@@ -69,6 +69,20 @@ internal sealed class ProcessFamily
             {
                 Posix.Signal(id, Posix.SignalKill);
             }
+        }
+    }
+
+    /// <summary>Deletes the members' alarms, each of which counts against the user's limit of pending signals.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            foreach (var member in _members.Values)
+            {
+                member.Dispose();
+            }
+
+            _members.Clear();
         }
     }
 

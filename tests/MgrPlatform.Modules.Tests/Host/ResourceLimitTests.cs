@@ -86,7 +86,8 @@ public sealed class ResourceLimitTests
 
         await test.CallAsync("greedy use", ("what", "mapped memfd"));
 
-        var usage = new ProcessFamily(test.Module("greedy").ProcessId!.Value, null).Measure()!.Value;
+        using var family = new ProcessFamily(test.Module("greedy").ProcessId!.Value, null);
+        var usage = family.Measure()!.Value;
         Assert.InRange((usage.ResidentBytes - before) >> 20, 45, 60);
     }
 

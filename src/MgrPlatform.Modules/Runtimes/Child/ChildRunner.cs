@@ -133,6 +133,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
             await _connection.DisposeAsync();
         }
 
+        _attached?.Dispose();
         await (_process?.DisposeAsync() ?? ValueTask.CompletedTask);
         _ended.TrySetResult(_killReason ?? "");
         try

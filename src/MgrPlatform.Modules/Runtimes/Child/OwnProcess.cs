@@ -115,6 +115,7 @@ internal sealed class OwnProcess : IRunProcess
         _family.Kill();
         await ChildFamily.EndMarkedAsync(_launch.Environment[ChildFamily.Mark], _id);
         ModuleProcesses.Remove(_family);
+        _family.Dispose();
         OrphanReaper.Remove(_id);
         await Task.WhenAny(Drained, Task.Delay(LeaveTime));
         Array.ForEach(_pipes, static pipe => pipe.Dispose());
