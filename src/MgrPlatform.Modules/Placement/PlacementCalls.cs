@@ -189,6 +189,11 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         {
             return await Task.Run(compute, cancellationToken);
         }
+        catch (Exception error) when (error is FormatException or JsonException or InvalidOperationException)
+        {
+            // The parameters have been read already. The connection would blame them for these exceptions, and log nothing.
+            throw new InvalidOperationException($"the calculation failed: {error.Message}", error);
+        }
         finally
         {
             _turn.Release();

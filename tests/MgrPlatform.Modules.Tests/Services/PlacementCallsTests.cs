@@ -100,6 +100,14 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     public async Task The_model_needs_its_own_capability_because_it_has_statistics(string method) =>
         Assert.Equal(-13, (await FailAsync(_host.Add("maps", new PluginCapabilities { Documents = ["osd_map"] }), method, "{}")).Errno);
 
+    [Fact]
+    public async Task A_fault_in_a_calculation_is_not_blamed_on_the_parameters()
+    {
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => _host.CallAsync(Add(_placement), "get_assessment", "{}"));
+
+        Assert.Equal("the calculation failed: not a number", error.Message);
+    }
+
     private ModuleAgent Add(IPlacement? placement)
     {
         _host.Backend.Placement = placement;
@@ -122,7 +130,7 @@ public sealed class PlacementCallsTests : IAsyncDisposable
         }
 
         public void WriteAssessment(System.Text.Json.Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken) =>
-            throw new NotSupportedException();
+            throw new FormatException("not a number");
 
         public void WriteFixReviews(
             System.Text.Json.Utf8JsonWriter json, IReadOnlyList<FixRequest> fixes, bool isThorough, CancellationToken cancellationToken) =>
