@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 20
     container: buildpack-deps:bookworm-scm
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
       - run: .ci/lint
       - name: Check the workflows
@@ -33,11 +33,11 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: ~/.nuget/packages
           key: nuget-${{ hashFiles('Directory.Packages.props', 'global.json') }}
@@ -55,12 +55,12 @@ jobs:
       # The tests mount file systems, and some need a /tmp that is not an overlay.
       options: --privileged --init --volume /tmp
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
       - uses: ./.github/actions/ceph
       - run: .ci/run ${{ matrix.part }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: test-results-${{ matrix.part }}
           path: artifacts/results
@@ -72,7 +72,7 @@ jobs:
       image: buildpack-deps:bookworm-scm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
       - run: apt-get install -y -q --no-install-recommends binutils clang zlib1g-dev
       - run: .ci/native

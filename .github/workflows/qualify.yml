@@ -21,13 +21,13 @@ jobs:
       image: buildpack-deps:bookworm-scm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The version counts the commits.
       - uses: ./.github/actions/setup
       - run: .ci/install packaging
       - run: packaging/build.sh artifacts/packages amd64 arm64 tool sdks
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages
           path: artifacts/packages
@@ -50,16 +50,16 @@ jobs:
       SHARD: ${{ matrix.number }}/${{ strategy.job-total }}
       RESULTS: results-${{ github.run_id }}-${{ matrix.number }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The upgrade steps build earlier releases.
       - uses: ./.github/actions/setup
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: packages
           path: artifacts/packages
       - name: Restore the results of this job's last attempt
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v5
         with:
           path: artifacts/qualify/*/results.json
           key: ${{ env.RESULTS }}-${{ github.run_attempt }}
@@ -67,12 +67,12 @@ jobs:
       - run: .ci/qualify --packages artifacts/packages --shard "$SHARD" --seed "$((GITHUB_RUN_ID % 1000000))"
         timeout-minutes: 340
       - if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: artifacts/qualify/*/results.json
           key: ${{ env.RESULTS }}-${{ github.run_attempt }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: ${{ env.RESULTS }}-${{ github.run_attempt }}
           path: |
@@ -88,9 +88,9 @@ jobs:
       image: buildpack-deps:bookworm-scm
       options: --privileged --init --volume /tmp
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: packages
           path: artifacts/packages

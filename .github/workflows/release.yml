@@ -12,7 +12,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - name: Check that the tag is the version
         run: test "v$(packaging/version.sh)" = "$GITHUB_REF_NAME"
 
@@ -40,8 +40,8 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
         with:
           name: packages
           path: out
@@ -67,7 +67,7 @@ jobs:
           podman build --build-arg "BASE=$BASE" --build-arg "ARCH=$ARCHIVE" -t "$image" -f packaging/Containerfile out
           podman run --rm --entrypoint ceph-mgr "$image" --version | grep -F "${GITHUB_REF_NAME#v}"
           podman save "$image" | gzip > "images/mgrp-ceph-image-${GITHUB_REF_NAME#v}-$ARCH.tar.gz"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: images-${{ matrix.arch }}
           path: images
@@ -80,7 +80,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: '{packages,images-*}'
           merge-multiple: true

@@ -9,7 +9,7 @@ runs:
       run: date -u +month=%Y-%m >> "$GITHUB_OUTPUT"
     # An archive, because the chroot has /proc mounted and the tests write to it.
     - id: cache
-      uses: actions/cache@v4
+      uses: actions/cache@v5
       with:
         path: /tmp/ceph20.tar
         key: ceph20-${{ steps.month.outputs.month }}-${{ hashFiles('tests/assets/ceph/other-release.sh') }}

@@ -9,10 +9,10 @@ runs:
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
         apt-get update -q
         apt-get install -y -q --no-install-recommends bzip2 jq libicu72 procps python3 sudo zstd
-    - uses: actions/setup-dotnet@v4
+    - uses: actions/setup-dotnet@v5
       with:
         dotnet-version: 10.0.x
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v5
       with:
         node-version: 20
     - uses: mamba-org/setup-micromamba@v2
@@ -20,7 +20,7 @@ runs:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
         generate-run-shell: false
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       with:
         path: |
           ~/.nuget/packages
