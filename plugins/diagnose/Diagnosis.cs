@@ -69,7 +69,10 @@ internal sealed class Diagnosis
 
     public void SortByHarm()
     {
-        var sorted = Findings.OrderBy(static finding => finding.Harm).ThenByDescending(static finding => finding.Extent).ToList();
+        var sorted = Findings.OrderBy(static finding => finding.Harm)
+            .ThenByDescending(static finding => finding.HasTemporaryHarm)
+            .ThenByDescending(static finding => finding.Extent)
+            .ToList();
         Findings.Clear();
         Findings.AddRange(sorted);
     }

@@ -33,8 +33,8 @@ internal static class DiagnosisFindings
 
     public static ResultFinding ToItem(Finding finding) => new()
     {
-        Severity = DiagnosisJson.Severity(finding.Harm),
-        Title = $"{finding.Id} {finding.Subject} ({Title(finding.Harm)})",
+        Severity = DiagnosisJson.Severity(finding),
+        Title = $"{finding.Id} {finding.Subject} ({Title(finding)})",
         Text = finding.Cause,
         Evidence = finding.Evidence,
         Affects = finding.Affects,
@@ -44,12 +44,12 @@ internal static class DiagnosisFindings
         Effect = finding.Effect,
     };
 
-    private static string Title(Harm harm) => harm switch
+    private static string Title(Finding finding) => finding.Harm switch
     {
         Harm.BlockedIo => "blocked I/O",
         Harm.LostRedundancy => "lost redundancy",
         Harm.Slowness => "slowness",
-        _ => "no fault",
+        _ => finding.HasTemporaryHarm ? "probably temporary" : "no fault",
     };
 
     public static string Summary(Diagnosis diagnosis)

@@ -16,10 +16,10 @@ internal static class DiagnosisJson
         ["health"] = diagnosis.Health is { } health ? Format(health) : null,
     };
 
-    public static string Severity(Harm harm) => harm switch
+    public static string Severity(Finding finding) => finding.Harm switch
     {
         Harm.BlockedIo => "critical",
-        Harm.None => "info",
+        Harm.None when !finding.HasTemporaryHarm => "info",
         _ => "warning",
     };
 
@@ -32,7 +32,7 @@ internal static class DiagnosisJson
     private static JsonObject Format(Finding finding, HealthReport? health) => new()
     {
         ["id"] = finding.Id,
-        ["severity"] = Severity(finding.Harm),
+        ["severity"] = Severity(finding),
         ["harm"] = finding.Harm switch
         {
             Harm.BlockedIo => "blocked_io",

@@ -38,6 +38,9 @@ internal sealed record Finding(string Id, Harm Harm, string Subject, string Caus
     /// <summary>The OSDs and pools of the PGs that it blocks. It explains no other slow requests.</summary>
     public IReadOnlySet<(int Osd, string Pool)> Blocks { get; init; } = new HashSet<(int, string)>();
 
+    /// <summary>Nothing is at fault, but PGs are degraded or inactive until this state has passed.</summary>
+    public bool HasTemporaryHarm { get; init; }
+
     /// <summary>Among findings of the same harm, the largest comes first. Use the number of affected PGs.</summary>
     public double Extent { get; init; }
 

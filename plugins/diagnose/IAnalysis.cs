@@ -6,9 +6,6 @@ internal interface IAnalysis
     /// <summary>The word that selects it, as in <c>diagnose pgs</c>.</summary>
     string Id { get; }
 
-    /// <summary>The health checks that it looks into. The console links them to the page.</summary>
-    IReadOnlyCollection<string> Symptoms { get; }
-
     /// <exception cref="MissingDataException">The analysis is listed as skipped. What it has already added is kept.</exception>
     Task RunAsync(ClusterData cluster, Diagnosis diagnosis);
 }

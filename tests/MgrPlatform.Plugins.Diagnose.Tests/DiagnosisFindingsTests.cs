@@ -40,6 +40,21 @@ public sealed class DiagnosisFindingsTests
     }
 
     [Fact]
+    public void Degraded_pgs_are_a_warning_even_if_nothing_is_at_fault()
+    {
+        var diagnosis = new Diagnosis();
+        diagnosis.Findings.Add(new Finding("BACKFILL", Harm.None, "cluster", "Data moves.") { Extent = 9 });
+        diagnosis.Findings.Add(new Finding("RESTART", Harm.None, "a", "It has stopped.") { HasTemporaryHarm = true });
+
+        diagnosis.SortByHarm();
+
+        Assert.Equal(
+            [("warning", "RESTART a (probably temporary)"), ("info", "BACKFILL cluster (no fault)")],
+            DiagnosisFindings.Of(diagnosis, showsAll: false).Items.Select(static item => (item.Severity, item.Title)));
+        Assert.Equal("warning", $"{DiagnosisJson.Format(diagnosis)["findings"]![0]!["severity"]}");
+    }
+
+    [Fact]
     public void A_name_is_quoted_for_the_shell() =>
         Assert.Equal(@"ceph osd pool set 'it'\''s $x' size 3", Wording.Ceph("osd pool set", "it's $x", "size", 3));
 }

@@ -3,20 +3,6 @@ namespace MgrPlatform.Plugins.Diagnose.Tests;
 public sealed class DiagnosisTableTests
 {
     [Fact]
-    public void The_page_offers_exactly_the_health_checks_that_an_analysis_looks_into()
-    {
-        IAnalysis[] analyses =
-        [
-            new Diagnose.Pgs.PgAnalysis(), new Diagnose.Slow.SlowAnalysis(null!), new Diagnose.Scrubs.ScrubAnalysis(),
-            new Crashes.CrashAnalysis(), new Changes.ChangeAnalysis(),
-            new Diagnose.Monitors.MonitorAnalysis(), new Diagnose.Monitors.ManagerAnalysis(), new Diagnose.FileSystems.FileSystemAnalysis(),
-        ];
-        var symptoms = analyses.SelectMany(static analysis => analysis.Symptoms).Append(Diagnose.Slow.HistoryRecorder.CheckCode);
-
-        Assert.Equal(symptoms.Order(), DiagnoseModule.HealthChecks.Split('|').Order());
-    }
-
-    [Fact]
     public void A_selected_health_check_hides_other_findings_but_not_what_was_skipped()
     {
         var diagnosis = new Diagnosis();

@@ -14,15 +14,13 @@ internal sealed class ChangeAnalysis : IAnalysis
 
     public string Id => "changes";
 
-    public IReadOnlyCollection<string> Symptoms { get; } = ["DAEMON_OLD_VERSION", "OSD_UPGRADE_FINISHED"];
-
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         var health = await cluster.GetHealthAsync();
         var lastStep = health.Checks.GetValueOrDefault("OSD_UPGRADE_FINISHED")?.Summary.Message;
         if (FindUpgrade(await RunningVersion.ReadAsync(cluster), lastStep) is { } upgrade)
         {
-            diagnosis.Findings.Add(upgrade with { Explains = Symptoms });
+            diagnosis.Findings.Add(upgrade with { Explains = ["DAEMON_OLD_VERSION", "OSD_UPGRADE_FINISHED"] });
         }
 
         diagnosis.AccountForHealthChecks();

@@ -15,8 +15,6 @@ internal sealed class CrashAnalysis : IAnalysis
 
     public string Id => "crashes";
 
-    public IReadOnlyCollection<string> Symptoms { get; } = [Check];
-
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         if (!(await cluster.GetHealthAsync()).Checks.ContainsKey(Check))

@@ -14,8 +14,6 @@ internal static partial class BlockingClients
         new("MDS_CLIENT_OLDEST_TID", Harm.Slowness, "does not acknowledge completed requests, so the MDS must keep them", MdsReports.Trim),
     ];
 
-    public static IEnumerable<string> Checks => Kinds.Select(static kind => kind.Code);
-
     public static IEnumerable<Finding> Find(FileSystem system, Mds mds, MdsReports reports) =>
         from kind in Kinds
         from detail in reports.Of(mds, kind.Code)

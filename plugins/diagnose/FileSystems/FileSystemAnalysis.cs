@@ -5,12 +5,6 @@ internal sealed class FileSystemAnalysis : IAnalysis
 {
     public string Id => "cephfs";
 
-    public IReadOnlyCollection<string> Symptoms { get; } =
-    [
-        .. Ranks.OutageChecks, "MDS_DAMAGE", "MDS_READ_ONLY", .. BlockingClients.Checks,
-        MdsReports.SlowIo, MdsReports.SlowRequest, MdsReports.Trim, MdsReports.ReplayTime,
-    ];
-
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         var map = await cluster.GetAsync("fs_map");

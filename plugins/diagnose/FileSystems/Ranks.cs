@@ -6,8 +6,7 @@ internal static class Ranks
     private const string KeepJournal = "Do not reset the journal or the file system before you have exported the journal.";
 
     private static readonly string[] ShortageChecks = ["MDS_INSUFFICIENT_STANDBY", "MDS_UP_LESS_THAN_MAX"];
-
-    public static string[] OutageChecks { get; } = ["MDS_ALL_DOWN", "FS_DEGRADED", "FS_WITH_FAILED_MDS", .. ShortageChecks];
+    private static readonly string[] OutageChecks = ["MDS_ALL_DOWN", "FS_DEGRADED", "FS_WITH_FAILED_MDS", .. ShortageChecks];
 
     public static List<Finding> Find(FileSystem system, int standbys, MdsReports reports)
     {

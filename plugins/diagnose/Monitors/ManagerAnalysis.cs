@@ -14,8 +14,6 @@ internal sealed partial class ManagerAnalysis : IAnalysis
 
     public string Id => "managers";
 
-    public IReadOnlyCollection<string> Symptoms { get; } = ["MGR_DOWN", .. ModuleChecks];
-
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         diagnosis.Findings.AddRange(ModuleChecks.SelectMany(code => FindFailedModules(diagnosis, code)));

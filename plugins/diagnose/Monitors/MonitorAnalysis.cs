@@ -9,9 +9,6 @@ internal sealed class MonitorAnalysis : IAnalysis
 {
     public string Id => "monitors";
 
-    public IReadOnlyCollection<string> Symptoms { get; } =
-        ["MON_DOWN", "MON_CLOCK_SKEW", "MON_DISK_LOW", "MON_DISK_CRIT", "MON_DISK_BIG", "MGR_MONITORS_UNREACHABLE"];
-
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         var all = (await cluster.GetAsync("mon_map")).Items("mons").Select(static monitor => $"mon.{monitor.Text("name")}").ToList();

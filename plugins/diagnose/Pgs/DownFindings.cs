@@ -72,7 +72,7 @@ internal sealed class DownFindings
         if (finding.Harm != Harm.BlockedIo && AllWere(group, OsdEventKind.Stopped) && group.Osds.Select(DownSince).All(_survey.IsRecent))
         {
             var advice = "This may be a restart, and it blocks no I/O. If it lasts, run diagnose again.";
-            return finding with { Id = "OSD_RECENTLY_DOWN", Harm = Harm.None, Advice = advice };
+            return finding with { Id = "OSD_RECENTLY_DOWN", Harm = Harm.None, HasTemporaryHarm = true, Advice = advice };
         }
 
         return WithRebuild(finding, group, _survey.Now - group.Osds.Max(DownSince));

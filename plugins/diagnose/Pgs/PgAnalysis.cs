@@ -12,8 +12,6 @@ internal sealed class PgAnalysis : IAnalysis
 
     public string Id => Name;
 
-    public IReadOnlyCollection<string> Symptoms { get; } = [.. PgChecks, "PG_DAMAGED", "OSD_DOWN", "OSD_FULL", "POOL_FULL"];
-
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         var survey = await PgSurvey.LoadAsync(cluster, diagnosis);

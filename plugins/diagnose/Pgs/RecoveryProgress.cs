@@ -51,6 +51,7 @@ internal static class RecoveryProgress
         {
             Evidence = evidence,
             Affects = degraded > 0 ? $"Until then, redundancy is reduced in {Wording.Count(degraded, "PG")}." : null,
+            HasTemporaryHarm = degraded > 0,
             Explains = ["PG_DEGRADED", "OBJECT_MISPLACED"],
         });
         if (inactive.Pgs.Count > 0)

@@ -33,6 +33,7 @@ internal static class RemainingPgs
             {
                 Evidence = [$"The states are: {States(settling)}."],
                 Advice = "That is normal after a restart or a change of the map. If it lasts, run diagnose again.",
+                HasTemporaryHarm = settling.Exists(static pg => pg.Harm < Harm.Slowness),
                 Explains = [.. settling.Select(CodeOf).Distinct()],
             });
         }

@@ -5,8 +5,6 @@ internal sealed class ScrubAnalysis : IAnalysis
 {
     public string Id => "scrubs";
 
-    public IReadOnlyCollection<string> Symptoms { get; } = [.. ScrubKind.All.Select(static kind => kind.HealthCheck)];
-
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         // The stamps are in a large document, so it is read only if Ceph reports late PGs.

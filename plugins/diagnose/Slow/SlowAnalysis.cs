@@ -24,8 +24,6 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
 
     public string Id => "slow";
 
-    public IReadOnlyCollection<string> Symptoms { get; } = [SlowOps, .. PingTimes.Checks];
-
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         var health = await cluster.GetHealthAsync();

@@ -390,7 +390,8 @@ osd_heartbeat_interval = 1
         self.addCleanup(load.kill)
         self.assertEqual([], self.blameless()["findings"])
         self.cluster.stop_daemon("osd.1")
-        self.assertEqual("OSD_RECENTLY_DOWN", self.blameless()["findings"][0]["id"])
+        finding = self.blameless()["findings"][0]
+        self.assertEqual(("OSD_RECENTLY_DOWN", "warning"), (finding["id"], finding["severity"]))
         self.cluster.start_daemon("osd.1")
         self.blameless()
         load.kill()
