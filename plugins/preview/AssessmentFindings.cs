@@ -35,8 +35,9 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
         Failure = assessment.Verdict == "unsafe" ? "the change is unsafe" : "the change has a warning",
     };
 
-    private static ResultFinding ToFinding(PreviewReason reason) =>
-        new() { Severity = reason.Severity == "unsafe" ? "critical" : "warning", Text = reason.Text, Advice = reason.Remedy };
+    /// <summary>The remedies of these reasons all amount to letting the PGs recover first.</summary>
+    private static bool AdvisesRecovery(PreviewReason reason) =>
+        reason is { Remedy: not null, Code: "data_lost" or "inactive" or "not_recovered" or "degraded" or "unknown_sizes" };
 
     private static ResultTable<JsonElement> UsageTable(JsonElement osds)
     {
@@ -75,6 +76,14 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
     }
 
     private static string PoolsOf(PreviewSpace space) => string.Join(", ", space.Pools);
+
+    /// <summary>Of overlapping remedies, only that of the first reason is shown. Unsafe reasons come first.</summary>
+    private ResultFinding ToFinding(PreviewReason reason, int index) => new()
+    {
+        Severity = reason.Severity == "unsafe" ? "critical" : "warning",
+        Text = reason.Text,
+        Advice = AdvisesRecovery(reason) && assessment.Reasons.Take(index).Any(AdvisesRecovery) ? null : reason.Remedy,
+    };
 
     private IEnumerable<FindingsSection> Sections()
     {

@@ -15,9 +15,9 @@ public sealed class PreviewModule : MgrModule
         CommandContext context,
         [Argument(Description = "A Ceph command, or a step such as 'reboot node-3'; quote it if it has options", Example = "osd out 3")]
         string[]? words = null,
-        [Argument(Description = "The host on which the runbook runs, for commands such as 'systemctl stop'", Example = "node-3")]
+        [Argument(Description = "The host on which the runbook runs, for commands such as 'systemctl stop'")]
         string? host = null,
-        [Argument(Description = "NAME=VALUE for a variable or a placeholder in the runbook", Example = "ID=3")] string[]? set = null,
+        [Argument(Description = "NAME=VALUE for a variable or a placeholder in the runbook, such as ID=3")] string[]? set = null,
         [Argument(Description = "Read lines that start with '# ' as commands")] bool prompts = false,
         [Argument(Name = "fail_on", Choices = FailLevels, Description = FailHelp)] string failOn = "unsafe",
         CancellationToken cancellationToken = default)
@@ -42,7 +42,7 @@ public sealed class PreviewModule : MgrModule
     public async Task<CommandReply> AddHostsAsync(
         CommandContext context,
         [Argument(Range = "1|256", Description = "How many hosts to add", Example = "2")] int count,
-        [Argument(Description = "The host to copy, or several with commas, to spread the new ones over their racks", Example = "node-3")]
+        [Argument(Description = "The host to copy, or several with commas, to spread the new ones over their racks", Example = "node-001")]
         string like,
         [Argument(Name = "fail_on", Choices = FailLevels, Description = FailHelp)] string failOn = "unsafe",
         CancellationToken cancellationToken = default)

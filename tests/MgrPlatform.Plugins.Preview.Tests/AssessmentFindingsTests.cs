@@ -51,6 +51,19 @@ public sealed class AssessmentFindingsTests
     }
 
     [Fact]
+    public void Overlapping_remedies_are_shown_once()
+    {
+        _assessment["reasons"] = JsonNode.Parse("""
+            [{"severity": "unsafe", "code": "inactive", "text": "A.", "remedy": "First start host a."},
+             {"severity": "unsafe", "code": "endless_wait", "text": "B.", "remedy": "Unset norecover."},
+             {"severity": "warning", "code": "degraded", "text": "C.", "remedy": "First start osd.1."},
+             {"severity": "warning", "code": "unknown_sizes", "text": "D.", "remedy": "Wait."}]
+            """);
+
+        Assert.Equal(["First start host a.", "Unset norecover.", null, null], Findings.Items.Select(static item => item.Advice));
+    }
+
+    [Fact]
     public void A_cluster_with_inactive_pgs_survives_no_failure()
     {
         _assessment["after"]!["inactive_pgs"] = 1;
