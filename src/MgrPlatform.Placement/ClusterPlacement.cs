@@ -161,7 +161,8 @@ public sealed class ClusterPlacement(OsdMapHistory maps, Func<IPgStatistics>? st
     {
         var map = maps.Complete ?? throw NoMap();
         var usage = new ClusterUsage(MapperOf(map.Epoch)!, statistics?.Invoke());
-        return new Baseline(map, usage, Settings() ?? OsdSettings.Defaults, HostnameOf, IsStale: isStale?.Invoke() ?? false)
+        var settings = Settings(); // Null if the monitors have not responded, so the PG limits are unknown and the maps may be old.
+        return new Baseline(map, usage, settings ?? OsdSettings.Defaults, HostnameOf, settings is null || isStale?.Invoke() == true)
         {
             Daemons = Daemons(),
         };

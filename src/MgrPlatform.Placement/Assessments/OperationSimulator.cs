@@ -46,6 +46,7 @@ internal sealed class OperationSimulator
                 FinishReboots();
             }
 
+            step.Operations.AddRange(together);
             Run(first, together, step);
             Record(step);
         }
@@ -61,7 +62,7 @@ internal sealed class OperationSimulator
 
     public void Record(Step step)
     {
-        _simulator.Publish(removesUpmaps: step.Sends("osd rm-pg-upmap"));
+        _simulator.Publish(removesUpmaps: step.Operations is [.., { Words: ["osd", "rm-pg-upmap" or "rm-pg-upmap-items", ..] }]);
         step.Reasons.AddRange([.. _timeline.Reasons, .. Services.FindReasons()]);
     }
 

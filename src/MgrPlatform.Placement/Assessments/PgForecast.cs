@@ -19,7 +19,9 @@ internal sealed class PgForecast(ClusterUsage usage, Outlook now)
     public IPgStatistics AfterPeering() => Predict(Peer);
 
     /// <param name="hasAllOsds">Whether every OSD that was down has returned with its data.</param>
-    public IPgStatistics AfterRecovery(bool hasAllOsds) => Predict(pg => Recover(pg, hasAllOsds));
+    /// <param name="movesMisplaced">Whether backfill also finishes for the PGs that have all their copies.</param>
+    public IPgStatistics AfterRecovery(bool hasAllOsds, bool movesMisplaced) =>
+        Predict(pg => movesMisplaced || !HasAllCopies(pg) ? Recover(pg, hasAllOsds) : pg.Info);
 
     private static PgStat Edit(PgInfo info) => new(info, default);
 
@@ -46,6 +48,12 @@ internal sealed class PgForecast(ClusterUsage usage, Outlook now)
     });
 
     private int[] RunningOf(Pg pg) => [.. pg.Info.Acting.Select(osd => now.States.IsUp(osd) ? osd : Shards.NoOsd)];
+
+    private bool HasAllCopies(Pg pg) =>
+        pg.Copies is { IsDegraded: false, IsAllFound: true }
+        && !pg.Info.State.HasFlag(PgState.Undersized)
+        && pg.Info.Acting.Count == pg.Rule.Size
+        && pg.Info.Acting.All(now.States.IsUp);
 
     private PgInfo Write(Pg pg)
     {

@@ -32,13 +32,16 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
         if (operations.IsDraining)
         {
             // The tool continues after the script has ended.
-            operations.Wait(WaitGoal.Drained, _steps.FindLast(static step => step.Sends("drain"))!);
+            var last = _steps.FindLast(static step => step.Operations.Exists(IsDrain))!;
+            operations.Wait(WaitGoal.Drained, last);
         }
 
         return _steps;
     }
 
     private static bool IsCommand(ScriptCommand command) => !command.IsComment || LineTranslator.IsCommentedChange(command.Words);
+
+    private static bool IsDrain(Operation operation) => operation.Verb is Verb.Drain or Verb.DrainForReplacement;
 
     private static bool ChangesNothing(Operation operation) => operation.IsCheck || operation.Verb == Verb.Sleep;
 

@@ -164,6 +164,11 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
 
         timeline.Configure(timeline.Current.Settings.With(section, mask, name, value));
         _monitor.Configure(timeline.Current.Settings.OfMonitors(Map));
+        if (name == "osd_max_backfills" && value == "0")
+        {
+            return new(Gap: "the value 0 can stop all recovery and backfill");
+        }
+
         return new(CommandEffects.IsModelledOption(name) ? null : "the effect of this option is unknown");
     }
 

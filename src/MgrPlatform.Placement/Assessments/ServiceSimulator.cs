@@ -12,7 +12,10 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
     // By daemon, whether the script has left it running.
     private readonly Dictionary<string, bool> _running = [];
     private readonly HashSet<string> _removed = [];
-    private readonly HashSet<string> _offline = [];
+
+    // 'fs fail' and 'fs set down' are each reverted only by their own command.
+    private readonly HashSet<string> _failed = [];
+    private readonly HashSet<string> _down = [];
     private readonly Dictionary<string, int> _maxMds = [];
 
     public bool HasMonitorDown => daemons.Monitors.Except(_removed).Any(name => !IsRunning(name));
@@ -24,6 +27,8 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
     ];
 
     private IEnumerable<MdsMap> FileSystems => daemons.FsMap?.Filesystems.Select(static system => system.MdsMap) ?? [];
+
+    private IEnumerable<string> Offline => _failed.Union(_down);
 
     public bool RunsToday(string name) => !InitiallyDown.Contains(name);
 
@@ -47,21 +52,37 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
     public List<Reason> FindReasons()
     {
         Reason?[] reasons = _running.Count > 0 ? [JudgeMonitors(), JudgeStretchMode(), JudgeMdss(), JudgeManagers()] : [];
-        var offline = _offline.Select(static name => Reason.Unsafe("fs_offline", $"File system '{name}' is offline, so its clients wait."));
+        var offline = Offline.Select(static name => Reason.Unsafe("fs_offline", $"File system '{name}' is offline, so its clients wait."));
         return [.. offline, .. reasons.OfType<Reason>()];
     }
 
-    /// <summary>What would be wrong without these daemons. Nothing is changed.</summary>
+    /// <summary>What would be wrong without these daemons, for their own services only. Nothing is changed.</summary>
     private List<Reason> FindReasonsWithout(string[] names, bool areRemoved)
     {
         var running = Array.FindAll(names, IsRunning);
         var removed = areRemoved ? names.Except(_removed).ToList() : [];
         SetRunning(running, false);
         _removed.UnionWith(removed);
-        var reasons = FindReasons();
+        Reason?[] ofMonitors = Includes("mon.") ? [JudgeMonitors(), JudgeStretchMode()] : [];
+        Reason?[] ofMdss = Includes("mds.") ? [.. FileSystems.Select(FindDegraded), JudgeMdss()] : [];
         _removed.ExceptWith(removed);
         SetRunning(running, true);
-        return reasons;
+        return [.. ofMonitors.Concat(ofMdss).OfType<Reason>()];
+
+        bool Includes(string prefix) => Array.Exists(names, name => name.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
+    /// <summary>While any file system is degraded, Ceph approves the stop of no MDS, not even of a standby.</summary>
+    private Reason? FindDegraded(MdsMap system)
+    {
+        if (system.Failed.Count + system.Damaged.Count > 0 || _failed.Contains(system.FsName))
+        {
+            return Reason.Unsafe("fs_offline", $"File system '{system.FsName}' has a failed or damaged rank.");
+        }
+
+        return system.Daemons.Values.Any(static mds => mds.State is >= MdsState.Replay and <= MdsState.ClientReplay)
+            ? Reason.NotSimulated($"'mds ok-to-stop' fails until file system '{system.FsName}' has recovered.")
+            : null;
     }
 
     /// <returns>Null for a command that is about something else.</returns>
@@ -81,7 +102,7 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
             case ["mds", "fail", _, ..]:
                 return new() { Reason = Failover("the MDS") };
             case ["fs", "fail", var name, ..]:
-                _offline.Add(Find(name).FsName);
+                _failed.Add(Find(name).FsName);
                 return new();
             case ["fs", "rm" or "reset", var name, ..]:
                 return Delete($"File system '{Find(name).FsName}' loses its MDS map, so its files become inaccessible.");
@@ -119,16 +140,20 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
         switch (setting, ConfigValue.ParseBoolean(value))
         {
             case ("down", true):
-                _offline.Add(name);
+                _down.Add(name);
                 return true;
-            case ("down" or "cluster_down", false) or ("joinable", true):
-                _offline.Remove(name);
+            case ("down", false):
+                _down.Remove(name);
+                return true;
+            case ("cluster_down", false) or ("joinable", true):
+                _failed.Remove(name);
                 return true;
             case ("max_mds", _) when int.TryParse(value, out var ranks) && ranks > 0:
                 _maxMds[name] = ranks;
+                _down.Remove(name);
                 return true;
             default:
-                return setting is "standby_count_wanted" or "allow_standby_replay" || _offline.Contains(name);
+                return setting is "standby_count_wanted" or "allow_standby_replay" || Offline.Contains(name);
         }
     }
 
@@ -166,7 +191,7 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
     {
         var standbys = daemons.FsMap?.Standbys.Values.Where(mds => IsRunning(ClusterDaemons.NameOf(mds))).ToList() ?? [];
         Reason? failover = null;
-        foreach (var system in daemons.FsMap?.Filesystems.Where(system => !_offline.Contains(system.MdsMap.FsName)) ?? [])
+        foreach (var system in daemons.FsMap?.Filesystems.Where(system => !Offline.Contains(system.MdsMap.FsName)) ?? [])
         {
             var map = system.MdsMap;
             var isExclusive = map.Flags.HasFlag(MdsMapFlags.RefuseStandbyForAnotherFs);

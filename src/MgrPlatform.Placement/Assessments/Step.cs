@@ -1,3 +1,4 @@
+using MgrPlatform.Placement.Runbooks;
 using MgrPlatform.Placement.Shell;
 
 namespace MgrPlatform.Placement.Assessments;
@@ -28,7 +29,8 @@ internal sealed class Step(ScriptCommand command)
     /// <summary>Whether it waits or sleeps, so that data can move.</summary>
     public bool TakesTime { get; set; }
 
-    public bool Sends(string prefix) => Meanings.Exists(meaning => meaning.StartsWith(prefix, StringComparison.Ordinal));
+    /// <summary>What it does, up to the operation that is being simulated.</summary>
+    public List<Operation> Operations { get; } = [];
 
     public void Add(Outcome outcome)
     {

@@ -58,11 +58,12 @@ internal sealed class Timeline(Baseline baseline, Outlook before)
     }
 
     /// <summary>Lets recovery and backfill run as far as they can.</summary>
-    public void Recover()
+    /// <param name="movesMisplaced">False if the wait ends as soon as no PG lacks a copy.</param>
+    public void Recover(bool movesMisplaced)
     {
         var hasAllOsds = Before.States.FindDown() is [_, ..] down && Array.TrueForAll(down, Now.States.IsUp)
             && Now.States.FindDown().Length == 0 && Now.States.GivenUp is null;
-        var reports = new PgForecast(Current.Usage, Now).AfterRecovery(hasAllOsds);
+        var reports = new PgForecast(Current.Usage, Now).AfterRecovery(hasAllOsds, movesMisplaced);
         var stuck = reports.PgsInState(static state => !state.IsKnownClean()).ToHashSet();
         var stillNeeded = Now.States.GivenUp?.Where(osd => !Now.Map.IsUp(osd) || reports.PgsOf(osd).Any(stuck.Contains)).ToHashSet();
         _finished = MovementTo(Now, estimatesHold: false);

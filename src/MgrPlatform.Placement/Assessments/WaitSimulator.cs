@@ -37,7 +37,7 @@ internal sealed class WaitSimulator(
 
         if (obstacle is not null)
         {
-            Recover();
+            Recover(goal);
             obstacle = FindObstacle(goal);
         }
 
@@ -45,7 +45,7 @@ internal sealed class WaitSimulator(
         {
             simulator.MarkOut(down);
             simulator.Publish();
-            Recover();
+            Recover(goal);
             obstacle = FindObstacle(goal);
         }
 
@@ -58,13 +58,13 @@ internal sealed class WaitSimulator(
         return new() { Reason = Reason.Unsafe("endless_wait", text) with { Remedy = FindCause() } };
     }
 
-    private void Recover()
+    private void Recover(WaitGoal goal)
     {
-        timeline.Recover();
+        timeline.Recover(goal.AwaitsBackfill);
         osds.RemoveDrained();
         if (simulator.Publish())
         {
-            timeline.Recover();
+            timeline.Recover(goal.AwaitsBackfill);
         }
     }
 

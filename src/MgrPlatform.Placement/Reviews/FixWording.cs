@@ -54,7 +54,8 @@ internal static class FixWording
         }
 
         // A new rule has done its work once the placement obeys it. Other fixes are meant to move data, which a hold would prevent.
-        var setsRule = assessment.Steps.Exists(static step => step.Sends("osd pool set") && step.Command.Words.Contains("crush_rule"));
+        var setsRule = assessment.Steps.SelectMany(static step => step.Operations)
+            .Any(static operation => operation.Words is ["osd", "pool", "set", _, "crush_rule", ..]);
         if (setsRule && movement.BytesIfHeld is { } held && held < movement.Bytes / 2)
         {
             yield return $"With 'rebalance hold', about {Sizes.Bytes(held)} would move.";

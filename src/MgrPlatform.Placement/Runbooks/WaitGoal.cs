@@ -32,6 +32,9 @@ internal sealed partial record WaitGoal(string Description)
     /// <summary>No PG may have one of these.</summary>
     public PgState States { get; private init; }
 
+    /// <summary>Whether misplaced data can keep the loop going. Ceph repairs degraded PGs first, so other loops end earlier.</summary>
+    public bool AwaitsBackfill => Check is not null || NeedsDrain || (States & (Backfill | PgState.Remapped)) != 0;
+
     /// <param name="checks">The checks among the loop's commands.</param>
     /// <returns>Null if the loop does not query the cluster, so that it only passes time.</returns>
     /// <exception cref="NotSimulatedException">It waits for something else.</exception>

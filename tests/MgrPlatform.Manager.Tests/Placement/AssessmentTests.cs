@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
@@ -92,6 +94,23 @@ public sealed class AssessmentTests
         Assert.Empty(Assess("osd set noout").Reasons);
         Assert.Equal("warning", Reason.VerdictOf(Assess("osd pool set by_host size 4; osd pool set by_host size 3").Reasons));
         Assert.Equal("unsafe", Reason.VerdictOf(Assess("osd pool set by_host size 4; sleep 9; osd pool set by_host size 3").Reasons));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_assessment_is_complete_only_if_the_monitors_have_returned_the_options(bool areKnown)
+    {
+        var history = new OsdMapHistory();
+        history.Add(_map);
+        var placement = new ClusterPlacement(history, () => _statistics) { Settings = () => areKnown ? OsdSettings.Defaults : null };
+        var output = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(output))
+        {
+            placement.WriteAssessment(json, new AssessmentRequest("osd out 3"), Token);
+        }
+
+        Assert.Equal(areKnown, JsonElement.Parse(output.WrittenSpan).GetProperty("complete").GetBoolean());
     }
 
     [Fact]

@@ -21,6 +21,7 @@ public sealed class RunbookTests
     private string _quorum = "[0, 1, 2]";
     private string _checks = "";
     private string _version = "";
+    private MdsState _mdsState = MdsState.Active;
 
     [Theory]
     [InlineData("reboot h0", "reboot osd.0, osd.1, osd.2, mon.h0 and mgr.h0")]
@@ -94,6 +95,7 @@ public sealed class RunbookTests
     [InlineData("systemctl stop ceph-osd@<ID>", "--set ID=VALUE")]
     [InlineData("ceph osd out <número>", "--set número=VALUE")]
     [InlineData("# ceph osd pause", "--prompts")]
+    [InlineData("config set osd osd_max_backfills 0", "stop all recovery")]
     [InlineData("ssh 192.0.2.1 reboot", "no host")]
     [InlineData("[ -e x ] && ceph osd pause", "condition")]
     [InlineData("echo ceph osd pause | sh", "its input")]
@@ -145,6 +147,37 @@ public sealed class RunbookTests
         Assert.Equal(verdict, Reason.VerdictOf(Assess($"reboot h0; {loop}; do sleep 1; done; reboot h1").Reasons));
     }
 
+    [Theory]
+    [InlineData(Healthy, true)]
+    [InlineData("while ceph pg stat | grep -q degraded; do sleep 1; done", true)]
+    [InlineData("while ceph pg stat | grep -qE 'degraded|remapped'; do sleep 1; done", false)]
+    public void A_wait_for_recovery_does_not_also_finish_the_backfill_of_other_pgs(string wait, bool stopsIo) =>
+        Assert.Equal(stopsIo, Assess($"restart osd.9; osd out {{0..6}}; {wait}; stop osd.{{0..6}}").Steps[^1].Reasons
+            .Exists(static reason => reason.Code == "inactive"));
+
+    [Theory]
+    [InlineData("mds ok-to-stop h2", false)]
+    [InlineData("fs fail cephfs; mds ok-to-stop h2", true)]
+    [InlineData("fs fail cephfs; mon ok-to-stop h2", false)]
+    [InlineData("fs set cephfs down true; mds ok-to-stop h2", false)]
+    public void A_check_fails_only_for_its_own_service(string script, bool fails) =>
+        Assert.Equal(fails, Assess(script).Reasons.Exists(static reason => reason.Code == "check_failed"));
+
+    [Fact]
+    public void No_mds_is_ok_to_stop_while_a_rank_recovers()
+    {
+        _mdsState = MdsState.Replay;
+
+        Assert.False(Assess("mds ok-to-stop h2").IsComplete);
+    }
+
+    [Theory]
+    [InlineData("fs fail cephfs; fs set cephfs joinable true", "safe")]
+    [InlineData("fs fail cephfs; fs set cephfs down false", "unsafe")]
+    [InlineData("fs set cephfs down true; fs set cephfs joinable true", "unsafe")]
+    public void Only_the_matching_command_brings_a_file_system_back(string script, string verdict) =>
+        Assert.Equal(verdict, Assess(script).Steps[^1].Verdict);
+
     [Fact]
     public void Data_that_moves_away_and_back_counts_twice()
     {
@@ -172,7 +205,7 @@ public sealed class RunbookTests
 
     private Assessment Assess(AssessmentRequest request)
     {
-        var active = new Dictionary<ulong, MdsInfo> { [1] = new() { Name = "h1", Rank = 0, State = MdsState.Active } };
+        var active = new Dictionary<ulong, MdsInfo> { [1] = new() { Name = "h1", Rank = 0, State = _mdsState } };
         var daemons = new ClusterDaemons
         {
             MonMap = new MonMap { Ranks = ["h0", "h1", "h2"] },
