@@ -77,12 +77,15 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
 
     private static string PoolsOf(PreviewSpace space) => string.Join(", ", space.Pools);
 
-    /// <summary>Of overlapping remedies, only that of the first reason is shown. Unsafe reasons come first.</summary>
+    /// <summary>Unsafe reasons come first. Each keeps its remedy, because waiting may cure one step and not another.</summary>
+    private bool RepeatsRemedy(PreviewReason reason, int index) =>
+        reason.Severity != "unsafe" && AdvisesRecovery(reason) && assessment.Reasons.Take(index).Any(AdvisesRecovery);
+
     private ResultFinding ToFinding(PreviewReason reason, int index) => new()
     {
         Severity = reason.Severity == "unsafe" ? "critical" : "warning",
         Text = reason.Text,
-        Advice = AdvisesRecovery(reason) && assessment.Reasons.Take(index).Any(AdvisesRecovery) ? null : reason.Remedy,
+        Advice = RepeatsRemedy(reason, index) ? null : reason.Remedy,
     };
 
     private IEnumerable<FindingsSection> Sections()

@@ -54,13 +54,14 @@ public sealed class AssessmentFindingsTests
     public void Overlapping_remedies_are_shown_once()
     {
         _assessment["reasons"] = JsonNode.Parse("""
-            [{"severity": "unsafe", "code": "inactive", "text": "A.", "remedy": "First start host a."},
+            [{"severity": "unsafe", "code": "not_recovered", "text": "Z.", "remedy": "Wait."},
+             {"severity": "unsafe", "code": "inactive", "text": "A.", "remedy": "First start host a."},
              {"severity": "unsafe", "code": "endless_wait", "text": "B.", "remedy": "Unset norecover."},
              {"severity": "warning", "code": "degraded", "text": "C.", "remedy": "First start osd.1."},
              {"severity": "warning", "code": "unknown_sizes", "text": "D.", "remedy": "Wait."}]
             """);
 
-        Assert.Equal(["First start host a.", "Unset norecover.", null, null], Findings.Items.Select(static item => item.Advice));
+        Assert.Equal(["Wait.", "First start host a.", "Unset norecover.", null, null], Findings.Items.Select(static item => item.Advice));
     }
 
     [Fact]
