@@ -58,7 +58,7 @@ public abstract class LoginTests(ClusterFixture fixture)
         Assert.Equal(theirs.ExitCode, ours.ExitCode);
         Assert.Contains("timed out", ours.Error, StringComparison.Ordinal);
         Assert.Contains("\n  127.0.0.1:9 refuses connections.\nMonitors that respond: 0 of 1.", ours.Error, StringComparison.Ordinal);
-        Assert.EndsWith("the only current copy of the maps and keys.\n", ours.Error, StringComparison.Ordinal);
+        Assert.Equal(1, ours.Error.AsSpan().Count("the only current copy of the maps and keys.\n"));
     }
 
     [Fact]
