@@ -68,6 +68,7 @@ public sealed class CephCliBindingTests
     }
 
     [Theory]
+    [Trait("matrix", "full")]
     [InlineData("mon")]
     [InlineData("mgr")]
     public async Task Real_commands_bind_as_in_the_ceph_CLI(string daemon)

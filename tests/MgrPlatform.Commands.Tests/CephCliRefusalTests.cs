@@ -15,6 +15,7 @@ public sealed class CephCliRefusalTests
     ];
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Invalid_monitor_commands_get_the_same_errors_as_in_the_ceph_CLI()
     {
         CephCli.Require();

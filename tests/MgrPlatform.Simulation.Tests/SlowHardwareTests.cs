@@ -10,6 +10,7 @@ public sealed class SlowHardwareTests
     };
 
     [Fact]
+    [Trait("matrix", "full")]
     public void A_quorum_on_slow_disks_and_links_is_safe_and_stable_and_fails_over() => Assert.Empty(Violations(1, 25, Slow));
 
     [Fact]

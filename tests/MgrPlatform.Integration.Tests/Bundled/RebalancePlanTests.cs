@@ -9,6 +9,7 @@ public sealed class RebalancePlanTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_plan_for_a_report_warns_that_its_sizes_are_estimates_and_prints_no_commands()
     {
         var report = RepositoryFolder.File("tests/assets/snapshots/report.json.gz");

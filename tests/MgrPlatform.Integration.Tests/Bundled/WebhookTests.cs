@@ -44,6 +44,7 @@ public sealed class WebhookTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Without_node_each_service_gets_its_own_JSON_format_with_text_escaped()
     {
         const string Words = """a "quote", <!channel> and {{ 1 }}""";

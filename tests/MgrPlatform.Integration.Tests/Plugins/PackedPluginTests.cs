@@ -9,6 +9,7 @@ namespace MgrPlatform.Integration.Tests.Plugins;
 public sealed class PackedPluginTests
 {
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_packed_module_includes_its_dependency_and_omits_private_files()
     {
         await using var cluster = await TestCluster.StartBareAsync();

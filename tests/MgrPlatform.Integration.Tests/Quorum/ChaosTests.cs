@@ -22,6 +22,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Random_monitor_kills_and_pauses_lose_no_acknowledged_write_and_fail_no_client()
     {
         var seed = Setting("MGRP_CHAOS_SEED") ?? (FullMatrix.IsOn ? Random.Shared.Next() : FixedSeed);

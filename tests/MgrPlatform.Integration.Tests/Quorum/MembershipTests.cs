@@ -13,6 +13,7 @@ public sealed class MembershipTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_member_is_added_to_a_running_quorum_and_the_leader_removed_from_it()
     {
         await using var monitors = await MonitorProcesses.StartAsync(3);

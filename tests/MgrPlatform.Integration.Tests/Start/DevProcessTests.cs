@@ -39,6 +39,7 @@ public sealed class DevProcessTests : IDisposable
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_restart_after_SIGKILL_removes_leftovers_and_keeps_options_and_keys()
     {
         IReadOnlyList<int> children;

@@ -9,6 +9,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Interop.Tests.Clients;
 
 /// <summary>Daemons die under our client; each test has a cluster of its own.</summary>
+[Trait("matrix", "full")]
 public sealed class DisturbanceTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -20,6 +20,7 @@ public sealed partial class CommandTableTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Trait("matrix", "full")]
     [InlineData(CephRelease.Pacific, "pacific", "16.2")]
     [InlineData(CephRelease.Tentacle, "tentacle", "20.2")]
     public async Task The_table_differs_from_that_of_ceph_mon_exactly_as_the_manual_says(CephRelease release, string name, string number)

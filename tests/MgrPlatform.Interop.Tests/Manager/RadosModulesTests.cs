@@ -11,6 +11,7 @@ public sealed class RadosModulesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Subvolumes_and_images_are_managed_and_module_clients_are_blocklisted_on_failover()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -9,7 +9,8 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 public sealed partial class CephCliTests
 {
     [Theory]
-    [InlineData(1, Traits = ["matrix", "full"])]
+    [Trait("matrix", "full")]
+    [InlineData(1)]
     [InlineData(3)]
     public async Task Basic_ceph_CLI_commands_give_the_same_output_as_on_Ceph(int monitors)
     {

@@ -7,8 +7,9 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 public sealed class MonitorSceneTests
 {
     [Theory]
+    [Trait("matrix", "full")]
     [InlineData("legacy")]
-    [InlineData("suite", Traits = ["matrix", "full"])]
+    [InlineData("suite")]
     public async Task Each_scenario_script_passes_on_mgrp_monitors(string scene)
     {
         ClusterFixture.Need(CephRelease.Pacific);

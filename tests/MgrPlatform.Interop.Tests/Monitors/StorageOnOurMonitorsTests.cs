@@ -58,6 +58,7 @@ public sealed class StorageOnOurMonitorsTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_Ceph_MDS_serves_clients_and_fails_over_when_it_dies()
     {
         ClusterFixture.Need(CephRelease.Pacific);

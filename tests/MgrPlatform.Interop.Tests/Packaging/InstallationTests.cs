@@ -7,6 +7,7 @@ namespace MgrPlatform.Interop.Tests.Packaging;
 public sealed class InstallationTests
 {
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Mgrp_accepts_Ceph_command_lines_when_run_under_the_Ceph_daemon_names()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -74,6 +74,7 @@ public abstract partial class CommandLineTests(ClusterFixture fixture)
 }
 
 [Collection(PacificCollection.Name)]
+[Trait("matrix", "full")]
 public sealed class PacificCommandLineTests(PacificFixture fixture) : CommandLineTests(fixture);
 
 [Collection(TentacleCollection.Name)]

@@ -95,6 +95,7 @@ public abstract class LoginTests(ClusterFixture fixture)
 }
 
 [Collection(PacificCollection.Name)]
+[Trait("matrix", "full")]
 public sealed class PacificLoginTests(PacificFixture fixture) : LoginTests(fixture);
 
 [Collection(ReefCollection.Name)]

@@ -6,7 +6,7 @@ using MgrPlatform.TestKit;
 namespace MgrPlatform.Messenger.Tests.Faults;
 
 [Collection(MemoryCollection.Name)]
-[Trait("tier", "slow")]
+[Trait("matrix", "full")]
 public sealed class ReconnectMemoryTests
 {
     // An hour of a peer that breaks every connection, at the longest delay of 3.2 s: 3600 / 3.2.

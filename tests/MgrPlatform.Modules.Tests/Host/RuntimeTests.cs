@@ -112,7 +112,7 @@ public sealed class RuntimeTests
     }
 
     [Fact]
-    [Trait("tier", "slow")]
+    [Trait("matrix", "full")]
     public async Task A_dotnet_module_with_a_native_library_unloads_in_host_and_shared_isolation()
     {
         Require.Program("cc");

@@ -65,7 +65,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("tier", "slow")]
+    [Trait("matrix", "full")]
     public void No_command_arguments_crash_a_monitor()
     {
         var seed = TestSeed.Choose();
