@@ -318,7 +318,7 @@ internal sealed class ModuleRun
         var command = new CommandInFlight(request.Name, _time.GetTimestamp());
         _inFlight[id] = command;
         var call = _runner.Begin(request.Method, writer => Write(writer, request, remaining));
-        if (call.Reply.IsFaulted && call.Reply.Exception.InnerException is RpcException)
+        if (call.IsUnsent)
         {
             _inFlight.TryRemove(id, out _);
             _permits.Release();

@@ -7,6 +7,9 @@ namespace MgrPlatform.Modules.Runtimes;
 /// <param name="Cancel">Notifies the module that the caller has stopped waiting.</param>
 public sealed record RunnerCall(Task<JsonElement> Reply, Action Cancel)
 {
+    /// <summary>The runner had exited before the call, so it is safe to repeat. A reply that fails at once does not show that.</summary>
+    public bool IsUnsent { get; init; }
+
     /// <summary>Completes <see cref="Reply"/> without a result, for a cancelled call that will get no response.</summary>
     public Action Forget { get; init; } = static () => { };
 

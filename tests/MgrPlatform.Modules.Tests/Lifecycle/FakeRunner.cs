@@ -16,7 +16,7 @@ internal sealed class FakeRunner : IRunner
     public Task<string> Ended => _ended.Task;
 
     /// <summary>Answers calls as they come; without it they wait for the test.</summary>
-    public Action<Call>? Script { get; init; }
+    public Action<Call>? Script { get; set; }
 
     public int StacksDumped { get; private set; }
 
@@ -47,13 +47,14 @@ internal sealed class FakeRunner : IRunner
             _calls.Add(call);
         }
 
-        if (_ended.Task.IsCompletedSuccessfully)
+        var hasEnded = _ended.Task.IsCompletedSuccessfully;
+        if (hasEnded)
         {
             call.Fail(new RpcException(_ended.Task.Result));
         }
 
         Script?.Invoke(call);
-        return new RunnerCall(call.Task, () => call.IsCancelled = true);
+        return new RunnerCall(call.Task, () => call.IsCancelled = true) { IsUnsent = hasEnded };
     }
 
     public void Notify(string method, Action<Utf8JsonWriter> writeParameters)

@@ -187,6 +187,16 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_command_that_crashes_the_run_at_once_is_not_reported_as_safe_to_repeat()
+    {
+        _runner.Script = _ => _runner.Kill("signal 11");
+
+        var result = await _run.ExecuteAsync(Request("crash"), 1, CancellationToken.None);
+
+        Assert.Equal(-Errno.InputOutput, result.Code);
+    }
+
+    [Fact]
     public void A_command_still_running_long_after_its_deadline_is_a_fault()
     {
         _ = _run.ExecuteAsync(Request("slow"), 1, CancellationToken.None);

@@ -58,7 +58,8 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         var instance = _instance;
         if (instance is null || _ended.Task.IsCompleted)
         {
-            return new RunnerCall(Task.FromException<JsonElement>(new Rpc.RpcException("it has stopped")), static () => { });
+            var failure = Task.FromException<JsonElement>(new Rpc.RpcException("it has stopped"));
+            return new RunnerCall(failure, static () => { }) { IsUnsent = true };
         }
 
         var parameters = Parse(writer =>

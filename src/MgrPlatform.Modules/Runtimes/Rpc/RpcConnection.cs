@@ -75,6 +75,7 @@ public sealed class RpcConnection : IAsyncDisposable
     {
         var id = Interlocked.Increment(ref _nextId);
         var reply = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var hasEnded = _reason.Task.IsCompleted;
         _calls[id] = reply;
         try
         {
@@ -93,6 +94,7 @@ public sealed class RpcConnection : IAsyncDisposable
 
         return new RunnerCall(reply.Task, () => Notify("cancel", writer => writer.WriteNumber("id", id)))
         {
+            IsUnsent = hasEnded,
             Forget = () =>
             {
                 if (_calls.TryRemove(id, out var call))
