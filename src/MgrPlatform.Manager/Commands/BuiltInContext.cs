@@ -26,11 +26,7 @@ public sealed record BuiltInContext(PgMapSnapshot Map, UTime Now)
     /// <summary>Returns null for an unknown daemon.</summary>
     public Func<DaemonKey, DaemonState?> FindDaemon { get; init; } = static _ => null;
 
-    /// <summary>The devices by ID, in order.</summary>
     internal DeviceIndex Devices { get; init; } = DeviceIndex.Empty;
-
-    /// <summary>The device records in the monitors' config-key store, by full key.</summary>
-    public IReadOnlyDictionary<string, string> DeviceRecords { get; init; } = new SortedList<string, string>();
 
     /// <summary>Whether an OSD has a connection on which a message can be sent.</summary>
     public Func<int, bool> IsConnected { get; init; } = static _ => true;

@@ -84,13 +84,13 @@ internal static class DeviceCommands
         var id = call.Arguments.Find("devid") ?? "";
         var from = Time(call.Arguments.Find("from") ?? "");
         var to = call.Arguments.Find("to") is { Length: > 0 } end ? Time(end) : UTime.Zero;
-        return Store(id, DeviceRecord.Of(id, context.DeviceRecords).Expecting(from, to, context.Now));
+        return Store(id, DeviceRecord.Of(id, context.Devices.Records).Expecting(from, to, context.Now));
     }
 
     public static BuiltInReply RemoveLifeExpectancy(CommandCall call, BuiltInContext context)
     {
         var id = call.Arguments.Find("devid") ?? "";
-        return Store(id, DeviceRecord.Of(id, context.DeviceRecords).WithoutExpectancy());
+        return Store(id, DeviceRecord.Of(id, context.Devices.Records).WithoutExpectancy());
     }
 
     private static BuiltInReply Store(string id, DeviceRecord record) => BuiltInReply.FromMonitors(record.StoreCommand(id));

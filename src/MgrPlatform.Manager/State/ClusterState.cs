@@ -76,10 +76,6 @@ public sealed class ClusterState
 
     public ConfigSnapshot Config => _options.Current;
 
-    /// <summary>The device records in the monitors' config-key store, by full key.</summary>
-    public ImmutableSortedDictionary<string, string> DeviceRecords { get; private set; } = NoTexts;
-
-    /// <summary>The devices by ID, in order.</summary>
     internal DeviceIndex Devices => _devices;
 
     /// <summary>The version that this manager reports. An upgrade begins with the managers, so it may exceed the monitors'.</summary>
@@ -157,8 +153,7 @@ public sealed class ClusterState
                 PublishConfig();
                 break;
             case MonitorEvent.KeysChanged { Keys.Prefix: DeviceRecord.KeyPrefix } changed:
-                DeviceRecords = Changed(DeviceRecords, changed.Keys);
-                PublishDevices(_devices.WithRecords(DeviceRecords));
+                PublishDevices(_devices.WithRecords(Changed(_devices.Records, changed.Keys)));
                 break;
             case MonitorEvent.DigestArrived digest:
                 MonStatus = digest.MonStatus;

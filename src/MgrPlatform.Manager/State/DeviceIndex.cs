@@ -11,11 +11,13 @@ internal sealed record DeviceIndex
     public ImmutableSortedDictionary<string, DeviceUse> ById { get; private init; } =
         ImmutableSortedDictionary.Create<string, DeviceUse>(StringComparer.Ordinal);
 
+    /// <summary>The devices' records in the config-key store, by full key.</summary>
+    public ImmutableSortedDictionary<string, string> Records { get; private init; } =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
     private Dictionary<DaemonKey, DaemonState> Daemons { get; init; } = [];
 
     private ILookup<string, DaemonState>? ByHost { get; init; }
-
-    private IReadOnlyDictionary<string, string> Records { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>Sorted by ID.</summary>
     public IEnumerable<DeviceUse> OnHost(string host) =>
@@ -38,8 +40,7 @@ internal sealed record DeviceIndex
         return next.Rebuild([.. removed.Concat(added).SelectMany(DeviceUse.IdsOf)], added);
     }
 
-    /// <param name="records">By full key.</param>
-    public DeviceIndex WithRecords(IReadOnlyDictionary<string, string> records)
+    public DeviceIndex WithRecords(ImmutableSortedDictionary<string, string> records)
     {
         var changed = records.Keys.Concat(Records.Keys).Where(key => records.GetValueOrDefault(key) != Records.GetValueOrDefault(key));
         return (this with { Records = records }).Rebuild([.. changed.Select(static key => key[DeviceRecord.KeyPrefix.Length..])], []);

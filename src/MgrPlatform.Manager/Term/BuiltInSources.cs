@@ -23,7 +23,6 @@ internal sealed class BuiltInSources(
         ServiceStatus = ServiceStatus,
         FindDaemon = daemons.Find,
         Devices = state.Devices,
-        DeviceRecords = state.DeviceRecords,
         IsConnected = osd => ConnectionsOf(osd).Any(),
         OptionsOf = OptionsOf,
     };

@@ -11,7 +11,7 @@ public sealed class DeviceIndexTests
     {
         var random = new Random(1);
         var daemons = ImmutableDictionary<int, DaemonState>.Empty;
-        var records = ImmutableDictionary<string, string>.Empty;
+        var records = DeviceIndex.Empty.Records;
         var index = DeviceIndex.Empty;
         for (var step = 0; step < 500; step++)
         {

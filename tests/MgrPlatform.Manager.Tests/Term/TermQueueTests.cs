@@ -50,7 +50,7 @@ public sealed class TermQueueTests
         Assert.Equal(TermQueue.MergeAbove + 2, inputs.Count);
         Assert.Equal(20_000U, state.MgrMap!.Epoch);
         Assert.Equal(["mgr/a/kept=1", "mgr/a/new=2"], StoreOf(inputs).Select(static pair => $"{pair.Key}={pair.Value}"));
-        Assert.Equal(["device/d"], state.DeviceRecords.Keys);
+        Assert.Equal(["device/d"], state.Devices.Records.Keys);
         Assert.IsType<TermInput.Begun>(inputs[^1]);
     }
 
