@@ -57,7 +57,7 @@ internal sealed class WaitIndicator(TextWriter? terminal, TextWriter messages, T
         }
     }
 
-    /// <summary>Like <see cref="Begin"/>, but only during another wait. A module's background work delays nobody.</summary>
+    /// <summary>Like <see cref="Begin"/>, but only during another wait. Background work does not delay the reply.</summary>
     public IDisposable? BeginNested(string subject)
     {
         lock (_lock)

@@ -26,7 +26,7 @@ public sealed class DirectoryEvents : IDisposable
     /// <summary>All hosts of a process share it, because a user can have only 128 inotify instances by default.</summary>
     public static DirectoryEvents Shared { get; } = StartShared();
 
-    /// <summary>Raised on any thread when <see cref="ReadVersion"/> finds events. The shared instance calls that by itself.</summary>
+    /// <summary>Raised on any thread when <see cref="ReadVersion"/> finds events. The shared instance has a thread for that.</summary>
     public event Action? Changed;
 
     /// <summary>Watches a file, or a directory and its direct entries, until it is deleted. Links are followed.</summary>
