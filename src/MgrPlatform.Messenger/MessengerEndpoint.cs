@@ -205,7 +205,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     {
         var due = new AsyncSignal();
         await using var stop = _stopped.Token.Register(() => due.Set());
-        using var timer = _context.Time.CreateAlignedTimer(() => due.Set(isInline: true), _context.Options.Tick);
+        using var timer = new AlignedTimer(_context.Time, () => due.Set(isInline: true), _context.Options.Tick);
         for (var tick = 1L; !_stopped.IsCancellationRequested; tick++)
         {
             await due.WaitAsync();

@@ -17,9 +17,6 @@ public static class AlignedTimers
     public static TimeSpan UntilNext(this TimeProvider time, TimeSpan period) =>
         period - TimeSpan.FromTicks(time.GetTimerClock().Ticks % period.Ticks);
 
-    public static ITimer CreateAlignedTimer(this TimeProvider time, Action tick, TimeSpan period) =>
-        time.CreateTimer(_ => tick(), null, time.UntilNext(period), period);
-
     public static Task DelayUntilNextAsync(this TimeProvider time, TimeSpan period, CancellationToken cancellationToken) =>
         Task.Delay(time.UntilNext(period), time, cancellationToken);
 }

@@ -17,11 +17,11 @@ internal sealed class HeapTrimmer : IDisposable
     /// <summary>A daemon that has allocated more than this since the last check is still busy.</summary>
     private const long QuietBytes = 8 << 20;
 
-    private readonly ITimer _timer;
+    private readonly AlignedTimer _timer;
     private long _allocated;
     private long _trimmedBytes;
 
-    public HeapTrimmer() => _timer = TimeProvider.System.CreateAlignedTimer(Check, AlignedTimers.IdlePeriod * 5);
+    public HeapTrimmer() => _timer = new AlignedTimer(TimeProvider.System, Check, AlignedTimers.IdlePeriod * 5);
 
     public void Dispose() => _timer.Dispose();
 

@@ -41,7 +41,7 @@ internal sealed class ClientSource : IClusterSource
     private readonly SidecarHealth _health;
     private readonly MonitorProbeDocument _probe;
     private IDisposable? _listening;
-    private ITimer? _timer;
+    private AlignedTimer? _timer;
     private volatile bool _areMonitorsLost;
     private TimeSpan _sinceNotified;
     private bool _showsOutage;
@@ -105,7 +105,7 @@ internal sealed class ClientSource : IClusterSource
                 Errno.TimedOut, _client.Monitors.Maps.Problem ?? $"the monitors did not send their maps; {ClientCommands.NeededCaps}");
         }
 
-        _timer = _time.CreateAlignedTimer(() => _inputs.Post(new TermInput.Tick()), TickPeriod);
+        _timer = new AlignedTimer(_time, () => _inputs.Post(new TermInput.Tick()), TickPeriod);
     }
 
     public bool Has(string document) => true;

@@ -5,9 +5,9 @@ using MgrPlatform.Threading;
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>Posts a tick to the term's loop every <c>mgr_tick_period</c>.</summary>
-internal sealed class TickTimer(InputQueue<TermInput> inputs, TimeSpan period, TimeProvider time)
+internal sealed class TickTimer(InputQueue<TermInput> inputs, TimeSpan period, TimeProvider time) : IDisposable
 {
-    private ITimer? _timer;
+    private AlignedTimer? _timer;
     private bool _isPending;
 
     public TimeSpan Period { get; private set; } = period;
@@ -15,16 +15,18 @@ internal sealed class TickTimer(InputQueue<TermInput> inputs, TimeSpan period, T
     /// <summary>A tick is queued, or the loop is handling one.</summary>
     public bool IsPending => Volatile.Read(ref _isPending);
 
-    public void Start() => _timer = time.CreateAlignedTimer(PostTick, Period);
+    public void Start() => _timer = new AlignedTimer(time, PostTick, Period);
 
     public ValueTask StopAsync() => _timer?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    public void Dispose() => _timer?.Dispose();
 
     public void SetPeriod(TimeSpan changed)
     {
         if (changed != Period)
         {
             Period = changed;
-            _timer?.Change(time.UntilNext(changed), changed);
+            _timer?.SetPeriod(changed);
         }
     }
 

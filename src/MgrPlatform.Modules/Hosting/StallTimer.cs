@@ -11,7 +11,7 @@ public sealed class StallTimer : IDisposable
 
     private readonly Lock _lock = new();
     private readonly Action<string> _onStall;
-    private readonly ITimer _timer;
+    private readonly AlignedTimer _timer;
     private string? _step;
     private int _seconds;
 
@@ -19,7 +19,7 @@ public sealed class StallTimer : IDisposable
     public StallTimer(TimeProvider time, Action<string> onStall)
     {
         _onStall = onStall;
-        _timer = time.CreateAlignedTimer(Check, TimeSpan.FromSeconds(CheckSeconds));
+        _timer = new AlignedTimer(time, Check, TimeSpan.FromSeconds(CheckSeconds));
     }
 
     public string? StalledStep

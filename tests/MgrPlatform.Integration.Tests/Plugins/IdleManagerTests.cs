@@ -39,6 +39,7 @@ public sealed class IdleManagerTests
                 minutes.Add(await CountWakeUpsInOneMinuteAsync(cluster));
             }
 
+            TestContext.Current.TestOutputHelper?.WriteLine($"Wake-ups per minute: {string.Join(", ", minutes)}");
             Assert.InRange(minutes[^1], Beacons, Beacons + MonitorClientTimers);
             Assert.Equal(ModuleState.Running, cluster.Module(Module).State);
         }
