@@ -37,6 +37,9 @@ public sealed class OsdSettings(IEnumerable<SnapshotOption>? entries, ConfigSnap
     /// <summary>The number of PGs at which an OSD refuses to create another.</summary>
     public int MaxPgs(OsdMap map, int osd) => int.CreateSaturating(Number(map, osd, PgLimit) * Number(map, osd, HardRatio));
 
+    /// <summary>Recovery and backfill need a reservation on each OSD. The mClock scheduler can ignore the option.</summary>
+    public bool MayRefuseRecovery(OsdMap map, int osd) => Number(map, osd, "osd_max_backfills") == 0;
+
     /// <summary>The settings after <c>config set</c>, or with a null value after <c>config rm</c>.</summary>
     public OsdSettings With(string section, string mask, string name, string? value)
     {

@@ -35,6 +35,11 @@ internal sealed class WaitSimulator(
             return new() { Reason = early with { Remedy = WaitForPgs } };
         }
 
+        if (obstacle is not null && FindOsdsWithoutRecovery() is [_, ..] refusing)
+        {
+            return new(Gap: $"osd_max_backfills is 0 for {NameOsds(refusing, simulator.Map)}, which can stop all recovery and backfill");
+        }
+
         if (obstacle is not null)
         {
             Recover(goal);
@@ -57,6 +62,9 @@ internal sealed class WaitSimulator(
         var text = $"The wait for {goal.Description} never ends: {obstacle.TrimEnd('.')}.";
         return new() { Reason = Reason.Unsafe("endless_wait", text) with { Remedy = FindCause() } };
     }
+
+    private int[] FindOsdsWithoutRecovery() => [.. Enumerable.Range(0, simulator.Map.Client.OsdStates.Count)
+        .Where(osd => simulator.Map.IsUp(osd) && timeline.Current.Settings.MayRefuseRecovery(simulator.Map, osd))];
 
     private void Recover(WaitGoal goal)
     {

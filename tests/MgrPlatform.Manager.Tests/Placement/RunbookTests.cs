@@ -22,6 +22,7 @@ public sealed class RunbookTests
     private string _checks = "";
     private string _version = "";
     private MdsState _mdsState = MdsState.Active;
+    private OsdSettings _settings = OsdSettings.Defaults;
 
     [Theory]
     [InlineData("reboot h0", "reboot osd.0, osd.1, osd.2, mon.h0 and mgr.h0")]
@@ -187,6 +188,18 @@ public sealed class RunbookTests
         Assert.Equal(once, Assess("stop osd.3; osd destroy 3 --force; ceph-volume lvm create --osd-id 3").Movement.ShardCount);
     }
 
+    [Fact]
+    public void A_wait_recovers_nothing_while_an_option_stops_backfill()
+    {
+        const string Replacement = $"osd out 3; {Emptied}; stop osd.3";
+        _settings = _settings.With("osd", "", "osd_max_backfills", "0");
+
+        var gap = Assert.Single(Assess(Replacement).Reasons, static reason => reason.IsGap);
+
+        Assert.Contains("osd_max_backfills is 0", gap.Text, StringComparison.Ordinal);
+        Assert.True(Assess($"config set osd osd_max_backfills 1; {Replacement}").IsComplete);
+    }
+
     private static OsdMap LoadMap()
     {
         var map = RackMap.Load();
@@ -220,7 +233,7 @@ public sealed class RunbookTests
             },
         };
         var usage = new ClusterUsage(new PgMapper(Map), Reports);
-        var baseline = new Baseline(Map, usage, OsdSettings.Defaults, static _ => null, IsStale: false);
+        var baseline = new Baseline(Map, usage, _settings, static _ => null, IsStale: false);
         return Assessment.Of(baseline with { Daemons = daemons }, request, TestContext.Current.CancellationToken);
     }
 }
