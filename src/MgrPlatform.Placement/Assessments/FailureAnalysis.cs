@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using MgrPlatform.Placement.Copies;
+using MgrPlatform.Placement.Rules;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 
@@ -36,7 +37,7 @@ internal sealed class FailureAnalysis
         foreach (var (id, pool) in Map.Client.Pools)
         {
             var steps = StepsOf(pool);
-            _ruleTypes[id] = [.. steps.Where(IsChoice).Select(step => Tree.Map.TypeNames.GetValueOrDefault(step.Second, ""))];
+            _ruleTypes[id] = [.. steps.Where(RuleAnalysis.IsChoice).Select(step => Tree.Map.TypeNames.GetValueOrDefault(step.Second, ""))];
             AddStops(id, CountStoppedPgs(id), steps);
         }
     }
@@ -68,9 +69,6 @@ internal sealed class FailureAnalysis
             }
         }
     }
-
-    private static bool IsChoice(CrushStep step) => step.Operation is CrushOperation.ChooseFirst or CrushOperation.ChooseIndependent
-        or CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent or CrushOperation.ChooseMsr;
 
     private IReadOnlyList<CrushStep> StepsOf(PgPool pool) =>
         new CrushMapper(Tree.Map).FindRule(pool.CrushRule, pool.Type, pool.Size) is >= 0 and var rule ? Tree.Map.Rules[rule]!.Steps : [];

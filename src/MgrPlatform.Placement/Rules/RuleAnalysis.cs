@@ -50,7 +50,7 @@ internal sealed class RuleAnalysis
 
     public IEnumerable<int> OsdsBelow(int item) => ItemsOfType(item, 0);
 
-    private static bool IsChoice(CrushStep step) => step.Operation is CrushOperation.ChooseFirst or CrushOperation.ChooseIndependent
+    public static bool IsChoice(CrushStep step) => step.Operation is CrushOperation.ChooseFirst or CrushOperation.ChooseIndependent
         or CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent or CrushOperation.ChooseMsr;
 
     private void AddTake(int root, CrushStep[] steps, int size)
