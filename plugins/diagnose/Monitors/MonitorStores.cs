@@ -28,6 +28,8 @@ internal static class MonitorStores
         });
     }
 
+    private static bool IsKnownClean(string[] states) => states.Contains("clean") && !states.Contains("stale");
+
     private static Finding DescribeFull(string code, string detail, List<string> large)
     {
         var name = MonitorAnalysis.SubjectOf(detail);
@@ -59,7 +61,7 @@ internal static class MonitorStores
             return ("Without PG statistics, the reason is not known.", "Check that a manager is active and that all PGs are clean.");
         }
 
-        var unclean = states.Where(static state => !state.Name.Split('+').Contains("clean")).Sum(static state => state.Value.GetInt64());
+        var unclean = states.Where(static state => !IsKnownClean(state.Name.Split('+'))).Sum(static state => state.Value.GetInt64());
         return unclean > 0
             ? ($"The monitors keep old OSD maps while {Wording.Count(unclean, "PG")} {Wording.Is(unclean)} not clean.",
                 "Let the PGs become clean. The monitors then trim the maps.")

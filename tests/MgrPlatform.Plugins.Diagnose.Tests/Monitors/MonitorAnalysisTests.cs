@@ -78,6 +78,7 @@ public sealed class MonitorAnalysisTests
     [Theory]
     [InlineData("pg_summary", """{"all": {"active+clean": 5, "active+undersized": 3}}""", "3 PGs are not clean")]
     [InlineData("pg_summary", """{"all": {"active+clean+scrubbing": 8}}""", "compaction")]
+    [InlineData("pg_summary", """{"all": {"active+clean": 5, "stale+active+clean": 3}}""", "3 PGs are not clean")]
     [InlineData("pg_summary", "{}", "not known")]
     [InlineData("osd_map", """{"osds": [{"osd": 4, "up": 0, "in": 1}]}""", "osd.4 is down")]
     public async Task A_large_store_gets_its_reason(string document, string json, string reason)
