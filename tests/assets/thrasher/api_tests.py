@@ -24,12 +24,13 @@ def _passes(cluster: Cluster, name: str) -> bool:
     run = subprocess.run(["timeout", str(_TIMEOUT_SECONDS), f"ceph_test_{name}"], cwd=cluster.folder,
                          env={**cluster.environment, "CEPH_ARGS": "--admin_socket="},
                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
-    if run.returncode:
+    has_passed = run.returncode == 0 and "[  PASSED  ] 0 tests" not in run.stdout
+    if not has_passed:
         print(f"{run.stdout[-10_000:]}\nFAILED {name} with status {run.returncode}", flush=True)
     else:
         print("passed", name, *re.findall(r"\[  PASSED  \] (\d+ tests?)", run.stdout), flush=True)
     cluster.daemons.check()
-    return run.returncode == 0
+    return has_passed
 
 
 def main() -> int:

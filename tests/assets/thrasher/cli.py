@@ -78,6 +78,8 @@ def _thrash(cluster: Cluster, arguments: argparse.Namespace, journal: _Journal) 
         thrasher.run(history, arguments.seconds)
         journal.add(comment="restoring the cluster")
         counts = thrasher.finish()
+        if not arguments.replay and counts["actions"] == counts["refused actions"]:
+            raise Failure("the cluster accepted no action, so nothing was tested")
     journal.add(comment="PASSED: " + ", ".join(f"{count} {name}" for name, count in counts.items()))
 
 
