@@ -40,6 +40,9 @@ public sealed class DocumentTests
         plan = plan with { Options = "osd_pool_default_pg_autoscale_mode = off" };
         await using var cluster = await RealCluster.StartAsync(plan, Token);
 
+        // A restart while ceph-mgr creates its pool would leave the pool without an application.
+        await cluster.UntilSettledAsync(Token);
+
         // Enabling a module restarts ceph-mgr. If that is slow, a standby takes over, so ours starts only afterwards.
         await cluster.AskAsync("mgr module enable docdump --force", Token);
         await Eventually.SeeAsync(() => TryAsync(cluster, "pg_ready"), static text => text.Length > 0, "ceph-mgr has restarted", Token);
