@@ -16,7 +16,13 @@ manager y "$work/bin" # None of Ceph's modules.
 start() {
   local program=ceph-${1%.*}
   [ "$1" != client.s3 ] || program=radosgw
-  of "$root" "$program" -n "$1" -k "$work/$1/keyring" 2>> "$1.out"
+  local command=(of "$root" "$program" -n "$1" -k "$work/$1/keyring")
+  if [ "$program" = ceph-mds ]; then
+    # An MDS restarts itself when it leaves the map. Only in the foreground does it keep its PID.
+    "${command[@]}" -f 2>> "$1.out" &
+  else
+    "${command[@]}" 2>> "$1.out"
+  fi
 }
 key() { mkdir "$1" && ceph auth get-or-create "$@" > "$1/keyring"; }
 crash() { stop "$1" KILL; }
