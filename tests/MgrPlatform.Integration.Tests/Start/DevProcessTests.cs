@@ -74,7 +74,9 @@ public sealed class DevProcessTests : IDisposable
         await using var dev = await DevProcess.StartAsync(_folder, "--node", "/nowhere/node", "--python", "/nowhere/python3");
 
         var modules = (await DevProcess.JsonAsync(_folder, "module", "ls")).AsArray();
-        Assert.Equal(["unsupported", "disabled", "running", "running"], modules.Select(module => module!["state"]!.ToString()));
+        var enabled = modules.Where(module => $"{module!["state"]}" != "disabled");
+        Assert.Equal(
+            ["fsstatus unsupported", "rest running", "webhook running"], enabled.Select(module => $"{module!["name"]} {module["state"]}"));
         Assert.Contains("/nowhere/python3 is not installed", dev.Printed, StringComparison.Ordinal);
         Assert.Equal(0, (await Mgrp.RunAsync(_folder, "ceph", "-s")).ExitCode);
         Assert.Equal(0, await dev.SignalAsync("INT"));
