@@ -31,8 +31,8 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
     /// <summary>A new cluster cannot have been broken yet, but its machine may be busy.</summary>
     private static readonly TimeSpan NewClusterStallTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>Disabled modules are loaded one at a time and at low priority, so many of them could delay the start for long.</summary>
-    private static readonly TimeSpan OptionsTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>Disabled modules are loaded one at a time, so many of them could delay the start for long.</summary>
+    private static readonly TimeSpan OptionsTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Stack<IAsyncDisposable> _parts = new();
     private IReadOnlyList<string> _monitorNames = [];
@@ -188,12 +188,12 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
         limit.CancelAfter(OptionsTimeout);
         try
         {
-            await manager.WhenDescribedAsync(limit.Token);
+            await StartupWaiter.AwaitAsync(manager.WhenDescribedAsync, static () => "the options of the disabled modules", limit.Token);
             await Admin.WhenManagersAsync(map => manager.Modules.All(module => HasOptionsOf(module, map)), limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The cluster is usable, and the remaining options follow.
+            Warn("the options of some modules are not known yet, so 'config set' may refuse them");
         }
     }
 

@@ -133,8 +133,9 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             }
 
             await using var runner = await runtime.StartAsync(start, cancellationToken);
-            if (!isUrgent)
+            if (!isUrgent && !agent.IsUnknown)
             {
+                // Commands wait for an unknown module, but nothing waits while stored declarations are verified.
                 Posix.Defer(runner.ProcessId!.Value);
             }
 
