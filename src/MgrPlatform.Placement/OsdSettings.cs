@@ -38,7 +38,12 @@ public sealed class OsdSettings(IEnumerable<SnapshotOption>? entries, ConfigSnap
     public int MaxPgs(OsdMap map, int osd) => int.CreateSaturating(Number(map, osd, PgLimit) * Number(map, osd, HardRatio));
 
     /// <summary>Recovery and backfill need a reservation on each OSD. The mClock scheduler can ignore the option.</summary>
-    public bool MayRefuseRecovery(OsdMap map, int osd) => Number(map, osd, "osd_max_backfills") == 0;
+    public int[] FindOsdsWithoutRecovery(OsdMap map)
+    {
+        var up = Enumerable.Range(0, map.Client.OsdStates.Count).Where(map.IsUp).ToList();
+        var limits = Resolve(map, up.Select(NameOf), "osd_max_backfills");
+        return [.. up.Zip(limits).Where(static osd => ParseNumber(osd.Second.Value) == 0).Select(static osd => osd.First)];
+    }
 
     /// <summary>The settings after <c>config set</c>, or with a null value after <c>config rm</c>.</summary>
     public OsdSettings With(string section, string mask, string name, string? value)
@@ -108,6 +113,10 @@ public sealed class OsdSettings(IEnumerable<SnapshotOption>? entries, ConfigSnap
             ?? (schema.FindHereOrInOtherReleases(key.Name) is { } option ? OptionSchema.NormalDefault(option, option.Default) : null);
     });
 
+    private static EntityName NameOf(int osd) => new(EntityType.Osd, osd.ToString(CultureInfo.InvariantCulture));
+
+    private static double? ParseNumber(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
     private static string? FindLocal(DaemonConfig? reported, string name) =>
         reported?.Values.GetValueOrDefault(name) is { Count: > 0 } levels && levels.Keys.Max() is > DatabaseLevel and var top
             ? levels[top]
@@ -165,11 +174,9 @@ public sealed class OsdSettings(IEnumerable<SnapshotOption>? entries, ConfigSnap
 
     private double Number(OsdMap map, int osd, string name)
     {
-        var daemon = new EntityName(EntityType.Osd, osd.ToString(CultureInfo.InvariantCulture));
+        var daemon = NameOf(osd);
         var facts = Describe(daemon);
         var option = FindSet(daemon, facts, name, FindStored(map, daemon, facts, name));
-        return Parse(option?.Value) ?? Parse(DefaultOf(map, facts, name)) ?? double.PositiveInfinity;
-
-        static double? Parse(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+        return ParseNumber(option?.Value) ?? ParseNumber(DefaultOf(map, facts, name)) ?? double.PositiveInfinity;
     }
 }

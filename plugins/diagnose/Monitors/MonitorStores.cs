@@ -1,3 +1,5 @@
+using MgrPlatform.Plugins.Diagnose.Pgs;
+
 namespace MgrPlatform.Plugins.Diagnose.Monitors;
 
 /// <summary>Finds monitors whose disks fill up, and why their stores grow.</summary>
@@ -28,7 +30,7 @@ internal static class MonitorStores
         });
     }
 
-    private static bool IsKnownClean(string[] states) => states.Contains("clean") && !states.Contains("stale");
+    private static bool IsKnownClean(string state) => (PgStateNames.Parse(state) & (PgStates.Clean | PgStates.Stale)) == PgStates.Clean;
 
     private static Finding DescribeFull(string code, string detail, List<string> large)
     {
@@ -61,7 +63,7 @@ internal static class MonitorStores
             return ("Without PG statistics, the reason is not known.", "Check that a manager is active and that all PGs are clean.");
         }
 
-        var unclean = states.Where(static state => !IsKnownClean(state.Name.Split('+'))).Sum(static state => state.Value.GetInt64());
+        var unclean = states.Where(static state => !IsKnownClean(state.Name)).Sum(static state => state.Value.GetInt64());
         return unclean > 0
             ? ($"The monitors keep old OSD maps while {Wording.Count(unclean, "PG")} {Wording.Is(unclean)} not clean.",
                 "Let the PGs become clean. The monitors then trim the maps.")

@@ -35,7 +35,7 @@ internal sealed class WaitSimulator(
             return new() { Reason = early with { Remedy = WaitForPgs } };
         }
 
-        if (obstacle is not null && FindOsdsWithoutRecovery() is [_, ..] refusing)
+        if (obstacle is not null && timeline.Current.Settings.FindOsdsWithoutRecovery(simulator.Map) is [_, ..] refusing)
         {
             return new(Gap: $"osd_max_backfills is 0 for {NameOsds(refusing, simulator.Map)}, which can stop all recovery and backfill");
         }
@@ -62,9 +62,6 @@ internal sealed class WaitSimulator(
         var text = $"The wait for {goal.Description} never ends: {obstacle.TrimEnd('.')}.";
         return new() { Reason = Reason.Unsafe("endless_wait", text) with { Remedy = FindCause() } };
     }
-
-    private int[] FindOsdsWithoutRecovery() => [.. Enumerable.Range(0, simulator.Map.Client.OsdStates.Count)
-        .Where(osd => simulator.Map.IsUp(osd) && timeline.Current.Settings.MayRefuseRecovery(simulator.Map, osd))];
 
     private void Recover(WaitGoal goal)
     {
