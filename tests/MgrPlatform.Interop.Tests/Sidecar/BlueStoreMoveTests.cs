@@ -147,7 +147,12 @@ public sealed class BlueStoreMoveTests
         await SlowDownDeletionAsync();
         await HoldDuringAsync(() => AddToCrushAsync(4));
         await UntilCleanAsync();
-        Print(await SidecarAsync("rebalance plan"));
+
+        // The statistics can still be from before the change. A plan leaves out unclean PGs, which the job would move later.
+        Print(await UntilAsync(
+            () => SidecarAsync("rebalance plan"),
+            static plan => !plan.Contains("not active+clean", StringComparison.Ordinal),
+            "the plan covers all PGs"));
         var predicted = await ReadPreviewAsync();
         await SidecarAsync("rebalance start");
         await UntilJobAsync("Balancing all OSDs: done");
