@@ -51,6 +51,8 @@ def agrees(key: str) -> bool:
         return value == 1 - least
     if name == 'ceph_mgr_module_can_run':
         return value in (1, least)
+    if name == 'ceph_mds_sessions_avg_session_uptime':
+        return value >= 0  # The only CephFS client is the active manager, so each scrape measures other sessions.
     # Between Ceph's scrapes a gauge may overshoot, by as much as it moved. A counter may not.
     margin = max(most - least, NOISE.get(name, 0)) if kind == 'gauge' else 0
     return least - margin <= value <= most + margin
