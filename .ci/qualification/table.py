@@ -36,6 +36,7 @@ def rows(context: Context) -> list[Row]:
                   after=builds, is_resumable=False)
     return [
         Step('lint', ['.ci/lint'], 20, ['node']),
+        Step('module-versions', ['packaging/check-module-versions.sh', list(RELEASES.values())[-1]], 5, ['jq']),
         *builds,
         unpack,
         *package_checks(context, unpack),

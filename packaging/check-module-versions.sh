@@ -1,0 +1,18 @@
+#!/bin/bash
+# check-module-versions.sh COMMIT: fails if a bundled module or an example changed since that release, but kept its version.
+# They are also released as packages, and a cluster refuses a changed package with a version that it already has.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+release=$(git rev-parse --verify "${1:?usage: check-module-versions.sh COMMIT}^{commit}")
+
+status=0
+for manifest in plugins/*/plugin.json plugin-sdk/examples/*/plugin.json; do
+  folder=${manifest%/*}
+  git cat-file -e "$release:$manifest" 2> /dev/null || continue
+  released=$(git show "$release:$manifest" | jq -r .version)
+  if [ "$released" = "$(jq -r .version "$manifest")" ] && ! git diff --quiet "$release" -- "$folder"; then
+    echo "$folder has changed since $1, but still has version $released" >&2
+    status=1
+  fi
+done
+exit "$status"
