@@ -14,6 +14,12 @@ internal sealed class VersionWatch(
     HostEnvironment env, PackageOptions options, ModuleDirectory modules, ModuleCommandTable commands, PackageMirror mirror,
     CancellationToken stopping) : IHostFeature
 {
+    private const string PackageAdvice =
+        "that manager is still fetching the package, or is a ceph-mgr or an older mgrp without package support";
+
+    private const string FolderAdvice = "for a bundled module, upgrade mgrp on all managers; "
+        + "otherwise distribute one version with 'mgrp module pack' and 'ceph module install'";
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private Dictionary<(string Module, string Text), TimeSpan> _since = [];
@@ -80,9 +86,7 @@ internal sealed class VersionWatch(
                 var isPackage = packages.Versions.ContainsKey(module);
                 if (theirs != version && (theirs is not null || isPackage) && !own.Problems.ContainsKey(module))
                 {
-                    var why = report?.Problems.GetValueOrDefault(module)
-                        ?? (!isPackage ? "distribute one version to all managers with 'mgrp module pack' and 'ceph module install'"
-                            : "that manager is still fetching the package, or is a ceph-mgr or an older mgrp without package support");
+                    var why = report?.Problems.GetValueOrDefault(module) ?? (isPackage ? PackageAdvice : FolderAdvice);
                     yield return (
                         module, $"Module '{module}' is {version} on mgr.{self} and {theirs ?? "missing"} on mgr.{manager}: {why}");
                 }

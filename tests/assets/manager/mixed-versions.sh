@@ -52,6 +52,14 @@ state() {
   ceph config-key get mgr/.packages/modules/keeper
 }
 
+# The bundled modules of two releases have different versions, which the active manager reports after 15 s.
+module_problems() {
+  local expected='^MGR_MODULE_VERSION: Module .(fsstatus|rest|webhook). is [0-9.]+ on mgr[.][a-z]+ and [0-9.]+ on'
+  ceph health detail -f json | jq -r --arg expected "$expected" '
+    .checks | to_entries[] | select(.key | startswith("MGR_MODULE"))
+    | "\(.key): \(.value.detail[].message // "no details")" | select(test($expected) | not)'
+}
+
 is_unchanged() { state | diff expected -; }
 is_active() { [ "$(ceph mgr stat | jq -r 'select(.available).active_name')" = "$1" ]; }
 
@@ -75,8 +83,10 @@ check_state() {
   actions=$(seq -s '.*' -f 'pool%g' "$round")
   says "$actions" ceph module actions keeper
   # In observe mode, no pool was created.
-  output=$(ceph osd pool ls && ceph health detail)
-  fails grep -E 'pool[0-9]|MGR_MODULE' <<< "$output"
+  output=$(ceph osd pool ls)
+  fails grep -E 'pool[0-9]' <<< "$output"
+  output=$(module_problems)
+  fails grep . <<< "$output"
 }
 
 # fail_over FROM TO
