@@ -21,6 +21,7 @@ from .import_paths import pth_directories
 from .loader import Plugin
 from .logs import HostLogHandler
 from .runner import Runner
+from .stacks import threads_in_package
 
 _SDK = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 _SET_THREAD_NAME = 15  # PR_SET_NAME
@@ -107,19 +108,14 @@ class Tenant(scope.Scope):
         self._runner.close()
         if self.code is not None:
             self.code.forget()
-        for ident, frame in sys._current_frames().items():
-            if ident in self.threads and ident != threading.get_ident() and self._is_in_module(frame):
+        # The runner's own threads end by themselves, and might be holding a lock that all need.
+        for ident in threads_in_package(self.name):
+            if ident in self.threads and ident != threading.get_ident():
                 ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(ident), ctypes.py_object(SystemExit))
 
     def exit(self, code: int) -> NoReturn:
         self.end(code)
         raise SystemExit(code)
-
-    def _is_in_module(self, frame: Any) -> bool:
-        """The runner's own threads end by themselves, and might be holding a lock that all need."""
-        while frame is not None and str(frame.f_globals.get("__name__")).partition(".")[0] != self.name:
-            frame = frame.f_back
-        return frame is not None
 
     def _serve(self, environment: dict[str, str]) -> None:
         try:
