@@ -9,7 +9,7 @@ cd "$work"
 
 leave() {
   [ $? = 0 ] || { timeout 20 ceph health detail; tail -n 25 ./*.out ./mgr.[yz].log; } >&2 || true
-  jobs -p | xargs -r kill 2> /dev/null || true
+  jobs -pr | xargs -r kill 2> /dev/null || true
   bash "$assets/ceph/real-cluster.sh" down "$work"
   rm -rf "$work"
 }

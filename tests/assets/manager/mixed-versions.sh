@@ -11,7 +11,7 @@ cd "$work"
 
 clean_up() {
   [ "$1" = 0 ] || tail -n 25 ./*.log .mgrp/mgr.x.log >&2 || true
-  jobs -p | xargs -r kill || true
+  jobs -pr | xargs -r kill || true
   wait
   rm -rf "$work"
 }
