@@ -12,7 +12,7 @@ internal static class AdvisoryChecks
             or "TOO_MANY_PGS" or "POOL_TARGET_SIZE_BYTES_OVERCOMMITTED" or "POOL_HAS_TARGET_SIZE_BYTES_AND_RATIO" =>
             "It is advice on the number of PGs.",
         "POOL_APP_NOT_ENABLED" or "POOL_NO_REDUNDANCY" or "OLD_CRUSH_TUNABLES" or "OLD_CRUSH_STRAW_CALC_VERSION"
-            or "TOO_FEW_OSDS" or "OSD_NO_DOWN_OUT_INTERVAL" or "MON_MSGR2_NOT_ENABLED" or "TELEMETRY_CHANGED" =>
+            or "TOO_FEW_OSDS" or "OSD_NO_DOWN_OUT_INTERVAL" or "MON_MSGR2_NOT_ENABLED" or "TELEMETRY_CHANGED" or "POOL_SCRUB_FLAGS" =>
             "It reports a setting, and not a failure.",
         _ => null,
     };

@@ -32,7 +32,7 @@ internal sealed record ScrubPg(string State, int[] Acting, double ShallowAge, do
 {
     public long Bytes { get; init; }
 
-    /// <summary>The OSDs to which it is being backfilled.</summary>
+    /// <summary>The OSDs outside the acting set that get its data, by backfill or asynchronous recovery.</summary>
     public int[] Targets { get; init; } = [];
 
     /// <summary>-1 if it has none.</summary>
@@ -52,7 +52,7 @@ internal sealed record ScrubPg(string State, int[] Acting, double ShallowAge, do
     public bool IsRecovering => Is("recovering") || Is("backfilling");
 
     /// <summary>The OSDs on which its recovery holds a reservation. A backfill needs none on the other replicas.</summary>
-    public IEnumerable<int> RecoveringOsds => Is("backfilling") ? Targets.Append(Primary) : Acting;
+    public IEnumerable<int> RecoveringOsds => Is("backfilling") ? Targets.Append(Primary) : Acting.Concat(Targets);
 
     public double Age(ScrubKind kind) => kind == ScrubKind.Deep ? DeepAge : ShallowAge;
 

@@ -190,6 +190,14 @@ public sealed class ScrubReportTests
         Assert.Equal(isBlamed, report.Findings.Any(static finding => finding.Id == "SCRUB_RECOVERY"));
     }
 
+    [Fact]
+    public void The_target_of_an_asynchronous_recovery_starts_no_scrub()
+    {
+        ScrubPg[] pgs = [new("active+recovering+remapped", [0, 1], Day, Day) { Targets = [2] }, new(Clean, [2, 3], Day, 20 * Day)];
+
+        Assert.Equal("SCRUB_RECOVERY", Assert.Single(Report(new ScrubPool("p", pgs)).Findings).Id);
+    }
+
     private static ScrubPool Steady(double cycleDays, string state = Clean) => Pool(index => (index + 0.5) * cycleDays / 700, state: state);
 
     /// <param name="state">That of every 50th PG.</param>
