@@ -209,10 +209,14 @@ class IncidentTests(unittest.TestCase):
             self.cluster.restore()
         type(self).is_used = True
 
-    def expect(self, *expected, words=()):
-        """Waits until the first causes are these pairs of ID and subject, with nothing unexplained. Returns the first finding."""
+    def expect(self, *expected, words=(), with_fix=False):
+        """Waits until the first causes are these pairs of ID and subject, with nothing unexplained. Returns the first finding.
+
+        `with_fix` also waits for its fix. One that moves data is withheld until the PGs of a new pool have reported.
+        """
         def is_expected(report):
-            return causes(report)[:len(expected)] == list(expected) and not unexplained(report, words)
+            has_causes = causes(report)[:len(expected)] == list(expected)
+            return has_causes and not unexplained(report, words) and (not with_fix or report["findings"][0]["fix"])
 
         report = eventually(lambda: self.cluster.diagnose(*words), is_expected)
         self.show(*words)

@@ -74,7 +74,7 @@ class CrushTests(IncidentTests):
     def test_too_few_racks(self):
         self.cluster.ceph("osd crush add-bucket r0 rack root=default", *(f"osd crush move h{host} rack=r0" for host in range(3)),
                           "osd crush rule create-replicated racks default rack", "osd pool create p 8 8 replicated racks")
-        finding = self.expect(("RULE_UNSATISFIED", "racks"))
+        finding = self.expect(("RULE_UNSATISFIED", "racks"), with_fix=True)
         self.assertEqual("Rule racks needs 3 racks in root default, and finds only 1: r0.", finding["reason"])
         self.fix(finding)
         self.expect_no_fault()
@@ -82,24 +82,24 @@ class CrushTests(IncidentTests):
     def test_erasure_code_on_one_host(self):
         self.cluster.ceph(*(f"osd crush set osd.{osd} 0.001 root=default host=h0" for osd in range(2, 6)),
                           "osd erasure-code-profile set wide k=2 m=2", "osd pool create coded 8 8 erasure wide")
-        self.fix(self.expect(("RULE_UNSATISFIED", "coded")))
+        self.fix(self.expect(("RULE_UNSATISFIED", "coded"), with_fix=True))
         self.expect_no_fault()
 
     def test_host_outside_the_root(self):
         self.cluster.ceph("osd crush unlink h2", "osd pool create p 8")
-        finding = self.expect(("RULE_UNSATISFIED", "replicated_rule"))
+        finding = self.expect(("RULE_UNSATISFIED", "replicated_rule"), with_fix=True)
         self.assertEqual("ceph osd crush move h2 root=default", finding["fix"])
         self.fix(finding)
         self.expect_no_fault()
 
     def test_osds_without_weight(self):
         self.cluster.ceph("osd crush reweight osd.4 0", "osd crush reweight osd.5 0", "osd pool create p 8")
-        self.fix(self.expect(("OSD_NO_WEIGHT", "osd.4,osd.5")))
+        self.fix(self.expect(("OSD_NO_WEIGHT", "osd.4,osd.5"), with_fix=True))
         self.expect_no_fault()
 
     def test_osds_kept_out_by_noin(self):
         self.cluster.ceph("osd out 4 5", "osd set-group noin h2", "osd pool create p 8")
-        finding = self.expect(("OSD_OUT", "osd.4,osd.5"))
+        finding = self.expect(("OSD_OUT", "osd.4,osd.5"), with_fix=True)
         self.assertIn("the flag noin on h2", finding["reason"])
         self.fix(finding)
         self.expect_no_fault()
