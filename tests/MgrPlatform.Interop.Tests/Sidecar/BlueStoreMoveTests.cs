@@ -148,11 +148,12 @@ public sealed class BlueStoreMoveTests
         await HoldDuringAsync(() => AddToCrushAsync(4));
         await UntilCleanAsync();
 
-        // The statistics can still be from before the change. A plan leaves out unclean PGs, which the job would move later.
+        // At first, a plan is limited by PGs that still peer, and by the empty PGs that the new OSDs delete. The job would go further.
         Print(await UntilAsync(
             () => SidecarAsync("rebalance plan"),
-            static plan => !plan.Contains("not active+clean", StringComparison.Ordinal),
-            "the plan covers all PGs"));
+            static plan => !plan.Contains("not active+clean", StringComparison.Ordinal)
+                && !plan.Contains("PG limit", StringComparison.Ordinal),
+            "the plan has no temporary limit"));
         var predicted = await ReadPreviewAsync();
         await SidecarAsync("rebalance start");
         await UntilJobAsync("Balancing all OSDs: done");
