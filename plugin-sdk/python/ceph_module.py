@@ -39,10 +39,10 @@ def _or_log(call: Callable[..., None], *args: Any) -> None:
         logging.getLogger(current().module).error("%s", e)
 
 
-def _without_limits(mgr_map: Any) -> Any:
-    """The host announces its limits as options of every module; Ceph's dashboard would pass them on as the module's own."""
+def _without_host_options(mgr_map: Any) -> Any:
+    """The host announces its limits and the sandbox as options of every module; Ceph's dashboard would pass them on as the module's own."""
     for module in (mgr_map or {}).get("available_modules", ()):
-        for name in ("command_deadline_s", "memory_mib", "processes", "data_mib"):
+        for name in ("command_deadline_s", "memory_mib", "processes", "data_mib", "sandbox"):
             module.get("module_options", {}).pop(name, None)
     return mgr_map
 
@@ -57,7 +57,7 @@ class _Base:
 
     def _ceph_get(self, data_name: str, mutable: bool = False) -> Any:
         if data_name == "mgr_map" and current().is_ceph_module:
-            return _without_limits(current().get(data_name, True))
+            return _without_host_options(current().get(data_name, True))
         return current().get(data_name, mutable)
 
     def _ceph_get_option(self, key: str) -> Any:

@@ -132,7 +132,7 @@ class Probe(unittest.TestCase):
         self.assertEqual(self.ask("self.get_store('k')"), ("None", ""))
 
     def test_the_hosts_limits_are_not_among_a_modules_options(self) -> None:
-        options = {"interval": {}, "memory_mib": {}, "processes": {}, "data_mib": {}, "command_deadline_s": {}}
+        options = {"interval": {}, "memory_mib": {}, "processes": {}, "data_mib": {}, "command_deadline_s": {}, "sandbox": {}}
         self.cluster.set_document("mgr_map", {"available_modules": [{"name": "telemetry", "module_options": options}]})
         self.assertEqual(self.ask("list(self.get('mgr_map')['available_modules'][0]['module_options'])"), ("['interval']", ""))
 
