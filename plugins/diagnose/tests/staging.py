@@ -238,5 +238,9 @@ class IncidentTests(unittest.TestCase):
         self.assertTrue(run.stdout, run.stderr)
         return [reason["code"] for reason in json.loads(run.stdout)["reasons"]]
 
-    def expect_no_fault(self, words=()):
-        eventually(lambda: self.cluster.diagnose(*words), lambda report: not report["findings"] and not report["unexplained"])
+    def expect_no_fault(self, words=(), other_checks=()):
+        """`other_checks` are the health checks that remain, and that this analysis must list as unexplained."""
+        def is_expected(report):
+            return not report["findings"] and [symptom["id"] for symptom in report["unexplained"]] == list(other_checks)
+
+        eventually(lambda: self.cluster.diagnose(*words), is_expected)

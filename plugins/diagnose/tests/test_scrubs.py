@@ -50,14 +50,14 @@ class ScrubIncidents(IncidentTests):
     def rates(self, source=("-c", "ceph.conf", *READER)):
         return json.loads(self.cluster.mgrp("run", *self.cluster.modules, *source, "diagnose", "scrub-rates", "-f", "json"))
 
-    def expect_and_fix(self, *cause, words=()):
+    def expect_and_fix(self, *cause, words=(), other_checks=()):
         """Shows first that the PGs stay late, because without a blocker they are scrubbed within seconds."""
         self.expect(cause, words=words)
         end = time.monotonic() + 20
         eventually(lambda: self.assertTrue(self.late_in_ceph()[DEEP], "nothing blocks the scrubs") or time.monotonic() > end)
         self.fix(self.expect(cause, words=words))
         eventually(lambda: not any(self.late_in_ceph().values()), timeout=240)
-        self.expect_no_fault(words)
+        self.expect_no_fault(words, other_checks)
 
 
 @full_tier
@@ -125,7 +125,7 @@ class ScrubTests(ScrubIncidents):
                    lambda states: states.count("active+clean") == 8 and any("recovering" in state for state in states))
         self.backdate("p")
         self.cluster.ceph("osd unset nodeep-scrub", "osd unset noscrub")
-        self.expect_and_fix("SCRUB_RECOVERY", "recovery", words=["scrubs"])
+        self.expect_and_fix("SCRUB_RECOVERY", "recovery", words=["scrubs"], other_checks=["PG_DEGRADED"])
         self.assertTrue(any("recovering" in pg["state"] for pg in self.cluster.pgs()))
 
     def test_one_osd_that_delays_its_pgs(self):
