@@ -350,8 +350,9 @@ class Commands(RunnerTest):
         runner = self.start()
         held = runner.begin("command", {"cmd": {"prefix": "hold"}})
         waiting = runner.begin("command", {"cmd": {"prefix": "put", "key": "ran", "value": "yes"}})
-        runner.notify("cancel", {"id": held})
+        # In the other order, the second command could start before it is cancelled, because the first one may never start.
         runner.notify("cancel", {"id": waiting})
+        runner.notify("cancel", {"id": held})
         runner.call("notify", {"type": "osd_map", "id": "release", "version": 2})
         self.assertEqual(runner.command("read", key="ran")["stdout"], "None")
         self.assertFalse(runner.answered(held) or runner.answered(waiting))
