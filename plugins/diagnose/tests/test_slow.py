@@ -35,7 +35,6 @@ class LoadedClusterTests(IncidentTests):
         osd_mclock_skip_benchmark = true
         osd_heartbeat_interval = 1
         debug_heartbeat_testing_span = 5
-        ms_inject_delay_type = osd
     """.replace("    ", "")
     ENVIRONMENT = {"BLUESTORE": "0"}
 
@@ -137,13 +136,6 @@ class SlowTests(LoadedClusterTests):
                           "config set osd.4 osd_debug_inject_dispatch_delay_probability 1")
         self.expect_only(("SLOW_OSD", "osd.4"), explains="SLOW_OPS")
 
-    def test_slow_heartbeats_name_their_host(self):
-        self.start_load()
-        self.cluster.ceph("config set osd/host:h2 ms_inject_delay_max 3", "config set osd/host:h2 ms_inject_delay_probability 1")
-        self.expect_only(("SLOW_NETWORK", "h2"), explains="OSD_SLOW_PING_TIME_BACK")
-        self.cluster.ceph("config rm osd/host:h2 ms_inject_delay_probability")
-        self.expect_no_fault()
-
     def test_slow_operations_everywhere_are_unexplained(self):
         self.start_load()
         self.delay(self.cluster.osds, 4000)
@@ -168,6 +160,24 @@ class SlowTests(LoadedClusterTests):
 
 
 class SlowTests20(SlowTests):
+    RELEASE = "20.2"
+
+
+@full_tier
+class NetworkTests(LoadedClusterTests):
+    """It has its own cluster, because with delay injection an OSD of 16.2 can fail an assertion when it reconnects."""
+
+    CONFIGURATION = LoadedClusterTests.CONFIGURATION + "ms_inject_delay_type = osd"
+
+    def test_slow_heartbeats_name_their_host(self):
+        self.start_load()
+        self.cluster.ceph("config set osd/host:h2 ms_inject_delay_max 3", "config set osd/host:h2 ms_inject_delay_probability 1")
+        self.expect_only(("SLOW_NETWORK", "h2"), explains="OSD_SLOW_PING_TIME_BACK")
+        self.cluster.ceph("config rm osd/host:h2 ms_inject_delay_probability")
+        self.expect_no_fault()
+
+
+class NetworkTests20(NetworkTests):
     RELEASE = "20.2"
 
 
