@@ -47,8 +47,7 @@ public sealed class SyncTests
     {
         var rig = Away(5);
         var wiped = rig["c"];
-        rig.Alter = static (_, message) =>
-            message is SyncMessage { Operation: SyncOperation.Cookie } ? new SyncMessage { Operation = SyncOperation.NoCookie } : message;
+        rig.Alter = static (_, message) => RefuseSync(message);
         wiped.Wipe();
         wiped.Forget();
         wiped.Start();
@@ -63,6 +62,48 @@ public sealed class SyncTests
         rig.Alter = static (_, message) => message;
         rig.Advance(TimeSpan.FromSeconds(3));
         AssertWhole(rig);
+    }
+
+    [Fact]
+    public void An_empty_member_syncs_from_the_leader_if_a_peon_always_replies_first_and_refuses()
+    {
+        var rig = Away(5);
+        var (leader, peon, wiped) = (rig["a"], rig["b"], rig["c"]);
+        rig.Alter = (sender, message) =>
+        {
+            if (sender == leader && message is ProbeMessage { Operation: ProbeOperation.Reply } reply)
+            {
+                rig.Enqueue(peon, wiped.Address, reply with { Name = peon.Name });
+            }
+
+            return sender == peon ? RefuseSync(message) : message;
+        };
+
+        wiped.Wipe();
+        wiped.Start();
+        rig.Settle();
+        rig.Advance(TimeSpan.FromSeconds(3));
+
+        AssertWhole(rig);
+    }
+
+    [Fact]
+    public void An_empty_member_asks_a_peon_again_if_the_leader_does_not_reply()
+    {
+        var rig = Away(5);
+        var wiped = rig["c"];
+        var committed = rig.Leader.Machine.LastCommitted;
+        rig.Cuts.Add(("a", "c"));
+        rig.Alter = static (_, message) => RefuseSync(message);
+        wiped.Wipe();
+        wiped.Start();
+        rig.Settle();
+        Assert.Equal(0UL, wiped.Machine.LastCommitted);
+
+        rig.Alter = static (_, message) => message;
+        rig.Advance(2 * rig.Options.ProbeTimeout);
+
+        Assert.Equal(committed, wiped.Machine.LastCommitted);
     }
 
     [Fact]
@@ -307,6 +348,9 @@ public sealed class SyncTests
 
         return rig;
     }
+
+    private static QuorumMessage RefuseSync(QuorumMessage message) =>
+        message is SyncMessage { Operation: SyncOperation.Cookie } ? new SyncMessage { Operation = SyncOperation.NoCookie } : message;
 
     private static void AssertWhole(QuorumRig rig)
     {

@@ -165,7 +165,7 @@ internal sealed class ProbeRoutes(
             // have them.
             if (reply.Quorum.Count > 0 && reply.PaxosLast >= log.Last)
             {
-                StartSync(from, isFull: true, known: 0);
+                StartSync(from, reply, isFull: true, known: 0);
             }
 
             return true;
@@ -178,13 +178,13 @@ internal sealed class ProbeRoutes(
 
         if (log.Last + 1 < reply.PaxosFirst && reply.PaxosFirst > 1)
         {
-            StartSync(from, isFull: true, HighestVersionEver);
+            StartSync(from, reply, isFull: true, HighestVersionEver);
             return true;
         }
 
         if (log.Last + context.Options.PaxosMaxJoinDrift < reply.PaxosLast)
         {
-            StartSync(from, isFull: false, log.Last);
+            StartSync(from, reply, isFull: false, log.Last);
             return true;
         }
 
@@ -203,19 +203,24 @@ internal sealed class ProbeRoutes(
         var mayProvide = reply.PaxosLast > 0 && (membership.HasJoined ? reply.PaxosLast >= requester.Floor : reply.Quorum.Count > 0);
         if (mayProvide)
         {
-            StartSync(from, isFull: true, HighestVersionEver);
+            StartSync(from, reply, isFull: true, HighestVersionEver);
         }
 
         return true;
     }
 
-    private void StartSync(string provider, bool isFull, ulong known)
+    private void StartSync(string provider, ProbeMessage reply, bool isFull, ulong known)
     {
         if (context.Now < requester.RetryAt)
         {
             context.SetTimer(QuorumTimer.SyncRetry, requester.RetryAt - context.Now);
+            return;
         }
-        else
+
+        // Only a provider with a lease serves an empty member, and under a steady write load a peon rarely has one.
+        var isPeon = reply.Quorum.Count > 0 && reply.Leader != context.Map.RankOf(provider);
+        var mayRefuseAgain = known == 0 && isPeon && requester.IsRetrying;
+        if (!mayRefuseAgain)
         {
             machine.BecomeSynchronizing(provider, isFull, known);
         }

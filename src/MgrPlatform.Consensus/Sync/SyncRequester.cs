@@ -38,6 +38,9 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log, Quorum
     /// <summary>After a refusal, no sync starts before this time.</summary>
     public TimeSpan RetryAt { get; private set; }
 
+    /// <summary>Whether this is the first round of probes after a refusal.</summary>
+    public bool IsRetrying => RetryAt > TimeSpan.Zero && context.Now < RetryAt + context.Options.ProbeTimeout;
+
     public bool IsProvider(string address) => IsActive && _provider == address;
 
     /// <summary>
