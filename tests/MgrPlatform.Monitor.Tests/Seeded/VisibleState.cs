@@ -8,7 +8,10 @@ namespace MgrPlatform.Monitor.Tests.Seeded;
 internal static partial class VisibleState
 {
     private static readonly string[] Dumps =
-        ["osd dump", "osd crush dump", "fs dump", "auth ls", "config dump", "config-key dump", "mgr dump", "mon dump", "health"];
+    [
+        "osd dump", "osd crush dump", "osd crush class ls", "fs dump", "auth ls", "config dump", "config-key dump", "mgr dump", "mon dump",
+        "health",
+    ];
 
     public static List<string> Read(SeededSession admin)
     {
