@@ -86,11 +86,14 @@ internal sealed class BackfillLoad
         .Concat(PossiblePrimaries(pg, transfers))
         .Distinct();
 
-    /// <summary>When the first replica moves, peering chooses a primary among all complete ones, and that holds the reservation.</summary>
+    /// <summary>When the first OSD changes, peering chooses a primary among all complete ones, and that holds the reservation.</summary>
     private static IEnumerable<int> PossiblePrimaries(PlacementPg pg, Transfer[] transfers)
     {
-        var isChosenAgain = !pg.Pool.IsErasure && !pg.IsMoving && Array.Exists(transfers, transfer => transfer.Source == pg.Mapped[0]);
-        return isChosenAgain ? pg.Acting.Where(static osd => osd != PlacementModel.NoOsd) : [pg.Primary()];
+        // New upmap pairs can reorder the replicas. Only an OSD that CRUSH chose keeps its position.
+        var primary = pg.Primary();
+        var staysFirst = pg.Crush.IndexOf(primary) == 0 && !Array.Exists(transfers, transfer => transfer.Source == primary);
+        var isChosenAgain = !pg.Pool.IsErasure && !pg.IsMoving && !staysFirst;
+        return isChosenAgain ? pg.Acting.Where(static osd => osd != PlacementModel.NoOsd) : [primary];
     }
 
     private Wait? FindPgObstacle(PlacementPg pg, Transfer[] transfers)

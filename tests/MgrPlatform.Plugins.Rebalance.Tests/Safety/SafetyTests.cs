@@ -59,6 +59,7 @@ public sealed class SafetyTests
 
     [Theory]
     [MemberData(nameof(Seeds), 0)]
+    [InlineData(821235)] // A replica returns to CRUSH's first OSD, which changes the primary.
     public async Task A_host_that_is_added_to_a_full_cluster_is_held_and_then_filled(int seed)
     {
         await using var scenario = await Scenario.StartAsync(seed, fullest: 0.88);
