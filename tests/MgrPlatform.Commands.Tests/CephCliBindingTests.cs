@@ -57,6 +57,7 @@ public sealed class CephCliBindingTests
     ];
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task Every_type_binds_as_in_the_ceph_CLI()
     {
         CephCli.Require();

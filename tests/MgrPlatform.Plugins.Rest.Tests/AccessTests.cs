@@ -147,6 +147,7 @@ public sealed class AccessTests
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task A_port_that_the_operator_has_set_is_the_only_one_that_is_tried()
     {
         await using var first = await RestFixture.StartAsync();
@@ -165,6 +166,7 @@ public sealed class AccessTests
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task An_address_that_this_host_does_not_have_is_named_in_health()
     {
         await using var host = await TestHost.StartAsync<RestModule>(static options => options.Options["server_addr"] = "203.0.113.7");

@@ -65,6 +65,7 @@ public sealed class KeyTests
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task Guessing_many_names_is_limited_and_logged_at_a_limited_rate_without_secrets()
     {
         var secret = string.Concat(Enumerable.Repeat("0123456789abcdef", 4));

@@ -7,7 +7,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     private const int Seeds = 200;
 
     [Fact]
-    [Trait("tier", "slow")]
+    [Trait("matrix", "full")]
     public void Two_hundred_seeds_keep_every_invariant_and_reach_every_failpoint()
     {
         var options = new SimulationOptions { Duration = TimeSpan.FromMinutes(2), FaultInterval = TimeSpan.FromSeconds(5) };

@@ -18,6 +18,7 @@ public sealed class SlowHardwareTests
     public void A_quorum_on_slow_hardware_keeps_its_invariants_for_many_seeds() => Assert.Empty(Violations(26, 500, Slow));
 
     [Fact]
+    [Trait("tier", "slow")]
     public void A_quorum_that_ignores_long_leases_is_caught_with_a_stale_read()
     {
         var violation = Violations(1, 200, Slow with { Bug = static () => new NoWaitForLongLease() }).FirstOrDefault();

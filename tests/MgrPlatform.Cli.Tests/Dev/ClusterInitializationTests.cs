@@ -17,6 +17,7 @@ public sealed class ClusterInitializationTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task Initialization_interrupted_after_any_command_resumes_at_the_next_start()
     {
         HashSet<string> steps = [];

@@ -57,6 +57,7 @@ public sealed class ReplicaTests : IDisposable
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task A_replica_has_the_snapshots_state_backfills_and_never_connects_to_the_source()
     {
         await using var cluster = await StartAsync(_options with { BackfillSpeed = 0 });

@@ -34,6 +34,7 @@ public sealed class ModuleDevCommandTests : IDisposable
 
     // One test, because the cluster's start takes most of the time.
     [Fact]
+    [Trait("tier", "slow")]
     public async Task An_author_edits_the_module_and_changes_the_cluster_at_the_prompt()
     {
         await UntilAsync("console: https://");

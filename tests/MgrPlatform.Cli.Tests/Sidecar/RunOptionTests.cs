@@ -37,6 +37,7 @@ public sealed class RunOptionTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task The_module_starts_with_the_last_value_of_each_option_and_its_log_masks_a_secret()
     {
         var run = await ToolRun.RunMgrpAsync(_folder.FullName, Arguments(

@@ -9,6 +9,7 @@ namespace MgrPlatform.Client.Tests.Monitors;
 public sealed class SessionMemoryTests
 {
     [Fact]
+    [Trait("tier", "slow")]
     public async Task An_hours_worth_of_reconnects_leaves_nothing_behind()
     {
         var harness = new MachineHarness().Connect();

@@ -140,6 +140,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task An_option_set_with_one_CLI_is_read_with_the_other()
     {
         var (cluster, mgrp) = await ConnectAsync();

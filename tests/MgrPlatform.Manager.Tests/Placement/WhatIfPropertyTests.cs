@@ -15,6 +15,7 @@ public sealed class WhatIfPropertyTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("tier", "slow")]
     public Task A_what_if_equals_the_map_that_the_monitors_produce() => RunSeedsAsync(2);
 
     [Fact]

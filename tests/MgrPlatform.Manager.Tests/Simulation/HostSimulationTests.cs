@@ -16,6 +16,7 @@ public sealed class HostSimulationTests
     public void The_host_invariants_hold_for_many_seeds() => RunSeeds(200);
 
     [Fact]
+    [Trait("tier", "slow")]
     public void A_seed_always_gives_the_same_history() =>
         Assert.Equal(new HostSimulation(3).Run(Rounds).Trace, new HostSimulation(3).Run(Rounds).Trace);
 

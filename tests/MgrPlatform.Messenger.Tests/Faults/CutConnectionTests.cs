@@ -16,7 +16,8 @@ public sealed class CutConnectionTests
     };
 
     [Theory]
-    [InlineData(ConnectionMode.Crc, Traits = ["matrix", "full"])]
+    [Trait("matrix", "full")]
+    [InlineData(ConnectionMode.Crc)]
     [InlineData(ConnectionMode.Secure)]
     public async Task A_lossless_session_cut_at_any_byte_loses_and_repeats_nothing(ConnectionMode mode)
     {

@@ -10,6 +10,7 @@ public sealed class LosslessSessionTests
     private const int MessagesEachWay = 3;
 
     [Theory]
+    [Trait("tier", "slow")]
     [InlineData(ConnectionMode.Crc)]
     [InlineData(ConnectionMode.Secure)]
     public void A_cut_at_any_byte_in_either_direction_loses_repeats_and_reorders_nothing(ConnectionMode mode)

@@ -28,7 +28,7 @@ public sealed class GreeterTests
     [Theory]
     [InlineData("greeter_py", "greet py")]
     [InlineData("greeter_js", "greet js")]
-    [InlineData("greeter_net", "greet net")]
+    [InlineData("greeter_net", "greet net", Traits = ["tier", "slow"])]
     [InlineData("greeter_inhost", "greet inhost", Traits = ["matrix", "full"])]
     public async Task A_saved_change_is_reloaded_automatically(string module, string prefix)
     {

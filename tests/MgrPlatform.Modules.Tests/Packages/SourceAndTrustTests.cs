@@ -13,6 +13,7 @@ public sealed class SourceAndTrustTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task An_index_on_a_server_gives_the_newest_release_and_each_manager_fetches_a_large_one()
     {
         await using var host = await PackageHost.StartAsync();

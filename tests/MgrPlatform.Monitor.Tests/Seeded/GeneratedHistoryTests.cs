@@ -10,6 +10,7 @@ public sealed class GeneratedHistoryTests(ITestOutputHelper output)
     private const int FullTierFactor = 20;
 
     [Fact]
+    [Trait("tier", "slow")]
     public void Pipelined_commands_have_the_result_of_a_serial_replay()
     {
         var chosen = Environment.GetEnvironmentVariable("MGRP_WORKLOADS")?.Split(',');
@@ -44,6 +45,7 @@ public sealed class GeneratedHistoryTests(ITestOutputHelper output)
         Assert.Null(SerialComparison.Run(seed: 1, Batch.Parse(history)));
 
     [Fact]
+    [Trait("tier", "slow")]
     public void The_invariants_hold_while_daemons_and_monitors_fail()
     {
         List<string> failures = [];

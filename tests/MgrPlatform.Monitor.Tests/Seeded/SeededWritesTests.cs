@@ -17,6 +17,7 @@ public sealed class SeededWritesTests(ITestOutputHelper output)
     private static readonly TimeSpan Repaired = TimeSpan.FromSeconds(30);
 
     [Fact]
+    [Trait("tier", "slow")]
     public void Under_random_faults_each_write_is_applied_once_and_every_key_is_linearizable()
     {
         var first = TestSeed.Choose();

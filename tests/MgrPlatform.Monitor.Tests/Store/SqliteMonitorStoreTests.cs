@@ -23,6 +23,7 @@ public sealed class SqliteMonitorStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public void Random_writes_syncs_and_crashes_give_the_same_contents_as_an_in_memory_store()
     {
         for (var seed = 0; seed < Seeds; seed++)
