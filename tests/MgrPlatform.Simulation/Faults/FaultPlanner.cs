@@ -317,12 +317,14 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
         cluster.Network.Loss = random.Pick([0, 0.005, 0.03]);
         cluster.Network.Duplication = random.Pick([0, 0.01]);
         cluster.Network.Replay = random.Pick([0, 0.02]);
+        cluster.Network.RepeatsReplies = options.AreFaultsAimed;
         victim.NetworkSlowness = random.Pick([1, 10, 40]);
         RepairAfter(random.Between(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(12)), () =>
         {
             cluster.Network.Loss = 0;
             cluster.Network.Duplication = 0;
             cluster.Network.Replay = 0;
+            cluster.Network.RepeatsReplies = false;
             victim.NetworkSlowness = 0.5;
         });
         return cluster.Network is { Loss: 0, Duplication: 0, Replay: 0 } && victim.NetworkSlowness <= 1 ? "" : "loss and delay";

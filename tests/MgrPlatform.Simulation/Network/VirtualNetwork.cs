@@ -22,6 +22,9 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
         public TimeSpan LastArrival { get; set; }
 
         public bool LostSomething { get; set; }
+
+        /// <summary>The last message of each kind, with the generation of its connection.</summary>
+        public Dictionary<int, (int Generation, object Message)> LastSent { get; } = [];
     }
 
     public double Loss { get; set; }
@@ -30,6 +33,9 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
 
     /// <summary>Chance that a message comes once more, much later, whatever has come since.</summary>
     public double Replay { get; set; }
+
+    /// <summary>Whether a request for a vote, a promise or an accept also gets a copy of the reply to the previous one.</summary>
+    public bool RepeatsReplies { get; set; }
 
     public TimeSpan MinDelay { get; set; } = TimeSpan.FromMicroseconds(100);
 
@@ -45,7 +51,13 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
             cluster.Trace($"  {from.Name} -> {to.Name} {Words(message)}{(Of(from, to).Blocks > 0 ? " BLOCKED" : "")}");
         }
 
+        if (RepeatsReplies)
+        {
+            RepeatLastReply(to, from, message);
+        }
+
         var direction = Of(from, to);
+        direction.LastSent[Kind(message)] = (direction.Generation, message);
         if (direction.Blocks > 0)
         {
             direction.LostSomething = true;
@@ -120,6 +132,23 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
         {
             direction.LostSomething = false;
             Reset(from, to);
+        }
+    }
+
+    // A copy that arrives at a random time rarely meets a member that waits for such a reply.
+    private void RepeatLastReply(MemberProcess from, MemberProcess to, object request)
+    {
+        int? kind = request switch
+        {
+            ElectionMessage { Operation: ElectionOperation.Propose } election => Kind(election with { Operation = ElectionOperation.Ack }),
+            PaxosMessage { Operation: PaxosOperation.Collect } paxos => Kind(paxos with { Operation = PaxosOperation.Last }),
+            PaxosMessage { Operation: PaxosOperation.Begin } paxos => Kind(paxos with { Operation = PaxosOperation.Accept }),
+            _ => null,
+        };
+        var direction = Of(from, to);
+        if (kind is not null && direction.LastSent.TryGetValue(kind.Value, out var reply))
+        {
+            events.After(MinDelay, () => Arrive(from, to, direction, reply.Generation, reply.Message));
         }
     }
 
