@@ -87,7 +87,10 @@ public sealed class CephCommandTests
 
         // A build from a source archive has no commit.
         var commit = Path.Exists(RepositoryFolder.File(".git")) ? @" \([0-9a-f]{12}\)" : "";
-        Assert.Matches($@"^mgrp {Product.Version}{commit}\n\z", line);
+
+        // The packages of an untagged commit are a prerelease.
+        var prerelease = Environment.GetEnvironmentVariable("MGRP_PACKAGES") is null ? "" : @"(-dev\.\d+)?";
+        Assert.Matches($@"^mgrp {Product.Version}{prerelease}{commit}\n\z", line);
         Assert.Equal(line, (await RunAsync("ceph", "--version")).Output);
     }
 
