@@ -137,6 +137,8 @@ class SlowTests(LoadedClusterTests):
         self.expect_only(("SLOW_OSD", "osd.4"), explains="SLOW_OPS")
 
     def test_slow_operations_everywhere_are_unexplained(self):
+        # Heartbeats can be late too while every disk stalls, and that warning would be a second symptom.
+        self.cluster.ceph("config set global mon_warn_on_slow_ping_time 600000")
         self.start_load()
         self.delay(self.cluster.osds, 4000)
         self.wait_for_check("SLOW_OPS")
