@@ -1,5 +1,4 @@
 using MgrPlatform.PluginSdk.Documents;
-using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Diagnose;
 
@@ -8,7 +7,7 @@ namespace MgrPlatform.Plugins.Diagnose;
 internal sealed record Symptom(string Id, string Message);
 
 /// <summary>Active PGs whose OSDs do not respond to each other, and the symptom that lists them as unexplained.</summary>
-internal sealed record LaggyPgs(Symptom Symptom, IReadOnlyList<PlacementPg> Pgs);
+internal sealed record LaggyPgs(Symptom Symptom, IReadOnlyList<int[]> ActingSets);
 
 /// <summary>An analysis, or a part of one, that lacked data.</summary>
 internal sealed record SkippedAnalysis(string Id, string Reason);
@@ -33,6 +32,9 @@ internal sealed class Diagnosis
 
     /// <summary>What the PG analysis leaves for the slow analysis to explain.</summary>
     public LaggyPgs? Laggy { get; set; }
+
+    /// <summary>Whether a check for dead or slow OSDs lacked data. Such an OSD may then be the cause of the laggy PGs.</summary>
+    public bool HasUncheckedOsds { get; set; }
 
     /// <summary>Ceph's own health report, or null if it is unknown.</summary>
     public HealthReport? Health { get; set; }

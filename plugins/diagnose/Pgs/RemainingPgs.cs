@@ -22,7 +22,7 @@ internal static class RemainingPgs
             survey.Diagnosis.Unexplained.Add(symptom);
             if (group.Key.IsLaggy)
             {
-                survey.Diagnosis.Laggy = new LaggyPgs(symptom, [.. group.Select(static pg => pg.Placement)]);
+                survey.Diagnosis.Laggy = new LaggyPgs(symptom, [.. group.Select(static pg => pg.Placement.Acting.ToArray())]);
             }
         }
 

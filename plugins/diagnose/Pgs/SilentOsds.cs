@@ -15,7 +15,7 @@ internal static class SilentOsds
         var held = up.Where(osd => survey.Map.FlagsOn(survey.Model.Osds[osd], "nodown").Any()).ToHashSet();
         if (!survey.IsLive && held.Count > 0)
         {
-            survey.Skip("the flag nodown is set, and a file does not show whether those OSDs still run");
+            Skip(survey, "the flag nodown is set, and a file does not show whether those OSDs still run");
         }
 
         if (!survey.IsLive || up.Count == 0)
@@ -27,7 +27,7 @@ internal static class SilentOsds
         var silence = TimeSpan.FromSeconds(Math.Max(MinSilence.TotalSeconds, 3 * period));
         if (period <= 0 || silence > MaxSilence)
         {
-            survey.Skip($"with an mgr_stats_period of {period}, the OSDs report too rarely to show whether they still run");
+            Skip(survey, $"with an mgr_stats_period of {period}, the OSDs report too rarely to show whether they still run");
             return;
         }
 
@@ -75,9 +75,15 @@ internal static class SilentOsds
         }
         catch (MissingDataException error)
         {
-            survey.Skip(error.Message);
+            Skip(survey, error.Message);
             return result;
         }
+    }
+
+    private static void Skip(PgSurvey survey, string reason)
+    {
+        survey.Skip(reason);
+        survey.Diagnosis.HasUncheckedOsds = true;
     }
 
     private static Finding Describe(PgSurvey survey, List<int> silent, string evidence)

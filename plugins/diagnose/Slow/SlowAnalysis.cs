@@ -80,6 +80,7 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
             catch (Exception error) when (error is MissingDataException or ModuleCallException)
             {
                 diagnosis.Skipped.Add(new SkippedAnalysis($"{Id} {part}", error.Message));
+                diagnosis.HasUncheckedOsds |= part is "latency" or "pings";
                 return null;
             }
         }
@@ -90,10 +91,10 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
         ClusterData cluster, Diagnosis diagnosis, Topology topology, List<Clue> clues, List<SlowRequestLog.Requests> requests)
     {
         var slow = clues.Where(static clue => clue.ExplainsSlowOps).Select(static clue => clue.Osd).ToHashSet();
-        var laggy = (diagnosis.Laggy?.Pgs ?? []).Select(static pg => pg.Acting.ToArray()).Where(osds => !osds.Any(slow.Contains)).ToList();
+        var laggy = (diagnosis.Laggy?.ActingSets ?? []).Where(osds => !osds.Any(slow.Contains)).ToList();
         var waiting = requests.Where(static entry => entry.IsRemote).Select(static entry => entry.Osd).Distinct().ToList();
         var hasOtherSuspect = clues.Exists(static clue => !clue.IsMild) || SlowRequestLog.FindClues(requests).Count > 0;
-        var mtu = !hasOtherSuspect && laggy.Count > 0
+        var mtu = !hasOtherSuspect && !diagnosis.HasUncheckedOsds && laggy.Count > 0
             ? HangingWrites.Find(laggy, waiting, topology, new Pgs.OsdMapFacts(await cluster.GetAsync("osd_map")))
             : null;
         if (mtu is not null)

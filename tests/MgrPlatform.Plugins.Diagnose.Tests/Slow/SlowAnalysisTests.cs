@@ -168,6 +168,24 @@ public sealed class SlowAnalysisTests
         await AssertResultAsync("unexplained SLOW_OPS");
     }
 
+    [Theory]
+    [InlineData(true, false, "NETWORK_MTU")]
+    [InlineData(true, true, "PG_AVAILABILITY")]
+    [InlineData(false, false, "PG_AVAILABILITY")]
+    public async Task The_MTU_is_suspected_only_if_dead_and_slow_OSDs_were_ruled_out(bool hasLatency, bool watchFailed, string reported)
+    {
+        _cluster.HasManager = hasLatency;
+        await using var host = await _cluster.StartAsync();
+        var cluster = new ClusterData(host.Module.Host, TestContext.Current.CancellationToken);
+        var laggy = new LaggyPgs(new Symptom("PG_AVAILABILITY", "2 PGs are laggy"), [[0, 4, 8], [1, 5, 9]]);
+        var diagnosis = new Diagnosis { Laggy = laggy, Unexplained = { laggy.Symptom }, HasUncheckedOsds = watchFailed };
+
+        await new SlowAnalysis(host.Module.History).RunAsync(cluster, diagnosis);
+
+        var findings = diagnosis.Findings.Select(static finding => finding.Id);
+        Assert.Equal([reported], findings.Concat(diagnosis.Unexplained.Select(static symptom => symptom.Id)));
+    }
+
     [Fact]
     public async Task Queues_in_many_hosts_blame_none_of_them()
     {
