@@ -63,6 +63,20 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
         Assert.Empty(_host.Backend.Sent);
     }
 
+    [Theory]
+    [InlineData("osd reweight", "weight")]
+    [InlineData("auth caps", "caps")]
+    [InlineData("osd pool rename", "destpool")]
+    [InlineData("config-key set", "val")]
+    [InlineData("osd out", "ids")]
+    public async Task A_command_with_null_for_a_required_argument_is_not_sent(string prefix, string name)
+    {
+        var reply = await SendAsync("mon.", prefix, $"'{name}':null");
+
+        Assert.Equal((-22, $"the argument '{name}' of '{prefix}' must not be null"), ((int)reply["retval"]!, (string?)reply["stderr"]));
+        Assert.Empty(_host.Backend.Sent);
+    }
+
     private Task<JsonNode> SendAsync(string target, string prefix, string arguments)
     {
         var parts = target.Split('.');
