@@ -11,7 +11,7 @@ namespace MgrPlatform.Placement.Assessments;
 internal sealed class WaitSimulator(
     Timeline timeline, ScriptSimulator simulator, OsdSimulator osds, ServiceSimulator services, Func<Operation, Outcome> answer)
 {
-    private const string WaitForPgs = "Wait with: while ceph pg stat | grep -qE 'degraded|recover'; do sleep 10; done";
+    private const string WaitForPgs = "Run one step at a time, and preview the next one after the cluster has recovered.";
 
     /// <summary>The health checks that follow from what is simulated.</summary>
     private static readonly string[] PredictedChecks =
@@ -101,7 +101,7 @@ internal sealed class WaitSimulator(
     private Reason? FindEarlyEnd() => FindPgs(PgState.BackfillWait | PgState.Backfilling) is null
         ? null
         : Reason.Warning("short_wait", "Ceph reports HEALTH_OK while data is only misplaced, so that wait can end before backfill does.")
-            with { Remedy = "Wait with 'ceph osd safe-to-destroy', or while 'ceph pg stat' shows remapped PGs." };
+            with { Remedy = "Wait with 'ceph osd safe-to-destroy'." };
 
     private bool IsMuted(string code) => (bool?)Daemons.HealthChecks?[code]?["muted"] == true;
 
