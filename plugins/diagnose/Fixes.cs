@@ -9,10 +9,7 @@ internal static class Fixes
     /// <param name="findings">In the order in which they are printed.</param>
     public static async Task ReviewAsync(List<Finding> findings, ClusterData cluster)
     {
-        // The host accepts all other commands, so they are no reason to load the placement model.
-        var entries = findings.Index()
-            .Where(static entry => entry.Item.Fix?.Contains("ceph osd ", StringComparison.Ordinal) == true)
-            .ToList();
+        var entries = findings.Index().Where(static entry => entry.Item.Fix is not null).ToList();
         if (entries.Count == 0)
         {
             return;

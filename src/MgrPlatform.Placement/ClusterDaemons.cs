@@ -36,11 +36,6 @@ public sealed class ClusterDaemons
     internal IEnumerable<MdsInfo> Mdss =>
         FsMap?.Filesystems.SelectMany(static system => system.MdsMap.Daemons.Values).Concat(FsMap.Standbys.Values) ?? [];
 
-    /// <summary>ceph-mgr 20.2.4 passes <c>osd ok-to-stop</c> for stops that block I/O. No fixed version of 20 is known.</summary>
-    internal bool HasLaxStopCheck => Managers.Select(name => MetadataOf(name)?.GetValueOrDefault("ceph_version") ?? "").Any(
-        static version => version.StartsWith("ceph version 20.", StringComparison.Ordinal)
-            && !version.Contains("MgrPlatform", StringComparison.Ordinal));
-
     /// <summary>By code; null if they are unknown.</summary>
     internal JsonObject? HealthChecks => field ??= Health.Length > 0 ? JsonNode.Parse(Health)?["checks"] as JsonObject : null;
 

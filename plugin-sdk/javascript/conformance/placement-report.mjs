@@ -7,7 +7,8 @@ export async function placementReport(model) {
   const { pool } = pg;
   const result = await model.whatIf({ out: [7], reweights: { 3: 0.5 }, rules: { ec: 'two' }, mapped: new Map([[pg.id, pg.crush]]) });
   const assessment = await model.assess({ script: 'osd out 7' }, true);
-  const [review] = await model.reviewFixes([{ script: 'osd in 0', kind: 'OUT', restoresIo: true, upmaps: { '1.0': [0, 1] } }], true);
+  const upmaps = new Map([['1.0', [0, 1]]]);
+  const [review] = await model.reviewFixes([{ script: 'osd in 0', kind: 'OUT', restoresIo: true, upmaps }], true);
   const { needs } = pool;
   const newOsds = [{ size: 9, crushWeight: 1.5, location: { host: 'b' } }];
   const preview = await model.preview({ script: 'osd down 7', input: Uint8Array.of(1), newOsds });

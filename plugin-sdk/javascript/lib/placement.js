@@ -117,17 +117,25 @@ function readRule({ name, unsupported, takes, limits, needs }) {
   return { rule: name, unsupported, allowed, limits: limits.map(camelCase), needs: needs ? readNeeds(needs) : null };
 }
 
+/**
+ * A replacer for JSON.stringify, which would turn a Map or a Set into an empty object.
+ * @type {(key: string, value: unknown) => unknown}
+ */
+function writeCollection(_key, value) {
+  if (value instanceof Map) return Object.fromEntries(value);
+  return value instanceof Set ? [...value] : value;
+}
+
 /** @type {(call: Call, method: string, params: object) => Promise<any>} */
 async function callBulk(call, method, params) {
-  const { path, value } = await call(method, params);
+  const { path, value } = await call(method, JSON.parse(JSON.stringify(params, writeCollection)));
   return path === undefined ? value : readJson(path);
 }
 
 /** @type {(call: Call, epoch: number, change: PlacementChange) => Promise<WhatIfResult>} */
 async function whatIf(call, epoch, change) {
-  // JSON would turn a Map or a Set into an empty object. Unknown members are passed on, so that the host refuses them.
-  const members = Object.entries(change).map(([name, value]) => [name, value instanceof Map ? Object.fromEntries(value) : value]);
-  const data = await callBulk(call, 'get_what_if', { epoch, change: { ...Object.fromEntries(members), out: [...change.out ?? []] } });
+  // Unknown members are passed on, so that the host refuses them.
+  const data = await callBulk(call, 'get_what_if', { epoch, change: { ...change, out: [...change.out ?? []] } });
   return {
     moves: data.moves.map((/** @type {unknown[]} */ [pg, source, target, bytes]) => ({ pg, source, target, bytes })),
     movedBytes: data.moved_bytes,

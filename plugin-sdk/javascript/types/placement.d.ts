@@ -165,7 +165,7 @@ export interface ProposedFix {
   /** Whether it is meant to unblock I/O. Less redundancy and unknown sizes then do not withhold it. */
   restoresIo?: boolean;
   /** By PG ID, the OSD arguments of `osd pg-upmap-items`. They apply before the script, in one step. */
-  upmaps?: Readonly<Record<string, readonly number[]>>;
+  upmaps?: Readonly<Record<string, readonly number[]>> | ReadonlyMap<string, readonly number[]>;
   /** Whether a job makes the moves gradually, and keeps the OSDs below their PG limit. */
   isPaced?: boolean;
   /** Whether to simulate the recovery after each failure too, which takes longer. */

@@ -12,10 +12,12 @@ internal sealed class Assessment
     // What the commands cause, apart from the state that they leave.
     private readonly List<Reason> _sideEffects = [];
     private readonly Timeline _timeline;
+    private readonly ServiceSimulator _services;
 
     private Assessment(Baseline baseline)
     {
         _timeline = new Timeline(baseline, new Outlook(baseline.Usage.Mapper, OsdStates.Of(baseline.Map), baseline));
+        _services = new ServiceSimulator(baseline.Daemons);
         Present = new PresentState(baseline, Before);
         Movement = _timeline.MovementTo(Before, estimatesHold: false);
     }
@@ -23,6 +25,7 @@ internal sealed class Assessment
     private Assessment(Assessment earlier)
     {
         _timeline = earlier._timeline.Copy();
+        _services = earlier._services.Copy();
         Present = earlier.Present;
         Movement = earlier.Movement;
     }
@@ -87,7 +90,7 @@ internal sealed class Assessment
             throw new ModuleCallException(-Math.Abs(error.Errno), $"a new OSD cannot be added: {error.Message}");
         }
 
-        var operations = new OperationSimulator(_timeline, simulator);
+        var operations = new OperationSimulator(_timeline, simulator, _services);
         Steps.AddRange(new RunbookSimulator(operations, request).Run(cancellationToken));
         DemoteBriefOverflows();
         Steps.ForEach(step => step.Reasons.AddRange(Present.FindGaps()));

@@ -58,6 +58,13 @@ internal static partial class CommandEffects
     /// <summary>Whether the simulation reads the option, or the option only changes the speed of background work.</summary>
     public static bool IsModelledOption(string name) => ModelledOption().IsMatch(name);
 
+    /// <summary>Many commands succeed without their target, which hides a typo.</summary>
+    /// <param name="reply">That of the simulated monitor.</param>
+    public static Reason? FindMissingTarget(string reply) =>
+        reply.Contains(" does not exist", StringComparison.Ordinal) || reply.Contains(" does not appear ", StringComparison.Ordinal)
+            ? Reason.NoTarget($"A target of the command is missing: {reply.TrimEnd(' ', '.')}.")
+            : null;
+
     /// <summary>The OSD map does not show which keys and client versions are in use.</summary>
     public static Reason? FindLockout(string prefix, JsonObject command)
     {

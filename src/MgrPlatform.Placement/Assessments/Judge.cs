@@ -18,13 +18,14 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     /// <summary>The unsafe ones first.</summary>
     public List<Reason> FindReasons()
     {
-        var full = FindFull();
+        var full = FindFullPools() ?? FindFull();
         var pgs = new PgJudge(baseline.Usage, before, after);
+        var ofStates = baseline.Usage.Measured.Statistics is { } reports ? new PgStateJudge(reports, before, after).FindReasons() : [];
         Reason?[] reasons =
         [
-            FindDeletedData(), FindPause(), .. pgs.FindHarm(), full, FindQuota(), FindPgLimit(),
+            FindDeletedData(), FindPause(), .. pgs.FindHarm(), full, FindQuota(), FindPgLimit(), .. ofStates,
             .. pgs.FindWarnings(), FindNewStops(), FindNewOverflows(), full is null ? FindNearFull() : null, FindHighFullRatio(),
-            FindMuchData(), FindUnknownSizes(), FindOldBuckets(),
+            FindMuchData(), FindUnusedClass(), FindUnknownSizes(), FindOldBuckets(),
         ];
         return [.. reasons.OfType<Reason>()];
     }
@@ -77,6 +78,11 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
             .ToList();
         return pools is [var first, ..] ? $"pool '{after.NameOf(first)}'{AndMore(pools.Count, "pool")}" : null;
     }
+
+    // The monitors mark a pool full if its rule can reach a full OSD, even if none of its PGs is there.
+    private Reason? FindFullPools() => FindPoolsThatBecome(static (_, pool) => pool.Flags.HasFlag(PoolFlags.Full)) is { } pools
+        ? Reason.Unsafe("full", $"Writes to {pools} stop, because its CRUSH rule then includes an OSD that is full.")
+        : null;
 
     private Reason? FindFull()
     {
@@ -178,6 +184,16 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     {
         var share = (double?)movement.Bytes / before.Pools.Sum(pool => pool.Value.Bytes * before.Map.Client.Pools[pool.Key].Size);
         return share > MuchData ? Reason.Warning("much_data", $"The change moves {Percent(share)} of the cluster's data.") : null;
+    }
+
+    private Reason? FindUnusedClass()
+    {
+        var tree = CrushIndex.Of(after.Map.Client.Crush);
+        var abandoned = before.Osds.Select(tree.ClassOf).Except(after.Osds.Select(tree.ClassOf)).OfType<string>().ToList();
+        var idle = before.Osds.Count(osd => abandoned.Contains(tree.ClassOf(osd) ?? "") && after.Map.IsIn(osd) && tree.WeightOf(osd) > 0);
+        return idle > 0
+            ? Reason.Warning("unused_osds", $"No pool then stores data on the {Count(idle, "OSD")} of class {Join(abandoned)}.")
+            : null;
     }
 
     /// <summary>The simulation creates only straw2 buckets. Ceph creates an older kind if the tunables do not allow those.</summary>

@@ -11,20 +11,27 @@ internal sealed class OperationSimulator
     private readonly Timeline _timeline;
     private readonly ScriptSimulator _simulator;
     private readonly OsdSimulator _osds;
-    private readonly WaitSimulator _waits;
     private readonly List<Selection> _rebooting = [];
 
-    public OperationSimulator(Timeline timeline, ScriptSimulator simulator)
+    // The reboots that no guard has observed. Their command can return before the host stops.
+    private readonly List<(Selection Daemons, Step Step)> _unguarded = [];
+    private readonly HashSet<string> _disabled = [];
+
+    public OperationSimulator(Timeline timeline, ScriptSimulator simulator, ServiceSimulator services)
     {
         _timeline = timeline;
         _simulator = simulator;
         _osds = new OsdSimulator(simulator, timeline.First);
-        Services = new ServiceSimulator(timeline.First.Daemons);
+        Services = services;
         Inventory = new Inventory(timeline.First.Map, timeline.First.Daemons, timeline.First.HostnameOf);
-        _waits = new WaitSimulator(timeline, simulator, _osds, Services, Answer);
+        Waits = new WaitSimulator(timeline, simulator, _osds);
     }
 
     public ServiceSimulator Services { get; }
+
+    public WaitSimulator Waits { get; }
+
+    public Timeline Timeline => _timeline;
 
     public Inventory Inventory { get; }
 
@@ -52,12 +59,33 @@ internal sealed class OperationSimulator
         }
     }
 
-    public void Wait(WaitGoal goal, Step step)
+    public void Wait(WaitGoal goal, Step step, bool hasFreshReports = false)
     {
         FinishReboots();
         step.Meanings.Add($"wait for {goal.Description}");
         step.TakesTime = true;
-        step.Add(_waits.Wait(goal));
+        step.Add(Waits.Wait(goal, hasFreshReports));
+    }
+
+    /// <summary>A guard cannot see a reboot that has yet to begin, so in the worst case it begins right after the guard's wait.</summary>
+    public void DelayUnguardedReboots(Step guard)
+    {
+        if (_unguarded is not [.., var (daemons, step)])
+        {
+            return;
+        }
+
+        var text = $"A guard can pass before the reboot in line {step.Command.Line} has begun.";
+        guard.SideEffects.Add(GuardAdvice.ShortWait(text, GuardAdvice.Wrap(step, Verb.Reboot)));
+        Stop(daemons, guard);
+        _rebooting.Add(daemons);
+        _simulator.Publish();
+    }
+
+    public void FinishGuardedReboots(Selection observed)
+    {
+        _unguarded.RemoveAll(reboot => !reboot.Daemons.Names.Except(observed.Names).Any());
+        FinishReboots();
     }
 
     public void Record(Step step)
@@ -72,7 +100,9 @@ internal sealed class OperationSimulator
         {
             case Verb.Send:
                 step.Meanings.Add(string.Join(' ', first.Words));
-                step.Add(Send(first.Words));
+                var outcome = Send(first.Words);
+                step.Add(outcome);
+                step.Add(new Outcome { Reason = CommandEffects.FindMissingTarget(outcome.Reply) });
                 break;
             case Verb.Sleep:
                 step.Meanings.Add("pause, without waiting for recovery");
@@ -89,6 +119,7 @@ internal sealed class OperationSimulator
                 var candidates = Inventory.Select(first.Target with { Type = "osd" }, _timeline.First.Map)?.Osds ?? [];
                 RequireDrained([.. candidates.Intersect(_osds.Draining)], step);
                 var (created, old) = _osds.Replace(candidates, reusesId: (first.Target.Id ?? first.Target.Place) is not null);
+                _disabled.Remove($"osd.{created}");
                 step.Meanings.Add($"create osd.{created} on a disk like that of the old osd.{old}");
                 break;
             case Verb.RequireDrained:
@@ -98,11 +129,27 @@ internal sealed class OperationSimulator
                 throw new CommandException(Errno.Busy, $"{NameOsds(used, Map)} must be down and out first");
             case Verb.RequireUnused:
                 break;
+            case Verb.Disable:
+                _disabled.UnionWith(Select(together).Names);
+                break;
+            case Verb.Enable:
+                _disabled.ExceptWith(Select(together).Names);
+                break;
             default:
+                step.SideEffects.AddRange(together.Where(one => Select([one]).IsEmpty).Select(DescribeSkip).OfType<Reason>());
                 Change(first.Verb, Select(together), step);
                 break;
         }
     }
+
+    /// <returns>Null if the script itself has removed the target, and now cleans up after it.</returns>
+    private Reason? DescribeSkip(Operation operation) => operation.Target switch
+    {
+        { IsOnlyIfDown: true } osd => Reason.NoTarget($"Rook purges only an OSD that is down, so it skips {osd}."),
+        var target when Inventory.Select(target, _timeline.First.Map) is { IsEmpty: true, Gap: null } =>
+            Reason.NoTarget($"There is no {target.Type ?? "daemon"} in {target.Place ?? "the cluster"}."),
+        _ => null,
+    };
 
     private void Change(Verb verb, Selection daemons, Step step)
     {
@@ -116,9 +163,18 @@ internal sealed class OperationSimulator
         step.Add(new Outcome(daemons.Gap));
         switch (verb)
         {
-            case Verb.Stop or Verb.Reboot:
+            case Verb.Stop:
                 Stop(daemons, step);
-                _rebooting.AddRange(verb == Verb.Reboot ? [daemons] : []);
+                break;
+            case Verb.Reboot:
+                // If the daemons are already stopped, it does not matter when the reboot begins.
+                if (daemons.Osds.Any(Map.IsUp) || daemons.Services.Any(Services.IsRunning))
+                {
+                    _unguarded.Add((daemons, step));
+                }
+
+                Stop(daemons, step);
+                _rebooting.Add(daemons);
                 break;
             case Verb.Restart:
                 Stop(daemons, step);
@@ -164,13 +220,13 @@ internal sealed class OperationSimulator
     }
 
     /// <summary>A host is back by the next step that does something else than reboot another one.</summary>
-    private void FinishReboots()
+    public void FinishReboots()
     {
         // A daemon that is down today may be broken, so only an explicit start brings it back.
         foreach (var host in _rebooting)
         {
-            _osds.Start(host.Osds.Except(_timeline.Before.States.FindDown()));
-            Services.SetRunning(host.Services.Where(Services.RunsToday), true);
+            _osds.Start(host.Osds.Except(_timeline.Before.States.FindDown()).Where(osd => !_disabled.Contains($"osd.{osd}")));
+            Services.SetRunning(host.Services.Where(Services.RunsToday).Except(_disabled), true);
         }
 
         _rebooting.Clear();
@@ -186,8 +242,9 @@ internal sealed class OperationSimulator
 
         if (osds.Intersect(_osds.Draining).Any())
         {
+            var names = string.Join(' ', osds.Select(static osd => $"osd.{osd}"));
             var text = $"Do not run '{step.Command.Text}' before the drain has finished. The result assumes that you wait for that.";
-            step.SideEffects.Add(Reason.Warning("assumed_wait", text));
+            step.SideEffects.Add(Reason.AssumedWait(text) with { Remedy = $"First wait with: mgrp guard remove {names} || exit" });
             Wait(WaitGoal.Drained, step);
         }
     }
@@ -200,7 +257,7 @@ internal sealed class OperationSimulator
             _osds.RemoveKey(osd ?? -1);
             if (osd is { } known ? !Map.IsUp(known) : !Services.IsRunning(entity))
             {
-                return new();
+                return new(Reply: Inventory.Select(Target.Daemon(entity), Map) is null ? $"{entity} does not exist" : "");
             }
         }
 
@@ -209,17 +266,12 @@ internal sealed class OperationSimulator
 
     private Outcome Answer(Operation check)
     {
-        if (check.Verb == Verb.Send)
-        {
-            return Send(check.Words);
-        }
-
         var daemons = Select([check]);
         var osds = daemons.Osds.Length > 0 ? Send(["osd", "ok-to-stop", .. daemons.Osds.Select(static osd => $"{osd}")]) : new();
         return osds with { Gap = osds.Gap ?? daemons.Gap, Reason = osds.Reason ?? Services.Answer("ok-to-stop", daemons.Services).Reason };
     }
 
-    private Selection Select(Operation[] operations)
+    public Selection Select(Operation[] operations)
     {
         var parts = Array.ConvertAll(operations, operation => Inventory.Select(operation.Target, Map)
             ?? throw new NotSimulatedException($"the cluster has no host, CRUSH bucket or daemon '{operation.Target}'"));
@@ -229,7 +281,7 @@ internal sealed class OperationSimulator
             Array.Find(parts, static part => part.Gap is not null)?.Gap);
     }
 
-    private static string Describe(Selection daemons)
+    public static string Describe(Selection daemons)
     {
         var osds = daemons.Osds.Length > 3 ? [Count(daemons.Osds.Length, "OSD")] : daemons.Osds.Select(static osd => $"osd.{osd}");
         return Join([.. osds.Concat(daemons.Services).DefaultIfEmpty("no daemon")]);

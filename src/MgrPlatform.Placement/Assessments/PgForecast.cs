@@ -20,8 +20,12 @@ internal sealed class PgForecast(ClusterUsage usage, Outlook now)
 
     /// <param name="hasAllOsds">Whether every OSD that was down has returned with its data.</param>
     /// <param name="movesMisplaced">Whether backfill also finishes for the PGs that have all their copies.</param>
-    public IPgStatistics AfterRecovery(bool hasAllOsds, bool movesMisplaced) =>
-        Predict(pg => movesMisplaced || !HasAllCopies(pg) ? Recover(pg, hasAllOsds) : pg.Info);
+    /// <param name="osds">Only the PGs of these OSDs recover; null for all PGs.</param>
+    public IPgStatistics AfterRecovery(bool hasAllOsds, bool movesMisplaced, IReadOnlySet<int>? osds = null) => Predict(pg =>
+    {
+        var isAwaited = osds is null || osds.Overlaps(pg.Copies.Osds) || osds.Overlaps(pg.Up);
+        return isAwaited && (movesMisplaced || !HasAllCopies(pg)) ? Recover(pg, hasAllOsds) : Write(pg);
+    });
 
     private static PgStat Edit(PgInfo info) => new(info, default);
 
@@ -110,7 +114,8 @@ internal sealed class PgForecast(ClusterUsage usage, Outlook now)
         var targets = ShardsOf(pg.Up, pg.Rule).Except(ShardsOf(running, pg.Rule)).ToList();
         if (targets.Count == 0)
         {
-            return Flags.HasFlag(OsdMapFlags.NoRecover) && pg.Info.State.NeedsRecovery();
+            var isFull = running.Any(osd => now.Map.Exists(osd) && now.Map.StateOf(osd).HasFlag(OsdState.Full));
+            return (isFull || Flags.HasFlag(OsdMapFlags.NoRecover)) && pg.Info.State.NeedsRecovery();
         }
 
         var isDegraded = ShardsOf(running, pg.Rule).Length < pg.Rule.Size;

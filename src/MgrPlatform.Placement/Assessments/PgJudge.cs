@@ -8,6 +8,7 @@ namespace MgrPlatform.Placement.Assessments;
 /// <summary>Compares each PG before and after a change. Totals would hide a bad PG that gets worse, or one that replaces another.</summary>
 internal sealed class PgJudge
 {
+    private readonly ClusterUsage _usage;
     private readonly Outlook _before;
     private readonly Outlook _after;
     private readonly WaitAdvice _advice;
@@ -15,6 +16,7 @@ internal sealed class PgJudge
 
     public PgJudge(ClusterUsage usage, Outlook before, Outlook after)
     {
+        _usage = usage;
         _before = before;
         _after = after;
         _advice = new WaitAdvice(usage, before, after);
@@ -34,7 +36,8 @@ internal sealed class PgJudge
 
     public Reason?[] FindHarm() => [FindLostData(), FindInactive() ?? FindWorseInactive() ?? FindNotRecovered(), FindTooFewSites()];
 
-    public Reason?[] FindWarnings() => [FindUnplaced(), FindUnmapped() ?? FindMissing(), FindFewerCopies(), FindUnknownCode()];
+    public Reason?[] FindWarnings() =>
+        [FindUnplaced(), FindUnmapped() ?? FindMissing(), .. FindWeakerPools(), FindLostCopies(), FindUnknownCode()];
 
     private static List<PgId> IdsOf(List<Change> changes) => changes.ConvertAll(static change => change.Pg);
 
@@ -125,27 +128,37 @@ internal sealed class PgJudge
         return osds;
     }
 
-    private Reason? FindFewerCopies()
+    private IEnumerable<Reason> FindWeakerPools()
     {
-        var changes = _changes.ToLookup(static change => change.Pg.Pool);
         foreach (var (id, old) in _before.Map.Client.Pools.Where(pool => _after.Pools.ContainsKey(pool.Key)))
         {
             var pool = _after.Map.Client.Pools[id];
-            var lost = changes[id].Sum(static change => change.LostCopies);
             var text = pool switch
             {
                 _ when pool.Size < old.Size => $"keeps {pool.Size} copies instead of {old.Size}",
                 _ when pool.MinSize < old.MinSize => $"accepts writes with {Count(pool.MinSize, "shard")} instead of {old.MinSize}",
-                _ when lost > 0 => $"lacks {Count(lost, "shard")} until they are recovered",
                 _ => null,
             };
             if (text is not null)
             {
-                return Reason.Warning("fewer_copies", $"Pool '{_after.NameOf(id)}' {text}.");
+                yield return Reason.Warning("fewer_copies", $"Pool '{_after.NameOf(id)}' {text}.");
             }
         }
+    }
 
-        return null;
+    private Reason? FindLostCopies()
+    {
+        if (Find(static change => change.LostCopies > 0) is not { } pgs)
+        {
+            return null;
+        }
+
+        var text = $"Recovery must restore {Count(pgs.Sum(static change => change.LostCopies), "shard")} in {Name(pgs)}.";
+        var destroyed = pgs.SelectMany(change => _usage.CopiesOf(change.Pg.Pool, change.Pg.Seed).Osds)
+            .Where(_after.States.IsGivenUp)
+            .ToHashSet();
+        var cause = destroyed.Count > 0 ? $" The copies on {NameOsds(destroyed, _before.Map)} are destroyed before they have moved." : "";
+        return Reason.Warning("fewer_copies", text + cause);
     }
 
     // With LRC and SHEC, it matters which shards are left, and not only how many.

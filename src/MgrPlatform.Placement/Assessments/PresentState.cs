@@ -9,9 +9,6 @@ namespace MgrPlatform.Placement.Assessments;
 /// <summary>What is already wrong with the cluster, and what is not known about it.</summary>
 internal sealed class PresentState
 {
-    private const PgState Unsettled = PgState.Peering | PgState.Activating | PgState.Creating;
-    private const PgState Backfill = PgState.Backfilling | PgState.BackfillWait | PgState.BackfillTooFull | PgState.BackfillUnfound;
-
     // The flags up to those of Ceph 20.2. Crimson OSDs have their own recovery code.
     private const OsdMapFlags KnownMapFlags = (OsdMapFlags)(((uint)OsdMapFlags.NoAutoscale << 1) - 1);
     private const PoolFlags KnownPoolFlags = (PoolFlags)(((ulong)PoolFlags.EcOptimizations << 1) - 1) & ~PoolFlags.Crimson;
@@ -27,6 +24,7 @@ internal sealed class PresentState
     private int _recovering;
     private int _backfilling;
     private int _unfound;
+    private int _damaged;
 
     public PresentState(Baseline baseline, Outlook outlook)
     {
@@ -59,6 +57,7 @@ internal sealed class PresentState
         [
             (_outlook.Pools.Values.Sum(static pool => pool.Inactive), "I/O has stopped for"),
             (_unfound, "Objects are unfound in"),
+            (_damaged, "A scrub has found damage in"),
             (_recovering, "Recovery has not finished for"),
             (_backfilling, "Backfill has not finished for"),
         ];
@@ -130,7 +129,8 @@ internal sealed class PresentState
             _outdated += IsOutdated(pg, copies.ReportedEpoch, cursor) ? 1 : 0;
             _unlocated += pg.State.NeedsRecovery() && !hasLocations ? 1 : 0;
             _recovering += pg.State.NeedsRecovery() ? 1 : 0;
-            _backfilling += pg.State.HasAny(Backfill) ? 1 : 0;
+            _backfilling += pg.State.HasAny(PgStateChecks.Backfill) ? 1 : 0;
+            _damaged += pg.State.HasAny(PgStateChecks.Damaged) ? 1 : 0;
             _unfound += copies.HasUnfound ? 1 : 0;
         }
     }
@@ -152,7 +152,7 @@ internal sealed class PresentState
             }
         }
 
-        return pg.State.HasAny(Unsettled) || !AreEqual(cursor.Up, pg.Up) || !AreEqual(cursor.Acting, pg.Acting);
+        return pg.State.HasAny(PgStateChecks.Unsettled) || !AreEqual(cursor.Up, pg.Up) || !AreEqual(cursor.Acting, pg.Acting);
 
         static bool AreEqual(ReadOnlySpan<int> mapped, IReadOnlyList<int> reported) =>
             mapped.SequenceEqual(reported as int[] ?? [.. reported]);

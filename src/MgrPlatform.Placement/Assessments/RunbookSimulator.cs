@@ -33,9 +33,10 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
         {
             // The tool continues after the script has ended.
             var last = _steps.FindLast(static step => step.Operations.Exists(IsDrain))!;
-            operations.Wait(WaitGoal.Drained, last);
+            operations.Wait(WaitGoal.Drained, last, hasFreshReports: true);
         }
 
+        GuardAdvice.AddTo(_steps);
         return _steps;
     }
 
@@ -43,7 +44,7 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
 
     private static bool IsDrain(Operation operation) => operation.Verb is Verb.Drain or Verb.DrainForReplacement;
 
-    private static bool ChangesNothing(Operation operation) => operation.IsCheck || operation.Verb == Verb.Sleep;
+    private static bool ChangesNothing(Operation operation) => operation.ChangesNothing;
 
     private void Attempt(Step step, bool isAlone)
     {
@@ -52,8 +53,8 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
         try
         {
             translated = Translate(step.Command);
-            RequireKnown(isAlone && IsShortForm(step.Command) ? translated.Select(static operation => operation.Target) : []);
-            Simulate(step, translated);
+            RequireKnown(isAlone && step.Command.IsShortForm ? translated.Select(static operation => operation.Target) : []);
+            Simulate(step, step.Command, translated);
         }
         catch (NotSimulatedException gap)
         {
@@ -72,38 +73,73 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
 
     private int? FindGap() => _steps.FindLast(static step => step.Gap is not null)?.Command.Line;
 
-    private void Simulate(Step step, Operation[] translated)
+    private void Simulate(Step step, ScriptCommand command, Operation[] translated)
     {
-        var command = step.Command;
         if (command.Loop is { } loop)
         {
-            if (!Array.TrueForAll(translated, ChangesNothing))
-            {
-                throw new NotSimulatedException("it is unknown how often it repeats its changes");
-            }
+            SimulateLoop(step, command, loop, translated);
+        }
+        else if (command.Guard is { } guard)
+        {
+            RequireCertain(command);
+            SimulateGuard(step, guard, translated);
+        }
+        else if (!command.IsConditional || !Array.TrueForAll(translated, ChangesNothing))
+        {
+            RequireCertain(command);
+            operations.Run(translated, step);
+        }
+    }
 
-            var goal = WaitGoal.Of(loop, Array.FindAll(translated, static operation => operation.IsCheck));
-            if (goal is not null)
-            {
-                RequireCertain(command);
-                operations.Wait(goal, step);
-                return;
-            }
-
-            translated = [new Operation(Verb.Sleep, new Target())];
+    private void SimulateLoop(Step step, ScriptCommand command, ScriptLoop loop, Operation[] translated)
+    {
+        if (!Array.TrueForAll(translated, ChangesNothing) || loop.Commands.Any(static inner => inner.Guard is not null))
+        {
+            throw new NotSimulatedException("it is unknown how often it repeats its changes");
         }
 
-        if (command.IsConditional && Array.TrueForAll(translated, ChangesNothing))
+        if (WaitGoal.Of(loop) is { } goal)
+        {
+            RequireCertain(command);
+            operations.Wait(goal, step);
+            return;
+        }
+
+        step.Meanings.Add("a loop that can end at once");
+        step.EndsAtOnce = true;
+        step.TakesTime = true;
+        if (loop.Commands.Any(static inner => inner is { IsComment: false, Words: ["ceph", ..] }))
+        {
+            throw new NotSimulatedException("it is unknown whether and when it ends");
+        }
+    }
+
+    private void SimulateGuard(Step step, ScriptGuard guard, Operation[] change)
+    {
+        var simulator = new GuardSimulator(operations, change, step);
+        simulator.WaitBefore();
+        if (guard.Commands.Count == 0)
         {
             return;
         }
 
-        RequireCertain(command);
-        operations.Run(translated, step);
-    }
+        try
+        {
+            foreach (var command in guard.Commands.Where(IsCommand))
+            {
+                Simulate(step, command, Translate(command));
+            }
+        }
+        catch (NotSimulatedException gap) when (step.Operations.Count == 0)
+        {
+            // The later lines are judged as if the command did what the guard declares.
+            step.Add(new Outcome(gap.Message));
+            operations.Run(change, step);
+        }
 
-    private static bool IsShortForm(ScriptCommand command) =>
-        command is { RemoteHost: null, Words: ["reboot" or "stop" or "start" or "restart" or "remove", _, ..] };
+        operations.Record(step);
+        simulator.WaitAfter();
+    }
 
     private static void RequireCertain(ScriptCommand command)
     {
@@ -128,6 +164,7 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
         { IsComment: true } => throw new NotSimulatedException(
             "it may be a comment or root's prompt; use --prompts for prompts, or start a comment with ##"),
         { Loop: { } loop } => [.. loop.Commands.Where(IsCommand).SelectMany(Translate)],
+        { Guard: { } guard } => [.. guard.Change.Where(IsCommand).SelectMany(Translate)],
         { AssumedOutput: { } output } when output != OutputOf(command) => throw new NotSimulatedException(
             "the script has changed the OSDs that it lists"),
         _ => LineTranslator.Translate(command.Words, HostOf(command)),

@@ -68,11 +68,14 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
 
     public void BootOsds(IEnumerable<int> osds) => _monitor.BootOsds(osds);
 
-    public IEnumerable<KeyValuePair<string, Wire.Maps.Health.HealthCheck>> CheckHealth() => _monitor.CheckHealth();
-
     /// <returns>Null without statistics.</returns>
     public (int Code, string Text)? CheckDestroy(SortedSet<int> osds) =>
         timeline.PredictReports() is { } reports && new DestroyCheck(reports, Map, osds) is var check ? (check.Code, check.Text) : null;
+
+    /// <summary>Ceph's checks pass for an OSD that does not exist.</summary>
+    public Reason? FindMissing(IEnumerable<int> osds) => osds.Where(osd => !Map.Exists(osd)).ToList() is [var first, ..]
+        ? Reason.NoTarget($"osd.{first} does not exist, so a check of it proves nothing.")
+        : null;
 
     /// <inheritdoc cref="ScratchMonitor.PredictAutoOuts"/>
     public int[] PredictAutoOuts() => _monitor.PredictAutoOuts();
@@ -129,7 +132,7 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
             : CheckDestroy(osds)!.Value;
         return new(Reply: text)
         {
-            Reason = code == 0 ? null : Reason.Unsafe("check_failed", $"'{prefix}' fails: {text.TrimEnd(' ', '.')}."),
+            Reason = code == 0 ? FindMissing(osds) : Reason.Unsafe("check_failed", $"'{prefix}' fails: {text.TrimEnd(' ', '.')}."),
         };
     }
 
@@ -212,7 +215,7 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
     {
         var isForced = command.ContainsKey("force") || command.ContainsKey("yes_i_really_mean_it");
         var osd = OsdIds.Parse($"{command["id"]}", out _);
-        if (!isForced && osd is not null && CheckDestroy([osd.Value]) is (not 0, var text))
+        if (!isForced && osd is not null && CheckDestroy([osd.Value]) is (not 0 and var code, var text) && !WasAwaited(code, osd.Value))
         {
             throw new CommandException(Errno.Busy, $"{text.TrimEnd(' ', '.')}, so the command needs --force");
         }
@@ -220,6 +223,9 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
         var id = command["id"]!.DeepClone();
         return _monitor.Run(new JsonObject { ["prefix"] = $"{prefix}-actual", ["id"] = id, ["yes_i_really_mean_it"] = true });
     }
+
+    /// <summary>Other PGs may or may not be clean after a wait has emptied an OSD. Either way, removing that OSD does no harm.</summary>
+    private bool WasAwaited(int code, int osd) => code == -Errno.TryAgain && timeline.HasWaited && timeline.WasSafeToDestroy([osd]);
 
     private void ReachNewPgTargets(OsdMap before)
     {

@@ -18,8 +18,6 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
     private readonly HashSet<string> _down = [];
     private readonly Dictionary<string, int> _maxMds = [];
 
-    public bool HasMonitorDown => daemons.Monitors.Except(_removed).Any(name => !IsRunning(name));
-
     private HashSet<string> InitiallyDown => field ??=
     [
         .. daemons.Monitors.Except(daemons.FindQuorum() ?? daemons.Monitors),
@@ -29,6 +27,17 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
     private IEnumerable<MdsMap> FileSystems => daemons.FsMap?.Filesystems.Select(static system => system.MdsMap) ?? [];
 
     private IEnumerable<string> Offline => _failed.Union(_down);
+
+    public ServiceSimulator Copy()
+    {
+        var copy = new ServiceSimulator(daemons);
+        _running.ToList().ForEach(entry => copy._running.Add(entry.Key, entry.Value));
+        _maxMds.ToList().ForEach(entry => copy._maxMds.Add(entry.Key, entry.Value));
+        copy._removed.UnionWith(_removed);
+        copy._failed.UnionWith(_failed);
+        copy._down.UnionWith(_down);
+        return copy;
+    }
 
     public bool RunsToday(string name) => !InitiallyDown.Contains(name);
 
@@ -97,6 +106,8 @@ internal sealed class ServiceSimulator(ClusterDaemons daemons)
             case ["mon" or "mds", "ok-to-stop" or "ok-to-rm", _, ..]:
                 string[] names = [.. words.Skip(2).Select(id => $"{words[0]}.{id}")];
                 return names.Except(daemons.Names).Any() ? null : Answer($"{words[0]} {words[1]}", names, words[1] == "ok-to-rm");
+            case ["mgr", "fail", var id] when daemons.KnowsManagers && !daemons.Managers.Contains($"mgr.{id}") && !id.All(char.IsDigit):
+                return new(Reply: $"mgr.{id} does not exist");
             case ["mgr", "fail", ..]:
                 return new();
             case ["mds", "fail", _, ..]:

@@ -29,6 +29,9 @@ internal sealed class Step(ScriptCommand command)
     /// <summary>Whether it waits or sleeps, so that data can move.</summary>
     public bool TakesTime { get; set; }
 
+    /// <summary>Whether it is a loop that proves nothing.</summary>
+    public bool EndsAtOnce { get; set; }
+
     /// <summary>What it does, up to the operation that is being simulated.</summary>
     public List<Operation> Operations { get; } = [];
 

@@ -1,4 +1,5 @@
 using MgrPlatform.Placement.Copies;
+using MgrPlatform.Placement.Safety;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Placement.Assessments;
@@ -27,11 +28,29 @@ internal sealed class Timeline(Baseline baseline, Outlook before)
     /// <summary>What the script has made worse since its last wait.</summary>
     public List<Reason> Reasons => _reasons ??= new Judge(Current, _settled, Now, MovementTo(Now, estimatesHold: false)).FindReasons();
 
+    public bool HasWaited => _settled != Before;
+
+    /// <summary>Whether an OSD has started since the last wait. Ceph's reports may not show that yet.</summary>
+    public bool HasRestarts => _settled.Osds.Any(osd => _settled.States.IsUp(osd) && Now.States.IsUp(osd)
+        && Now.States.Map.Daemons.Infos[osd].UpFrom != _settled.States.Map.Daemons.Infos[osd].UpFrom);
+
+    /// <summary>The answer after the last wait, which Ceph can repeat until the PGs have reported the later steps.</summary>
+    public bool WasSafeToDestroy(SortedSet<int> osds) =>
+        _settledUsage.Statistics is { } reports && new DestroyCheck(reports, _settled.Map, osds).Code == 0;
+
     /// <summary>Null without real reports to start from.</summary>
     public IPgStatistics? PredictReports() =>
         First.Usage.Statistics is null || Now == Before ? First.Usage.Statistics : new PgForecast(Current.Usage, Now).AfterPeering();
 
     public Timeline Copy() => (Timeline)MemberwiseClone();
+
+    /// <summary>A copy whose <see cref="Reasons"/> are only those of further changes.</summary>
+    public Timeline StartAgain()
+    {
+        var copy = Copy();
+        (copy._settled, copy._reasons) = (Now, []);
+        return copy;
+    }
 
     public void Configure(OsdSettings settings) => Current = Current with { Settings = settings };
 
@@ -59,11 +78,12 @@ internal sealed class Timeline(Baseline baseline, Outlook before)
 
     /// <summary>Lets recovery and backfill run as far as they can.</summary>
     /// <param name="movesMisplaced">False if the wait ends as soon as no PG lacks a copy.</param>
-    public void Recover(bool movesMisplaced)
+    /// <param name="osds">Only the PGs of these OSDs recover; null for all PGs.</param>
+    public void Recover(bool movesMisplaced, IReadOnlySet<int>? osds = null)
     {
         var hasAllOsds = Before.States.FindDown() is [_, ..] down && Array.TrueForAll(down, Now.States.IsUp)
             && Now.States.FindDown().Length == 0 && Now.States.GivenUp is null;
-        var reports = new PgForecast(Current.Usage, Now).AfterRecovery(hasAllOsds, movesMisplaced);
+        var reports = new PgForecast(Current.Usage, Now).AfterRecovery(hasAllOsds, movesMisplaced, osds);
         var stuck = reports.PgsInState(static state => !state.IsKnownClean()).ToHashSet();
         var stillNeeded = Now.States.GivenUp?.Where(osd => !Now.Map.IsUp(osd) || reports.PgsOf(osd).Any(stuck.Contains)).ToHashSet();
         _finished = MovementTo(Now, estimatesHold: false);

@@ -1,136 +1,89 @@
-using MgrPlatform.Placement.Copies;
+using MgrPlatform.Commands;
 using MgrPlatform.Placement.Runbooks;
-using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Maps.Pg;
 using static MgrPlatform.Placement.Assessments.Wording;
 
 namespace MgrPlatform.Placement.Assessments;
 
-/// <summary>Lets time pass until a loop's goal is reached, or finds that it never is.</summary>
-/// <param name="answer">Runs a check such as <c>ok-to-stop</c>.</param>
-internal sealed class WaitSimulator(
-    Timeline timeline, ScriptSimulator simulator, OsdSimulator osds, ServiceSimulator services, Func<Operation, Outcome> answer)
+/// <summary>Lets time pass until a goal is reached, or finds that it never is. Only the PGs that the goal depends on recover.</summary>
+internal sealed class WaitSimulator(Timeline timeline, ScriptSimulator simulator, OsdSimulator osds)
 {
-    private const string WaitForPgs = "Run one step at a time, and preview the next one after the cluster has recovered.";
+    /// <param name="hasFreshReports">False if the test can be answered from reports that are older than the previous step.</param>
+    public Outcome Wait(WaitGoal goal, bool hasFreshReports)
+    {
+        if (goal.Osds is null)
+        {
+            return Wait(goal.Description, osds.Draining.ToHashSet(), FindUndrained, hasFreshReports);
+        }
 
-    /// <summary>The health checks that follow from what is simulated.</summary>
-    private static readonly string[] PredictedChecks =
-        ["PG_DEGRADED", "PG_AVAILABILITY", "OBJECT_MISPLACED", "OSDMAP_FLAGS", "OSD_FLAGS", "OSD_DOWN", "OSD_HOST_DOWN", "MON_DOWN"];
+        var named = OsdIds.ParseList(goal.Osds, simulator.Map, out var error) ?? throw new CommandException(Errno.Invalid, error);
+        var outcome = !hasFreshReports && timeline.WasSafeToDestroy(named)
+            ? new()
+            : Wait(goal.Description, named, () => simulator.CheckDestroy(named) is (not 0, var text) ? text : null, hasFreshReports);
+        return outcome with { Reason = outcome.Reason ?? simulator.FindMissing(named) };
+    }
 
-    private ClusterDaemons Daemons => timeline.First.Daemons;
-
-    /// <summary>A loop whose goal is already reached ends at once, and nothing recovers.</summary>
-    public Outcome Wait(WaitGoal goal)
+    /// <param name="awaited">The OSDs whose PGs recover first.</param>
+    /// <param name="findObstacle">Returns null once the goal is reached.</param>
+    public Outcome Wait(string goal, IReadOnlySet<int> awaited, Func<string?> findObstacle, bool hasFreshReports = true)
     {
         if (timeline.First.Usage.Statistics is not { UnknownPgCount: 0 })
         {
             return new(Gap: "the states of some PGs are unknown");
         }
 
-        var obstacle = FindObstacle(goal);
-        var usesOkToStop = goal.Check is { Verb: Verb.CheckStop } or { Words: ["osd", "ok-to-stop", ..] };
-        if (obstacle is not null && usesOkToStop && Daemons.HasLaxStopCheck)
+        if (findObstacle() is null)
         {
-            var early = Reason.Warning("short_wait", "'ok-to-stop' of ceph-mgr 20.2 overlooks PGs, so that wait can end too early.");
-            return new() { Reason = early with { Remedy = WaitForPgs } };
+            return new();
         }
 
-        if (obstacle is not null && timeline.Current.Settings.FindOsdsWithoutRecovery(simulator.Map) is [_, ..] refusing)
+        if (timeline.Current.Settings.FindOsdsWithoutRecovery(simulator.Map) is [_, ..] refusing)
         {
             return new(Gap: $"osd_max_backfills is 0 for {NameOsds(refusing, simulator.Map)}, which can stop all recovery and backfill");
         }
 
-        if (obstacle is not null)
+        var canMissRestart = !hasFreshReports && timeline.HasRestarts;
+        if (Recover(awaited, movesMisplaced: false) is null || Recover(awaited, movesMisplaced: true) is null)
         {
-            Recover(goal);
-            obstacle = FindObstacle(goal);
+            return new();
         }
 
+        // For example, an OSD that is down is safe to destroy only when all PGs are clean.
+        var obstacle = Recover(null, movesMisplaced: true);
         if (obstacle is not null && simulator.PredictAutoOuts() is [_, ..] down)
         {
             simulator.MarkOut(down);
             simulator.Publish();
-            Recover(goal);
-            obstacle = FindObstacle(goal);
+            obstacle = Recover(null, movesMisplaced: true);
         }
 
         if (obstacle is null)
         {
-            return new() { Reason = goal.NeedsHealthOk ? FindEarlyEnd() ?? FindOtherChecks() : null };
+            return new(canMissRestart ? "it can end before the PGs have reported the restart before it; use 'mgrp guard'" : null);
         }
 
-        var text = $"The wait for {goal.Description} never ends: {obstacle.TrimEnd('.')}.";
+        var text = $"The wait for {goal} never ends: {obstacle.TrimEnd(' ', '.')}.";
         return new() { Reason = Reason.Unsafe("endless_wait", text) with { Remedy = FindCause() } };
-    }
 
-    private void Recover(WaitGoal goal)
-    {
-        timeline.Recover(goal.AwaitsBackfill);
-        osds.RemoveDrained();
-        if (simulator.Publish())
+        string? Recover(IReadOnlySet<int>? scope, bool movesMisplaced)
         {
-            timeline.Recover(goal.AwaitsBackfill);
+            timeline.Recover(movesMisplaced, scope);
+            osds.RemoveDrained();
+            simulator.Publish();
+            return findObstacle();
         }
     }
 
-    private string? FindObstacle(WaitGoal goal) => goal switch
-    {
-        { Check: { } check } => answer(check) switch
-        {
-            { Gap: { } gap } => throw new NotSimulatedException(gap),
-            { Reason.IsGap: true } => throw new NotSimulatedException("only the cluster can answer its check"),
-            var outcome => outcome.Reason?.Text,
-        },
-        { NeedsDrain: true } => osds.Draining.Count > 0 ? $"data stays on {NameOsds(osds.Draining, simulator.Map)}" : null,
-
-        // By default, misplaced objects raise no warning.
-        { NeedsHealthOk: true } => FindWarning() ?? FindPgs(PgState.Degraded | PgState.Undersized | PgState.Down | PgState.Incomplete),
-        _ => FindPgs(goal.States),
-    };
-
-    private string? FindPgs(PgState states) => timeline.PredictReports()!.PgsInState(state => state.HasAny(states)).ToList() is [_, ..] pgs
-        ? $"Ceph cannot finish the recovery of {NamePgs(pgs, timeline.Now)}"
-        : null;
-
-    private string? FindWarning()
-    {
-        var warning = simulator.CheckHealth().FirstOrDefault(check => PredictedChecks.Contains(check.Key) && !IsMuted(check.Key));
-        return warning.Value is { } raised ? $"Ceph warns '{raised.Summary}'" : services.HasMonitorDown ? "a monitor is down" : null;
-    }
-
-    private Reason? FindEarlyEnd() => FindPgs(PgState.BackfillWait | PgState.Backfilling) is null
-        ? null
-        : Reason.Warning("short_wait", "Ceph reports HEALTH_OK while data is only misplaced, so that wait can end before backfill does.")
-            with { Remedy = "Wait with 'ceph osd safe-to-destroy'." };
-
-    private bool IsMuted(string code) => (bool?)Daemons.HealthChecks?[code]?["muted"] == true;
-
-    private Reason? FindOtherChecks()
-    {
-        var others = Daemons.HealthChecks?.Select(static check => check.Key).Except(PredictedChecks).Where(code => !IsMuted(code)).ToList();
-        return others switch
-        {
-            null => Reason.NotSimulated("The health checks are unknown, so a wait for HEALTH_OK may never end."),
-            [] => null,
-            _ => Reason.Warning("endless_wait", $"A wait for HEALTH_OK does not end while Ceph reports {Join(others)}."),
-        };
-    }
+    private string? FindUndrained() => osds.Draining.Count > 0 ? $"data stays on {NameOsds(osds.Draining, simulator.Map)}" : null;
 
     private string? FindCause()
     {
-        var now = timeline.Now;
-        if (PresentState.NameRecoveryFlags(now.Map) is { } flags)
+        if (PresentState.NameRecoveryFlags(timeline.Now.Map) is { } flags)
         {
             return $"Unset {flags} before the wait.";
         }
 
-        if (now.Pools.Values.Any(static pool => pool.Pgs.Any(static pg => pg.Unmapped > 0)))
-        {
-            return "First add OSDs or failure domains, so that CRUSH finds a place for every shard.";
-        }
-
-        return now.Map.Client.Flags.HasFlag(OsdMapFlags.NoOut) && now.States.FindDown().Length == 0
-            ? $"While noout is set, the health is never OK. {WaitForPgs}"
+        return timeline.Now.Pools.Values.Any(static pool => pool.Pgs.Any(static pg => pg.Unmapped > 0))
+            ? "First add OSDs or failure domains, so that CRUSH finds a place for every shard."
             : null;
     }
 }

@@ -1,8 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement.Assessments;
-using MgrPlatform.Placement.Runbooks;
-using MgrPlatform.Placement.Shell;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Placement.Reviews;
@@ -11,7 +9,7 @@ namespace MgrPlatform.Placement.Reviews;
 /// Decides which fixes may be recommended. Operators run one fix or paste them all, so each must pass alone, and on top of the accepted
 /// ones before it.
 /// </summary>
-/// <param name="loadBaseline">Called only if a fix needs a simulation.</param>
+/// <param name="loadBaseline">Called for the first fix.</param>
 internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budget, CancellationToken cancellationToken)
 {
     private const string OneAtATime = "Apply the other fixes first, and then check again.";
@@ -32,11 +30,6 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         var key = (fix.Change.Script, fix.RestoresIo, fix.IsPaced);
         return _reviewed.TryGetValue(key, out var known) ? known : _reviewed[key] = Decide(fix);
     }
-
-    /// <summary>The monitors judge <c>require-osd-release</c> by their own features, which a copy of the OSD map lacks.</summary>
-    private static bool NeedsSimulation(AssessmentRequest change) => change.UpmapItems.Count > 0
-        || ScriptReader.Read(change, static _ => null).Exists(static command =>
-            CephLine.RemoveClientOptions(command.Words.SkipWhile(static word => word == "ceph")) is ["osd", not "require-osd-release", ..]);
 
     private static List<Reason> ReasonsOf(FixRequest fix, Assessment assessment) =>
         assessment.Reasons.FindAll(reason => !(fix.IsPaced && reason.Code == "pg_limit"));
@@ -71,11 +64,6 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
-            if (!NeedsSimulation(fix.Change))
-            {
-                return new Review(true, fix.MovesData ? FixWording.UnknownMovement : null) { MovesData = fix.MovesData };
-            }
-
             return budget.Take(fix.Kind) is { } limit ? Unassessed(limit, OneAtATime) : Simulate(fix);
         }
         catch (ModuleCallException error)
@@ -92,11 +80,16 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
     {
         var alone = Unchanged.Then(fix.Change, cancellationToken);
         var reasons = ReasonsOf(fix, alone);
+        var changesMap = alone.After != alone.Before;
+        if (!changesMap && !fix.Change.Rebuilds)
+        {
+            budget.Refund(fix.Kind);
+        }
 
         // For example, a change to a straw bucket.
         var hasUnknownMoves = alone.Steps.Exists(static step => step.Gap is not null && step.Command.Words.Contains("crush"));
         var movesData = fix.MovesData || hasUnknownMoves || alone.Movement.ShardCount > 0;
-        var bytes = hasUnknownMoves ? null : alone.Movement.Bytes;
+        var bytes = hasUnknownMoves || !changesMap ? null : alone.Movement.Bytes;
         var review = FindObjection(fix, alone, reasons)
             ?? AddToAccepted(fix, alone)
             ?? new Review(true, FixWording.EffectOf(alone, reasons, movesData)) { BytesMoved = bytes };

@@ -17,7 +17,7 @@ internal static class FixWording
             sentences.Add($"It drops {Count(assessment.DroppedUpmaps, "upmap")}, which reverting it does not restore.");
         }
 
-        var shown = reasons.Where(reason => reason.Code != "not_simulated" && (movesData || reason.Code != "unknown_sizes"));
+        var shown = movesData ? reasons : reasons.Except(assessment.Present.FindGaps());
         sentences.AddRange(shown.Select(static reason => reason.Text));
         return sentences.Count > 0 ? string.Join(' ', sentences.Distinct()) : null;
     }
@@ -39,7 +39,7 @@ internal static class FixWording
         var (movement, after) = (assessment.Movement, assessment.After);
         if (movement.ShardCount == 0)
         {
-            yield return assessment.Steps.TrueForAll(static step => step.Gap is null)
+            yield return after != assessment.Before && assessment.Steps.TrueForAll(static step => step.Gap is null)
                 ? "It remaps no PG by itself. Data that moves as a consequence is not simulated."
                 : UnknownMovement;
             yield break;

@@ -15,6 +15,9 @@ internal sealed class ReviewBudget(long pgCount, bool isThorough)
     private readonly Dictionary<string, int> _counts = [];
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
+    /// <summary>A fix that leaves the OSD map unchanged maps no PG, so it does not count.</summary>
+    public void Refund(string kind) => _counts[kind]--;
+
     /// <summary>Counts by kind, so that many fixes of one kind do not displace all others.</summary>
     /// <returns>Why the fix may not be simulated; null if it may.</returns>
     public string? Take(string kind)

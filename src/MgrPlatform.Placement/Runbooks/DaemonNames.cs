@@ -18,6 +18,9 @@ internal static partial class DaemonNames
         return target.Id is null && !IsAuxiliary(target.Type) ? target with { Place = line.Host } : target;
     }
 
+    public static IEnumerable<Target> OfCephUnits(string[] units, ToolLine line) =>
+        units.Where(static unit => Unit().IsMatch(unit) || UnknownValue.IsIn(unit)).Select(unit => OfUnit(unit, line));
+
     public static IEnumerable<Target> OfDeployments(string[] names, ToolLine line) => names
         .Where(static name => !IsDeployment(name))
         .DefaultIfEmpty(line.Value("l") ?? line.Value("selector") ?? "")

@@ -7,7 +7,12 @@ namespace MgrPlatform.Placement.Runbooks;
 /// <summary>The daemons that a target selects.</summary>
 /// <param name="Services">Monitors, managers and MDSs, such as <c>mon.a</c>.</param>
 /// <param name="Gap">Why there may be more.</param>
-internal sealed record Selection(int[] Osds, string[] Services, string? Gap = null);
+internal sealed record Selection(int[] Osds, string[] Services, string? Gap = null)
+{
+    public bool IsEmpty => Osds.Length + Services.Length == 0;
+
+    public IEnumerable<string> Names => Osds.Select(static osd => $"osd.{osd}").Concat(Services);
+}
 
 /// <summary>Knows where each daemon runs, from the CRUSH tree and from the host names that daemons report.</summary>
 /// <param name="first">The map before the script. A host or an OSD that the script has removed is still a valid name.</param>
@@ -27,7 +32,7 @@ internal sealed partial class Inventory(OsdMap first, ClusterDaemons daemons, Fu
         if (target is { Type: "osd", Id: { } id })
         {
             return OsdIds.Parse(id, out _) is { } osd && (first.Exists(osd) || map.Exists(osd))
-                ? new Selection(map.Exists(osd) ? [osd] : [], [])
+                ? new Selection(map.Exists(osd) && !(target.IsOnlyIfDown && map.IsUp(osd)) ? [osd] : [], [])
                 : null;
         }
 
@@ -43,6 +48,12 @@ internal sealed partial class Inventory(OsdMap first, ClusterDaemons daemons, Fu
         if (!Knows(place) && FindBucket(map, place) is null)
         {
             return null;
+        }
+
+        if (target.Device is { } disk
+            && !Restrict(new Selection([.. OsdsOf(first)], []), place, first).Osds.Any(osd => Uses(osd, disk, first)))
+        {
+            throw new NotSimulatedException($"no OSD reports {disk} of {place}, so it may hold the operating system or other data");
         }
 
         var local = Restrict(all, place, map);

@@ -10,6 +10,10 @@ internal enum Verb
     Start,
     Restart,
 
+    /// <summary>The daemons no longer start when their host boots.</summary>
+    Disable,
+    Enable,
+
     /// <summary>Unlike a restart, the command returns while the host is still down.</summary>
     Reboot,
 
@@ -37,6 +41,9 @@ internal enum Verb
 /// <param name="Device">The path of a disk on that host.</param>
 internal sealed record Target(string? Type = null, string? Id = null, string? Place = null, string? Device = null)
 {
+    /// <summary>The tool skips an OSD that is up.</summary>
+    public bool IsOnlyIfDown { get; init; }
+
     public static Target Osd(string id) => new("osd", id.StartsWith("osd.", StringComparison.Ordinal) ? id[4..] : id);
 
     /// <summary>A name such as <c>mon.a</c>, or a type alone.</summary>
@@ -52,6 +59,8 @@ internal sealed record Operation(Verb Verb, Target Target)
 
     /// <summary>Whether it only asks if a change is safe.</summary>
     public bool IsCheck => Verb == Verb.CheckStop || CephLine.IsCheck(Words);
+
+    public bool ChangesNothing => IsCheck || Verb == Verb.Sleep;
 
     public IEnumerable<string> Values => Words.Concat([Target.Type, Target.Id, Target.Place, Target.Device]).OfType<string>();
 

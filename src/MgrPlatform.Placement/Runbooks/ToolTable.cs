@@ -23,23 +23,35 @@ internal static class ToolTable
             Systemd(line, ["stop", .. line.Words.Skip(1)]),
         ["ceph", "orch", .. var rest] => Orchestrator(line, rest),
         ["cephadm", "unit", var action] when VerbOf(action) is { } verb && NamedDaemon(line) is { } daemon => Do(verb, daemon),
-        ["cephadm", "rm-daemon"] when NamedDaemon(line) is { } daemon => Do(Stop, daemon),
+        ["cephadm", "rm-daemon"] when NamedDaemon(line) is { } daemon => KeepDown(daemon),
         ["pveceph", .. var rest] => Proxmox(line, rest),
         ["microceph", .. var rest] => line.Has("dry-run") || line.Has("check-only") ? [] : MicroCeph(line, rest),
         ["snap", var action, "microceph" or "microceph.osd" or "microceph.mon" or "microceph.mgr" or "microceph.mds"]
-            when VerbOf(action) is { } verb => Do(verb, new Target(line.Words[2].Split('.').ElementAtOrDefault(1), Place: line.Host)),
+            when VerbOf(action) is { } verb => Snap(line, verb),
         ["kubectl", .. var rest] => line.Has("dry-run") ? [] : Rook(line, [.. rest.SelectMany(static word => word.Split('/'))]),
         _ => Disks(line),
     };
 
     private static Operation[]? Systemd(ToolLine line, string[] words) => words switch
     {
-        ["enable" or "disable" or "mask" or "unmask", ..] when !line.Has("now") => [],
-        ["enable", .. var units] => Systemd(line, ["start", .. units]),
-        ["disable" or "mask", .. var units] => Systemd(line, ["stop", .. units]),
+        ["enable", .. var units] when line.Has("now") => BringUp(units.Select(unit => DaemonNames.OfUnit(unit, line))),
+        ["disable" or "mask", .. var units] when line.Has("now") => KeepDown(units.Select(unit => DaemonNames.OfUnit(unit, line))),
+        ["enable" or "unmask", .. var units] => Do(Enable, DaemonNames.OfCephUnits(units, line)),
+        ["disable" or "mask", .. var units] => Do(Disable, DaemonNames.OfCephUnits(units, line)),
         [var action, .. var units] when VerbOf(action) is { } verb => Do(verb, units.Select(unit => DaemonNames.OfUnit(unit, line))),
         _ => null,
     };
+
+    private static Operation[] Snap(ToolLine line, Verb verb)
+    {
+        var daemons = new Target(line.Words[2].Split('.').ElementAtOrDefault(1), Place: line.Host);
+        return verb switch
+        {
+            Stop when line.Has("disable") => KeepDown(daemons),
+            Start when line.Has("enable") => BringUp(daemons),
+            _ => Do(verb, daemons),
+        };
+    }
 
     private static Operation[]? Orchestrator(ToolLine line, string[] words) => words switch
     {
@@ -49,7 +61,7 @@ internal static class ToolTable
 
         // For an OSD, this removes only the container.
         ["daemon", "rm", .. var names] =>
-            [.. names.Select(Target.Daemon).Select(static daemon => new Operation(daemon.Type == "osd" ? Stop : Remove, daemon))],
+            [.. names.Select(Target.Daemon).SelectMany(static daemon => daemon.Type == "osd" ? KeepDown(daemon) : Do(Remove, daemon))],
 
         // Even with --force, cephadm waits for safe-to-destroy.
         ["osd", "rm", not ("status" or "stop"), ..] =>
@@ -59,9 +71,9 @@ internal static class ToolTable
         ["host", "rm", var host] when line.Has("offline") && line.Has("force") => [.. Do(Remove, On(host)), RemoveBucket(host)],
         ["host", "rm", var host] when line.Has("rm-crush-entry") => [.. Do(RequireDrained, On(host)), RemoveBucket(host)],
         ["host", "rm", var host] => line.Has("force") ? [] : Do(RequireDrained, On(host)),
-        ["host", "maintenance", "enter", var host] => [Ceph("osd", "set-group", "noout", BucketOf(host)), .. Do(Stop, On(host))],
+        ["host", "maintenance", "enter", var host] => [Ceph("osd", "set-group", "noout", BucketOf(host)), .. KeepDown(On(host))],
         ["host", "maintenance", "exit", var host] =>
-            [.. line.Has("offline") ? [] : Do(Start, On(host)), Ceph("osd", "unset-group", "noout", BucketOf(host))],
+            [.. line.Has("offline") ? [] : BringUp(On(host)), Ceph("osd", "unset-group", "noout", BucketOf(host))],
         ["device", "zap", var host, var disk] => Do(RequireDrained, Disk(host, disk)),
         ["stop" or "start", var service] when !service.StartsWith("osd", StringComparison.Ordinal) && VerbOf(words[0]) is { } verb =>
             Do(verb, Target.Daemon(service)),
@@ -85,29 +97,34 @@ internal static class ToolTable
 
     private static Operation[]? MicroCeph(ToolLine line, string[] words) => words switch
     {
+        // This option also changes the pools' CRUSH rule.
+        ["disk", "remove", _] when line.Has("confirm-failure-domain-downgrade") => null,
         ["disk", "remove", var osd] when line.Has("bypass-safety-checks") => Do(Remove, Target.Osd(osd)),
-        ["disk", "remove", var osd] => [.. Do(Drain, Target.Osd(osd)), .. Do(AwaitDrain, new Target())],
+
+        // It stops the OSD before the data has moved, and only the purge waits for safe-to-destroy.
+        ["disk", "remove", var osd] =>
+            [.. Do(Drain, Target.Osd(osd)), Ceph("osd", "out", osd), .. Do(Stop, Target.Osd(osd)), .. Do(AwaitDrain, new Target())],
         ["disk", "add", _] => Do(Create, new Target()),
         ["cluster", "remove", var host] when !line.Has("force") => [.. Do(RequireDrained, On(host)), .. Do(Remove, On(host))],
         ["cluster", "maintenance", "enter", var host] =>
         [
             .. line.Has("set-noout", byDefault: true) ? [Ceph("osd", "set", "noout")] : Array.Empty<Operation>(),
-            .. line.Has("stop-osds") ? Do(Stop, new Target("osd", Place: host)) : [],
+            .. line.Has("stop-osds") ? KeepDown(new Target("osd", Place: host)) : [],
         ],
-        ["cluster", "maintenance", "exit", var host] => [Ceph("osd", "unset", "noout"), .. Do(Start, new Target("osd", Place: host))],
+        ["cluster", "maintenance", "exit", var host] => [Ceph("osd", "unset", "noout"), .. BringUp(new Target("osd", Place: host))],
         _ => null,
     };
 
     private static Operation[]? Rook(ToolLine line, string[] words) => words switch
     {
         ["scale", var kind, .. var names] when DaemonNames.IsDeployment(kind) && line.Value("replicas") is ("0" or "1") and var replicas =>
-            Do(replicas == "0" ? Stop : Start, DaemonNames.OfDeployments(names, line)),
-        ["delete", var kind, .. var names] when DaemonNames.IsDeployment(kind) => Do(Stop, DaemonNames.OfDeployments(names, line)),
+            replicas == "0" ? KeepDown(DaemonNames.OfDeployments(names, line)) : BringUp(DaemonNames.OfDeployments(names, line)),
+        ["delete", var kind, .. var names] when DaemonNames.IsDeployment(kind) => KeepDown(DaemonNames.OfDeployments(names, line)),
         ["rollout", "restart", var kind, .. var names] when DaemonNames.IsDeployment(kind) =>
             Do(Restart, DaemonNames.OfDeployments(names, line)),
-        ["drain", var node] => Do(Stop, On(node)),
-        ["uncordon", var node] => Do(Start, On(node)),
-        ["rook-ceph", "rook", "purge-osd", var ids] when ids.Split(',').Select(Target.Osd).ToList() is var osds => line.Has("force")
+        ["drain", var node] => KeepDown(On(node)),
+        ["uncordon", var node] => BringUp(On(node)),
+        ["rook-ceph", "rook", "purge-osd", var ids] when ids.Split(',').Select(OsdIfDown).ToList() is var osds => line.Has("force")
             ? Do(Remove, osds)
             : [.. Do(DrainForReplacement, osds), .. Do(AwaitDrain, new Target()), .. Do(Remove, osds)],
         _ => null,
@@ -136,6 +153,14 @@ internal static class ToolTable
 
     private static Operation[] Do(Verb verb, params IEnumerable<Target> targets) =>
         [.. targets.Distinct().Where(static one => !DaemonNames.IsAuxiliary(one.Type)).Select(target => new Operation(verb, target))];
+
+    private static Operation[] KeepDown(params IEnumerable<Target> targets) => Also(Disable, Do(Stop, targets));
+
+    private static Operation[] BringUp(params IEnumerable<Target> targets) => Also(Enable, Do(Start, targets));
+
+    private static Operation[] Also(Verb verb, Operation[] first) => [.. first, .. first.Select(one => one with { Verb = verb })];
+
+    private static Target OsdIfDown(string id) => Target.Osd(id) with { IsOnlyIfDown = true };
 
     private static Operation RemoveBucket(string host) => Ceph("osd", "crush", "rm", BucketOf(host));
 

@@ -24,10 +24,27 @@ internal sealed record ScriptCommand(int Line, string Text, IReadOnlyList<string
     /// <summary>The output that was substituted for it.</summary>
     public string? AssumedOutput { get; init; }
 
+    /// <summary>Its exit code is that of a loop's test, or of one part of that pipeline.</summary>
+    public bool IsLoopTest { get; init; }
+
+    /// <summary>The script exits if it fails.</summary>
+    public bool ExitsOnFailure { get; init; }
+
+    /// <summary>The guards that must have succeeded for it to run, as with <c>&amp;&amp;</c>.</summary>
+    public IReadOnlyList<ScriptGuard> Requires { get; init; } = [];
+
+    /// <summary>Such as <c>reboot node-3</c>, which describes a change and is no real command.</summary>
+    public bool IsShortForm => RemoteHost is null && Words is ["reboot" or "stop" or "start" or "restart" or "remove", _, ..];
+
     public ScriptLoop? Loop { get; init; }
+
+    public ScriptGuard? Guard { get; init; }
 }
 
 /// <summary>A <c>while</c> or <c>until</c> loop.</summary>
 /// <param name="Commands">Those of its condition and of its body, once each.</param>
-/// <param name="Test">The text of the only test that ends it; empty if it has none or several.</param>
-internal sealed record ScriptLoop(IReadOnlyList<ScriptCommand> Commands, string Test, bool EndsOnSuccess);
+/// <param name="Test">The pipeline whose success is the only way out of the loop; empty if there is no such pipeline.</param>
+internal sealed record ScriptLoop(IReadOnlyList<ScriptCommand> Commands, IReadOnlyList<ScriptCommand> Test);
+
+/// <summary><c>mgrp guard CHANGE -- COMMAND</c>. Either part can expand to several commands.</summary>
+internal sealed record ScriptGuard(IReadOnlyList<ScriptCommand> Change, IReadOnlyList<ScriptCommand> Commands);

@@ -19,7 +19,12 @@ internal sealed partial class ScriptReader
     // The variables to restore when the current function returns.
     private List<string> _locals = [];
     private string? _loginHost;
+    private ShellNode? _loopTest;
+    private bool _isInSubshell;
     private int _count;
+
+    // Whether 'set -e' applies to the current command.
+    private bool _exitsOnError;
 
     private ScriptReader(AssessmentRequest request, Func<ScriptCommand, string?> outputOf)
     {
@@ -53,6 +58,12 @@ internal sealed partial class ScriptReader
         _ => true,
     };
 
+    private static bool Exits(ShellNode node) =>
+        node is Simple { Words: ["exit", ..] } or Block { IsSubshell: false, Body: [.., Simple { Words: ["exit", ..] }] };
+
+    /// <summary>The context of a command whose exit code does not become that of the construct around it.</summary>
+    private static ScriptCommand IgnoreStatus(ScriptCommand context) => context with { IsLoopTest = false, ExitsOnFailure = false };
+
     private void Validate(string script)
     {
         if (script.Length > ShellLimits.MaxCharacters)
@@ -67,13 +78,14 @@ internal sealed partial class ScriptReader
         }
     }
 
-    private void Visit(IEnumerable<ShellNode> nodes, ScriptCommand context)
+    private void Visit(List<ShellNode> nodes, ScriptCommand context)
     {
-        foreach (var node in nodes)
+        foreach (var (index, node) in nodes.Index())
         {
             // A command inside a word or behind ssh is shown as the line that it is part of.
             var isNested = context.Words.Count > 0;
             var own = isNested ? context : context with { Line = node.Line, Text = node.Text, PromptHost = node.PromptHost };
+            own = index == nodes.Count - 1 ? own : IgnoreStatus(own);
             _limits.Line = own.Line;
             _limits.Enter();
             Visit(node, own);
@@ -83,6 +95,11 @@ internal sealed partial class ScriptReader
 
     private void Visit(ShellNode node, ScriptCommand context)
     {
+        context = context with
+        {
+            IsLoopTest = ReferenceEquals(node, _loopTest) || (context.IsLoopTest && node is Simple or Block),
+            ExitsOnFailure = context.ExitsOnFailure && node is Simple or Block or Branch,
+        };
         var uncertain = context with { IsConditional = true };
         switch (node)
         {
@@ -92,13 +109,10 @@ internal sealed partial class ScriptReader
             case Pipeline pipeline:
                 var filters = pipeline.Parts.Skip(1).Select(static part => part is Simple one ? one with { ReadsInput = true } : part);
                 InSubshell(() => Visit(pipeline.Parts[0], context));
-                InSubshell(() => Visit(filters, context with { IsAuxiliary = true }));
+                InSubshell(() => Visit([.. filters], context with { IsAuxiliary = true }));
                 break;
             case Branch branch:
-                var callsFunction = branch.Condition is Simple { Words: [var name, ..] } && _functions.ContainsKey(name);
-                Visit([branch.Condition], context);
-                Visit(branch.Then, IsTest(branch.Condition) || callsFunction ? uncertain : context);
-                Visit(branch.Else, uncertain);
+                VisitBranch(branch, context);
                 break;
             case Case choice:
                 _ = Expand([choice.Word], context);
@@ -108,10 +122,10 @@ internal sealed partial class ScriptReader
                 VisitFor(loop, context);
                 break;
             case WhileLoop loop:
-                var first = _commands.Count;
-                Visit([loop.Condition, .. loop.Body], uncertain);
-                var inside = _commands[first..];
-                _commands.RemoveRange(first, inside.Count);
+                var outerTest = _loopTest;
+                _loopTest = LoopExit.FindTest(loop);
+                var inside = Collect(() => Visit([loop.Condition, .. loop.Body], uncertain));
+                _loopTest = outerTest;
                 Add(context with { Words = [], Loop = LoopExit.Describe(loop, inside) });
                 break;
             case Block { IsSubshell: true } block:
@@ -131,6 +145,24 @@ internal sealed partial class ScriptReader
                 Add(context with { Words = [], Gap = ((Unsupported)node).Reason });
                 break;
         }
+    }
+
+    private void VisitBranch(Branch branch, ScriptCommand context)
+    {
+        var uncertain = context with { IsConditional = true };
+        var callsFunction = branch.Condition is Simple { Words: [var name, ..] } && _functions.ContainsKey(name);
+        var exits = (!_isInSubshell && branch.Else.Exists(Exits)) || (branch.Else.Count == 0 && context.ExitsOnFailure);
+        var (first, exitedOnError) = (_commands.Count, _exitsOnError);
+        _exitsOnError = false;
+        Visit([branch.Condition], context with { ExitsOnFailure = exits });
+        _exitsOnError = exitedOnError;
+
+        var required = _commands.Skip(first).Select(static command => command.Guard).OfType<ScriptGuard>();
+        var passed = branch.Condition is Branch { Else.Count: > 0 }
+            ? context
+            : context with { Requires = [.. context.Requires, .. required] };
+        Visit(branch.Then, IsTest(branch.Condition) || callsFunction ? uncertain : passed);
+        Visit(branch.Else, uncertain);
     }
 
     private void VisitFor(ForLoop loop, ScriptCommand context)
@@ -192,7 +224,18 @@ internal sealed partial class ScriptReader
             return;
         }
 
+        RunProgram(words, readsInput, context);
+    }
+
+    private void RunProgram(string[] words, bool readsInput, ScriptCommand context)
+    {
         var command = Wrappers.Strip(words, _limits);
+        if (command is ["mgrp", "guard", .. var arguments])
+        {
+            RunGuard(GuardLine.Parse(arguments), readsInput, context with { Words = command });
+            return;
+        }
+
         var (host, script) = command switch
         {
             ["ssh", .. var rest] when Wrappers.ReadSsh(rest) is { } remote => remote,
@@ -211,7 +254,7 @@ internal sealed partial class ScriptReader
             {
                 _variables.Values = [];
                 var nodes = Parse(script, context).Select(node => readsInput && node is Simple one ? one with { ReadsInput = true } : node);
-                Visit(nodes, context with { Words = command, RemoteHost = host });
+                Visit([.. nodes], context with { Words = command, RemoteHost = host });
             });
         }
         else
@@ -221,8 +264,38 @@ internal sealed partial class ScriptReader
         }
     }
 
+    private void RunGuard(GuardLine line, bool readsInput, ScriptCommand context)
+    {
+        if (line.Change.Length == 0)
+        {
+            Add(context with { Gap = "the line does not contain the whole change that it guards" });
+            return;
+        }
+
+        _limits.Enter();
+        var change = Collect(() => RunProgram(line.Change, false, context with { RemoteHost = line.Host ?? context.RemoteHost }));
+        var commands = line.Command.Length > 0 ? Collect(() => RunProgram(line.Command, readsInput, context)) : [];
+        _limits.Leave();
+        Add(context with { Guard = new ScriptGuard(change, commands), ExitsOnFailure = context.ExitsOnFailure || _exitsOnError });
+    }
+
+    /// <summary>Returns the commands of a construct instead of adding them to the script.</summary>
+    private List<ScriptCommand> Collect(Action visit)
+    {
+        var first = _commands.Count;
+        visit();
+        var inside = _commands[first..];
+        _commands.RemoveRange(first, inside.Count);
+        return inside;
+    }
+
     private void RunBuiltIn(string[] words, ScriptCommand context)
     {
+        if (words is ["set", [var sign, .. var flags], ..] && (flags.Contains('e') || words.Contains("errexit")))
+        {
+            _exitsOnError = sign == '-' && !context.IsConditional && !_isInSubshell;
+        }
+
         if (words is ["read" or "unset" or "let", .. var names])
         {
             Array.ForEach(names, name => _variables.Set(name.Split('=', '+', '-')[0], UnknownValue.Computed));
@@ -240,7 +313,15 @@ internal sealed partial class ScriptReader
         var (outer, outerLocals) = (_variables.Values, _locals);
         _locals = [ShellVariables.Arguments];
         _variables.Values = outer.SetItem(ShellVariables.Arguments, arguments);
-        Visit(body is Block { Body: [.. var rest, Simple { Words: ["return", ..] }] } ? rest : [body], context);
+        if (body is Block { Body: [.. var rest, Simple { Words: ["return", ..] }] })
+        {
+            Visit(rest, IgnoreStatus(context));
+        }
+        else
+        {
+            Visit([body], context);
+        }
+
         foreach (var name in _locals)
         {
             var inner = _variables.Values;
@@ -252,16 +333,17 @@ internal sealed partial class ScriptReader
 
     private void InSubshell(Action visit)
     {
-        var outer = _variables.Values;
+        var outer = (_variables.Values, _exitsOnError, _isInSubshell);
+        (_exitsOnError, _isInSubshell) = (false, true);
         visit();
-        _variables.Values = outer;
+        (_variables.Values, _exitsOnError, _isInSubshell) = outer;
     }
 
     private string Substitute(string script, ScriptCommand context)
     {
         var nodes = Parse(script, context);
         var first = _commands.Count;
-        InSubshell(() => Visit(nodes, context with { Words = ["sh"], IsAuxiliary = true }));
+        InSubshell(() => Visit(nodes, IgnoreStatus(context) with { Words = ["sh"], IsAuxiliary = true }));
         if (nodes is not [Simple simple] || _commands.Count != first + 1 || simple.Outputs.Count > 0)
         {
             return UnknownValue.Computed;

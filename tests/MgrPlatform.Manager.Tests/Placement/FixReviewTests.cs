@@ -24,7 +24,12 @@ public sealed class FixReviewTests
     [InlineData("osd pause", false, "^The fix is withheld. Its simulation shows: .*paused")]
     [InlineData("osd pool set nosuch size 2", false, "would refuse it: unrecognized pool")]
     [InlineData("osd pool set by_host min_size 3", false, "would then stop")]
-    [InlineData("osd require-osd-release reef", true, "^$")]
+    [InlineData("osd require-osd-release reef", true, "is not simulated")]
+    [InlineData("osd force-create-pg 1.0 --yes-i-really-mean-it", true, "is not simulated")]
+    [InlineData("./repair.sh", true, "is not simulated")]
+    [InlineData("ceph config set osd osd_max_backfills 2", true, "^$")]
+    [InlineData("systemctl stop ceph-osd@{0..9}", false, "I/O stops")]
+    [InlineData("for i in {0..20}; do ceph-volume lvm zap --osd-id $i; done", false, "Data can be lost")]
     public void A_fix_is_accepted_or_withheld_with_its_effect(string script, bool isAccepted, string effect)
     {
         var review = Review(Fix(script))[0];
@@ -102,8 +107,17 @@ public sealed class FixReviewTests
 
         var reviews = Review(Fix("osd crush reweight osd.3 0"), new ProposedFix { Script = "ceph balancer on", MovesData = true });
 
-        Assert.All(reviews, static review =>
-            Assert.True(review is { MovesData: true, BytesMoved: null, Effect: FixWording.UnknownMovement }));
+        Assert.All(reviews, static review => Assert.True(review is { MovesData: true, BytesMoved: null }));
+        Assert.StartsWith($"{FixWording.UnknownMovement} 'osd crush reweight osd.3 0' is not", reviews[0].Effect, StringComparison.Ordinal);
+        Assert.Equal(FixWording.UnknownMovement, reviews[1].Effect);
+    }
+
+    [Fact]
+    public void Fixes_that_leave_the_map_unchanged_do_not_use_up_the_budget()
+    {
+        var fixes = Enumerable.Range(0, 201).Select(static crash => Fix($"ceph crash info {crash}"));
+
+        Assert.All(Review([.. fixes]), static review => Assert.True(review is { IsAccepted: true, Effect: null }));
     }
 
     [Theory]

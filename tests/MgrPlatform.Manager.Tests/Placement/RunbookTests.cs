@@ -20,7 +20,6 @@ public sealed class RunbookTests
 
     private string _quorum = "[0, 1, 2]";
     private string _checks = "";
-    private string _version = "";
     private MdsState _mdsState = MdsState.Active;
     private OsdSettings _settings = OsdSettings.Defaults;
 
@@ -36,7 +35,10 @@ public sealed class RunbookTests
     [InlineData("ssh h0 killall -9 ceph-mon ceph-mgr", "stop mon.h0 and mgr.h0")]
     [InlineData("pveceph stop --service osd.3", "stop osd.3")]
     [InlineData("pveceph mon destroy h2", "remove mon.h2")]
-    [InlineData("microceph disk remove osd.3", "drain and remove osd.3; wait for the drain to finish")]
+    [InlineData("microceph disk remove osd.3", "drain and remove osd.3; osd out osd.3; stop osd.3; wait for the drain to finish")]
+    [InlineData("mgrp guard --timeout=1h stop osd.3 -c x.conf", "wait until it is safe")]
+    [InlineData("mgrp guard 'osd out 3' -- ceph osd out 3", "wait until it is safe; osd out 3")]
+    [InlineData("mgrp guard restart osd.3 -- systemctl restart ceph-osd@3", "wait until it is safe; restart osd.3; wait for recovery")]
     [InlineData("microceph cluster maintenance enter h0 --set-noout=False --stop-osds", "stop osd.0, osd.1 and osd.2")]
     [InlineData("kubectl -n $NS scale deploy/rook-ceph-osd-3 --replicas=0", "stop osd.3")]
     [InlineData("ssh h0 ceph-volume lvm zap --destroy /dev/nvme1n1", "erase osd.1")]
@@ -52,13 +54,18 @@ public sealed class RunbookTests
 
     [Theory]
     [InlineData($"osd out 3; {Emptied}; systemctl stop ceph-osd@3; auth del osd.3; osd purge 3")]
-    [InlineData($"stop osd.3; {Emptied}; osd destroy 3; ceph-volume lvm create --osd-id 3 --data $DISK; {Healthy}")]
+    [InlineData($"stop osd.3; {Emptied}; osd destroy 3; ceph-volume lvm create --osd-id 3 --data $DISK")]
     [InlineData($"osd out 3; {Emptied}; stop osd.3; pveceph osd destroy 3; pveceph osd create /dev/sdb")]
     [InlineData("orch host drain h0; until ceph orch osd rm status | grep -q 'No OSD'; do :; done; orch host rm h0 --rm-crush-entry")]
-    [InlineData("osd out 0 3; while ceph pg stat | grep -q remapped; do sleep 1; done; stop osd.0 osd.3")]
-    [InlineData($"for h in h0 h1 h2; do ssh $h reboot; {Healthy}; done")]
-    [InlineData("reboot h0; while true; do s=$(ceph health); if [[ $s == HEALTH_OK ]]; then break; fi; done; reboot h1")]
-    [InlineData("osd set noout; for h in h0 h1; do until ceph osd ok-to-stop $(ceph osd ls-tree $h); do :; done; reboot $h; done")]
+    [InlineData($"osd crush reweight osd.3 0; {Emptied}; stop osd.3; osd purge 3")]
+    [InlineData("osd out 0 3; while true; do ssh h0 ceph osd safe-to-destroy 0 3 && break; done; stop osd.0 osd.3")]
+    [InlineData("osd set noout; for h in h0 h1 h2; do mgrp guard reboot $h -- ssh $h reboot || exit; done; osd unset noout")]
+    [InlineData("set -eu; for h in h0 h1 h2; do mgrp guard reboot $h -- ssh $h reboot; done")]
+    [InlineData("ceph osd out 3 && mgrp guard remove osd.3 && systemctl stop ceph-osd@3 && ceph osd purge 3")]
+    [InlineData("osd out {0..6} && mgrp guard remove osd.{0..6} || { echo no; exit 1; }; stop osd.{0..6}")]
+    [InlineData("restart osd.0; mgrp guard stop h1 || exit; stop h1")]
+    [InlineData("orch host maintenance enter h0; reboot h0; orch host maintenance exit h0; mgrp guard reboot h1 -- ssh h1 reboot")]
+    [InlineData("stop osd.1; kubectl rook-ceph rook purge-osd 1; ssh h0 sgdisk --zap-all /dev/nvme1n1")]
     [InlineData("ceph tell 'osd.*' injectargs '--osd-max-backfills 4'; ceph pg 1.0 mark_unfound_lost delete")]
     public void A_careful_procedure_passes(string script) =>
         Assert.DoesNotContain(Assess(script).Reasons, static reason => reason.IsUnsafe || reason.IsGap);
@@ -68,7 +75,20 @@ public sealed class RunbookTests
     [InlineData("reboot h0\nreboot h1", 2, "no_quorum")]
     [InlineData("restart h0\nrestart h1\necho", 2, "not_recovered")]
     [InlineData($"osd out {{0..6}}\n{Healthy}\nstop osd.{{0..6}}", 3, "short_wait")]
-    [InlineData($"osd set noout\nreboot h0\n{Healthy}", 3, "endless_wait")]
+    [InlineData($"reboot h0\n{Healthy}\nreboot h1", 3, "no_quorum")]
+    [InlineData("restart h0\nuntil ceph osd ok-to-stop 3 4 5; do :; done\nrestart h1", 3, "not_recovered")]
+    [InlineData($"osd out {{0..6}}\n{Emptied}\nstop osd.{{0..6}}", 3, "inactive")]
+    [InlineData($"osd out 3; {Emptied}; stop osd.3\nrestart h0\n{Emptied}\nrestart h2", 4, "not_recovered")]
+    [InlineData("mgrp guard remove osd.3", 1, "endless_wait")]
+    [InlineData("stop h0\nmgrp guard reboot h1", 2, "endless_wait")]
+    [InlineData("mgrp guard reboot h0 -- ssh h1 reboot", 1, "endless_wait")]
+    [InlineData("osd set norecover\nmgrp guard reboot h0 -- ssh h0 reboot", 2, "endless_wait")]
+    [InlineData("mgrp guard reboot h0 && ssh h0 reboot\nmgrp guard reboot h1 && ssh h1 reboot", 2, "short_wait")]
+    [InlineData("orch host maintenance enter h0; reboot h0; sleep 600\nstop mon.h1", 2, "no_quorum")]
+    [InlineData("kubectl drain h0; reboot h0; sleep 600\nstop mon.h1", 2, "no_quorum")]
+    [InlineData("systemctl disable ceph-mon@h0; reboot h0; sleep 600\nstop mon.h1", 2, "no_quorum")]
+    [InlineData("kubectl rook-ceph rook purge-osd 0,1,2,3,4,5\nstop osd.{0..5}", 2, "no_target")]
+    [InlineData("stop h0\nmicroceph disk remove 3", 2, "inactive")]
     [InlineData(Emptied, 1, "endless_wait")]
     [InlineData($"osd set norebalance\nosd out 3\n{Emptied}", 3, "endless_wait")]
     [InlineData("osd set nobackfill\norch osd rm 3\nceph -s", 2, "endless_wait")]
@@ -103,8 +123,26 @@ public sealed class RunbookTests
     [InlineData("ssh h0 <<END\nreboot\nEND", "its input")]
     [InlineData("echo 1 > /sys/block/sdb/device/delete", "system file")]
     [InlineData("while true; do ceph osd out 3; done", "how often")]
-    [InlineData("while ceph osd safe-to-destroy 3; do :; done", "what it waits for")]
-    [InlineData("until ceph -s | grep active+clean; do :; done", "what it waits for")]
+    [InlineData("while ceph osd safe-to-destroy 3; do :; done", "when it ends")]
+    [InlineData("until ceph -s | grep active+clean; do :; done", "when it ends")]
+    [InlineData("until ceph osd safe-to-destroy 3 -f json; do :; done", "when it ends")]
+    [InlineData("until ceph osd safe-to-destroy 3 | cat; do :; done", "when it ends")]
+    [InlineData("until ssh h0 'ceph osd safe-to-destroy 3; date'; do :; done", "when it ends")]
+    [InlineData("until ssh h0 '! ceph osd safe-to-destroy 3'; do :; done", "when it ends")]
+    [InlineData("until echo $(ceph osd safe-to-destroy 3); do :; done", "when it ends")]
+    [InlineData("until ceph osd safe-to-destroy 3; do [ -e x ] && break; done", "when it ends")]
+    [InlineData("until ceph orch osd rm status | grep -v 'No OSD'; do :; done", "when it ends")]
+    [InlineData($"stop osd.3; osd out 3; sleep 600; restart osd.4; {Emptied}", "the restart before it")]
+    [InlineData("osd out 3; mgrp guard remove osd.3; stop osd.3", "continues if the guard")]
+    [InlineData("set -e; osd out 3; mgrp guard remove osd.3 && echo ok; stop osd.3", "continues if the guard")]
+    [InlineData("osd out 3; mgrp guard remove osd.3 | tee log || exit; stop osd.3", "continues if the guard")]
+    [InlineData("osd out 3; mgrp guard remove osd.3 || true && stop osd.3", "continues if the guard")]
+    [InlineData("osd out 3; (mgrp guard remove osd.3 || exit); stop osd.3", "continues if the guard")]
+    [InlineData("mgrp guard reboot h0 -- ./power-cycle h0", "effect is unknown")]
+    [InlineData("mgrp guard -i change.sh", "whole change")]
+    [InlineData("orch host drain h0; orch host rm h0", "before the drain has finished")]
+    [InlineData("ssh h0 sgdisk --zap-all /dev/sda", "operating system")]
+    [InlineData("microceph disk remove 3 --confirm-failure-domain-downgrade", "effect is unknown")]
     [InlineData("osd crush rm osd.0; osd out $(ceph osd ls-tree h0)", "has changed")]
     [InlineData("./stop-it 3\nosd purge 3 --force", "unless line 1")]
     public void A_line_that_is_not_understood_is_named(string script, string hint) =>
@@ -139,22 +177,48 @@ public sealed class RunbookTests
     }
 
     [Theory]
-    [InlineData("until ceph osd ok-to-stop $(ceph osd ls-tree h1)", "unsafe")]
-    [InlineData("while ceph pg stat | grep -qE 'degraded|recover'", "warning")]
-    public void Ok_to_stop_of_ceph_20_is_not_trusted_as_a_wait(string loop, string verdict)
-    {
-        _version = "ceph version 20.2.4 (0) tentacle (stable)";
-
-        Assert.Equal(verdict, Reason.VerdictOf(Assess($"reboot h0; {loop}; do sleep 1; done; reboot h1").Reasons));
-    }
+    [InlineData($"for h in h0 h1; do ssh $h reboot; {Healthy}; done", "mgrp guard reboot h0 -- ssh h0 reboot || exit")]
+    [InlineData($"osd out 0; osd out 3; {Healthy}", "mgrp guard remove osd.0 osd.3 || exit")]
+    [InlineData($"{Healthy}; sudo systemctl stop ceph-osd@3", "mgrp guard stop osd.3 -- sudo systemctl stop ceph-osd@3 || exit")]
+    [InlineData("ssh h0 reboot; until ping -c1 h0; do :; done", "mgrp guard reboot h0 -- ssh h0 reboot || exit")]
+    public void The_remedy_for_a_loop_is_a_guard_line(string script, string line) =>
+        Assert.EndsWith(line, Assess(script).Reasons.Single(static reason => reason.Code == "short_wait").Remedy, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData(Healthy, true)]
-    [InlineData("while ceph pg stat | grep -q degraded; do sleep 1; done", true)]
-    [InlineData("while ceph pg stat | grep -qE 'degraded|remapped'; do sleep 1; done", false)]
-    public void A_wait_for_recovery_does_not_also_finish_the_backfill_of_other_pgs(string wait, bool stopsIo) =>
-        Assert.Equal(stopsIo, Assess($"restart osd.9; osd out {{0..6}}; {wait}; stop osd.{{0..6}}").Steps[^1].Reasons
-            .Exists(static reason => reason.Code == "inactive"));
+    [InlineData("osd out 3 999")]
+    [InlineData("osd purge 999 --force")]
+    [InlineData("osd crush rm nosuch")]
+    [InlineData("osd crush rule rm nosuch")]
+    [InlineData("osd ok-to-stop 999")]
+    [InlineData("until ceph osd safe-to-destroy 999; do :; done")]
+    [InlineData("mon rm nosuch")]
+    [InlineData("mgr fail nosuch")]
+    [InlineData("auth del osd.999")]
+    [InlineData("ssh h0 systemctl stop ceph-mds.target")]
+    public void A_target_that_does_not_exist_is_a_warning(string script) =>
+        Assert.Contains(Assess(script).Reasons, static reason => reason is { Code: "no_target", IsUnsafe: false });
+
+    [Theory]
+    [InlineData("stop osd.3", false)]
+    [InlineData("stop osd.3; osd destroy 3 --force", true)]
+    public void Destroyed_copies_are_not_described_like_stopped_ones(string script, bool isDestroyed)
+    {
+        var text = Assess(script).Reasons.Single(static reason => reason.Code == "fewer_copies").Text;
+
+        Assert.Equal(isDestroyed, text.Contains("on osd.3 are destroyed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_device_class_that_loses_its_last_pool_is_named() =>
+        Assert.Contains(Assess("osd pool set by_host crush_rule hdd").Reasons, static reason => reason.Code == "unused_osds");
+
+    [Fact]
+    public void A_further_change_sees_the_daemons_that_an_earlier_one_stopped()
+    {
+        var both = Assess("stop mon.h0").Then(new AssessmentRequest("stop mon.h1"), TestContext.Current.CancellationToken);
+
+        Assert.Equal("no_quorum", both.Reasons[0].Code);
+    }
 
     [Theory]
     [InlineData("mds ok-to-stop h2", false)]
@@ -200,7 +264,7 @@ public sealed class RunbookTests
         Assert.True(Assess($"config set osd osd_max_backfills 1; {Replacement}").IsComplete);
     }
 
-    private static OsdMap LoadMap()
+    internal static OsdMap LoadMap()
     {
         var map = RackMap.Load();
         return map with
@@ -225,7 +289,7 @@ public sealed class RunbookTests
             MonStatus = $$"""{"quorum": {{_quorum}} }""",
             Health = $$"""{"checks": { {{_checks}} } }""",
             ReadMgrMap = static () => new JsonObject { ["active_name"] = "h0" },
-            MetadataOf = name => new Dictionary<string, string> { ["devices"] = $"nvme{name[4..]}n1", ["ceph_version"] = _version },
+            MetadataOf = name => new Dictionary<string, string> { ["devices"] = $"nvme{name[4..]}n1" },
             FsMap = new FsMap
             {
                 Filesystems = [new Filesystem(1, new MdsMap { FsName = "cephfs", Daemons = active }, null!)],

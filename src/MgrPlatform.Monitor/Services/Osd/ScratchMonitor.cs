@@ -7,7 +7,6 @@ using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
-using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -105,9 +104,6 @@ public sealed class ScratchMonitor : IDisposable
         _config = MonitorSettings.Unset.With(ConfigLevel.Monitor, options);
         _service.Context.Configure(_config);
     }
-
-    /// <summary>The health checks that follow from the map alone.</summary>
-    public IEnumerable<KeyValuePair<string, HealthCheck>> CheckHealth() => OsdHealth.Check(Map);
 
     /// <summary>Takes a pool to its target <c>pg_num</c> and <c>pgp_num</c>, which the manager would do in many small steps.</summary>
     public void ReachPgTarget(long id)

@@ -1,0 +1,85 @@
+using MgrPlatform.Placement.Copies;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Primitives;
+using static MgrPlatform.Placement.Assessments.Wording;
+
+namespace MgrPlatform.Placement.Assessments;
+
+/// <summary>Judges a change to PGs that are damaged, or in a state that is not modelled.</summary>
+/// <param name="measured">The real reports, because no simulated wait ends these states.</param>
+internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlook after)
+{
+    public IEnumerable<Reason> FindReasons()
+    {
+        var damaged = FindAffected(static state => state.HasAny(PgStateChecks.Damaged));
+        if (damaged.FindAll(LosesIntactCopy) is [_, ..] harmed)
+        {
+            yield return Damage(harmed, "Too few of the remaining copies may be intact.");
+        }
+        else if (damaged.FindAll(CanServeDamage) is [_, ..] exposed)
+        {
+            yield return Damage(exposed, "The primary changes, so clients may read the damaged copy.");
+        }
+        else if (damaged.Count > 0)
+        {
+            var text = $"The change affects inconsistent {Name(damaged)}, and it is unknown which copies are damaged.";
+            yield return Reason.NotSimulated(text) with { Remedy = Repair(damaged[0]) };
+        }
+
+        foreach (var pgs in FindAffected(static state => state.Unmodelled() != 0).GroupBy(pg => StateOf(pg).Unmodelled()))
+        {
+            var text = $"The change affects {Name([.. pgs])}, whose state '{pgs.Key.ToName()}' is not simulated.";
+            yield return (pgs.Key & ~PgStateChecks.Transient) == 0
+                ? Reason.NoStatistics(text) with { Remedy = "Wait until the PGs have left that state." }
+                : Reason.NotSimulated(text);
+        }
+    }
+
+    private static string Name(List<PgId> pgs) => $"PG {pgs[0]}{AndMore(pgs.Count, "PG")}";
+
+    private static string Repair(PgId pg) => $"First find the damaged copy with 'rados list-inconsistent-obj {pg}', and repair the PG.";
+
+    private static Reason Damage(List<PgId> pgs, string effect) =>
+        Reason.Unsafe("damaged_copy", $"A scrub has found a damaged copy in {Name(pgs)}. {effect}") with { Remedy = Repair(pgs[0]) };
+
+    private static PgCursor Locate(Outlook outlook, PgId pg)
+    {
+        var cursor = outlook.Mapper.OpenPool(pg.Pool);
+        cursor.MoveTo(PgMapper.StableModulo(pg.Seed, cursor.Count));
+        return cursor;
+    }
+
+    private static int CountCopies(Outlook outlook, PgId pg)
+    {
+        var pool = outlook.Pools[pg.Pool];
+        return Math.Min(pool.Rule.Size, pool.Pgs[PgMapper.StableModulo(pg.Seed, (uint)pool.Pgs.Length)].Status.Copies);
+    }
+
+    private PgState StateOf(PgId pg) => measured.PoolOf(pg.Pool)!.Info((int)pg.Seed).State;
+
+    private List<PgId> FindAffected(Func<PgState, bool> matches) => [.. measured.PgsInState(matches).Where(IsAffected)];
+
+    private bool IsAffected(PgId pg)
+    {
+        if (!before.Pools.ContainsKey(pg.Pool) || !after.Pools.ContainsKey(pg.Pool))
+        {
+            return false;
+        }
+
+        var (old, next) = (Locate(before, pg), Locate(after, pg));
+        return LosesCopy(pg) || old.Count != next.Count || old.UpPrimary != next.UpPrimary || !old.Up.SequenceEqual(next.Up);
+    }
+
+    // A PG that is not clean does not report which of the down OSDs have a copy.
+    private bool LosesCopy(PgId pg) => CountCopies(after, pg) < CountCopies(before, pg)
+        || (!StateOf(pg).IsKnownClean() && before.States.FindDown().Any(after.States.IsGivenUp));
+
+    // In the worst case, the damaged copy is among those that remain.
+    private bool LosesIntactCopy(PgId pg) => LosesCopy(pg) && CountCopies(after, pg) - 1 < after.Pools[pg.Pool].Rule.MinSize;
+
+    // A replicated PG is read from its primary alone. Only a clean PG can be repaired first.
+    private bool CanServeDamage(PgId pg) => !after.Pools[pg.Pool].Rule.IsErasure
+        && StateOf(pg).IsKnownClean()
+        && Locate(before, pg).UpPrimary != Locate(after, pg).UpPrimary;
+}
