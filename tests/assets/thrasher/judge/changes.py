@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from typing import Any, Callable, Optional
 
 from ..topology import Topology
+from .fullness import DEFAULT_RATIOS
 from .state import NO_OSD, State
 
 
@@ -38,6 +39,7 @@ class Changes:
         weights: dict[Callable[[], Optional[Change]], int] = {
             self._stop: 12, self._out: 5, self._in: 3, self._reweight: 2, self._crush_reweight: 3, self._crush_move: 3,
             self._size: 4, self._min_size: 6, self._rule: 3, self._upmap: 3, self._flag: 2, self._pause: 1, self._quota: 2,
+            self._full_ratio: 10,
         }
         while True:
             generate, = self._chance.choices(list(weights), list(weights.values()))
@@ -142,6 +144,14 @@ class Changes:
 
     def _pause(self) -> Change:
         return Change([self._chance.choice(["osd pause", "osd set pause"])], ["osd unpause"])
+
+    def _full_ratio(self) -> Optional[Change]:
+        """Lowers the ratio to that of backfillfull, or raises it from there."""
+        present, lowest = (self._state.osd_map[name] for name in ("full_ratio", "backfillfull_ratio"))
+        if not self._state.has_full_osds:
+            return None
+        value = lowest if present > lowest else DEFAULT_RATIOS["full"]
+        return Change([f"osd set-full-ratio {value:.8f}"], [f"osd set-full-ratio {present:.8f}"])
 
     def _quota(self) -> Change:
         kind, value = self._chance.choice([("max_objects", 2), ("max_objects", 1000), ("max_bytes", 4096), ("max_bytes", 1 << 30)])

@@ -29,7 +29,7 @@ def _parse_arguments() -> argparse.Namespace:
     parser.add_argument("--stretch", action="store_true", help="use stretch mode")
     parser.add_argument("--seed", type=int, default=1, help="selects the states and commands (default: 1)")
     parser.add_argument("--commands", type=int, default=300, help="the least number of commands to judge (default: 300)")
-    parser.add_argument("--per-state", type=int, default=10, metavar="COUNT", help="commands in each staged state (default: 10)")
+    parser.add_argument("--per-state", type=int, default=7, metavar="COUNT", help="commands in each staged state (default: 7)")
     parser.add_argument("--seconds", type=float, default=7200, help="stop at the first result after this time (default: 7200)")
     files = parser.add_mutually_exclusive_group()
     files.add_argument("--record", type=Path, metavar="DIR", help="save each case with a snapshot")

@@ -24,6 +24,7 @@ class Client:
 
     def __init__(self, cluster: Cluster) -> None:
         self.objects: set[Object] = set()
+        self.damaged: set[Object] = set()
         self._admin = cluster.admin
         self._quick = cluster.connect(rados_osd_op_timeout="2")
         self._slow = cluster.connect(rados_osd_op_timeout="15")
@@ -42,6 +43,12 @@ class Client:
         for write in [in_background(partial(fill, target)) for target in targets]:
             write.result(120)
         self.objects.update(targets)
+
+    def write_ballast(self, pg: str, size: int) -> None:
+        """Extends an object, whose first bytes stay as they are."""
+        target = min(target for target in self.objects if target.pg == pg)
+        with _open(self._slow, target) as io:
+            io.append(target.name, b"x" * size)
 
     def unused(self, state: State, pg: str) -> Object:
         """Names an object that does not exist. Reading it starts no recovery, unlike reading a missing object."""

@@ -14,10 +14,12 @@ _DATA_SHARDS = 2
 
 @dataclass
 class Service:
-    """The PGs that served a read, and their unfound objects."""
+    """The PGs that served a read, their unfound and their unreadable damaged objects, and the PGs of full pools."""
 
     pgs: set[str]
     unfound: set[Object]
+    corrupt: set[Object]
+    full: set[str]
 
 
 class Harm:
@@ -32,8 +34,8 @@ class Harm:
     def stopped_pgs(self, before: Service, state: State) -> set[str]:
         after = self._probe(state, before.pgs)
         blocked = self._client.unreadable(after.unfound - before.unfound, lambda _: True)
-        full = [pg for pg in after.pgs if "full" in state.pool(pg)["flags_names"].split(",")]
-        blocked |= self._client.unwritable(self._client.unused(state, pg) for pg in full)
+        blocked |= after.corrupt - before.corrupt
+        blocked |= self._client.unwritable(self._client.unused(state, pg) for pg in after.full - before.full)
         return (before.pgs - after.pgs) | {target.pg for target in blocked}
 
     def lost_pgs(self, state: State, removed: list[int]) -> set[str]:
@@ -57,7 +59,10 @@ class Harm:
         blocked = self._client.unreadable(targets, lambda target: is_paused or not state.is_active(target.pg))
         serving = pgs - {target.pg for target in blocked}
         unclean = [pg for pg in serving if "clean" not in state.flags(pg)]
-        return Service(serving, {Object(pg, name) for pg in unclean for name in self._reader.unfound(pg)})
+        unfound = {Object(pg, name) for pg in unclean for name in self._reader.unfound(pg)}
+        corrupt = self._client.unreadable((target for target in self._client.damaged if target.pg in serving), unfound.__contains__)
+        full = {pg for pg in serving if "full" in state.pool(pg)["flags_names"].split(",")}
+        return Service(serving, unfound, corrupt, full)
 
     def _list_disk(self, osd: str) -> dict[Object, set[str]]:
         """Returns the shards of each object. A replica is the shard ''."""

@@ -6,6 +6,7 @@ from typing import Callable
 from .. import recovery
 from ..cluster import Cluster
 from ..waiting import wait_until_resolved
+from . import fullness
 from .changes import Change, host_osds, join
 from .client import Client
 from .state import PGS_PER_POOL, StateReader
@@ -43,11 +44,13 @@ class Stage:
                 ("osd-down", lambda: self._fail(self._sample(1))), ("host-down", lambda: self._fail(self._host())),
                 ("several-down", self._several_down), ("missed-writes", self._missed_writes), ("writer-down", self._writer_down),
                 ("recovery", self._mark_out), ("backfill", self._mark_out), ("down-and-out", self._down_and_out),
+                ("inconsistent", lambda: self._damage_copy(is_coded=False)), ("inconsistent", lambda: self._damage_copy(is_coded=True)),
+                ("full", self._fill), ("backfillfull", lambda: self._fill(blocks_writes=False)), ("full-and-out", self._full_and_out),
             ]
             self._chance.shuffle(self._queue)
         name, damage = self._queue.pop()
         self._reset()
-        self._create_pools()
+        self._create_pools(needs_pair="full" in name)
         self._write(trim=name == "backfill" or (name != "recovery" and self._chance.random() < 0.5))
         self._admin.run(f"config set osd osd_async_recovery_min_cost {self._chance.choice([0, 100, 100])}")
         for flag in ["norecover", "nobackfill", *self._chance.choice([[], ["noout"]])]:
@@ -75,6 +78,8 @@ class Stage:
         self._admin.run(command)
         if "set-quota" in command:
             wait_until_resolved(self._find_pending_quota, 60)
+        if "set-full-ratio" in command:
+            fullness.await_flags(self._cluster)
 
     def _find_pending_quota(self) -> str:
         """The monitors compare quotas with the usage on a later tick."""
@@ -90,6 +95,7 @@ class Stage:
         for name in (pool["pool_name"] for pool in osd_map["pools"]):
             self._admin.run(f"osd pool rm {name} {name} --yes-i-really-really-mean-it")
         self._client.objects.clear()
+        self._client.damaged.clear()
         usable = [osd["osd"] for osd in osd_map["osds"] if "destroyed" not in osd["state"]]
         # ceph-mon 16.2 can crash when an OSD is added while all OSDs that are in are down.
         self._admin.run(f"osd in {join(usable)}")
@@ -98,8 +104,9 @@ class Stage:
             self._cluster.create_osds(*removed)
         recovery.restore(self._cluster)
         self._start(self._osds)
+        fullness.set_ratios(self._cluster, fullness.DEFAULT_RATIOS)
 
-    def _create_pools(self) -> None:
+    def _create_pools(self, needs_pair: bool) -> None:
         create = f"osd pool create {{}} {PGS_PER_POOL} {PGS_PER_POOL} {{}}".format
         if self._topology.stretch:
             commands = [create(name, "replicated stretch") for name in ("first", "second")]
@@ -110,7 +117,7 @@ class Stage:
                 "osd crush rule create-erasure coded small",
                 create("coded", "erasure small coded"), "osd pool set coded min_size 2",
             ]
-            if self._chance.random() < 0.5:
+            if needs_pair or self._chance.random() < 0.5:
                 commands += [create("pair", "replicated replicated_rule --size 2"), "osd pool set pair min_size 1"]
         for command in commands:
             self._admin.run(command)
@@ -174,3 +181,40 @@ class Stage:
         osds = self._host()
         self._fail(osds)
         self._admin.run(f"osd out {join(osds)}")
+
+    def _damage_copy(self, is_coded: bool) -> None:
+        """Deletes one copy of an object behind Ceph's back, and lets a scrub find that. Stretch mode has no erasure-coded pool."""
+        is_coded = is_coded and not self._topology.stretch
+        state = self._reader.settled()
+        candidates = [target for target in self._client.objects if bool(state.pool(target.pg)["erasure_code_profile"]) == is_coded]
+        target = self._chance.choice(sorted(candidates))
+        shard, osd = self._chance.choice(list(enumerate(state.pgs[target.pg]["acting"])))
+        self._kill([osd])
+        tool = ["ceph-objectstore-tool", "--no-mon-config", "--data-path", f"osd.{osd}"]
+        tool += ["--pgid", f"{target.pg}s{shard}" if is_coded else target.pg]
+        current, = (line for line in self._cluster.execute(*tool, "--op", "list", target.name).splitlines() if "generation" not in line)
+        self._cluster.execute(*tool, current, "remove")
+        self._start([osd])
+        self._client.damaged.add(target)
+
+        def scrub() -> str:
+            flags = self._reader.settled().flags(target.pg)
+            if not flags & {"inconsistent", "scrubbing"}:
+                self._admin.run(f"pg deep-scrub {target.pg}")
+            return "" if "inconsistent" in flags else f"no scrub has found the damage in PG {target.pg}"
+
+        wait_until_resolved(scrub, 120)
+
+    def _fill(self, blocks_writes: bool = True) -> list[int]:
+        """Fills the OSDs of one PG of the newest pool, and returns them."""
+        state = self._reader.settled()
+        pg = f"{state.osd_map['pools'][-1]['pool']}.{self._chance.randrange(PGS_PER_POOL)}"
+        self._client.write_ballast(pg, fullness.BALLAST_BYTES)
+        osds: list[int] = self._reader.settled().pgs[pg]["acting"]
+        names = ["nearfull", "backfillfull", "full"] if blocks_writes else ["nearfull", "backfillfull"]
+        fullness.set_ratios(self._cluster, dict.fromkeys(names, fullness.ratio_below(self._cluster, osds)))
+        return osds
+
+    def _full_and_out(self) -> None:
+        """An OSD that is out does not make its pools full."""
+        self._admin.run(f"osd out {join(self._fill()[:2])}")

@@ -40,8 +40,13 @@ class State:
         return set(self.pgs) == {f"{pool['pool']}.{number:x}" for pool in self.osd_map["pools"] for number in range(pool["pg_num"])}
 
     @property
+    def has_full_osds(self) -> bool:
+        return any({"backfillfull", "full"} & set(osd["state"]) for osd in self.osd_map["osds"])
+
+    @property
     def is_healthy(self) -> bool:
-        return not self.osds("up", False) and all(self.flags(pg) == {"active", "clean"} for pg in self.pgs)
+        is_clean = all(self.flags(pg) == {"active", "clean"} for pg in self.pgs)
+        return is_clean and not self.osds("up", False) and not self.has_full_osds
 
     @property
     def summary(self) -> object:
