@@ -23,7 +23,7 @@ declare -A rpm_arch=([amd64]=x86_64 [arm64]=aarch64)
 manual() {
   cat packaging/man/mgrp.1
   for verb in dev 'module '{new,check,dev,sdk,pack,show,sign,index} 'mon '{mkfs,run,map,backup,restore,import,export,retire} \
-    'mgr run' run sidecar snapshot completion; do
+    'mgr run' run guard sidecar snapshot completion; do
     echo ".SS mgrp $verb"
     # shellcheck disable=SC2086 # A verb is one or two words.
     "${mgrp[@]}" $verb --help | sed -E '/^(Description:)?$/d; /--help/d; s/\\/\\e/g; s/-/\\-/g

@@ -96,11 +96,13 @@ def thrashers(context: Context, unpack: Step) -> list[Step]:
 
 def verdicts(context: Context, unpack: Step) -> list[Step]:
     command = ['tests/assets/thrasher/verdicts', '--seed', str(context.seed), '--commands', str(VERDICT_COMMANDS)]
+    procedures = ['tests/assets/thrasher/procedures', '--seed', str(context.seed)]
     return [
         Step('verdicts/16', [*command, '--release', '16'], 60, ['ceph16'], [unpack]),
         Step('verdicts/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20'], [unpack]),
         Step('verdicts/stretch', [*command, '--release', '20', '--stretch'], 60, ['ceph16', 'ceph20'], [unpack]),
-        Step('verdicts/runbooks', ['tests/assets/thrasher/runbooks', '--release', '16'], 30, ['ceph16'], [unpack]),
+        Step('verdicts/procedures/16', [*procedures, '--release', '16'], 120, ['ceph16'], [unpack]),
+        Step('verdicts/procedures/20', [*procedures, '--release', '20'], 120, ['ceph16', 'ceph20'], [unpack]),
     ]
 
 

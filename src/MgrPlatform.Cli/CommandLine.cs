@@ -3,6 +3,7 @@ using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Completion;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.Guard;
 using MgrPlatform.Cli.Sidecar;
 
 namespace MgrPlatform.Cli;
@@ -30,6 +31,7 @@ internal static class CommandLine
 
         // These parse their own arguments and must start quickly, so the subcommand parser is not loaded.
         ["ceph", .. var words] => CephCommand.RunAsync(words, TemplateReply.Render, token),
+        ["guard", .. var words] => GuardCommand.RunAsync(words, token),
         [CephCompletion.Hidden, .. var words] => CompletionCommand.CompleteAsync(words, Console.Out, token),
         [TemplateProcess.Subcommand] when RuntimeFeature.IsDynamicCodeSupported => Task.FromResult(TemplateProcess.Serve()),
         _ when RunCommand.Handles(args) => RunCommand.RunAsync(args, token),

@@ -37,6 +37,12 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
             "mgrp run --module ./hello --option greeting=Hi hello Ada",
             "mgrp run --from report.json osd status",
         ],
+        ["guard"] =
+        [
+            "mgrp guard reboot node-3 -- ssh node-3 reboot",
+            "mgrp guard stop osd.3 -- systemctl stop ceph-osd@3",
+            "ceph osd out 3 && mgrp guard remove osd.3 --timeout 12h",
+        ],
         ["sidecar"] = ["mgrp sidecar --dir ~/sidecar --id mgrp", "mgrp ceph --dir ~/sidecar module install -i hello-0.1.0.mgrp"],
         ["snapshot"] =
         [

@@ -16,6 +16,7 @@ internal static class RootHelp
     private static readonly (string Title, (string Name, string Summary)[] Commands)[] Groups =
     [
         ("Work with a cluster", [
+            ("guard", "Wait until a reboot or another change is safe, and then run it"),
             ("run", "Run one command of any module; the word 'run' is optional"),
             ("ceph", "Send a command to a cluster, as Ceph's ceph CLI does"),
             ("snapshot", "Save a cluster's maps and statistics, without secrets"),

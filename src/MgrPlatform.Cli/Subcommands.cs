@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using MgrPlatform.Cli.Completion;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
+using MgrPlatform.Cli.Guard;
 using MgrPlatform.Cli.Monitors;
 using MgrPlatform.Cli.Packages;
 using MgrPlatform.Cli.Plugins;
@@ -35,6 +36,7 @@ internal static partial class Subcommands
                 PackageSubcommands.Index(),
             },
             RunCommand.Create(),
+            GuardCommand.Create(),
             SidecarCommand.Create(),
             SnapshotCommand.Create(),
             MonSubcommands.Create(),

@@ -42,7 +42,7 @@ public sealed class ReferenceTests
         ["Cli"] =
         [
             "CephTool", "Client", "Commands", "Configuration", "DevCluster", "DevHost", "Linux", "Logging", "Manager", "Messenger",
-            "Modules", "Monitor", "Snapshots", "Threading", "Wire",
+            "Modules", "Monitor", "Placement", "Snapshots", "Threading", "Wire",
         ],
         ["PluginSdk"] = [],
         ["PluginSdk.Runner"] = ["PluginSdk"],

@@ -42,6 +42,13 @@ internal sealed class OsdSettingsSource(ICommandSender sender, ClusterState stat
         return (Combine(database, asked.Zip(reports).ToDictionary()), database.Problem);
     }
 
+    /// <summary>Reads the JSON of <c>config dump</c>.</summary>
+    public static SnapshotOption[] ParseOptions(ReadOnlyMemory<byte> reply) =>
+    [
+        .. JsonElement.Parse(reply.Span).EnumerateArray()
+            .Select(static row => new SnapshotOption(Text(row, "section"), Text(row, "mask"), Text(row, "name"), Text(row, "value"))),
+    ];
+
     private static DaemonKey KeyOf(EntityName daemon) => new(daemon.Type.ToName(), daemon.Id);
 
     private static string Text(JsonElement row, string name) => row.TryGetProperty(name, out var value) ? value.ToString() : "";
@@ -99,9 +106,7 @@ internal sealed class OsdSettingsSource(ICommandSender sender, ClusterState stat
             return isPermanent ? new Database(null, absence ?? $"'config dump' failed: {result.Status}") : null;
         }
 
-        var entries = JsonElement.Parse(result.Output.Span).EnumerateArray()
-            .Select(static row => new SnapshotOption(Text(row, "section"), Text(row, "mask"), Text(row, "name"), Text(row, "value")));
-        return new Database([.. entries], absence);
+        return new Database(ParseOptions(result.Output), absence);
     }
 
     private async Task<DaemonConfig?> FetchReportAsync(EntityName daemon, CancellationToken cancellationToken)

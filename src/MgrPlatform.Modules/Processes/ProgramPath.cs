@@ -1,7 +1,7 @@
 namespace MgrPlatform.Modules.Processes;
 
 /// <summary>Finds programs as a shell does.</summary>
-internal static class ProgramPath
+public static class ProgramPath
 {
     /// <summary>The program's path, looked up in PATH as a shell does; null when there is none.</summary>
     public static string? Resolve(string program)

@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Tests.Completion;
 public sealed class CompletionCommandTests
 {
     [Theory]
-    [InlineData("", "ceph checkup completion dev diagnose help mgr module mon preview rebalance run sidecar snapshot")]
+    [InlineData("", "ceph checkup completion dev diagnose guard help mgr module mon preview rebalance run sidecar snapshot")]
     [InlineData("mod", "module")]
     [InlineData("module ", "check dev index new pack sdk show sign test-cluster")]
     [InlineData("module new x --lang ", "csharp dotnet javascript python typescript")]

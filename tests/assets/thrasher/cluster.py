@@ -22,6 +22,7 @@ from .topology import Topology
 from .waiting import Failure, bounded
 
 _SCRIPT = str(release.HELPERS / "real-cluster.sh")
+_OPTIONS = Path(__file__).with_name("options.conf")
 _FIRST_PORT = 31800
 _STRETCH_RULE = """
 rule stretch {
@@ -38,13 +39,14 @@ rule stretch {
 
 
 class Cluster:
-    """A context manager. Without `mgrp`, the monitors and managers are Ceph's. `options` override options.conf."""
+    """A context manager. Without `mgrp`, the monitors and managers are Ceph's. `options` override the file `base`."""
 
     def __init__(self, topology: Topology = Topology(), mgrp: Optional[Path] = None, options: str = "",
-                 address: Optional[str] = None, launcher: Launcher = lambda _: []) -> None:
+                 address: Optional[str] = None, launcher: Launcher = lambda _: [], base: Path = _OPTIONS) -> None:
         self.topology = topology
         self.saved_logs: Optional[Path] = None
         self._mgrp = mgrp
+        self._base = base
         self._options = options
         self._address = address
         self._launcher = launcher
@@ -149,7 +151,7 @@ class Cluster:
 
     def _configuration(self) -> str:
         return "\n".join([
-            Path(__file__).with_name("options.conf").read_text(),
+            self._base.read_text(),
             f"osd_class_dir = {next(Path('/usr/lib').glob('*/rados-classes'))}",
             f"mon_cluster_log_file = {self.folder}/$name.cluster.log",
             f"crash_dir = {self.folder}",

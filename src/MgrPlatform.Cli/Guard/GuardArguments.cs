@@ -1,0 +1,132 @@
+using System.Text;
+using MgrPlatform.CephTool.Words;
+using MgrPlatform.Configuration.CommandLines;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Text;
+
+namespace MgrPlatform.Cli.Guard;
+
+/// <summary>The command line of <c>mgrp guard</c>. Nothing after the first <c>--</c> is interpreted.</summary>
+internal sealed class GuardArguments
+{
+    public const string DefaultTimeout = "30m";
+
+    private const int MaxInputBytes = 8 << 20;
+
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
+    private static readonly CommandLineFlag[] Flags =
+        [CommandLineFlag.WithValue("timeout"), CommandLineFlag.WithValue("host"), CommandLineFlag.WithValue("set")];
+
+    /// <param name="args">The arguments after <c>guard</c>.</param>
+    public GuardArguments(string[] args)
+    {
+        string[] own = [.. args.TakeWhile(static word => word != "--")];
+        Command = [.. args.Skip(own.Length + 1)];
+        if (own.Length < args.Length && Command is [] or ["", ..])
+        {
+            throw new CommandLineException("no command follows '--'");
+        }
+
+        if (own.Any(static word => word.Split('=')[0] == "--from"))
+        {
+            throw new CommandLineException("guard needs a running cluster; for a file, use 'mgrp preview --from'");
+        }
+
+        Client = Parse(own);
+        if (Client is not { Format: null, OutputFile: null, Watch: null })
+        {
+            throw new CommandLineException("guard does not take -f, -o or -w; quote a change that has such an option");
+        }
+
+        // The short forms ignore options, so a mistyped one would go unnoticed.
+        if (Client.Words.FirstOrDefault(static word => word is ['-', '-', ..]) is { } unknown)
+        {
+            throw new CommandLineException($"unknown option {unknown}; quote a change that has options, as in 'osd purge 3 --force'");
+        }
+
+        TimeoutText = Client.ValuesOf("timeout").LastOrDefault(DefaultTimeout);
+        Timeout = Durations.TryParse(TimeoutText, out var timeout, out _) && timeout > TimeSpan.Zero && timeout <= MaxTimeout
+            ? timeout
+            : throw new CommandLineException($"--timeout takes a duration from 1s to 30d, such as 90s, 30m or 12h, not '{TimeoutText}'");
+    }
+
+    public CephArguments Client { get; }
+
+    /// <summary>Empty if guard only waits.</summary>
+    public string[] Command { get; }
+
+    public TimeSpan Timeout { get; }
+
+    public string TimeoutText { get; }
+
+    /// <summary>As for <c>preview</c>, a single word is a whole line, and <c>-i</c> without words is a script.</summary>
+    public AssessmentRequest ReadChange()
+    {
+        var input = Client.InputFile is { } path ? ReadFile(path) : default;
+        var script = Client.Words switch
+        {
+            [] => Encoding.UTF8.GetString(input.Span).TrimStart('\uFEFF'),
+            [var line] => line,
+            var words => string.Join(' ', words.Select(Quote)),
+        };
+        if (string.IsNullOrWhiteSpace(script))
+        {
+            throw new CommandLineException("no change given; try 'mgrp guard reboot HOST -- ssh HOST reboot', or see 'mgrp guard --help'");
+        }
+
+        return new AssessmentRequest(script)
+        {
+            Input = Client.Words.IsEmpty ? default : input,
+            Host = Client.ValuesOf("host").LastOrDefault(),
+            Variables = ReadVariables(),
+        };
+    }
+
+    private static string Quote(string word) =>
+        word.Length > 0 && word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "-_.=/:,+@".Contains(letter))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private static CephArguments Parse(string[] args)
+    {
+        try
+        {
+            return CephArguments.Parse(args, Environment.GetEnvironmentVariable(CephCommandLine.Variable), Flags);
+        }
+        catch (CommandLineException error) when (error.Message.Split(": ", 2) is ["ceph", var message])
+        {
+            throw new CommandLineException(message.Replace("mgrp ceph", "mgrp guard", StringComparison.Ordinal), error.ExitCode);
+        }
+    }
+
+    private static ReadOnlyMemory<byte> ReadFile(string path)
+    {
+        try
+        {
+            using var file = path == "-" ? Console.OpenStandardInput() : File.OpenRead(path);
+            var buffer = new byte[MaxInputBytes + 1];
+            var length = file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+            return length <= MaxInputBytes ? buffer.AsMemory(0, length) : throw new CommandLineException($"{path} is larger than 8 MiB");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CommandLineException($"cannot read '{path}': {error.Message}");
+        }
+    }
+
+    private Dictionary<string, string> ReadVariables()
+    {
+        Dictionary<string, string> variables = [];
+        foreach (var assignment in Client.ValuesOf("set"))
+        {
+            if (assignment.Split('=', 2) is not [{ Length: > 0 } name, var value])
+            {
+                throw new CommandLineException($"--set needs NAME=VALUE, and not '{assignment}'");
+            }
+
+            variables[name] = value;
+        }
+
+        return variables;
+    }
+}

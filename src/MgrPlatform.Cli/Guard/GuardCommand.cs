@@ -1,0 +1,118 @@
+using System.CommandLine;
+using MgrPlatform.Cli.Sidecar;
+using MgrPlatform.Configuration;
+using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Encoding;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MgrPlatform.Cli.Guard;
+
+/// <summary><c>mgrp guard</c>. Its messages go to standard error, because standard output belongs to the operator's command.</summary>
+internal static class GuardCommand
+{
+    /// <summary>The exit code of <c>preview</c> for an unsafe change.</summary>
+    public const int Refused = 125;
+
+    /// <summary>The exit code of any failure after the command has started, so that a script knows not to repeat it.</summary>
+    public const int Unconfirmed = 3;
+
+    private const int SshDisconnected = 255;
+
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>For help and completion.</summary>
+    public static Command Create()
+    {
+        var command = new Command("guard", "Wait until a change is safe, run the command after '--', and wait until the cluster shows it")
+        {
+            new Argument<string[]>("change")
+            {
+                Description = "What 'mgrp preview' takes, such as 'reboot node-3', optionally followed by -- and the command that does it",
+                Arity = ArgumentArity.OneOrMore,
+            },
+            new Option<string>("--timeout")
+            {
+                Description = "The limit for each of the two waits, and for the command",
+                HelpName = "duration",
+                DefaultValueFactory = static _ => GuardArguments.DefaultTimeout,
+            },
+            new Option<string>("--host") { Description = "The host of a change such as 'systemctl stop ceph.target'", HelpName = "name" },
+            new Option<string>("--in-file", "-i") { Description = "A script, or an input such as a CRUSH map", HelpName = "file" },
+            new Option<string[]>("--set") { Description = "Set a variable of the script; can be repeated", HelpName = "name=value" },
+        };
+        new ConnectionOptions().AddTo(command);
+        return command;
+    }
+
+    public static async Task<int> RunAsync(string[] args, CancellationToken cancellationToken)
+    {
+        var arguments = new GuardArguments(args);
+        if (arguments.Client.Help)
+        {
+            return await Subcommands.RunAsync(["guard", "--help"], cancellationToken);
+        }
+
+        var change = arguments.ReadChange();
+        var log = new GuardLog(Console.Error, TimeProvider.System);
+        using var command = arguments.Command is [] ? null : new GuardedProcess(arguments.Command);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
+        {
+            await GuardAsync(arguments, change, command, log, limit);
+            return ExitCode.Success;
+        }
+        catch (Exception error)
+        {
+            // Whatever went wrong, the operator must learn whether the command ran.
+            var (message, code) = error switch
+            {
+                _ when cancellationToken.IsCancellationRequested => ($"interrupted while waiting for {log.Subject}", ExitCode.Interrupted),
+                OperationCanceledException =>
+                    ($"timed out (--timeout {arguments.TimeoutText}) while waiting for {log.Subject}", ExitCode.Failure),
+                CommandLineException known => (known.Message, known.ExitCode),
+                WireFormatException => ($"cannot decode a map: {error.Message}; guard supports Ceph 16.2 to 20.2", ExitCode.Failure),
+                _ => (SidecarCommand.IsExpected(error) ? error.Message : $"internal error: {error}", ExitCode.Failure),
+            };
+            var isUnconfirmed = command is { HasStarted: true } && code != ExitCode.Interrupted;
+            throw new CommandLineException($"{message}\n{command?.Outcome}".TrimEnd(), isUnconfirmed ? Unconfirmed : code);
+        }
+    }
+
+    private static async Task GuardAsync(
+        GuardArguments arguments, AssessmentRequest change, GuardedProcess? command, GuardLog log, CancellationTokenSource limit)
+    {
+        limit.CancelAfter(arguments.Timeout);
+        var configuration = ClusterConnector.FindConfiguration(arguments.Client);
+        var timeout = arguments.Client.Connection.Timeout ?? ConnectTimeout;
+        await using var client = await ClusterConnector.ConnectAsync(
+            configuration, timeout, failsFast: false, Console.Error, NullLoggerFactory.Instance, limit.Token);
+        ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
+        var sampler = new ClusterSampler(client, configuration.Snapshot.ForDaemon(ManagerKeys.All), TimeProvider.System);
+        await using var session = new GuardSession(sampler, log);
+        var approval = await session.WaitUntilSafeAsync(change, limit.Token);
+        log.Print($"Ready{(approval.Reasons.Count > 0 ? ", with warnings" : "")}: {approval.Meaning}.", approval.Reasons);
+        if (command is null)
+        {
+            return;
+        }
+
+        // Only the program is named, because its arguments can contain a password.
+        limit.CancelAfter(arguments.Timeout);
+        log.Print($"Running {command.Name}.");
+        log.Subject = $"{command.Name} to exit";
+        var status = await command.RunAsync(limit.Token);
+        if (status == SshDisconnected && approval.Tracker.StopsDaemons)
+        {
+            log.Print($"{command.Name} exited with 255. The host may have closed the connection, or may not have got the command.");
+        }
+        else if (status != 0)
+        {
+            throw new CommandLineException($"{command.Name} failed; check how much of the change it made");
+        }
+
+        limit.CancelAfter(arguments.Timeout);
+        await session.WaitUntilShownAsync(approval.Tracker, limit.Token);
+        log.Print(approval.Tracker.IsVisible ? "Done: the cluster shows the change." : "Done. The maps have no change to confirm.");
+    }
+}

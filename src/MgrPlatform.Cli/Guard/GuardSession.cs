@@ -1,0 +1,96 @@
+using MgrPlatform.Client;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Placement.Guards;
+
+namespace MgrPlatform.Cli.Guard;
+
+/// <summary>Polls the cluster for the two waits of <c>mgrp guard</c>.</summary>
+internal sealed class GuardSession(ClusterSampler sampler, GuardLog log) : IAsyncDisposable
+{
+    // The reboot of a monitor's host causes a reconnection and two elections.
+    private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IntervalPerPg = TimeSpan.FromMicroseconds(100);
+
+    private readonly CancellationTokenSource _stop = new();
+    private Task? _watching;
+    private bool _hasAccess;
+
+    /// <exception cref="CommandLineException">Waiting cannot make the change safe, or the cluster cannot be read.</exception>
+    public async Task<GateDecision.Proceed> WaitUntilSafeAsync(AssessmentRequest change, CancellationToken cancellationToken)
+    {
+        var gate = new ChangeGate(change);
+        while (true)
+        {
+            var sample = await ReadAsync(cancellationToken);
+            switch (gate.Next(sample, log.Elapsed, cancellationToken))
+            {
+                case GateDecision.Refuse refusal:
+                    throw new CommandLineException(refusal.Cause + GuardLog.List(refusal.Reasons), GuardCommand.Refused);
+                case GateDecision.Wait wait:
+                    log.Waiting(wait.Subject, wait.Reasons);
+                    break;
+
+                // The assessment of a large cluster takes seconds, in which a daemon can fail.
+                case GateDecision.Proceed approval
+                    when await ReadAsync(cancellationToken) is { Statistics: not null } latest && latest.HasSameMembers(sample):
+                    return approval;
+            }
+
+            _watching ??= gate.AffectsMonitors ? sampler.WatchMonitorsAsync(_stop.Token) : null;
+            await PauseAsync(sample, cancellationToken);
+        }
+    }
+
+    public async Task WaitUntilShownAsync(ChangeTracker tracker, CancellationToken cancellationToken)
+    {
+        log.Subject = "the cluster to respond";
+        while (await ReadAsync(cancellationToken) is var sample && tracker.FindMissing(sample, cancellationToken) is { } subject)
+        {
+            log.Waiting(subject);
+            await PauseAsync(sample, cancellationToken);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await (_watching ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+    }
+
+    /// <summary>Each sample makes the manager encode all PGs.</summary>
+    private static Task PauseAsync(ClusterSample sample, CancellationToken cancellationToken) =>
+        Task.Delay(MinInterval + (IntervalPerPg * sample.Map.Client.Pools.Values.Sum(static pool => pool.PgCount)), cancellationToken);
+
+    private async Task<ClusterSample> ReadAsync(CancellationToken cancellationToken)
+    {
+        await (_watching is { IsFaulted: true } ? _watching : Task.CompletedTask);
+        var deadline = log.Elapsed + OutageTimeout;
+        while (true)
+        {
+            try
+            {
+                var sample = await sampler.ReadAsync(cancellationToken);
+                _hasAccess |= sample.Statistics is not null;
+                return sample;
+            }
+            catch (CommandException error) when (error.Errno == Errno.AccessDenied && !_hasAccess)
+            {
+                throw new CommandLineException(error.Message, ExitCode.Failure);
+            }
+            catch (Exception error) when (error is CommandException or ClientException)
+            {
+                if (log.Elapsed >= deadline)
+                {
+                    throw new CommandLineException($"lost the connection to the cluster: {error.Message}", ExitCode.Failure);
+                }
+
+                log.Waiting("the cluster to respond", error.Message);
+                await Task.Delay(MinInterval, cancellationToken);
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using MgrPlatform.CephTool;
+using MgrPlatform.Cli.Guard;
+using MgrPlatform.DevHost;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.Tests.Guard;
+
+public sealed class GuardCommandTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public void Everything_after_the_separator_belongs_to_the_command()
+    {
+        var arguments = new GuardArguments(["reboot", "a b", "--timeout=2h", "--", "ssh", "-i", "key", "--timeout", "--", "--help"]);
+
+        Assert.Equal("reboot 'a b'", arguments.ReadChange().Script);
+        Assert.Equal(TimeSpan.FromHours(2), arguments.Timeout);
+        Assert.Equal(["ssh", "-i", "key", "--timeout", "--", "--help"], arguments.Command);
+        Assert.False(arguments.Client.Help);
+    }
+
+    [Theory]
+    [InlineData("-- true", "no change given")]
+    [InlineData("reboot a --", "no command follows")]
+    [InlineData("reboot a --timeout 0", "--timeout takes")]
+    [InlineData("reboot a --timeout soon", "--timeout takes")]
+    [InlineData("reboot a --dry-run -- true", "unknown option --dry-run")]
+    [InlineData("reboot a --from file", "running cluster")]
+    public void A_wrong_command_line_is_refused(string line, string message)
+    {
+        var error = Assert.Throws<CommandLineException>(() => new GuardArguments(line.Split(' ')).ReadChange());
+
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_missing_program_is_reported_before_any_wait() =>
+        Assert.Equal(ExitCode.Usage, Assert.Throws<CommandLineException>(() => new GuardedProcess(["echo hello"])).ExitCode);
+
+    [Fact]
+    [Trait("tier", "slow")]
+    public async Task A_read_only_key_guards_a_command_and_a_refused_one_does_not_run()
+    {
+        await using var cluster = await StartAsync();
+
+        var refused = await GuardAsync("osd pause", "--", "echo", "ran");
+        var done = await GuardAsync("osd set noout", "--", "mgrp", "ceph", "-c", cluster.Directory.Conf, "osd", "set", "noout");
+
+        AssertEnd(refused, GuardCommand.Refused, "The command did not run.");
+        Assert.Empty(refused.Output);
+        AssertEnd(done, 0, "Done: the cluster shows the change.");
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task Each_failure_reports_whether_the_command_ran()
+    {
+        await using var cluster = await StartAsync();
+
+        AssertEnd(await GuardAsync("restart osd.0", "--timeout", "1", "--", "true"), ExitCode.Failure, "The command did not run.");
+        AssertEnd(await GuardAsync("osd set noout", "--", "sh", "-c", "exit 255"), GuardCommand.Unconfirmed, "exited with 255.");
+        AssertEnd(await GuardAsync("restart osd.0", "--", "sh", "-c", "kill $PPID"), ExitCode.Interrupted, "The command ran");
+        var unseen = await GuardAsync("restart osd.0", "--timeout", "45", "--", "sh", "-c", "echo \"$0\"; exit 255", "$HOME; *");
+        AssertEnd(unseen, GuardCommand.Unconfirmed, "waiting for osd.0 to restart\nThe command ran");
+        Assert.Equal("$HOME; *\n", unseen.Output);
+    }
+
+    private static void AssertEnd(ToolRun run, int code, string text) =>
+        Assert.True(run.ExitCode == code && run.Error.Contains(text, StringComparison.Ordinal), run.Everything);
+
+    private Task<ToolRun> GuardAsync(params string[] arguments) =>
+        ToolRun.RunMgrpAsync(_folder.FullName, ["guard", "-c", "cluster/ceph.conf", "--id", "reader", "-k", "keyring", .. arguments]);
+
+    private async Task<LocalCluster> StartAsync()
+    {
+        var options = new DevOptions(Path.Combine(_folder.FullName, "cluster"), null, 1, null, [], "python3", "node", LogLevel.Information);
+        var cluster = new LocalCluster(options with { HasBundledModules = false }, static (_, _) => { });
+        try
+        {
+            await cluster.StartAsync(Token);
+            var keyring = await cluster.Admin.AskAsync(
+                """{"prefix":"auth get-or-create","entity":"client.reader","caps":["mon","allow r","mgr","allow r"]}""", Token);
+            DevDirectory.WriteAtomically(Path.Combine(_folder.FullName, "keyring"), keyring);
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
+}

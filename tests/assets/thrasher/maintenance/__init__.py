@@ -1,0 +1,1 @@
+"""Runs maintenance procedures in bash on real Ceph clusters."""

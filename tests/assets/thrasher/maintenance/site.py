@@ -1,0 +1,133 @@
+"""Plays the hosts and the faults of one procedure. No reply to the procedure waits for anything in the cluster."""
+
+import subprocess
+import threading
+import time
+from concurrent.futures import Future
+from functools import partial
+from typing import Callable
+
+from ..cluster import Cluster
+from ..waiting import Failure, in_background
+from .client import Client
+from .plan import HOSTS, Case
+
+# An election, the read lease of a stopped OSD and peering fit into this.
+_BLOCKED_AFTER = 60
+_BOOT_TIME = 15
+_FAULT_TIME = 45
+
+
+def launcher(daemon: str) -> list[str]:
+    """Gives each daemon the host name that it reports in its metadata."""
+    host = next(host for host, daemons in HOSTS.items() if daemon in daemons)
+    return ["unshare", "--uts", "sh", "-c", f'hostname {host} && exec "$@"', "sh"]
+
+
+class Site:
+    """After each stop, the client checks all objects. No daemon starts during that check, so a short outage cannot hide harm."""
+
+    def __init__(self, cluster: Cluster, client: Client, case: Case) -> None:
+        self.harm: list[str] = []
+        self.longest_check = 0.0
+        self._cluster = cluster
+        self._client = client
+        self._case = case
+        self._guards = 0
+        self._checks = 0
+        self._rebooting: set[str] = set()
+        self._lock = threading.Condition()
+        self._work: list[Future[None]] = []
+
+    def answer(self, words: list[str]) -> tuple[int, str]:
+        if words[0] == "guard-starts":
+            self._guards += 1
+            self.require_hosts_back()
+            if self._guards == self._case.fault_guard:
+                self._begin(self._inject_fault)
+            # With noout, only the timeout ends the wait for a dead OSD.
+            return 0, "2m" if self._guards > 1 and not self._case.can_finish else "15m"
+        _log(" ".join(words))
+        if words[0] == "ceph":
+            run = subprocess.run(words, env=self._cluster.environment, stdout=subprocess.PIPE, text=True, timeout=300)
+            return run.returncode, run.stdout
+        return self._run_on(words[1], words[2:]), ""
+
+    def require_hosts_back(self) -> None:
+        if self._guards and self._rebooting:
+            self.harm.append(f"guard returned before {sorted(self._rebooting)} had rebooted")
+
+    def finish(self) -> None:
+        """An OSD that died for good returns only if the procedure had to stop, because the cluster may then need it."""
+        for work in self._work:
+            work.result(600)
+        if not self._case.can_finish:
+            self._start([self._case.victim])
+        self._cluster.daemons.check()
+
+    def _run_on(self, host: str, command: list[str]) -> int:
+        if command == ["reboot"]:
+            self._rebooting.add(host)
+            self._begin(partial(self._reboot, host, self._case.chance.uniform(0, 20)))
+            return self._case.chance.choice([0, 255])
+        if command[0] == "systemctl":
+            self._stop(HOSTS[host] if command[-1] == "ceph.target" else [command[-1].replace("ceph-osd@", "osd.")])
+        elif command[0] == "ceph-volume":
+            with self._lock:
+                self._cluster.create_osds(f"osd.{command[4]}")
+        else:
+            raise Failure(f"there is no stub for {command}")
+        return 0
+
+    def _begin(self, work: Callable[[], None]) -> None:
+        self._work.append(in_background(work))
+
+    def _reboot(self, host: str, delay: float) -> None:
+        time.sleep(delay)
+        self._stop(HOSTS[host])
+        time.sleep(_BOOT_TIME)
+        self._start(HOSTS[host])
+        self._rebooting.remove(host)
+
+    def _stop(self, daemons: list[str]) -> None:
+        with self._lock:
+            _log(f"stopping {daemons}")
+            self._checks += 1
+            for daemon in daemons:
+                (self._cluster.daemons.stop if daemon.startswith("osd.") else self._cluster.daemons.kill)(daemon)
+        self._begin(partial(self._check, daemons))
+
+    def _check(self, stopped: list[str]) -> None:
+        start = time.monotonic()
+        if blocked := self._client.count_blocked(_BLOCKED_AFTER):
+            self.harm.append(f"{blocked} requests were blocked after the stop of {', '.join(stopped)}")
+        with self._lock:
+            self.longest_check = max(self.longest_check, time.monotonic() - start)
+            self._checks -= 1
+            self._lock.notify_all()
+
+    def _start(self, daemons: list[str]) -> None:
+        with self._lock:
+            if not self._lock.wait_for(lambda: self._checks == 0, 600):
+                raise Failure("the client's check did not end")
+            _log(f"starting {daemons}")
+            for daemon in daemons:
+                self._cluster.daemons.start(daemon)
+
+    def _inject_fault(self) -> None:
+        case = self._case
+        time.sleep(case.fault_delay)
+        if case.fault == "the manager fails over":
+            _log(case.fault)
+            self._cluster.admin.run("mgr fail")
+        elif case.fault != "no fault":
+            _log(f"{case.fault}: {case.victim}")
+            with self._lock:
+                (self._cluster.daemons.freeze if case.fault == "an OSD freezes" else self._cluster.daemons.kill)(case.victim)
+            if case.fault != "an OSD dies for good":
+                time.sleep(_FAULT_TIME)
+                self._start([case.victim])
+
+
+def _log(text: str) -> None:
+    print(time.strftime("%T"), text, flush=True)
