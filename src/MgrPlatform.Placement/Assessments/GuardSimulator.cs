@@ -32,6 +32,13 @@ internal sealed class GuardSimulator(OperationSimulator operations, Operation[] 
 
     public void WaitAfter()
     {
+        // The wait would also finish the drain of other OSDs, which guard does not await.
+        var drained = Select(Verb.Drain, Verb.DrainForReplacement).Osds;
+        if (operations.Draining.Count > 0 && !operations.Draining.Except(drained).Any())
+        {
+            operations.Wait(WaitGoal.Drained, step, hasFreshReports: true);
+        }
+
         var returning = Select(Verb.Reboot, Verb.Restart, Verb.Start);
         if (returning.IsEmpty)
         {

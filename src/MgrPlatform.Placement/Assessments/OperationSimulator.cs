@@ -35,7 +35,7 @@ internal sealed class OperationSimulator
 
     public Inventory Inventory { get; }
 
-    public bool IsDraining => _osds.Draining.Count > 0;
+    public IReadOnlyCollection<int> Draining => _osds.Draining;
 
     public OsdMap Map => _simulator.Map;
 

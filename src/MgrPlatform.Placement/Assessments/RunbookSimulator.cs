@@ -29,7 +29,7 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
             }
         }
 
-        if (operations.IsDraining)
+        if (operations.Draining.Count > 0)
         {
             // The tool continues after the script has ended.
             var last = _steps.FindLast(static step => step.Operations.Exists(IsDrain))!;

@@ -63,6 +63,19 @@ public sealed class RunbookTests
     [InlineData("set -eu; for h in h0 h1 h2; do mgrp guard reboot $h -- ssh $h reboot; done")]
     [InlineData("ceph osd out 3 && mgrp guard remove osd.3 && systemctl stop ceph-osd@3 && ceph osd purge 3")]
     [InlineData("osd out {0..6} && mgrp guard remove osd.{0..6} || { echo no; exit 1; }; stop osd.{0..6}")]
+    [InlineData("mgrp guard 'orch osd rm 1 --replace' -- ceph orch osd rm 1 --replace && ceph orch device zap h0 /dev/nvme1n1")]
+    [InlineData("""
+        set -e; ceph osd out 3; mgrp guard remove osd.3 --timeout 24h
+        mgrp guard stop osd.3 -- ssh h1 systemctl stop ceph-osd@3
+        mgrp guard osd destroy 3 -- ceph osd destroy 3 --yes-i-really-mean-it
+        ssh h1 ceph-volume lvm create --osd-id 3 --data /dev/sdx; ceph osd in 3
+        """)]
+    [InlineData("""
+        set -e; ceph osd crush reweight-subtree h3 0; mgrp guard remove h3
+        mgrp guard stop h3 -- ssh h3 systemctl disable --now ceph.target
+        for id in $(ceph osd ls-tree h3); do mgrp guard osd purge $id -- ceph osd purge $id --yes-i-really-mean-it; done
+        ceph osd crush rm h3
+        """)]
     [InlineData("restart osd.0; mgrp guard stop h1 || exit; stop h1")]
     [InlineData("orch host maintenance enter h0; reboot h0; orch host maintenance exit h0; mgrp guard reboot h1 -- ssh h1 reboot")]
     [InlineData("stop osd.1; kubectl rook-ceph rook purge-osd 1; ssh h0 sgdisk --zap-all /dev/nvme1n1")]
