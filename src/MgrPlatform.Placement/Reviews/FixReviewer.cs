@@ -91,14 +91,15 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         var movesData = fix.MovesData || hasUnknownMoves || alone.Movement.ShardCount > 0;
         var bytes = hasUnknownMoves || !changesMap ? null : alone.Movement.Bytes;
         var review = FindObjection(fix, alone, reasons)
-            ?? AddToAccepted(fix, alone)
+            ?? AddToAccepted(fix, alone, reasons)
             ?? new Review(true, FixWording.EffectOf(alone, reasons, movesData)) { BytesMoved = bytes };
         var risks = reasons.Where(static reason => reason.Code is not ("much_data" or "nearfull"));
         return review with { MovesData = movesData, Risks = [.. risks.Select(static reason => reason.Text)] };
     }
 
+    /// <param name="reasons">Those of the fix alone. It gains a warning if this fix takes the last pool off a device class.</param>
     /// <returns>The objection; null if the fix was added.</returns>
-    private Review? AddToAccepted(FixRequest fix, Assessment alone)
+    private Review? AddToAccepted(FixRequest fix, Assessment alone, List<Reason> reasons)
     {
         if (_accepted is not { } earlier)
         {
@@ -111,6 +112,11 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         if (ReasonsOf(fix, together).Except(earlier.Reasons).FirstOrDefault(reason => IsObjection(fix, reason)) is { } objection)
         {
             return Review.Withheld($"It passes alone, but not together with the fixes above it: {objection.Text}", OneAtATime);
+        }
+
+        if (together.Reasons.Except([.. earlier.Reasons, .. reasons]).FirstOrDefault(static one => one.Code == "unused_osds") is { } unused)
+        {
+            reasons.Add(unused with { Text = $"Together with the fixes above it: {unused.Text}" });
         }
 
         _accepted = together;

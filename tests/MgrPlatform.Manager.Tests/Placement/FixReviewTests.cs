@@ -84,6 +84,23 @@ public sealed class FixReviewTests
     }
 
     [Fact]
+    public void The_fix_that_takes_the_last_pool_off_a_device_class_reports_that()
+    {
+        _map = RunbookTests.LoadMap();
+        var pool = _map.Client.Pools[RackMap.ByHost];
+        var client = _map.Client with
+        {
+            Pools = new Dictionary<long, PgPool> { [1] = pool, [2] = pool },
+            PoolNames = new Dictionary<long, string> { [1] = "a", [2] = "b" },
+        };
+        _map = _map with { Client = client };
+
+        var reviews = Review(Fix("osd pool set a crush_rule hdd"), Fix("osd pool set b crush_rule hdd"));
+
+        Assert.Equal([false, true], reviews.Select(static review => review.Effect!.Contains("of class ssd", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void An_osd_may_be_marked_in_although_ceph_hides_its_size()
     {
         var weights = _map.Client.OsdWeights.Select(static (weight, osd) => osd == 3 ? 0 : weight);
