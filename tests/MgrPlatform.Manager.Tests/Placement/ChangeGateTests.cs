@@ -7,6 +7,7 @@ using static MgrPlatform.Placement.Guards.GateDecision;
 namespace MgrPlatform.Manager.Tests.Placement;
 
 /// <summary>The two waits of <c>mgrp guard</c>.</summary>
+[Trait("tier", "slow")]
 public sealed class ChangeGateTests
 {
     private readonly SampledCluster _cluster = new();
