@@ -71,7 +71,7 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("osd out", "ids")]
     public async Task A_command_with_null_for_a_required_argument_is_not_sent(string prefix, string name)
     {
-        var reply = await SendAsync("mon.", prefix, $"'{name}':null");
+        var reply = await SendAsync("mon.", prefix, $"'key':'a','{name}':null");
 
         Assert.Equal((-22, $"the argument '{name}' of '{prefix}' must not be null"), ((int)reply["retval"]!, (string?)reply["stderr"]));
         Assert.Empty(_host.Backend.Sent);
