@@ -1,3 +1,6 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
 namespace MgrPlatform.Linux;
 
 /// <summary>Small operations on files and processes that .NET has no API for.</summary>
@@ -45,6 +48,22 @@ public static class Posix
         var status = default(FileStatus);
         var exists = Libc.Statx(CurrentDirectory, path, 0, FileStatus.InodeField, &status) == 0;
         return exists ? new FileIdentity(status.Device, status.Inode) : default;
+    }
+
+    /// <summary>The path without symbolic links; null if it does not exist or its links form a loop.</summary>
+    public static string? RealPath(string path)
+    {
+        const int MaxPathLength = 4096;
+        Span<byte> resolved = stackalloc byte[MaxPathLength];
+        return Libc.RealPath(path, resolved) == 0 ? null : Encoding.UTF8.GetString(resolved[..resolved.IndexOf((byte)0)]);
+    }
+
+    /// <summary>Only a read-only mount keeps this process from writing to the path.</summary>
+    public static bool IsMountedReadOnly(string path)
+    {
+        const int Write = 2;
+        const int ReadOnlyFileSystem = 30;
+        return Libc.Access(path, Write) != 0 && Marshal.GetLastPInvokeError() == ReadOnlyFileSystem;
     }
 
     /// <summary>Creates a hard link. After a failure, the errno is the last P/Invoke error.</summary>

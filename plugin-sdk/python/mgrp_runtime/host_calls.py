@@ -17,3 +17,6 @@ class HostCalls(Protocol):
 
     def register_client(self, name: Optional[str], addresses: str, replace: bool = False) -> None:
         ...
+
+    def unregister_client(self, name: Optional[str], addresses: str) -> None:
+        ...

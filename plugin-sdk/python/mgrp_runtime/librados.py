@@ -33,6 +33,7 @@ class Librados:
         self._host = host
         self._client: "Optional[Any]" = None
         self._file_system: "Optional[Any]" = None
+        self._addresses: "Optional[str]" = None
         self._lock = threading.RLock()
 
     def client(self) -> "Any":
@@ -61,6 +62,9 @@ class Librados:
             client, self._client = self._client, None
             if client is not None and client.state == "connected":
                 client.shutdown()
+            addresses, self._addresses = self._addresses, None
+            if addresses is not None:
+                self._host.unregister_client(None, addresses)  # A client that was closed needs no blocklist entry.
 
     def _connect(self) -> "Any":
         try:
@@ -80,4 +84,5 @@ class Librados:
         except BaseException:
             client.shutdown()  # nobody could shut it out
             raise
+        self._addresses = client.get_addrs()
         return client

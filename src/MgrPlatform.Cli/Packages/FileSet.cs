@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Packages;
@@ -6,70 +7,28 @@ namespace MgrPlatform.Cli.Packages;
 internal sealed class FileSet
 {
     private const int MaxDepth = 32;
-    private const int MaxLinks = 40;
 
     /// <summary>Maps each path in the package to the file on disk.</summary>
     public Dictionary<string, string> Sources { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The path without symbolic links. A relative link starts from its real directory, which matters in pnpm's trees.</summary>
-    /// <exception cref="CommandLineException">The links form a loop.</exception>
-    public static string RealPath(string path)
-    {
-        var real = "/";
-        Stack<string> rest = new(Enumerable.Reverse(Path.GetFullPath(path).Split('/')));
-        for (var links = 0; rest.TryPop(out var name);)
-        {
-            var next = Path.GetFullPath(Path.Combine(real, name));
-            if (name is "" or "." or ".." || new FileInfo(next).LinkTarget is not { } target)
-            {
-                real = next;
-                continue;
-            }
-
-            if (++links > MaxLinks)
-            {
-                throw new CommandLineException($"{path} is a loop of symbolic links; fix or remove the link", ExitCode.Failure);
-            }
-
-            real = Path.IsPathRooted(target) ? "/" : real;
-            foreach (var part in Enumerable.Reverse(target.Split('/')))
-            {
-                rest.Push(part);
-            }
-        }
-
-        return Path.TrimEndingDirectorySeparator(real);
-    }
 
     /// <summary>Adds a directory's contents. A package has no links, so a link's target is added in its place.</summary>
     /// <param name="below">The directory's path in the package.</param>
     /// <param name="isLeftOut">Decides whether to skip an entry, given its path in the package.</param>
     /// <exception cref="CommandLineException">A link is broken, or a limit is exceeded.</exception>
-    public void Add(string folder, string below, Func<string, FileSystemInfo, bool> isLeftOut)
+    public void Add(string folder, string below, Func<string, FolderEntry, bool> isLeftOut)
     {
-        foreach (var entry in Directory.Exists(folder) ? new DirectoryInfo(folder).GetFileSystemInfos() : [])
+        string PathOf(FolderEntry entry) => Path.Combine(below, Path.GetRelativePath(folder, entry.Path));
+        foreach (var entry in Directory.Exists(folder) ? FolderFiles.Walk(folder, entry => !isLeftOut(PathOf(entry), entry)) : [])
         {
-            var path = Path.Combine(below, entry.Name);
-            if (isLeftOut(path, entry))
+            CheckLimits(PathOf(entry));
+            if (entry.RealPath is null || entry.IsLoop)
             {
-                continue;
+                throw new CommandLineException($"{entry.Path} {DescribeBadLink(entry)}; fix or remove the link", ExitCode.Failure);
             }
 
-            CheckLimits(path);
-            var target = entry.LinkTarget is null ? entry.FullName : RealPath(entry.FullName);
-            if (Directory.Exists(target))
+            if (!entry.IsDirectory)
             {
-                Add(target, path, isLeftOut);
-            }
-            else if (File.Exists(target))
-            {
-                Sources[path] = target;
-            }
-            else
-            {
-                throw new CommandLineException(
-                    $"{entry.FullName} is a symbolic link to {entry.LinkTarget}, which does not exist; fix or remove the link",
-                    ExitCode.Failure);
+                Sources[PathOf(entry)] = entry.RealPath;
             }
         }
     }
@@ -83,6 +42,21 @@ internal sealed class FileSet
                 $"cannot add {path}: a package is limited to {PackageContents.MaxFiles} files and {MaxDepth} folder levels; "
                     + $"list what the module does not need in {IgnoreFile.Name}",
                 ExitCode.Failure);
+        }
+    }
+
+    private static string DescribeBadLink(FolderEntry link)
+    {
+        const string Loop = "is a loop of symbolic links";
+        try
+        {
+            var file = new FileInfo(link.Path);
+            _ = file.ResolveLinkTarget(returnFinalTarget: true);
+            return link.IsLoop ? Loop : $"is a symbolic link to {file.LinkTarget}, which does not exist";
+        }
+        catch (IOException)
+        {
+            return Loop;
         }
     }
 }

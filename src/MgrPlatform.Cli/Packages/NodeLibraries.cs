@@ -1,4 +1,6 @@
 using System.Text.Json;
+using MgrPlatform.Linux;
+using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Cli.Packages;
 
@@ -13,7 +15,7 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
     private static readonly string[] RuntimeSections =
         ["dependencies", "optionalDependencies", "peerDependencies", "bundleDependencies", "bundledDependencies"];
 
-    private readonly NodePackage _plugin = new(FileSet.RealPath(pluginFolder));
+    private readonly NodePackage _plugin = new(Posix.RealPath(pluginFolder) ?? pluginFolder);
     private readonly Dictionary<string, Library[]> _dependencies = new(StringComparer.Ordinal);
 
     /// <summary>Maps each library's path in the package to its real directory.</summary>
@@ -44,7 +46,7 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
             PlaceDependencies(path);
         }
 
-        files.Add(ModulesFolder, Modules, (path, entry) => entry is DirectoryInfo || entry.Name is ['.', ..] or NodePackage.Sdk
+        files.Add(ModulesFolder, Modules, (path, entry) => entry.IsDirectory || entry.Name is ['.', ..] or NodePackage.Sdk
             || ignored.ExcludesFromLibrary(path, isDirectory: false));
     }
 
@@ -160,9 +162,9 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
         files.Add(folder, path, (inner, entry) =>
             inner == $"{path}/{Modules}"
             || entry.Name is ".bin" or ".cache" or ".git" or ".env" or ".npmrc"
-            || (isAuthors && PluginFiles.IsLocal(entry))
-            || ignored.ExcludesAsForeign(inner, entry is DirectoryInfo)
-            || ignored.ExcludesFromLibrary(inner, entry is DirectoryInfo));
+            || (isAuthors && entry.Role < FileRole.Generated)
+            || ignored.ExcludesAsForeign(inner, entry.IsDirectory)
+            || ignored.ExcludesFromLibrary(inner, entry.IsDirectory));
     }
 
     private sealed record Library(string Name, string Folder);

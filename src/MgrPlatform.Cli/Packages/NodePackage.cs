@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Cli.Packages;
 
@@ -79,7 +80,7 @@ internal sealed class NodePackage(string folder)
             var candidate = Path.Combine(parent, Modules, name);
             if (Directory.Exists(candidate))
             {
-                return FileSet.RealPath(candidate);
+                return Posix.RealPath(candidate);
             }
         }
 

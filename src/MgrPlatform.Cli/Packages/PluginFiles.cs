@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Packages;
 
@@ -34,13 +33,13 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             var published = Path.Combine(Scratch, "published");
             await BuildTools.RunAsync(plugin, "dotnet", ["publish", project, "--nologo", "-v", "q", "-o", published], cancellationToken);
             _files.Add(published, "", (path, entry) =>
-                ignored.Excludes(path, entry is DirectoryInfo) || ignored.ExcludesAsForeign(path, entry is DirectoryInfo));
+                ignored.Excludes(path, entry.IsDirectory) || ignored.ExcludesAsForeign(path, entry.IsDirectory));
         }
         else
         {
             await RunBuildScriptAsync(cancellationToken);
             _files.Add(plugin.Folder, "", (path, entry) =>
-                path is PythonLibraries.Folder or NodePackage.Modules || IsLocal(entry) || ignored.Excludes(path, entry is DirectoryInfo));
+                path is PythonLibraries.Folder or NodePackage.Modules || ignored.Excludes(path, entry));
             await AddPythonLibrariesAsync(python, ignored, cancellationToken);
             new NodeLibraries(plugin.Folder, _files, ignored).Add();
         }
@@ -48,14 +47,6 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         _files.Sources[PluginManifest.FileName] = manifest;
         return _files.Sources;
     }
-
-    /// <summary>
-    /// Whether an entry belongs only to the author's machine: dotfiles such as <c>.git</c> and <c>.env</c>, backups, caches,
-    /// virtual environments and earlier packages.
-    /// </summary>
-    public static bool IsLocal(FileSystemInfo entry) =>
-        entry.Name is ['.', ..] or [.., '~'] or "__pycache__" || entry.Extension == PackageContents.Extension
-        || File.Exists(Path.Combine(entry.FullName, "pyvenv.cfg"));
 
     /// <summary>Scans the collected files for Ceph keys and private keys.</summary>
     /// <param name="allowed">Paths in the package that the author has declared harmless.</param>
@@ -142,7 +133,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         // Leave out bin, because its scripts contain the path of this machine's interpreter.
         _files.Add(installed ?? In(PythonLibraries.Folder), PythonLibraries.Folder, (path, entry) =>
             path == $"{PythonLibraries.Folder}/bin" || entry.Name == "__pycache__"
-            || ignored.ExcludesFromLibrary(path, entry is DirectoryInfo));
+            || ignored.ExcludesFromLibrary(path, entry.IsDirectory));
         PythonLibraries.RefuseEditable(_files);
     }
 

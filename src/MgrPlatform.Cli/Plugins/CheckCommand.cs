@@ -173,6 +173,11 @@ internal static class CheckCommand
             output.WriteLine($"  notify   {type}");
         }
 
+        if (plugin.Manifest is null)
+        {
+            output.WriteLine($"  sandbox  none, and all capabilities, because there is no {PluginManifest.FileName}");
+        }
+
         foreach (var grant in plugin.Manifest?.Sandbox?.Grants() ?? [])
         {
             output.WriteLine($"  sandbox  may {grant}");

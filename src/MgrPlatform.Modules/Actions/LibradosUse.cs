@@ -17,8 +17,8 @@ internal static partial class LibradosUse
     {
         try
         {
-            return FolderFiles.Enumerate(folder)
-                .Select(file => Path.GetRelativePath(folder, file.FullName))
+            return FolderFiles.Sources(folder)
+                .Select(file => Path.GetRelativePath(folder, file.Path))
                 .Where(static path => path.EndsWith(".py", StringComparison.Ordinal) && !path.Split('/').Contains("tests"))
                 .Order(StringComparer.Ordinal)
                 .FirstOrDefault(path => Mentions(Path.Combine(folder, path)));

@@ -2,7 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Reports;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 
@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Actions;
 /// Which modules are in observe mode. The mode is a key that every manager follows, under a name that no module can have, so it outlives
 /// a failover, an upgrade and the removal of the module. Safe from any thread.
 /// </summary>
-internal sealed class ModuleModes(IModuleBackend backend, RunReports reports, ModuleHostOptions options)
+internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients, ModuleHostOptions options)
 {
     public const string Prefix = "mgr/.modes/";
     public const string Observe = "observe";
@@ -98,6 +98,6 @@ internal sealed class ModuleModes(IModuleBackend backend, RunReports reports, Mo
             return $"{obstacle}; run '{options.CommandLine} mgr module disable {module}', repeat this command, and enable the module again";
         }
 
-        return reports.HasClients(module) ? obstacle : null;
+        return clients.Has(module) ? obstacle : null;
     }
 }

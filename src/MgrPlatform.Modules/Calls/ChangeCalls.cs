@@ -269,8 +269,8 @@ internal sealed class ChangeCalls(
             modules.Notify(completed);
         }
 
-        // Only current runs were notified above. A run that is being replaced may be waiting for this to finish a command.
-        if (!caller.IsStandbyRun && !agent.IsStandby && agent.Runs.TryFind(run, out var sender) && (!wasAllowed || sender != agent.Current))
+        // Only one run of each module was notified above. During a reload, the other may be waiting for this to finish a command.
+        if (!caller.IsStandbyRun && !agent.IsStandby && agent.Runs.TryFind(run, out var sender) && (!wasAllowed || sender != agent.NotifiedRun))
         {
             sender.Notifications.Offer(completed);
         }

@@ -4,7 +4,6 @@ using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
@@ -13,15 +12,15 @@ using static MgrPlatform.Modules.Basics.CallParameters;
 namespace MgrPlatform.Modules.Calls;
 
 /// <summary>Clients of the cluster that a module has itself.</summary>
-internal sealed class RadosCalls(HostEnvironment env, RunReports reports, ModuleModes modes, ReaderKeys readerKeys, RunFolder runFolder)
+internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, ModuleModes modes, ReaderKeys readerKeys, RunFolder runFolder)
     : IHostFeature
 {
     public void Register(FeatureRegistry registry)
     {
         // A standby's clients change nothing, but the monitors must know them as soon as the manager is active.
         registry.AddCall("get_rados", GetRadosAsync, onStandby: true);
-        registry.AddCall("register_client", RegisterClient, onStandby: true);
-        registry.AddCall("unregister_client", UnregisterClient, onStandby: true);
+        registry.AddCall("register_client", RegisterClientAsync, onStandby: true);
+        registry.AddCall("unregister_client", UnregisterClientAsync, onStandby: true);
         registry.RunEnded += modes.Logins.Forget;
     }
 
@@ -61,7 +60,7 @@ internal sealed class RadosCalls(HostEnvironment env, RunReports reports, Module
         ? login with { Configuration = RadosFiles.Write(runFolder.FullName, $"{login.Cluster}.conf", login.ConfigurationContent.Span) }
         : login;
 
-    private Action<Utf8JsonWriter>? RegisterClient(ModuleCalls caller, JsonElement parameters)
+    private async Task<Action<Utf8JsonWriter>?> RegisterClientAsync(ModuleCalls caller, JsonElement parameters, CancellationToken _)
     {
         RequireRados(caller);
         if (Flag(parameters, ConfinedCalls.Marker) || modes.Logins.IsReader(caller.Agent.Name, caller.Run))
@@ -70,14 +69,14 @@ internal sealed class RadosCalls(HostEnvironment env, RunReports reports, Module
         }
 
         RefuseIfObserved(caller); // The runner closes a connection that it cannot register, before the module gets it.
-        reports.AddClient(caller.Agent.Name, caller.Run, Client(caller, parameters), Flag(parameters, "replace"));
+        await clients.AddAsync(caller.Agent.Name, caller.Run, Client(caller, parameters), Flag(parameters, "replace"));
         return null;
     }
 
-    private Action<Utf8JsonWriter>? UnregisterClient(ModuleCalls caller, JsonElement parameters)
+    private async Task<Action<Utf8JsonWriter>?> UnregisterClientAsync(ModuleCalls caller, JsonElement parameters, CancellationToken _)
     {
         RequireRados(caller);
-        reports.RemoveClient(caller.Agent.Name, caller.Run, Client(caller, parameters));
+        await clients.RemoveAsync(caller.Agent.Name, caller.Run, Client(caller, parameters));
         return null;
     }
 

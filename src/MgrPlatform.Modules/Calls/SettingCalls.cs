@@ -88,7 +88,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             throw new ModuleCallException(-Errno.TooLong, $"the value of '{key}' is too long");
         }
 
-        caller.Agent.Runs.Retirement.NoteStoreWrite(caller.Run, key);
+        caller.LoadedState?.NoteOwnWrite(key, value);
         await env.Backend.SetStoreAsync(StoreKey.Of(caller.Agent.Name, key), value, cancellationToken);
         return null;
     }

@@ -133,7 +133,7 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     {
         string[] own = [path, Path.Combine(path, "..")];
         return isPlugin
-            ? own.Concat(FolderFiles.EnumerateAll(path).Select(static entry => entry.FullName))
+            ? own.Concat(FolderFiles.Loadable(path).Select(static entry => entry.Path))
             : [path, Path.Combine(path, "__init__.py")];
     }
 

@@ -1,42 +1,94 @@
-using System.IO.Enumeration;
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>
-/// The files of a plugin folder that are code: no caches, no build output, nothing hidden, never through a link out of it.
+/// The one list of a plugin's files, for the watcher, the stamp, the permission check, the sandbox and the packer. A symbolic link
+/// counts as what it leads to.
 /// </summary>
-internal static class FolderFiles
+public static partial class FolderFiles
 {
     /// <summary>A folder with more files than this is not looked at further: it is no plugin.</summary>
-    public const int Limit = 20_000;
-
-    private static readonly HashSet<string> Skipped =
-        new(StringComparer.Ordinal) { "__pycache__", "obj", "node_modules", "site-packages", "artifacts" };
+    internal const int Limit = 20_000;
 
     /// <summary>A folder with more files than this, watched or not, is not loaded: scanning it would delay other modules.</summary>
-    public const int LimitOfAll = 200_000;
+    internal const int LimitOfAll = 200_000;
 
-    /// <summary>Lists everything in a folder, because unwatched files (node_modules, compiled Python) are run too.</summary>
-    public static IEnumerable<FileSystemInfo> EnumerateAll(string folder) => Enumerate(folder, static name => name is ".git");
+    private const int MaxDepth = 40;
 
-    public static IEnumerable<FileSystemInfo> Enumerate(string folder) => Enumerate(folder, IsSkipped).Take(Limit);
+    /// <summary>Lists each directory before its contents.</summary>
+    /// <param name="includes">A directory that it leaves out is not entered.</param>
+    public static IEnumerable<FolderEntry> Walk(string folder, Func<FolderEntry, bool> includes) =>
+        Walk(folder, FileRole.Source, [Posix.RealPath(folder) ?? folder], includes);
 
-    private static FileSystemEnumerable<FileSystemInfo> Enumerate(string folder, SkipName isSkipped) =>
-        new FileSystemEnumerable<FileSystemInfo>(
+    /// <summary>The entries whose change reloads the module.</summary>
+    internal static IEnumerable<FolderEntry> Sources(string folder) =>
+        Walk(folder, static entry => entry.Role == FileRole.Source).Take(Limit);
+
+    /// <summary>Everything that the module could load. Each directory's contents appear once, however many links lead to it.</summary>
+    internal static IEnumerable<FolderEntry> Loadable(string folder)
+    {
+        HashSet<string?> entered = [];
+        return Walk(
             folder,
-            static (ref FileSystemEntry entry) => entry.ToFileSystemInfo(),
-            new EnumerationOptions
-            {
-                RecurseSubdirectories = true, AttributesToSkip = 0, IgnoreInaccessible = false, MaxRecursionDepth = 16
-            })
+            FileRole.Source,
+            [Posix.RealPath(folder) ?? folder],
+            includes: static entry => entry.Role > FileRole.Unrelated,
+            enters: entry => !IsVirtualEnvironment(entry.Path) && entered.Add(entry.RealPath));
+    }
+
+    /// <param name="ancestors">The real paths of the directories that are being listed, ending with this one.</param>
+    private static IEnumerable<FolderEntry> Walk(
+        string directory, FileRole role, ImmutableArray<string> ancestors, Func<FolderEntry, bool> includes,
+        Func<FolderEntry, bool>? enters = null)
+    {
+        foreach (var info in new DirectoryInfo(directory).EnumerateFileSystemInfos())
         {
-            ShouldIncludePredicate = (ref FileSystemEntry entry) => !isSkipped(entry.FileName),
-            ShouldRecursePredicate = (ref FileSystemEntry entry) =>
-                !isSkipped(entry.FileName) && (entry.Attributes & FileAttributes.ReparsePoint) == 0,
-        };
+            var isLink = Posix.TryStat(info.FullName) is { IsLink: true };
+            var real = isLink ? Posix.RealPath(info.FullName) : Path.Join(ancestors[^1], info.Name);
+            var own = RoleOf(info);
+            var entry = new FolderEntry(info.FullName, real, info is DirectoryInfo, isLink)
+            {
+                IsLoop = isLink && real is not null && ancestors.Any(ancestor => Posix.IsWithin(ancestor, real)),
+                Role = own < role ? own : role,
+            };
+            if (!includes(entry))
+            {
+                continue;
+            }
 
-    private delegate bool SkipName(ReadOnlySpan<char> name);
+            yield return entry;
+            if (entry is { IsDirectory: true, IsLoop: false, RealPath: { } target } && ancestors.Length < MaxDepth
+                && enters?.Invoke(entry) != false)
+            {
+                foreach (var inner in Walk(entry.Path, entry.Role, ancestors.Add(target), includes, enters))
+                {
+                    yield return inner;
+                }
+            }
+        }
+    }
 
-    private static bool IsSkipped(ReadOnlySpan<char> name) =>
-        name.StartsWith(".") || Skipped.GetAlternateLookup<ReadOnlySpan<char>>().Contains(name);
+    private static FileRole RoleOf(FileSystemInfo entry) => entry switch
+    {
+        { Name: ".git" or [.., '~'] } => FileRole.Unrelated,
+        FileInfo when UnrelatedFile().IsMatch(entry.Name) => FileRole.Unrelated,
+        { Name: ['.', ..] or "__pycache__" } => FileRole.Local,
+
+        // The directory itself is checked, or a user who can write to one could exempt it by adding the marker.
+        DirectoryInfo when IsVirtualEnvironment(entry.FullName) => FileRole.Local,
+        { Name: "node_modules" or "site-packages" or "obj" or "artifacts" } => FileRole.Generated,
+        _ => FileRole.Source,
+    };
+
+    private static bool IsVirtualEnvironment(string directory) => File.Exists(Path.Join(directory, "pyvenv.cfg"));
+
+    /// <summary>Of Emacs, Vim, JetBrains and other editors, of <c>patch</c>, logs with their rotations, and packages.</summary>
+    [GeneratedRegex("""
+        ^( \#.*\# | \.\#.* | 4913 | nohup\.out )$
+        | ( \.(sw[opx]|kate-swp|tmp|bak|orig|rej|mgrp) | ___jb_(tmp|old)___ | \.log([.-][0-9-]+)?(\.gz)? )$
+        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex UnrelatedFile();
 }

@@ -1,8 +1,14 @@
+using System.Text;
+using MgrPlatform.Linux;
+
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>A number that changes when a file of a folder is added, removed, replaced or written.</summary>
 internal static class FolderStamp
 {
+    /// <summary>The stamp of a folder without any source file.</summary>
+    public const ulong Empty = 0;
+
     /// <remarks>TypeScript that the plugin's build script compiles does not count: only the build's output changes what runs.</remarks>
     public static ulong Of(string folder)
     {
@@ -13,24 +19,12 @@ internal static class FolderStamp
     /// <summary>The stamps of the TypeScript sources and of all other files.</summary>
     public static (ulong Sources, ulong Others) Sum(string folder)
     {
-        // FNV-1a over name, length and time of each file; the order of a directory listing may differ, so the files are added up.
+        // The order of a directory listing may differ, so the files' hashes are added up.
         ulong sources = 0;
         ulong others = 0;
-        foreach (var entry in FolderFiles.Enumerate(folder))
+        foreach (var file in FolderFiles.Sources(folder).Where(static entry => !entry.IsDirectory))
         {
-            if (entry is not FileInfo file)
-            {
-                continue;
-            }
-
-            var hash = 14695981039346656037UL;
-            foreach (var character in file.FullName)
-            {
-                hash = (hash ^ character) * 1099511628211UL;
-            }
-
-            hash = (hash ^ (ulong)Length(file)) * 1099511628211UL;
-            hash = (hash ^ (ulong)file.LastWriteTimeUtc.Ticks) * 1099511628211UL;
+            var hash = HashOf(file.Path);
             if (TypeScriptProject.IsSource(file.Name))
             {
                 sources += hash;
@@ -44,5 +38,24 @@ internal static class FolderStamp
         return (sources, others);
     }
 
-    private static long Length(FileInfo file) => file.Exists ? file.Length : 0; // An editor may have just renamed it away.
+    /// <summary>FNV-1a. It has the inode and its change time, because a reproducible build keeps the modification time.</summary>
+    private static ulong HashOf(string file)
+    {
+        const ulong Prime = 1099511628211UL;
+        var hash = 14695981039346656037UL;
+        var path = Encoding.UTF8.GetBytes(file + '\0');
+        foreach (var part in path)
+        {
+            hash = (hash ^ part) * Prime;
+        }
+
+        var version = Posix.VersionOf(path);
+        var modified = (ulong)File.GetLastWriteTimeUtc(file).Ticks;
+        foreach (var part in (ulong[])[version.Inode, version.Size, (ulong)version.ChangedSeconds, version.ChangedNanoseconds, modified])
+        {
+            hash = (hash ^ part) * Prime;
+        }
+
+        return hash;
+    }
 }

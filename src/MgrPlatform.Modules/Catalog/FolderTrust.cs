@@ -16,16 +16,16 @@ public static class FolderTrust
     /// <param name="installation">The executable's directory. Its owner could replace the executable, and so may own its plugins.</param>
     internal static string? FindProblem(string folder, int maxFiles = FolderFiles.LimitOfAll, string? installation = null)
     {
-        if (Directory.ResolveLinkTarget(folder, returnFinalTarget: true) is { } target)
+        if (Posix.TryStat(folder) is { IsLink: true })
         {
-            folder = target.FullName; // What counts is who may write where the code is.
+            folder = Posix.RealPath(folder) ?? folder; // What counts is who may write where the code is.
         }
 
         installation ??= AppContext.BaseDirectory;
         var parent = Path.GetDirectoryName(folder);
         var isBundled = parent == Path.Combine(installation, "plugins");
         var trustedOwner = isBundled ? Posix.TryStat(installation, followLink: true)?.Owner : null;
-        var paths = FolderFiles.EnumerateAll(folder).Select(entry => entry.FullName).Prepend(folder);
+        var paths = FolderFiles.Loadable(folder).Select(entry => entry.Path).Prepend(folder);
         var seen = 0;
         foreach (var path in parent is null ? paths : paths.Prepend(parent))
         {
@@ -73,6 +73,11 @@ public static class FolderTrust
 
         if (stat.OthersMayWrite || (stat.GroupMayWrite && stat.Group != stat.Owner))
         {
+            if (IsKubernetesVolume(path))
+            {
+                return null;
+            }
+
             var who = stat.OthersMayWrite ? "anybody" : $"group {stat.Group}";
             return new Writer($"{path} can be written by {who}", "'chmod go-w' it");
         }
@@ -81,6 +86,10 @@ public static class FolderTrust
 
         bool IsTrusted(uint owner) => owner == 0 || owner == Posix.EffectiveUser || owner == trustedOwner;
     }
+
+    /// <summary>The kubelet gives a ConfigMap's directory mode 777, and mounts it read-only from a directory of root.</summary>
+    private static bool IsKubernetesVolume(string path) =>
+        Posix.TryStat(Path.Combine(path, "..data")) is { IsLink: true, Owner: 0 } && Posix.IsMountedReadOnly(path);
 
     private sealed record Writer(string Description, string Remedy);
 }

@@ -26,6 +26,12 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     /// <summary>It also runs on a standby manager.</summary>
     public bool ServesStandby { get; init; }
 
+    /// <summary>
+    /// One of Ceph's own modules. These are written for ceph-mgr, which constructs a module only after its predecessor was blocklisted,
+    /// never calls <c>shutdown</c> of an active module, and never watches files.
+    /// </summary>
+    public bool IsPartOfCeph { get; init; }
+
     public bool IsInHost => Manifest?.IsInHost ?? false;
 
     /// <summary>Written for ceph-mgr: it has no manifest, or one with <see cref="CephCompatibility"/>.</summary>

@@ -96,7 +96,11 @@ public static class PluginCatalog
         var file = Path.Combine(folder, PluginManifest.FileName);
         if (!File.Exists(file))
         {
-            return new Plugin(name, folder, null, null, stamp) { ServesStandby = Exports(folder, "Standby") };
+            return new Plugin(name, folder, null, null, stamp)
+            {
+                ServesStandby = Exports(folder, "Standby"),
+                IsPartOfCeph = CephModules.Contains(folder),
+            };
         }
 
         var (manifest, problems) = ManifestReader.ReadFile(file);

@@ -67,6 +67,14 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
             return;
         }
 
+        foreach (var known in _catalog.Values.Where(known => !packages.ContainsKey(known.Name) && !_packages.ContainsKey(known.Name)))
+        {
+            if (FindRetained(known, found.GetValueOrDefault(known.Name), isRequested: known.Name == atOnce) is { } retained)
+            {
+                found = found.SetItem(known.Name, retained);
+            }
+        }
+
         // A folder must not run, even briefly, in place of a package that is being fetched.
         foreach (var plugin in found.Values.Where(plugin => !coming.Contains(plugin.Name)))
         {
@@ -103,6 +111,27 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
             name == atOnce || Coming.Contains(name) || packages.GetValueOrDefault(name) != _packages.GetValueOrDefault(name);
     }
 
+    /// <summary>What a loaded module is left with in place of what the scan has found; null if the scan decides.</summary>
+    private Plugin? FindRetained(Plugin known, Plugin? found, bool isRequested)
+    {
+        if (ReferenceEquals(known, found) || agentFor(known.Name).Loaded?.Plugin is not { } running || running.Folder != known.Folder)
+        {
+            return null;
+        }
+
+        if (running.IsPartOfCeph)
+        {
+            // An update of Ceph's packages takes effect at a restart. 'module dev' names the folder itself, to work on it.
+            var isEdited = env.Options.PluginPaths.Contains(known.Folder);
+            return !isRequested && !isEdited && (found is null || found.Folder == known.Folder) ? known : null;
+        }
+
+        // Without its manifest the folder may look like no plugin, or yield to one of the same name in a later path.
+        var hasLostManifest = !running.IsCephPlugin && found?.Folder != known.Folder && Directory.Exists(known.Folder)
+            && !File.Exists(Path.Combine(known.Folder, PluginManifest.FileName));
+        return hasLostManifest && PluginCatalog.Read(known.Folder) is { Stamp: not FolderStamp.Empty } rest ? rest : null;
+    }
+
     private void Withdraw(Plugin plugin)
     {
         _catalog = _catalog.Remove(plugin.Name);
@@ -120,7 +149,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
         _catalog = _catalog.SetItem(plugin.Name, plugin);
         var agent = agentFor(plugin.Name);
         agent.SetPlugin(plugin);
-        if (plugin.Problem is { } problem)
+        if (agent.Plugin?.Problem is { } problem)
         {
             agent.Post(new ModuleInput.Refused(problem));
         }

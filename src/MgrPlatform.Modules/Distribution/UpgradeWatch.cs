@@ -152,7 +152,7 @@ internal sealed partial class UpgradeWatch(
             }
 
             // The time counts from the start of the new 'serve', which waits for the old run to exit. A disabled module cannot fail.
-            var isServing = agent?.Current is { ServeStarted: true, StateImported.IsCompleted: true } run && run.Plugin.Folder == folder;
+            var isServing = agent?.Current is { IsOpen: true } run && run.Plugin.Folder == folder;
             var isHeldBack = agent is not null && features.BackgroundWork.Exists(work => work.IsHeldBack(agent));
             var now = env.Clock();
             since = (isServing && !isHeldBack) || !env.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Schedules;
 
 namespace MgrPlatform.Modules.Hosting;
@@ -11,7 +12,9 @@ public static class FenceRules
     public static bool IsFenced(CommandTarget target, JsonObject command)
     {
         var request = new CommandRequest(command, default, CommandCaller.Local);
-        return ChangeRules.IsBuiltInChange(target, request) != false && !StoresScheduleResult(request);
+
+        // Only the replaced manager knows the clients that its modules opened after its last beacon.
+        return ChangeRules.IsBuiltInChange(target, request) != false && !StoresScheduleResult(request) && !ClientBlocklist.IsOwn(command);
     }
 
     /// <summary>The successor waits for the result of a run in progress. Each term has its own key, so this overwrites nothing.</summary>

@@ -61,7 +61,10 @@ public static class HostServices
         .AddScoped(static s => new LogRouter(s.Get<HostEnvironment>()))
         .AddScoped(static s => new AgentFactory(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CallerSessions>(),
-            s.Get<ModuleSecrets>(), s.Get<SandboxPlanner>(), s.Get<RunLauncher>(), s.Get<LogRouter>()))
+            s.Get<ModuleSecrets>(), s.Get<SandboxPlanner>(), s.Get<RunLauncher>(), s.Get<LogRouter>(), s.Get<ModuleClients>()))
+        .AddFeature(static s => new ModuleClients(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
+        .AddFeature(static s => new WarmRefresh(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
+        .AddFeature(static s => new ManifestRecorder(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>()))
         .AddScoped(static s => new ModuleRegistry(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(),
             s.Get<AgentFactory>(), s.Get<HostSignals>()))
@@ -73,7 +76,7 @@ public static class HostServices
         .AddScoped(static s => new ModuleHost(
             s.Get<HostEnvironment>(), s.GetServices<Action<FeatureRegistry>>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(),
             s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(), s.Get<AgentFactory>(), s.Get<EventForwarder>(),
-            s.Get<HostSignals>(), s.Get<RunFolder>()));
+            s.Get<HostSignals>(), s.Get<RunFolder>(), s.Get<ModuleClients>()));
 
     private static IServiceCollection AddCalls(this IServiceCollection services) => services
         .AddScoped(static s => new RunReports(s.Get<IModuleBackend>()))
@@ -88,11 +91,11 @@ public static class HostServices
             s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>(), s.Get<ModuleRegistry>()))
         .AddScoped(static s => new ReaderKeys(s.Get<HostEnvironment>(), s.Get<RunFolder>()))
         .AddFeature(static s => new RadosCalls(
-            s.Get<HostEnvironment>(), s.Get<RunReports>(), s.Get<ModuleModes>(), s.Get<ReaderKeys>(), s.Get<RunFolder>()))
+            s.Get<HostEnvironment>(), s.Get<ModuleClients>(), s.Get<ModuleModes>(), s.Get<ReaderKeys>(), s.Get<RunFolder>()))
         .AddFeature(static _ => new TemplateCall());
 
     private static IServiceCollection AddActions(this IServiceCollection services) => services
-        .AddScoped(static s => new ModuleModes(s.Get<IModuleBackend>(), s.Get<RunReports>(), s.Get<ModuleHostOptions>()))
+        .AddScoped(static s => new ModuleModes(s.Get<IModuleBackend>(), s.Get<ModuleClients>(), s.Get<ModuleHostOptions>()))
         .AddScoped(static s => new ActionLog(s.Get<IModuleBackend>(), s.Get<TimeProvider>(), s.Get<HostEnvironment>().Logger))
         .AddScoped(static s => new ActionTriggers(s.Get<CallerSessions>(), s.Get<ModuleCommandTable>()))
         .AddScoped(static s => new ActionGate(s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<ActionLog>(), s.Get<ActionTriggers>()))

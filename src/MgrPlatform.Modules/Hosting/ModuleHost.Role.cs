@@ -98,6 +98,7 @@ public sealed partial class ModuleHost
     {
         _runFolder.RemoveAbandoned((folder, killed) => LeftoversRemoved(_env.Logger, folder, killed));
         _subscription = _env.Backend.Subscribe(_events.Forward);
+        _clients.FenceStored();
         _registry.Scan(isFirst: true);
         _declarations.Synchronize();
     }

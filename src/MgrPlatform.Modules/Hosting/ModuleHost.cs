@@ -27,6 +27,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private readonly HostSignals _signals;
     private readonly HostReports _reports;
     private readonly RunFolder _runFolder;
+    private readonly ModuleClients _clients;
     private readonly StallPolicy _stalls;
     private readonly DeclarationCache _declarations;
     private long _checkedTurns;
@@ -37,7 +38,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     internal ModuleHost(
         HostEnvironment env, IEnumerable<Action<FeatureRegistry>> registrations, FeatureRegistry features, ModuleDirectory modules,
         ModuleRegistry registry, ModuleCommandTable commands, CommandRouter router, AgentFactory factory, EventForwarder events,
-        HostSignals signals, RunFolder runFolder)
+        HostSignals signals, RunFolder runFolder, ModuleClients clients)
     {
         _env = env;
         _features = features;
@@ -49,6 +50,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _events = events;
         _signals = signals;
         _runFolder = runFolder;
+        _clients = clients;
         _reports = new HostReports(env, features, modules, registry);
         _stalls = new StallPolicy(env, modules);
         _declarations = new DeclarationCache(env, features, modules, commands, signals);

@@ -24,7 +24,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private Plugin? _plugin;
     private Route _route = new(null, "it has not been started yet");
     private ModuleRun? _held;
-    private StateHandOver? _handOver; // From a switch until the retirement that follows it in the same step.
     private volatile bool _isStandby; // A copy of the machine's state after its last input.
     private volatile Standing _standing = new(ModuleState.Discovered, "");
     private int _restarts;
@@ -67,6 +66,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The run that handles commands, or null.</summary>
     public ModuleRun? Current => Volatile.Read(ref _route).Run;
 
+    /// <summary>The run that gets notifications, or null.</summary>
+    public ModuleRun? NotifiedRun => Runs.Succession.Draining ?? Current;
+
     /// <summary>The active run, or the one that will be activated when the manager becomes active.</summary>
     public ModuleRun? Loaded => Current ?? Volatile.Read(ref _held);
 
@@ -92,7 +94,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>
         OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, _env.Backend.Options);
 
-    public void SetPlugin(Plugin? plugin) => Volatile.Write(ref _plugin, plugin);
+    public void SetPlugin(Plugin? plugin) => Volatile.Write(ref _plugin, plugin is null ? null : RequireManifest(plugin));
 
     public void Post(ModuleInput input) => _inbox.Add(input);
 
@@ -293,7 +295,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Volatile.Write(ref _held, null);
                 NoteSwitch(run);
                 _shared.Commands.SwitchCommands(this, run.Declarations);
-                _handOver = StateHandOver.Begin(Current, run);
                 Volatile.Write(ref _route, new Route(run, ""));
                 break;
             case ModuleEffect.Withdraw withdraw:
@@ -305,12 +306,11 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 }
 
                 break;
-            case ModuleEffect.StartServe serve when Runs.TryFind(serve.Run, out var run) && !run.ServeStarted:
-                run.ServeStarted = true;
+            case ModuleEffect.StartServe serve when Runs.TryFind(serve.Run, out var run):
                 Runs.StartServe(run);
                 break;
             case ModuleEffect.Retire retire:
-                Runs.Retire(retire, Interlocked.Exchange(ref _handOver, null));
+                Runs.Retire(retire);
                 break;
             case ModuleEffect.Kill kill:
                 Runs.Kill(kill);
@@ -344,9 +344,12 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         if (Plugin is { } plugin && Directory.Exists(plugin.Folder))
         {
-            Interlocked.CompareExchange(ref _plugin, PluginCatalog.Read(plugin.Folder), plugin); // Unless it has moved meanwhile.
+            var current = RequireManifest(PluginCatalog.Read(plugin.Folder));
+            Interlocked.CompareExchange(ref _plugin, current, plugin); // Unless it has moved meanwhile.
         }
     }
+
+    private Plugin RequireManifest(Plugin found) => ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store);
 
     /// <summary>Published together, because the machine already has the next state's reason while its effects are carried out.</summary>
     private sealed record Standing(ModuleState State, string Reason)

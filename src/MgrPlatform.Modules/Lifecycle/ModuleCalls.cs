@@ -23,6 +23,9 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
     /// <summary>This run stays read-only until it ends, which happens after the manager has become active.</summary>
     public bool IsStandbyRun { get; init; }
 
+    /// <summary>Set for a run that loads while another one can change the module's state, until it starts.</summary>
+    public LoadedState? LoadedState { get; set; }
+
     public async ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         if (!features.Calls.TryGetValue(method, out var call))

@@ -32,7 +32,7 @@ internal sealed class ModuleDirectory
     {
         foreach (var agent in All)
         {
-            agent.Current?.Notifications.Offer(notified);
+            agent.NotifiedRun?.Notifications.Offer(notified);
         }
     }
 

@@ -15,13 +15,15 @@ public abstract record ModuleEffect
     /// <summary>This run is loaded and waits for the host to become active; it receives no calls.</summary>
     public sealed record Hold(int Run) : ModuleEffect;
 
-    /// <summary>From now on commands and notifications go to this run, in one step.</summary>
+    /// <summary>From now on calls go to this run. Those that can act wait for <see cref="StartServe"/>.</summary>
     public sealed record Switch(int Run) : ModuleEffect;
 
     /// <summary>No run handles commands. They fail with EAGAIN and this reason.</summary>
     public sealed record Withdraw(string Reason) : ModuleEffect;
 
-    /// <summary>Let the module's serve run.</summary>
+    /// <summary>
+    /// Its predecessors have exited. Once they are fenced, let the run work, or report <see cref="ModuleInput.RunOutdated"/>.
+    /// </summary>
     public sealed record StartServe(int Run) : ModuleEffect;
 
     /// <summary>

@@ -66,6 +66,7 @@ internal sealed class ModuleInbox
     private static int? RunOf(ModuleInput input) => input switch
     {
         ModuleInput.RunReady ready => ready.Run,
+        ModuleInput.RunOutdated outdated => outdated.Run,
         ModuleInput.RunUnable unable => unable.Run,
         ModuleInput.RunNotStarted failed => failed.Run,
         ModuleInput.RunBlocked blocked => blocked.Run,

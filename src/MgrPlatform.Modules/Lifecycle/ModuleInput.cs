@@ -44,6 +44,9 @@ public abstract record ModuleInput
     /// <summary>The run is up, has declared itself, and can run.</summary>
     public sealed record RunReady(int Run) : ModuleInput;
 
+    /// <summary>The run cannot start as it was loaded, because its predecessor has changed the module's state since.</summary>
+    public sealed record RunOutdated(int Run) : ModuleInput;
+
     /// <summary>The run is up but reports that it cannot run here, or its runtime is missing.</summary>
     public sealed record RunUnable(int Run, string Reason) : ModuleInput;
 

@@ -5,8 +5,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
 /// A module's lifecycle as a pure state machine from inputs to effects. It owns no process, timer or clock. A reload starts the new run
-/// while the old one still runs, and switches only when the new one is ready. The new <c>serve</c> starts after the old run has exited, so
-/// that the two never compete for a port.
+/// while the old one still runs, and switches only when the new one is ready. The new run acts only after the old run has exited, whatever
+/// the reason for that was. It is loaded once more if its state is outdated by then.
 /// </summary>
 public sealed class ModuleMachine(RestartBudget budget)
 {
@@ -118,6 +118,9 @@ public sealed class ModuleMachine(RestartBudget budget)
                 break;
             case ModuleInput.RunReady ready when ready.Run == _candidate:
                 OnReady(ready.Run, effects);
+                break;
+            case ModuleInput.RunOutdated outdated when outdated.Run == _current:
+                OnOutdated(effects);
                 break;
             case ModuleInput.RunUnable unable when unable.Run == _candidate:
                 OnNotStarted(unable.Reason, ModuleState.Unsupported, now, effects);
@@ -303,6 +306,16 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
     }
 
+    private void OnOutdated(ICollection<ModuleEffect> effects)
+    {
+        _serving = null;
+        CancelAttach(effects); // Commands are waiting, and must not wait for a person.
+        if (_candidate is null)
+        {
+            StartCandidate(effects);
+        }
+    }
+
     private void OnNotStarted(string reason, ModuleState otherwise, TimeSpan now, ICollection<ModuleEffect> effects, bool isBlocked = false)
     {
         var run = _candidate!.Value;
@@ -313,6 +326,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         if (_current is not null)
         {
             ReloadProblem = reason;
+            StartServe(effects); // If it is outdated, it is still the only code that loads.
         }
         else if (_reloadAgain)
         {

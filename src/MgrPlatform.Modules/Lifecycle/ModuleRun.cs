@@ -43,6 +43,7 @@ internal sealed class ModuleRun
     private readonly ConcurrentDictionary<long, CommandInFlight> _inFlight = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private long _lastCommand;
     private int _inside;
@@ -102,7 +103,19 @@ internal sealed class ModuleRun
 
     public NotificationPump Notifications { get; }
 
-    public bool ServeStarted { get; set; }
+    /// <summary>Completes when it may act: its predecessor has exited and is fenced, and its own state is current.</summary>
+    public Task Opened => _opened.Task;
+
+    public bool IsOpen => Opened.IsCompleted;
+
+    /// <summary>Its code was only imported, to prove that it loads before the predecessor is stopped.</summary>
+    public bool IsImportOnly { get; init; }
+
+    /// <summary>The module must be loaded again before it can work.</summary>
+    public bool IsOutdated => IsImportOnly || Calls?.LoadedState?.HasChanged() == true;
+
+    /// <summary>It was found outdated. It opens only if the next load fails.</summary>
+    public bool IsSuperseded { get; set; }
 
     /// <summary>It has responded to <c>start</c>, which it gets only when its predecessor is gone.</summary>
     public bool HasStarted { get; set; }
@@ -118,20 +131,26 @@ internal sealed class ModuleRun
     /// <summary>The stored options of all modules, as they were when it was loaded.</summary>
     public IReadOnlyDictionary<string, string>? OptionsAtLoad { get; init; }
 
-    /// <summary>Calls into the module wait for this. It is set before the run is current, by <see cref="StateHandOver"/>.</summary>
-    public Task StateImported { get; set; } = Task.CompletedTask;
-
     /// <summary>Commands that wait for their turn.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
     public int InFlight => _inFlight.Count;
 
+    public void Open()
+    {
+        IsSuperseded = false;
+        Calls?.LoadedState = null;
+        _opened.TrySetResult();
+        Notifications.SetPaused(false);
+    }
+
     /// <summary>Registers a call in this run; false when it is being retired and the caller must look for the new one.</summary>
-    public bool TryEnter()
+    /// <param name="joinsDrain">Also enters a run that is being retired, as long as that has other calls in progress.</param>
+    public bool TryEnter(bool joinsDrain = false)
     {
         lock (_gate)
         {
-            if (_closed)
+            if (_closed && !(joinsDrain && _inside > 0))
             {
                 return false;
             }
@@ -187,7 +206,7 @@ internal sealed class ModuleRun
     public async Task<CallOutcome> CallAsync(QueuedCall request, CancellationToken cancellationToken)
     {
         var limit = Limits.CommandDeadline;
-        if (StateImported.IsCompleted && _permits.Wait(0, CancellationToken.None))
+        if (_permits.Wait(0, CancellationToken.None))
         {
             return await SendAsync(request, limit, cancellationToken);
         }
@@ -212,7 +231,6 @@ internal sealed class ModuleRun
                         + $"for {_time.GetElapsedTime(overdue.Started).TotalSeconds:0} s, past its deadline; try again later");
             }
 
-            await StateImported.WaitAsync(either.Token);
             await _permits.WaitAsync(either.Token);
         }
         catch (OperationCanceledException)

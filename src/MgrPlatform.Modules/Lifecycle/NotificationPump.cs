@@ -79,7 +79,8 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
     /// <summary>While it is paused, notifications wait as they do for a busy module.</summary>
     public void SetPaused(bool isPaused)
     {
-        foreach (var state in _types.Values)
+        // A command in progress may be waiting for the completion of one that it has sent.
+        foreach (var (_, state) in _types.Where(static type => type.Key != NotifyTypes.Command))
         {
             lock (state)
             {
@@ -87,6 +88,21 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
                 if (state is { SentAt: null, IsPaused: false } && state.Waiting.TryDequeue(out var next))
                 {
                     Send(state, next);
+                }
+            }
+        }
+    }
+
+    /// <summary>Passes the notifications that still wait to the run that replaces this one.</summary>
+    public void MoveTo(NotificationPump successor)
+    {
+        foreach (var state in _types.Values)
+        {
+            lock (state)
+            {
+                while (state.Waiting.TryDequeue(out var next))
+                {
+                    successor.Offer(next);
                 }
             }
         }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Settings;
@@ -8,52 +7,68 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>Stops the runs of one module in an orderly way: drain, <c>shutdown</c>, state hand-over, kill.</summary>
-internal sealed class RunRetirement(ModuleAgent agent, ModuleLog log, HostEnvironment env)
+/// <summary>
+/// Carries out the replacement of a module's run: drain, <c>shutdown</c>, kill, fence, state hand-over, start. A run that fails enters
+/// the sequence at the kill. The agent's loop calls it.
+/// </summary>
+internal sealed class RunSuccession(ModuleAgent agent, HostEnvironment env, AgentFactory shared)
 {
-    private const int NoRun = -1;
-
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromMilliseconds(500);
 
-    // For a command without a deadline. The new code's serve and the next reload wait for it.
+    // For a command without a deadline. The new code and the next reload wait for it.
     private static readonly TimeSpan MaxReloadDrain = TimeSpan.FromHours(1);
 
-    // ceph-mgr restarts on a failover without calling shutdown, so its modules may block there, as rbd_support does.
-    private static readonly TimeSpan CephFailoverTimeout = TimeSpan.FromMilliseconds(500);
+    private Task _retired = Task.CompletedTask;
+    private ModuleRun? _draining;
 
-    // The run that is shutting down for a successor that has already loaded and gets no state.
-    private int _replacedWithoutState = NoRun;
+    public StateHandOver HandOver { get; } = new(agent.Log, env.Time);
 
-    /// <param name="run">Null when it has already exited.</param>
-    public async Task RetireAsync(ModuleRun? run, ShutdownReason reason, StateHandOver? handOver)
+    /// <summary>The run that is finishing its commands for a reload. It is still the one that acts.</summary>
+    public ModuleRun? Draining => Volatile.Read(ref _draining);
+
+    public static TimeSpan MaxDrainOf(ModuleRun run) => run.Limits.HasDeadline ? run.Limits.CommandDeadline : MaxReloadDrain;
+
+    public Task RetireAsync(ModuleRun run, ShutdownReason reason) => _retired = RetireAsync(run, reason, _retired);
+
+    /// <summary>Lets a run work whose predecessors have exited.</summary>
+    public async Task StartAsync(ModuleRun run)
     {
-        JsonElement? result = null;
-        var killReason = "it was shut down";
+        await Task.WhenAny(Task.WhenAll(_retired, shared.Clients.WhenFenced(agent.Name)), run.Closed, run.Runner.Ended);
+
+        // The place delays a retirement, which therefore finds the run either open or untouched.
+        if (run.Runner.Ended.IsCompleted || !run.TryEnter())
+        {
+            return;
+        }
+
+        Task started;
         try
         {
-            if (run is not null)
+            if (!await TryOpenAsync(run))
             {
-                (result, killReason) = await ShutDownAsync(run, reason, exportsState: handOver is not null);
+                return;
             }
+
+            started = run.Runner.Begin("start", static _ => { }).Reply;
         }
         finally
         {
-            await Task.WhenAll(
-                handOver?.CompleteAsync(result, log, env.Time) ?? Task.CompletedTask,
-                run is null ? Task.CompletedTask : KillAsync(run, killReason, waitsForExit: result is not null));
+            run.Leave();
         }
-    }
 
-    /// <summary>Warns, once per reload, about the pattern that loses state: read it while loading, write it in <c>shutdown</c>.</summary>
-    public void NoteStoreWrite(int run, string key)
-    {
-        if (Interlocked.CompareExchange(ref _replacedWithoutState, NoRun, run) == run)
+        try
         {
-            log.Write(
-                LogLevel.Warning,
-                ModuleLog.HostSource,
-                $"the old code wrote the key '{key}' during its shutdown, after the new code had loaded. If the new code read that key "
-                    + "while loading, it has an outdated value. To pass state across a reload, implement export_state and import_state");
+            await started;
+            run.HasStarted = true;
+            shared.Features.RunStarted?.Invoke();
+        }
+        catch (ModuleCallException error)
+        {
+            agent.Fault(run.Number, $"serve was not started: {error.Message}");
+        }
+        catch (RpcException)
+        {
+            // The run's end is reported by its watcher.
         }
     }
 
@@ -65,22 +80,81 @@ internal sealed class RunRetirement(ModuleAgent agent, ModuleLog log, HostEnviro
         _ => "exit",
     };
 
-    private async Task<(JsonElement? Result, string KillReason)> ShutDownAsync(ModuleRun run, ShutdownReason reason, bool exportsState)
+    private async Task<bool> TryOpenAsync(ModuleRun run)
     {
-        await run.StateImported;
-        var isCephFailover = reason == ShutdownReason.Failover && run.Plugin is { IsCephPlugin: true, Manifest: null };
-        var hasWork = run.Declarations.All<IDeclaredItem>().Any(static item => item.IsBackgroundWork);
-        var drainTimeout = isCephFailover && !hasWork ? CephFailoverTimeout : env.Options.DrainTimeout;
-
-        // A command that is paused at a breakpoint must not delay Ctrl-C.
-        var skipsDrain = run is { IsDebugged: true, IsAttached: false } && reason != ShutdownReason.Reload;
-        await DrainAsync(run, reason, skipsDrain ? ExitTimeout : drainTimeout);
-        if (reason == ShutdownReason.Reload && !exportsState)
+        if (!run.IsSuperseded && run.IsOutdated)
         {
-            Volatile.Write(ref _replacedWithoutState, run.Number);
+            var cause = run.IsImportOnly ? "its previous run has exited" : "its store or options have changed since it loaded";
+            agent.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"loading the module again, because {cause}");
+            run.IsSuperseded = true;
+            agent.Post(new ModuleInput.RunOutdated(run.Number));
+            return false;
         }
 
-        var timeout = isCephFailover ? CephFailoverTimeout : run.Plugin.Limits.ShutdownTimeout;
+        if (run.IsImportOnly)
+        {
+            agent.Fault(run.Number, "the new code was imported, but failed to start");
+            return false;
+        }
+
+        await HandOver.ImportAsync(run);
+        run.Open();
+        return true;
+    }
+
+    private async Task RetireAsync(ModuleRun run, ShutdownReason reason, Task predecessorsRetired)
+    {
+        JsonElement? result = null;
+        var killReason = "it was stopped without a call to shutdown";
+        var isReload = reason == ShutdownReason.Reload;
+        var exportsState = isReload && run.Declarations.ExportsState && agent.Current is { Declarations.ImportsState: true };
+        try
+        {
+            Volatile.Write(ref _draining, isReload && run.IsOpen ? run : null);
+            await DrainAsync(run, reason);
+            Interlocked.CompareExchange(ref _draining, null, run);
+            if (isReload && agent.Current is { } successor)
+            {
+                run.Notifications.MoveTo(successor.Notifications);
+            }
+
+            await predecessorsRetired.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (await PrepareShutdownAsync(run, reason))
+            {
+                (result, killReason) = await ShutDownAsync(run, reason, exportsState);
+                if (exportsState)
+                {
+                    HandOver.Keep(result);
+                }
+            }
+        }
+        finally
+        {
+            await KillAsync(run, killReason, waitsForExit: result is not null);
+        }
+    }
+
+    /// <returns>False if the run is killed without a call to <c>shutdown</c>.</returns>
+    private async Task<bool> PrepareShutdownAsync(ModuleRun run, ShutdownReason reason)
+    {
+        if (run.Plugin.IsPartOfCeph)
+        {
+            return false; // That of 'volumes' cancels all clones.
+        }
+
+        if (run.IsOpen || reason == ShutdownReason.Reload)
+        {
+            return run.IsOpen;
+        }
+
+        // It has never acted, but its predecessor expected it to save the state or undo the changes. It must not save outdated state.
+        var hasState = await HandOver.ImportAsync(run);
+        return hasState || reason == ShutdownReason.Disable || !run.IsOutdated;
+    }
+
+    private async Task<(JsonElement? Result, string KillReason)> ShutDownAsync(ModuleRun run, ShutdownReason reason, bool exportsState)
+    {
+        var timeout = run.Plugin.Limits.ShutdownTimeout;
         var killReason = "it was shut down";
         try
         {
@@ -95,12 +169,11 @@ internal sealed class RunRetirement(ModuleAgent agent, ModuleLog log, HostEnviro
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
         {
             killReason = $"it did not shut down within {timeout.TotalSeconds:0.#} s";
-            var level = isCephFailover ? LogLevel.Information : LogLevel.Warning;
-            log.Write(level, ModuleLog.HostSource, $"killing run {run.Number}: {killReason}");
+            agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"killing run {run.Number}: {killReason}");
         }
         catch (ModuleCallException error)
         {
-            log.Write(LogLevel.Warning, ModuleLog.HostSource, $"shutdown failed: {error.Traceback ?? error.Message}");
+            agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"shutdown failed: {error.Traceback ?? error.Message}");
         }
         catch (RpcException)
         {
@@ -111,15 +184,18 @@ internal sealed class RunRetirement(ModuleAgent agent, ModuleLog log, HostEnviro
     }
 
     /// <summary>A reload renews the timeout up to the commands' deadline, unless the module is stopped or hangs meanwhile.</summary>
-    private async Task DrainAsync(ModuleRun run, ShutdownReason reason, TimeSpan timeout)
+    private async Task DrainAsync(ModuleRun run, ShutdownReason reason)
     {
+        // A command at a breakpoint must not delay Ctrl-C. After a failover, those of Ceph's modules hang on their blocklisted clients.
+        var isPaused = run is { IsDebugged: true, IsAttached: false } && reason != ShutdownReason.Reload;
+        var isCutOff = run.Plugin.IsPartOfCeph && reason == ShutdownReason.Failover;
+        var timeout = isPaused || isCutOff ? ExitTimeout : env.Options.DrainTimeout;
         var started = env.Time.GetTimestamp();
         while (!await run.DrainAsync(timeout))
         {
             var waited = env.Time.GetElapsedTime(started);
-            var deadline = run.Limits.HasDeadline ? run.Limits.CommandDeadline : MaxReloadDrain;
             var hasSuccessor = agent.Current is not null;
-            var keepsWaiting = reason == ShutdownReason.Reload && waited < deadline && !run.IsDebugged && hasSuccessor;
+            var keepsWaiting = reason == ShutdownReason.Reload && waited < MaxDrainOf(run) && !run.IsDebugged && hasSuccessor;
             if (!keepsWaiting || run.FindFault(env.Options) is not null)
             {
                 run.Interruption = $"it was shut down ({NameOf(reason)}) after waiting {waited.TotalSeconds:0} s for its commands";

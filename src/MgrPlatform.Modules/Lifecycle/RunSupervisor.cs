@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.DotNet;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Threading;
@@ -16,7 +17,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>Starts the runs of a module, calls their <c>serve</c>, and cleans up after their exit.</summary>
+/// <summary>Loads the runs of a module, and cleans up after their exit.</summary>
 internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment env, AgentFactory shared) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, ModuleRun> _runs = new();
@@ -34,7 +35,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     /// <summary>The directories of all running code, including runs that are being retired.</summary>
     public IEnumerable<string> Folders => _runs.Values.Select(static run => run.Plugin.Folder);
 
-    public RunRetirement Retirement { get; } = new(agent, agent.Log, env);
+    public RunSuccession Succession { get; } = new(agent, env, shared);
 
     public FailureTracker Failures { get; } = new();
 
@@ -47,10 +48,15 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         _work.Add(StartRunAsync(order, cancel));
     }
 
-    public void StartServe(ModuleRun run) => _work.Add(StartServeAsync(run));
+    public void StartServe(ModuleRun run) => _work.Add(Succession.StartAsync(run));
 
-    public void Retire(ModuleEffect.Retire retire, StateHandOver? handOver) =>
-        _work.Add(Retirement.RetireAsync(_runs.GetValueOrDefault(retire.Run), retire.Reason, handOver));
+    public void Retire(ModuleEffect.Retire retire)
+    {
+        if (TryFind(retire.Run, out var run))
+        {
+            _work.Add(Succession.RetireAsync(run, retire.Reason));
+        }
+    }
 
     public void Arm(ModuleEffect.ArmBackoff backoff) => _work.Add(PostLaterAsync(backoff));
 
@@ -206,10 +212,24 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     {
         var (number, isStandby, attach) = order;
         IRunner? runner = null;
+        Confinement? confinement = null;
         var registered = false;
-        var isRestart = agent.State == ModuleState.Backoff; // It shows its new state when this effect is carried out.
+
+        // The agent shows its new state only after this effect.
+        var isRestart = agent.State == ModuleState.Backoff || agent.Current is { IsSuperseded: true };
+        var hasPredecessor = !isStandby && (agent.IsStandby || _runs.Values.Any(static run => !run.IsSuperseded));
+        if (agent.Current is null)
+        {
+            Succession.HandOver.Discard();
+        }
+
         try
         {
+            if (!hasPredecessor && agent.Plugin is { IsPartOfCeph: true })
+            {
+                await shared.Clients.WhenFenced(agent.Name).WaitAsync(cancel.Token); // Its constructor already acts.
+            }
+
             if (!attach)
             {
                 await shared.Launcher.StartGate.WaitAsync(cancel.Token); // A manual start can take a long time.
@@ -233,12 +253,13 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
 
                 var calls = new ModuleCalls(shared.Features, agent, plugin, number) { IsStandbyRun = isStandby };
                 var usesDebugger = !attach && env.Options.Debug?.Covers(plugin.Name) == true;
+                confinement = attach || usesDebugger ? null : shared.Sandboxes.Plan(plugin, agent.Log, agent.Account);
                 var start = new RunnerStart(plugin, number, calls, agent.Log, attach)
                 {
                     ReportAttachLine = line => agent.Post(new ModuleInput.AttachReady(number, line)),
                     IsRestart = isRestart,
                     UsesDebugger = usesDebugger,
-                    Confinement = attach || usesDebugger ? null : shared.Sandboxes.Plan(plugin, agent.Log, agent.Account),
+                    Confinement = confinement,
                 };
                 var runtime = shared.Launcher.RuntimeFor(start);
                 if (runtime.FindObstacle(start) is { } obstacle)
@@ -249,9 +270,13 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
 
                 runner = await runtime.StartAsync(start, cancel.Token);
                 var options = shared.Secrets.GetOptions();
+                var mayLoadAgain = hasPredecessor && !attach && !usesDebugger;
+                var isImportOnly = mayLoadAgain && plugin.IsPartOfCeph;
+                var purpose = isImportOnly ? RunPurpose.Describe : RunPurpose.Active;
+                calls.LoadedState = mayLoadAgain ? new LoadedState(agent.Name, env.Backend, shared.Secrets) : null;
                 ImmutableInterlocked.Update(ref _candidates, runners => runners.Add(runner));
-                var declarations = await InitializeAsync(runner, start, isStandby ? RunPurpose.Standby : RunPurpose.Active, cancel.Token);
-                if (!declarations.CanRun && !declarations.RunsAnyway)
+                var declarations = await InitializeAsync(runner, start, isStandby ? RunPurpose.Standby : purpose, cancel.Token);
+                if (!declarations.CanRun && !declarations.RunsAnyway && !isImportOnly)
                 {
                     agent.Post(new ModuleInput.RunUnable(number, declarations.Reason));
                     return;
@@ -273,7 +298,9 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                     Crashed = (caller, traceback) => shared.Features.Crashed?.Invoke(agent.Name, caller, agent.Secrets.Apply(traceback)),
                     Calls = calls,
                     OptionsAtLoad = options,
+                    IsImportOnly = isImportOnly,
                 };
+                run.Notifications.SetPaused(true);
                 cancel.Token.ThrowIfCancellationRequested();
                 _runs[number] = run;
                 registered = true;
@@ -308,7 +335,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
         catch (RunnerStartException error)
         {
-            agent.Post(new ModuleInput.RunNotStarted(number, error.Message, error.IsPermanent));
+            var reason = confinement?.NameDeniedLink(error.Message) ?? error.Message;
+            agent.Post(new ModuleInput.RunNotStarted(number, reason, error.IsPermanent));
         }
         catch (IOException error) when (Posix.IsDiskFull(error))
         {
@@ -395,25 +423,6 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
     }
 
-    private async Task StartServeAsync(ModuleRun run)
-    {
-        try
-        {
-            await run.StateImported;
-            await run.Runner.Begin("start", static _ => { }).Reply;
-            run.HasStarted = true;
-            shared.Features.RunStarted?.Invoke();
-        }
-        catch (ModuleCallException error)
-        {
-            agent.Fault(run.Number, $"serve was not started: {error.Message}");
-        }
-        catch (RpcException)
-        {
-            // The run's end is reported by its watcher.
-        }
-    }
-
     /// <summary>Waits for a run to end, cleans up after it, and only then reports that it has ended.</summary>
     private async Task WatchAsync(ModuleRun run)
     {
@@ -425,8 +434,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         finally
         {
             // Even if the cleanup failed: the machine starts no successor until it has this input.
+            shared.Features.RunEnded?.Invoke(agent.Name, run.Number); // First, so that a new run finds either this one or its fence.
             _runs.TryRemove(run.Number, out _);
-            shared.Features.RunEnded?.Invoke(agent.Name, run.Number);
             agent.Log.Write(LogLevel.Information, "host", $"run {run.Number} exited{ModuleAgent.Because(reason)}");
             agent.Post(new ModuleInput.RunEnded(run.Number, reason.Length > 0 ? reason : "it exited", run.Runner.IsBlameless));
         }

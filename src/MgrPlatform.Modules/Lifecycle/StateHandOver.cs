@@ -8,50 +8,39 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>
-/// Passes a module's state from the run that a reload retires to its successor. The successor gets no command, notification or remote call
-/// until it has the state, so that no update is lost in between.
-/// </summary>
-internal sealed class StateHandOver
+/// <summary>Keeps the state that a run has exported in a reload, until the run that opens next imports it. Thread-safe.</summary>
+internal sealed class StateHandOver(ModuleLog log, TimeProvider time)
 {
     /// <summary>Well below the limit of a message, which also has to hold the request around the state.</summary>
     private const int MaxStateSize = 8 << 20;
 
-    private readonly ModuleRun _successor;
-    private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    private StateHandOver(ModuleRun successor)
-    {
-        _successor = successor;
-        successor.StateImported = _done.Task;
-        successor.Notifications.SetPaused(true);
-    }
-
-    /// <summary>Call it before the successor becomes current, and then always call <see cref="CompleteAsync"/>.</summary>
-    /// <returns>Null unless both runs support it.</returns>
-    public static StateHandOver? Begin(ModuleRun? predecessor, ModuleRun successor) =>
-        predecessor is { Declarations.ExportsState: true } && successor.Declarations.ImportsState ? new StateHandOver(successor) : null;
+    private byte[]? _state;
 
     /// <param name="shutdownResult">The predecessor's response to <c>shutdown</c>; null when it gave none.</param>
-    public async Task CompleteAsync(JsonElement? shutdownResult, ModuleLog log, TimeProvider time)
+    public void Keep(JsonElement? shutdownResult) =>
+        Volatile.Write(ref _state, FindState(shutdownResult) is { } state ? JsonMarshal.GetRawUtf8Value(state).ToArray() : null);
+
+    public void Discard() => Volatile.Write(ref _state, null);
+
+    /// <returns>False if there is no state for this run.</returns>
+    public async Task<bool> ImportAsync(ModuleRun successor)
     {
-        try
+        if (Interlocked.Exchange(ref _state, null) is not { } state || !successor.Declarations.ImportsState)
         {
-            if (FindState(shutdownResult, log) is { } state && await ImportAsync(state, log, time) is { } problem)
-            {
-                // The commands that wait must not reach a module with half of its state.
-                _successor.Runner.Kill(ModuleText.OneLine(problem));
-                await _successor.Runner.Ended;
-            }
+            return false;
         }
-        finally
+
+        if (await SendAsync(successor, state) is { } problem)
         {
-            _done.SetResult();
-            _successor.Notifications.SetPaused(false);
+            // The commands that wait must not reach a module with half of its state.
+            successor.Runner.Kill(ModuleText.OneLine(problem));
+            await successor.Runner.Ended;
         }
+
+        return true;
     }
 
-    private static JsonElement? FindState(JsonElement? shutdownResult, ModuleLog log)
+    private JsonElement? FindState(JsonElement? shutdownResult)
     {
         if (shutdownResult is not { ValueKind: JsonValueKind.Object } result)
         {
@@ -77,15 +66,15 @@ internal sealed class StateHandOver
     }
 
     /// <returns>Why the successor must not continue; null when it has the state or has exited.</returns>
-    private async Task<string?> ImportAsync(JsonElement state, ModuleLog log, TimeProvider time)
+    private async Task<string?> SendAsync(ModuleRun successor, byte[] state)
     {
-        var timeout = _successor.IsDebugged ? Timeout.InfiniteTimeSpan : _successor.Plugin.Limits.StartTimeout;
+        var timeout = successor.IsDebugged ? Timeout.InfiniteTimeSpan : successor.Plugin.Limits.StartTimeout;
         try
         {
-            var call = _successor.Runner.Begin("import_state", writer =>
+            var call = successor.Runner.Begin("import_state", writer =>
             {
                 writer.WritePropertyName("state");
-                writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(state), skipInputValidation: true);
+                writer.WriteRawValue(state, skipInputValidation: true);
             });
             await call.Reply.WaitAsync(timeout, time);
             return null;

@@ -20,6 +20,7 @@ internal static class UnavailableModule
             $"module '{agent.Name}' is waiting for a runner to be started by hand; "
             + $"to start it normally, run 'ceph module detach {agent.Name}'",
         ModuleState.Starting or ModuleState.Discovered => $"module '{agent.Name}' is starting; try again in a moment{because}",
+        ModuleState.Running => $"module '{agent.Name}' is waiting for its previous run to exit and be fenced; try again later",
         ModuleState.Warm => $"module '{agent.Name}' is waiting for this manager to become active",
         ModuleState.Backoff => $"module '{agent.Name}' is being restarted; try again in a moment{because}",
         ModuleState.Failed => $"module '{agent.Name}' has failed{because}",

@@ -1,7 +1,7 @@
 namespace MgrPlatform.Modules.Logs;
 
 /// <summary>A rate limit that allows a burst after a quiet time. The caller synchronizes.</summary>
-internal sealed class TokenBucket(int burst, int perSecond, TimeProvider time)
+internal sealed class TokenBucket(int burst, double perSecond, TimeProvider time)
 {
     private double _used;
     private long _refilled = time.GetTimestamp();

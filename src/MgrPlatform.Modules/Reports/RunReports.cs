@@ -7,15 +7,14 @@ using MgrPlatform.PluginSdk;
 namespace MgrPlatform.Modules.Reports;
 
 /// <summary>
-/// What modules report to the cluster: health checks, progress, service URIs and client registrations. A run's reports are withdrawn when
-/// it ends, because the next run does not know them. Reports that a later run has made meanwhile are kept. Thread-safe.
+/// What modules report to the cluster: health checks, progress and service URIs. A run's reports are withdrawn when it ends,
+/// because the next run does not know them. Reports that a later run has made meanwhile are kept. Thread-safe.
 /// </summary>
 internal sealed class RunReports(IModuleBackend backend)
 {
     private const int MaxProgressEvents = 1000;
     private const int MaxProgressBytes = 256 << 10;
     private const int MaxServices = 8;
-    private const int MaxClients = 1000;
 
     private static readonly string ProgressLimit = $"{MaxProgressEvents} progress events with {MaxProgressBytes >> 10} KiB of text";
 
@@ -26,7 +25,6 @@ internal sealed class RunReports(IModuleBackend backend)
     private readonly Dictionary<string, ProgressOwner> _progress = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string?> _healthExcess = new(StringComparer.Ordinal);
     private readonly HashSet<string> _progressExcess = new(StringComparer.Ordinal);
-    private ImmutableArray<(string Module, int Run, ModuleClient Client)> _clients = [];
 
     public RunQueries Queries { get; } = new(backend);
 
@@ -86,34 +84,6 @@ internal sealed class RunReports(IModuleBackend backend)
 
             _uris[name] = (module, run);
             backend.SetServiceUri(name, uri);
-        }
-    }
-
-    /// <param name="replaces">Removes the module's other clients of this name.</param>
-    /// <exception cref="ModuleCallException">There are too many.</exception>
-    public void AddClient(string module, int run, ModuleClient client, bool replaces)
-    {
-        lock (_lock)
-        {
-            var others = _clients.RemoveAll(
-                known => (known.Module, known.Run) == (module, run)
-                    && (known.Client == client || (replaces && known.Client.Name == client.Name)));
-            if (others.Count(known => known.Module == module) >= MaxClients)
-            {
-                throw new ModuleCallException(-Errno.TryAgain, $"module '{module}' has {MaxClients} clients already; unregister some");
-            }
-
-            SetClients(others.Add((module, run, client)));
-        }
-    }
-
-    public bool HasClients(string module) => _clients.Any(known => known.Module == module);
-
-    public void RemoveClient(string module, int run, ModuleClient client)
-    {
-        lock (_lock)
-        {
-            SetClients(_clients.Remove((module, run, client)));
         }
     }
 
@@ -183,17 +153,6 @@ internal sealed class RunReports(IModuleBackend backend)
                 _uris.Remove(name);
                 backend.SetServiceUri(name, null);
             }
-
-            SetClients(_clients.RemoveAll(known => (known.Module, known.Run) == (module, run)));
-        }
-    }
-
-    private void SetClients(ImmutableArray<(string Module, int Run, ModuleClient Client)> clients)
-    {
-        if (clients != _clients)
-        {
-            _clients = clients;
-            backend.SetClients([.. clients.Select(static known => known.Client)]);
         }
     }
 

@@ -48,7 +48,8 @@ internal sealed class RouteCalls(
                 -Errno.NotFound, $"there is no module '{CallParameters.Line(request.Module)}', or it is not enabled");
         }
 
-        var run = await agent.EnterAsync() ?? throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable());
+        var run = await agent.EnterAsync(_ => request.Method == "GET", cancellationToken)
+            ?? throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable());
         try
         {
             // Matched against the run that handles it: an upgrade may have changed the route's permission.

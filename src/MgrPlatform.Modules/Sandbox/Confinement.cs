@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using MgrPlatform.Linux;
 using MgrPlatform.Linux.Sandbox;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
@@ -62,6 +63,33 @@ public sealed class Confinement
     {
         get => _isOutdated;
         set => _isOutdated = value;
+    }
+
+    private string[] ReadableRoots => field ??=
+    [
+        .. ((string[])[RuntimePaths.FolderOf(Plugin), .. RuntimePaths.System, .. Sandbox.Read.Paths, .. Sandbox.Write.Paths])
+            .Select(Posix.RealPath)
+            .OfType<string>(),
+    ];
+
+    /// <summary>The entry is behind a link that leaves the plugin for a place that the manifest does not grant.</summary>
+    internal bool Denies(FolderEntry entry) => entry.RealPath is { } real && !ReadableRoots.Any(root => Posix.IsWithin(real, root));
+
+    /// <summary>Adds a likely cause to a load error. Runtimes report a link that they cannot follow as a missing module.</summary>
+    internal string NameDeniedLink(string error)
+    {
+        try
+        {
+            return FolderFiles.Sources(Plugin.Folder).FirstOrDefault(entry => entry.IsLink && Denies(entry)) is { } link
+                ? $"{error}; " + ModuleText.OneLine(
+                    $"{link.Path} is a symbolic link to {link.RealPath}, which is outside the sandbox. "
+                        + "Move it into the plugin, or add that path to the sandbox's \"files\": { \"read\": [...] }")
+                : error;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return error;
+        }
     }
 
     /// <summary>Completes the rules for the runner that is about to start; returns its environment.</summary>

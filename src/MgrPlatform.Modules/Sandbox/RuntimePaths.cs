@@ -30,11 +30,13 @@ internal static class RuntimePaths
             .Where(Path.IsPathRooted),
     ];
 
+    /// <summary>Ceph's modules import mgr_module.py and each other from the directory above.</summary>
+    public static string FolderOf(Plugin plugin) => plugin.IsCephPlugin ? Path.GetDirectoryName(plugin.Folder)! : plugin.Folder;
+
     /// <summary>The module's code, the SDK, and the installation of an interpreter that is not in /usr.</summary>
     public static IEnumerable<string> CodeOf(Plugin plugin, LaunchPlan plan, ModuleHostOptions options)
     {
-        // Ceph's modules import mgr_module.py and each other from the directory above.
-        List<string> paths = [plugin.IsCephPlugin ? Path.GetDirectoryName(plugin.Folder)! : plugin.Folder, options.SdkDirectory];
+        List<string> paths = [FolderOf(plugin), options.SdkDirectory];
         if (plugin.Language == PluginLanguage.DotNet)
         {
             paths.Add(Path.GetDirectoryName(plan.Entry)!);

@@ -73,6 +73,17 @@ public sealed class PluginFilesTests : IDisposable
     }
 
     [Fact]
+    public async Task Logs_and_temporary_files_are_packed_only_if_a_pattern_asks_for_them()
+    {
+        Write("dev.log", []);
+        Write("#module.py#", []);
+        Write("sample.log", []);
+        Write(".mgrpignore", "!sample.log"u8.ToArray());
+
+        Assert.Equal(["module.py", "plugin.json", "sample.log"], (await CheckAsync()).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task A_dangling_link_is_named()
     {
         File.CreateSymbolicLink(Path.Combine(_folder, "shared"), "../gone");

@@ -21,6 +21,23 @@ public sealed class FolderTrustTests : IDisposable
     public void A_private_folder_is_trusted() => Assert.Null(FolderTrust.FindProblem(_plugin));
 
     [Theory]
+    [InlineData("hello/.venv/.lock", false)]
+    [InlineData("hello/dev.log", false)]
+    [InlineData("hello/.venv", true)]
+    [InlineData("hello/.build/index.js", true)]
+    [InlineData("common/words.py", true)]
+    public void Only_what_the_module_could_load_must_be_private(string file, bool isReported)
+    {
+        _folder.Write("hello/.venv/pyvenv.cfg", "");
+        File.CreateSymbolicLink(_folder.At("hello/common"), "../common");
+        var path = Path.Exists(_folder.At(file)) ? _folder.At(file) : _folder.Write(file, "");
+
+        File.SetUnixFileMode(path, Private | UnixFileMode.OtherWrite);
+
+        Assert.Equal(isReported, FolderTrust.FindProblem(_plugin) is not null);
+    }
+
+    [Theory]
     [InlineData("hello/module.py")]
     [InlineData("hello/lib/part.py")]
     [InlineData("hello/lib")]

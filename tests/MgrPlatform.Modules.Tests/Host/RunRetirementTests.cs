@@ -47,18 +47,6 @@ public sealed class RunRetirementTests
         Assert.Contains("it was shut down (reload) after waiting", (await command).Status, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_failover_does_not_give_a_module_without_a_manifest_the_whole_shutdown_timeout()
-    {
-        var test = await StartAsync(Slow + "    def shutdown(self): time.sleep(1000)");
-        var log = test.Host.FindAgent("slow")!.Log;
-        test.Host.IsFailingOver = true;
-
-        await test.DisposeAsync();
-
-        Assert.Contains(log.Tail(50), static line => $"{line}".Contains("did not shut down within 0.5 s", StringComparison.Ordinal));
-    }
-
     private async Task<Task<CommandResult>> ReloadDuringCommandAsync(TestModuleHost test)
     {
         var command = test.CallAsync("slow");

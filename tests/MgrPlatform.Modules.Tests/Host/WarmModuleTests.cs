@@ -44,12 +44,12 @@ public sealed class WarmModuleTests
             backend.Enable("greeter_py", "greeter_js");
         });
         Assert.Equal(1, await test.Host.WhenWarmAsync(Token));
-        var process = test.Module("greeter_py").ProcessId;
-        Assert.NotNull(process);
         Assert.Equal(ModuleState.Warm, test.Module("greeter_py").State);
         Assert.Equal(ModuleState.Discovered, test.Module("greeter_js").State);
         Assert.Null(test.Host.Commands.Find("greet py"));
         await test.Backend.SetOptionAsync("mgr/greeter_py/place", "moon", Token);
+        var process = (await test.UntilAsync("greeter_py", static status => status.CurrentRun == 2, "loaded again")).ProcessId;
+        Assert.NotNull(process);
 
         await test.Host.StartAsync(Token);
         await test.Host.WhenSettledAsync(Token);
@@ -85,7 +85,7 @@ public sealed class WarmModuleTests
         Assert.Contains("not allowed on a standby", reply, StringComparison.Ordinal);
         Assert.Equal(["mgr/eager/served"], Written());
 
-        IEnumerable<string> Written() => test.Backend.Store.Keys.Except(["mgr/.packages/managers/x"]); // The host's own report.
+        IEnumerable<string> Written() => test.Backend.Store.Keys.Except(["mgr/.packages/managers/x", "mgr/.manifests/eager"]);
     }
 
     [Fact]

@@ -52,6 +52,7 @@ internal sealed class MachineScenario
             "attach-expired" => new ModuleInput.AttachExpired(Number(words)),
             "refused" => new ModuleInput.Refused(command["refused ".Length..]),
             "ready" => new ModuleInput.RunReady(Number(words)),
+            "outdated" => new ModuleInput.RunOutdated(Number(words)),
             "unable" => new ModuleInput.RunUnable(Number(words), reason),
             "not-started" => new ModuleInput.RunNotStarted(Number(words), reason, IsPermanent: false),
             "broken" => new ModuleInput.RunNotStarted(Number(words), reason, IsPermanent: true),

@@ -127,6 +127,8 @@ internal sealed class MachineWalk
                 return new ModuleInput.Detach();
             case 20 when starting.Count > 0:
                 return new ModuleInput.RunBlocked(Any(starting).Number, "the disk is full");
+            case 21 when up.Find(static run => run.Served) is { } served:
+                return new ModuleInput.RunOutdated(served.Number);
             case 18:
                 return new ModuleInput.Warmed();
             default:
@@ -178,6 +180,9 @@ internal sealed class MachineWalk
                 break;
             case ModuleInput.RunReady ready when _runs[ready.Run].Phase == Phase.Starting:
                 _runs[ready.Run].Phase = Phase.Up;
+                break;
+            case ModuleInput.RunOutdated outdated:
+                _runs[outdated.Run].Served = false;
                 break;
             case ModuleInput.RunUnable unable:
                 _runs[unable.Run].Phase = Phase.Gone;

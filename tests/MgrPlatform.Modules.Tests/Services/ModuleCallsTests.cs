@@ -301,6 +301,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
         Assert.Empty(_host.Backend.Checks);
         Assert.Equal("new", Assert.Single(_host.Backend.Progress).Key);
         Assert.Equal("http://new", _host.Backend.Uris["all"]);
+        await _host.Get<ModuleClients>().WhenFenced("all");
         Assert.Equal([new ModuleClient("all", "10.0.0.1:0/2")], _host.Backend.Clients);
     }
 

@@ -4,6 +4,7 @@ using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -70,7 +71,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
         }
         else
         {
-            Copy(plugin.Folder, target);
+            Copy(plugin.Folder, target, start.Confinement);
         }
 
         return Locate(plugin, target);
@@ -118,11 +119,11 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
     }
 
     /// <summary>Leaves no partial copy behind: on a full disk it would hold the last free space.</summary>
-    private static void Copy(string from, string to)
+    private static void Copy(string from, string to, Confinement? confinement = null)
     {
         try
         {
-            CopyFiles(from, to);
+            CopyFiles(from, to, confinement);
         }
         catch (IOException) when (Directory.Exists(to))
         {
@@ -131,14 +132,17 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
         }
     }
 
-    private static void CopyFiles(string from, string to)
+    private static void CopyFiles(string from, string to, Confinement? confinement)
     {
         long copied = 0;
-        foreach (var entry in FolderFiles.Enumerate(from))
+
+        // The module can read the copy, so the copy must not have what a link takes from outside its sandbox.
+        foreach (var entry in FolderFiles.Sources(from).Where(entry => confinement?.Denies(entry) != true))
         {
-            var target = Path.Combine(to, Path.GetRelativePath(from, entry.FullName));
-            if (entry is FileInfo file && Posix.TryStat(file.FullName, followLink: true) is { IsFile: true })
+            var target = Path.Combine(to, Path.GetRelativePath(from, entry.Path));
+            if (entry.RealPath is { } real && Posix.TryStat(real) is { IsFile: true })
             {
+                var file = new FileInfo(real);
                 copied += file.Length;
                 if (copied > MaxPluginSize)
                 {

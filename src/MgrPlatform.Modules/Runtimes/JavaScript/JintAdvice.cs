@@ -17,10 +17,12 @@ public static partial class JintAdvice
             return [];
         }
 
-        var addons = FolderFiles.EnumerateAll(plugin.Folder).Where(static file => file.Extension == ".node")
+        var addons = FolderFiles.Loadable(plugin.Folder).Where(static file => Path.GetExtension(file.Name) == ".node")
             .Select(static file => $"{file.Name} is a native addon, which Jint cannot load");
         var uses =
-            from file in FolderFiles.Enumerate(plugin.Folder).OfType<FileInfo>()
+            from entry in FolderFiles.Sources(plugin.Folder)
+            where entry is { IsDirectory: false, RealPath: not null }
+            let file = new FileInfo(entry.Path)
             let path = Path.GetRelativePath(plugin.Folder, file.FullName)
             where file is { Extension: ".js" or ".mjs" or ".cjs" or ".ts" or ".mts", Length: > 0 } && !TestPath().IsMatch(path)
             from line in File.ReadLines(file.FullName).Index()

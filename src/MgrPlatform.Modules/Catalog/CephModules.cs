@@ -1,0 +1,21 @@
+using System.Collections.Frozen;
+using MgrPlatform.Linux;
+
+namespace MgrPlatform.Modules.Catalog;
+
+/// <summary>Recognizes the modules that Ceph ships. The directory is not enough, because other modules are installed there too.</summary>
+internal static class CephModules
+{
+    private static readonly FrozenSet<string> Names = FrozenSet.Create(
+        StringComparer.Ordinal,
+        "alerts", "balancer", "cephadm", "cli_api", "crash", "dashboard", "devicehealth", "diskprediction_local", "feedback", "influx",
+        "insights", "iostat", "k8sevents", "localpool", "mds_autoscaler", "mirroring", "nfs", "nvmeof", "orchestrator", "osd_perf_query",
+        "osd_support", "pg_autoscaler", "progress", "prometheus", "rbd_support", "restful", "rgw", "rook", "selftest", "smb",
+        "snap_schedule", "stats", "status", "telegraf", "telemetry", "test_orchestrator", "volumes", "zabbix");
+
+    public static bool Contains(string folder) =>
+        Names.Contains(Path.GetFileName(folder)) && (IsNextToBaseClass(folder) || IsNextToBaseClass(Posix.RealPath(folder) ?? folder));
+
+    private static bool IsNextToBaseClass(string folder) =>
+        File.Exists(Path.Combine(Path.GetDirectoryName(folder) ?? "/", "mgr_module.py"));
+}

@@ -1,0 +1,54 @@
+using MgrPlatform.Linux;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Dispatch;
+
+/// <summary>Keeps the <see cref="ManifestRecord"/> of each running Python module current. Others cannot load without a manifest.</summary>
+internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modules, HostSignals signals) : IHostFeature
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    private Task _writing = Task.CompletedTask;
+    private TimeSpan _writtenAt;
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.Records.Add(ManifestRecord.Records);
+        registry.AddStep("manifests", Record);
+        registry.BeforeDrain.Add(() => _writing);
+    }
+
+    private void Record()
+    {
+        if (!_writing.IsCompleted || (_writing.Exception is not null && env.Clock() - _writtenAt < RetryDelay))
+        {
+            return;
+        }
+
+        List<Task> writes = [];
+        foreach (var agent in modules.All)
+        {
+            if (agent.Current?.Plugin is not { Manifest.Language: PluginLanguage.Python } plugin
+                || Posix.IsWithin(plugin.Folder, env.Options.PackageDirectory))
+            {
+                continue;
+            }
+
+            var stored = ManifestRecord.Records.Find(env.Backend.Store, agent.Name);
+            var wanted = plugin.IsCephPlugin ? null : new ManifestRecord(ManifestRecord.CurrentFormat, plugin.Folder);
+            if (!stored.IsNewer && (stored.Value != wanted || stored.Problem is not null))
+            {
+                writes.Add(WriteAsync(agent.Name, wanted));
+            }
+        }
+
+        _writing = Task.WhenAll(writes);
+        _writtenAt = env.Clock();
+    }
+
+    // A sidecar's store writes a file, which the host's loop must not wait for.
+    private Task WriteAsync(string module, ManifestRecord? record) =>
+        Task.Run(() => ManifestRecord.Records.PutAsync(env.Backend, module, record, signals.Stopping));
+}

@@ -1,0 +1,35 @@
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Dispatch;
+
+/// <summary>
+/// Reloads a warm module on a standby when its state has changed, so that a failover rarely has to. The rate is limited, because the
+/// active run may write to its store all the time.
+/// </summary>
+internal sealed class WarmRefresh(HostEnvironment env, ModuleDirectory modules) : IHostFeature
+{
+    private const int Burst = 5;
+    private const double PerSecond = 1.0 / 60;
+
+    private readonly Dictionary<string, (TokenBucket Budget, Task Reload)> _refreshes = new(StringComparer.Ordinal);
+
+    public void Register(FeatureRegistry registry) => registry.AddStep("warm modules", Refresh);
+
+    private void Refresh()
+    {
+        foreach (var agent in modules.All.Where(static agent => agent is { State: ModuleState.Warm, Loaded.IsOutdated: true }))
+        {
+            if (!_refreshes.TryGetValue(agent.Name, out var last))
+            {
+                last = (new TokenBucket(Burst, PerSecond, env.Time), Task.CompletedTask);
+            }
+
+            if (last.Reload.IsCompleted && last.Budget.TryTake(1))
+            {
+                _refreshes[agent.Name] = (last.Budget, agent.ReloadAsync(CancellationToken.None));
+            }
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>
+/// The store, options and secrets that a run could read while it was loading. Later changes reach its SDK, but not what the module has
+/// built from the old values. Thread-safe.
+/// </summary>
+internal sealed class LoadedState(string module, IModuleBackend backend, ModuleSecrets secrets)
+{
+    private readonly Lock _lock = new();
+    private readonly string _prefix = StoreKey.PrefixOf(module);
+    private KeySnapshot _store = backend.Store;
+    private KeySnapshot _options = secrets.GetOptions();
+
+    public bool HasChanged()
+    {
+        lock (_lock)
+        {
+            return HasChanged(ref _store, backend.Store) || HasChanged(ref _options, secrets.GetOptions());
+        }
+    }
+
+    /// <summary>The run knows what it has written itself.</summary>
+    public void NoteOwnWrite(string key, string? value)
+    {
+        lock (_lock)
+        {
+            _store = _store.With(_prefix + key, value);
+        }
+    }
+
+    private bool HasChanged(ref KeySnapshot loaded, KeySnapshot current)
+    {
+        if (loaded != current && !loaded.Below(_prefix).SequenceEqual(current.Below(_prefix)))
+        {
+            return true;
+        }
+
+        loaded = current; // The next comparison is one of references.
+        return false;
+    }
+}

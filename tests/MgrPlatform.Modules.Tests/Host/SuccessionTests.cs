@@ -1,0 +1,110 @@
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Backend;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Host;
+
+public sealed class SuccessionTests
+{
+    private const string Code = """
+        import time
+        from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
+        class Module(MgrModule):
+            MODULE_OPTIONS = [{'name': 'word', 'default': ''}]
+            def __init__(self, *args, **kwargs):
+                super().__init__(*args, **kwargs)
+                self.loaded = self.get_store('word', '') + self.get_module_option('word')
+            @CLIReadCommand('read')
+            def read(self):
+                return 0, self.loaded, ''
+            @CLIWriteCommand('append')
+            def append(self):
+                self.loaded += '+'
+                self.set_store('word', self.loaded)
+                return 0, self.loaded, ''
+            @CLIWriteCommand('slow')
+            def slow(self):
+                self.set_store('began', 'yes')
+                while not self.get_store('finish'):
+                    time.sleep(0.01)
+                return self.remote('notes', 'append')
+
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("store")]
+    [InlineData("option")]
+    [InlineData("secret")]
+    public async Task A_warm_module_becomes_active_with_what_changed_just_before_the_failover(string kind)
+    {
+        await using var test = await TestModuleHost.StandByAsync(static (plugins, backend) => Install(plugins, backend, Code));
+        await test.Host.WhenWarmAsync(Token);
+
+        await (kind switch
+        {
+            "store" => test.Backend.SetStoreAsync("mgr/notes/word", "new", Token),
+            "option" => test.Backend.SetOptionAsync("mgr/notes/word", "new", Token),
+            _ => new Modules.Secrets.ModuleSecrets(test.Backend).SetAsync("notes", "word", "new", DateTimeOffset.UnixEpoch, Token),
+        });
+        await test.Host.StartAsync(Token);
+        await test.Host.WhenSettledAsync(Token);
+
+        Assert.Equal("new", (await test.CallAsync("read")).OutputText);
+    }
+
+    [Fact]
+    public async Task During_a_long_command_the_new_code_reads_at_once_and_writes_only_on_top_of_the_old_codes_changes()
+    {
+        await using var test = await StartAsync(Code);
+        var slow = test.CallAsync("slow");
+        await Eventually.SeeAsync(() => test.Backend.Store.ContainsKey("mgr/notes/began"), static began => began, "it has begun", Token);
+        Assert.Null(await test.Host.ReloadAsync("notes", Token));
+
+        var write = test.CallAsync("append");
+        Assert.True((await test.CallAsync("read")).IsSuccess);
+        await test.Backend.SetStoreAsync("mgr/notes/finish", "yes", Token);
+
+        Assert.Equal(("+", "++"), ((await slow).OutputText, (await write).OutputText));
+    }
+
+    [Fact]
+    public async Task The_new_code_loads_what_the_old_code_has_saved_in_its_shutdown()
+    {
+        await using var test = await StartAsync(Code + "    def shutdown(self): self.set_store('word', self.loaded + 'saved')");
+
+        await test.Host.ReloadAsync("notes", Token);
+
+        Assert.Equal("saved+", (await test.CallAsync("append")).OutputText);
+    }
+
+    [Fact]
+    public async Task A_module_is_not_loaded_again_for_its_own_writes()
+    {
+        await using var test = await StartAsync(
+            Code.Replace("self.loaded = ", "self.set_store('at', str(time.time())); self.loaded = ", StringComparison.Ordinal));
+
+        await test.Host.ReloadAsync("notes", Token);
+        await test.CallAsync("append");
+
+        Assert.Equal((ModuleState.Running, 2), (test.Module("notes").State, test.Module("notes").Runs));
+    }
+
+    private static void Install(string plugins, MemoryBackend backend, string code)
+    {
+        TestModuleHost.WriteFile(plugins, "notes", "module.py", code);
+        TestModuleHost.WriteFile(plugins, "notes", "plugin.json", """
+            {"name": "notes", "language": "python", "standby": "warm", "capabilities": {"store": ["*"], "remote": ["*"]}}
+            """);
+        backend.Enable("notes");
+    }
+
+    private static async Task<TestModuleHost> StartAsync(string code)
+    {
+        var test = await TestModuleHost.StartAsync((plugins, backend) => Install(plugins, backend, code));
+        await test.UntilRunningAsync("notes");
+        return test;
+    }
+}
