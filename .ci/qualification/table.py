@@ -10,6 +10,7 @@ RELEASES = {
     '0.3.0': 'ada096f',
     '0.4.0': 'd9996b6',
     '0.5.0': '51c3c19',
+    '0.6.0': '121582b',
 }
 # The manager's upgrade test uses secrets, which these lack.
 ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
