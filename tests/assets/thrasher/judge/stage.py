@@ -9,7 +9,7 @@ from ..waiting import wait_until_resolved
 from . import fullness
 from .changes import Change, host_osds, join
 from .client import Client
-from .state import PGS_PER_POOL, StateReader
+from .state import PGS_PER_POOL, State, StateReader
 
 # More than osd_max_pg_log_entries.
 _WRITES_THAT_TRIM = 15
@@ -57,6 +57,10 @@ class Stage:
             self._admin.run(f"osd set {flag}")
         damage()
         return name
+
+    def has_unreported_damage(self, state: State) -> bool:
+        """Only the primary counts scrub errors, so a PG is no longer inconsistent after its primary has changed."""
+        return any("inconsistent" not in state.flags(target.pg) for target in self._client.damaged)
 
     def apply(self, change: Change) -> None:
         for command in change.commands:

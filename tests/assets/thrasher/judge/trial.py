@@ -37,6 +37,9 @@ class Trials:
             name = self._stage.prepare_next()
             for remaining in reversed(range(per_state)):
                 state = self._reader.settled()
+                if self._stage.has_unreported_damage(state):
+                    print("leaving this state: Ceph no longer reports the damaged copy", flush=True)
+                    break
                 changes = Changes(self._chance, self._topology, state)
                 change = changes.reversible() if remaining else changes.removal()
                 if case := self._try(change, state):
