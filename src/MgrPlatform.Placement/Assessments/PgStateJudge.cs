@@ -21,6 +21,10 @@ internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlo
         {
             yield return Damage(exposed, "The primary changes, so clients may read the damaged copy.");
         }
+        else if (damaged.FindAll(CanBlockRebuild) is [_, ..] blocked)
+        {
+            yield return Damage(blocked, "Too few intact shards may stay in place, so reads can hang while the others move.");
+        }
         else if (damaged.Count > 0)
         {
             var text = $"The change affects inconsistent {Name(damaged)}, and it is unknown which copies are damaged.";
@@ -77,6 +81,14 @@ internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlo
 
     // In the worst case, the damaged copy is among those that remain.
     private bool LosesIntactCopy(PgId pg) => LosesCopy(pg) && CountCopies(after, pg) - 1 < after.Pools[pg.Pool].Rule.MinSize;
+
+    // The OSD that a shard leaves can drop out of the acting set at once.
+    private bool CanBlockRebuild(PgId pg)
+    {
+        var rule = after.Pools[pg.Pool].Rule;
+        var staying = PgCopies.ShardsOf(Locate(before, pg).Up, rule).Intersect(PgCopies.ShardsOf(Locate(after, pg).Up, rule));
+        return rule.IsErasure && StateOf(pg).IsKnownClean() && staying.Count() - 1 < rule.DataShards;
+    }
 
     // A replicated PG is read from its primary alone. Only a clean PG can be repaired first.
     private bool CanServeDamage(PgId pg) => !after.Pools[pg.Pool].Rule.IsErasure

@@ -34,6 +34,25 @@ public sealed class PgStateVerdictTests
         Assert.Equal(code, Assess(RunbookTests.LoadMap(), state, script).Reasons.Find(static one => one.IsUnsafe || one.IsGap)?.Code);
 
     [Fact]
+    public void No_shard_of_a_damaged_pg_may_move_if_the_others_cannot_rebuild_it()
+    {
+        var map = RunbookTests.LoadMap();
+        var profile = new OrderedDictionary<string, string> { ["k"] = "2", ["m"] = "1" };
+        var pool = map.Client.Pools[RackMap.ByHost] with { Type = PoolType.Erasure, ErasureCodeProfile = "small" };
+        var rules = map.Client.Crush!.Rules.Select(static rule => rule is null ? null : rule with { Type = (byte)PoolType.Erasure });
+        var client = map.Client with
+        {
+            Crush = map.Client.Crush with { Rules = [.. rules] },
+            Pools = new Dictionary<long, PgPool> { [RackMap.ByHost] = pool },
+            ErasureCodeProfiles = new Dictionary<string, OrderedDictionary<string, string>> { ["small"] = profile },
+        };
+
+        var reasons = Assess(map with { Client = client }, PgState.Inconsistent, "osd out $B").Reasons;
+
+        Assert.Contains(reasons, static reason => reason.Code == "damaged_copy");
+    }
+
+    [Fact]
     public void Marking_a_full_osd_in_stops_writes_although_its_usage_looks_low()
     {
         var map = RunbookTests.LoadMap();
