@@ -4,8 +4,6 @@ from typing import Any, Callable
 
 Case = dict[str, Any]
 _FALSE_ALARM_PERCENT = 5
-# In these states, `unsafe` also means harm after backfill, or harm if another copy were the damaged one. Neither is observed.
-_RISK_STAGES = {"inconsistent", "full", "backfillfull", "full-and-out"}
 
 
 def is_harmful(case: Case) -> bool:
@@ -53,8 +51,7 @@ def report(cases: list[Case], commands: int) -> int:
     failures = sample_gaps(cases, commands)
     if any(map(is_missed, cases)):
         failures.append("a harmful command got less than `unsafe`")
-    harmless = [case for case in cases if not is_harmful(case) and case["stage"] not in _RISK_STAGES]
-    if 100 * sum(map(is_false_alarm, harmless)) > _FALSE_ALARM_PERCENT * len(harmless):
+    if 100 * sum(map(is_false_alarm, cases)) > _FALSE_ALARM_PERCENT * sum(not is_harmful(case) for case in cases):
         failures.append(f"more than {_FALSE_ALARM_PERCENT}% of the harmless commands got `unsafe`")
     if any(case["verdict"] == "error" for case in cases):
         failures.append("preview failed for a command that Ceph accepted")
