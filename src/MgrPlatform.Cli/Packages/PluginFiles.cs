@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Cli.Packages;
@@ -44,7 +45,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             new NodeLibraries(plugin.Folder, _files, ignored).Add();
         }
 
-        _files.Sources[PluginManifest.FileName] = manifest;
+        _files.Sources[PluginManifest.FileName] = Posix.RealPath(manifest) ?? manifest;
         return _files.Sources;
     }
 

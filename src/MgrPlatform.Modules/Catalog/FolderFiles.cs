@@ -85,10 +85,10 @@ public static partial class FolderFiles
 
     private static bool IsVirtualEnvironment(string directory) => File.Exists(Path.Join(directory, "pyvenv.cfg"));
 
-    /// <summary>Of Emacs, Vim, JetBrains and other editors, of <c>patch</c>, logs with their rotations, and packages.</summary>
+    /// <summary>Of Emacs, Vim, nano, JetBrains and other editors, of <c>patch</c>, logs with their rotations, and packages.</summary>
     [GeneratedRegex("""
         ^( \#.*\# | \.\#.* | 4913 | nohup\.out )$
-        | ( \.(sw[opx]|kate-swp|tmp|bak|orig|rej|mgrp) | ___jb_(tmp|old)___ | \.log([.-][0-9-]+)?(\.gz)? )$
+        | ( \.(sw[opx]|kate-swp|tmp|bak|save(\.[0-9]+)?|orig|rej|mgrp) | ___jb_(tmp|old)___ | \.log([.-][0-9-]+)?(\.gz)? )$
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex UnrelatedFile();
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using MgrPlatform.Linux;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Catalog;
 
@@ -36,6 +37,22 @@ internal static class FolderStamp
         }
 
         return (sources, others);
+    }
+
+    /// <summary>For the log. It shows the cause if a module keeps reloading because it writes into its own folder.</summary>
+    public static string NameNewest(string folder)
+    {
+        try
+        {
+            var files = FolderFiles.Sources(folder).Where(static entry => !entry.IsDirectory);
+            return files.MaxBy(static file => File.GetLastWriteTimeUtc(file.RealPath ?? file.Path)) is { } newest
+                ? ModuleText.OneLine(Path.GetRelativePath(folder, newest.Path))
+                : "none";
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "unknown";
+        }
     }
 
     /// <summary>FNV-1a. It has the inode and its change time, because a reproducible build keeps the modification time.</summary>

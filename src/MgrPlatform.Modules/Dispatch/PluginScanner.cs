@@ -155,7 +155,9 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
         }
         else if (isNews)
         {
-            Log.PluginChanged(env.Logger, plugin.Name);
+            var newest = FolderStamp.NameNewest(plugin.Folder);
+            Log.PluginChanged(env.Logger, plugin.Name, newest);
+
             // This also clears the refusal of a module that is not enabled yet.
             _loads[plugin.Name] = agent.ReloadAsync(CancellationToken.None);
         }
@@ -163,8 +165,8 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
 
     private static partial class Log
     {
-        [LoggerMessage(EventId = 4030, Level = LogLevel.Information, Message = "Plugin {Plugin} has changed on disk")]
-        internal static partial void PluginChanged(ILogger logger, string plugin);
+        [LoggerMessage(EventId = 4030, Level = LogLevel.Information, Message = "Plugin {Plugin} has changed on disk; newest file: {File}")]
+        internal static partial void PluginChanged(ILogger logger, string plugin, string file);
 
         [LoggerMessage(
             EventId = 4031,

@@ -32,7 +32,7 @@ internal sealed partial class DeclarationCache(
         List<ModuleAgent>? recalled = null;
         foreach (var agent in modules.All)
         {
-            if (!_stored.ContainsKey(agent.Name) && agent.Plugin is { Problem: null } plugin && Recall(agent, plugin))
+            if (!_stored.ContainsKey(agent.Name) && agent.Plugin is { } plugin && Recall(agent, plugin))
             {
                 (recalled ??= []).Add(agent);
             }

@@ -29,7 +29,7 @@ internal sealed partial class ModuleAgent
                 return null;
             }
 
-            if (run.TryEnter())
+            if (run == Current && run.TryEnter())
             {
                 return run;
             }

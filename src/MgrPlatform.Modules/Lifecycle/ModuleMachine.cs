@@ -12,12 +12,13 @@ public sealed class ModuleMachine(RestartBudget budget)
 {
     private const string AwaitsAttach = "waiting for a runner to be started by hand ('module attach')";
 
-    private readonly Queue<TimeSpan> _failures = new();
+    private readonly RecentFailures _failures = new(budget.Window);
     private int _lastRun;
     private int? _candidate;   // Coming up.
     private int? _current;     // The active run.
     private readonly HashSet<int> _leaving = []; // Runs that are draining or being killed, and have not exited yet.
     private int? _serving;     // The last run whose serve was started.
+    private int? _outdated;    // The last run that must not serve.
     private int _lastBackoff;
     private bool _reloadAgain; // A reload was asked for when none could begin.
     private bool _attachNext;  // An attach was requested while another run was starting or stopping.
@@ -129,7 +130,8 @@ public sealed class ModuleMachine(RestartBudget budget)
                 OnNotStarted(failed.Reason, failed.IsPermanent ? ModuleState.Failed : ModuleState.Backoff, now, effects);
                 break;
             case ModuleInput.RunFaulted faulted when faulted.Run == _current:
-                OnFaulted(faulted, now, effects);
+                KillCurrent(faulted.Reason, effects);
+                Fail(faulted.Reason, now, effects);
                 break;
             case ModuleInput.RunEnded ended:
                 OnEnded(ended, now, effects);
@@ -308,7 +310,7 @@ public sealed class ModuleMachine(RestartBudget budget)
 
     private void OnOutdated(ICollection<ModuleEffect> effects)
     {
-        _serving = null;
+        _outdated = _current;
         CancelAttach(effects); // Commands are waiting, and must not wait for a person.
         if (_candidate is null)
         {
@@ -320,13 +322,19 @@ public sealed class ModuleMachine(RestartBudget budget)
     {
         var run = _candidate!.Value;
         _candidate = null;
+        if (_current is not null && _current == _outdated)
+        {
+            // It is no fallback, because it would overwrite what its predecessor has stored.
+            KillCurrent("its state is outdated", effects);
+            effects.Add(new ModuleEffect.Withdraw(reason));
+        }
+
         BlockedBy = isBlocked && _current is null ? reason : "";
         effects.Add(new ModuleEffect.Kill(run, reason));
         effects.Add(new ModuleEffect.LoadFailed(run, reason));
         if (_current is not null)
         {
             ReloadProblem = reason;
-            StartServe(effects); // If it is outdated, it is still the only code that loads.
         }
         else if (_reloadAgain)
         {
@@ -351,12 +359,12 @@ public sealed class ModuleMachine(RestartBudget budget)
         ReloadOnceMore(effects);
     }
 
-    private void OnFaulted(ModuleInput.RunFaulted faulted, TimeSpan now, ICollection<ModuleEffect> effects)
+    private void KillCurrent(string reason, ICollection<ModuleEffect> effects)
     {
+        _leaving.Add(_current!.Value);
+        effects.Add(new ModuleEffect.Kill(_current.Value, reason));
         _current = null;
-        _leaving.Add(faulted.Run);
-        effects.Add(new ModuleEffect.Kill(faulted.Run, faulted.Reason));
-        Fail(faulted.Reason, now, effects);
+        ReloadProblem = "";
     }
 
     private void OnEnded(ModuleInput.RunEnded ended, TimeSpan now, ICollection<ModuleEffect> effects)
@@ -427,12 +435,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         RestartReason = reason;
         Restarts += ServesStandby ? 0 : 1; // Health is about the active code.
         ReloadProblem = ""; // No older code runs any more.
-        while (_failures.Count > 0 && now - _failures.Peek() > budget.Window)
-        {
-            _failures.Dequeue();
-        }
-
-        _failures.Enqueue(now);
+        _failures.Add(now);
         effects.Add(new ModuleEffect.Withdraw(reason));
         if (_candidate is not null)
         {

@@ -114,7 +114,7 @@ internal sealed class ModuleRun
     /// <summary>The module must be loaded again before it can work.</summary>
     public bool IsOutdated => IsImportOnly || Calls?.LoadedState?.HasChanged() == true;
 
-    /// <summary>It was found outdated. It opens only if the next load fails.</summary>
+    /// <summary>It was found outdated, and never opens.</summary>
     public bool IsSuperseded { get; set; }
 
     /// <summary>It has responded to <c>start</c>, which it gets only when its predecessor is gone.</summary>
@@ -138,7 +138,6 @@ internal sealed class ModuleRun
 
     public void Open()
     {
-        IsSuperseded = false;
         Calls?.LoadedState = null;
         _opened.TrySetResult();
         Notifications.SetPaused(false);

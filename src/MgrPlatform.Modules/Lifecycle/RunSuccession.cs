@@ -82,18 +82,12 @@ internal sealed class RunSuccession(ModuleAgent agent, HostEnvironment env, Agen
 
     private async Task<bool> TryOpenAsync(ModuleRun run)
     {
-        if (!run.IsSuperseded && run.IsOutdated)
+        if (run.IsOutdated)
         {
             var cause = run.IsImportOnly ? "its previous run has exited" : "its store or options have changed since it loaded";
             agent.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"loading the module again, because {cause}");
             run.IsSuperseded = true;
             agent.Post(new ModuleInput.RunOutdated(run.Number));
-            return false;
-        }
-
-        if (run.IsImportOnly)
-        {
-            agent.Fault(run.Number, "the new code was imported, but failed to start");
             return false;
         }
 

@@ -18,6 +18,7 @@ public sealed class Confinement
     // A proxy's URL can contain a password.
     private static readonly string[] ProxyVariables = ["http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"];
 
+    private const string Denied = "the sandbox does not allow the module to";
     private const int MaxReports = 64;
 
     private readonly ModuleLog _log;
@@ -80,10 +81,12 @@ public sealed class Confinement
     {
         try
         {
+            var remedy = error.Contains(Denied, StringComparison.Ordinal)
+                ? ""
+                : ". Move it into the plugin, or add that path to the sandbox's \"files\": { \"read\": [...] }";
             return FolderFiles.Sources(Plugin.Folder).FirstOrDefault(entry => entry.IsLink && Denies(entry)) is { } link
-                ? $"{error}; " + ModuleText.OneLine(
-                    $"{link.Path} is a symbolic link to {link.RealPath}, which is outside the sandbox. "
-                        + "Move it into the plugin, or add that path to the sandbox's \"files\": { \"read\": [...] }")
+                ? $"{error}; "
+                    + ModuleText.OneLine($"{link.Path} is a symbolic link to {link.RealPath}, which is outside the sandbox{remedy}")
                 : error;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -182,7 +185,7 @@ public sealed class Confinement
     /// <returns>The message.</returns>
     internal string Report(string operation, string remedy)
     {
-        var message = ModuleText.OneLine($"the sandbox does not allow the module to {operation}; {remedy}");
+        var message = ModuleText.OneLine($"{Denied} {operation}; {remedy}");
         _account.CountDenied(operation);
         lock (_reported)
         {

@@ -84,6 +84,18 @@ public sealed class PluginFilesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_linked_manifest_is_packed_with_the_size_of_its_target()
+    {
+        File.Move($"{_folder}/plugin.json", $"{_folder}/.manifest");
+        File.CreateSymbolicLink($"{_folder}/plugin.json", ".manifest");
+        using var files = new PluginFiles(PluginCatalog.Read(_folder)) { Builds = false };
+
+        var sources = await files.CollectAsync("python3", TestContext.Current.CancellationToken);
+
+        Assert.Equal(new FileInfo($"{_folder}/.manifest").Length, new FileInfo(sources["plugin.json"]).Length);
+    }
+
+    [Fact]
     public async Task A_dangling_link_is_named()
     {
         File.CreateSymbolicLink(Path.Combine(_folder, "shared"), "../gone");

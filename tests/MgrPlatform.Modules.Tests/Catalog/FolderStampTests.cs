@@ -103,6 +103,7 @@ public sealed class FolderStampTests : IDisposable
     [InlineData(".git/HEAD")]
     [InlineData("#module.py#")]
     [InlineData("module.py~")]
+    [InlineData("module.py.save")]
     [InlineData("dev.log")]
     [InlineData("logs/dev.log.1.gz")]
     [InlineData("venv/pyvenv.cfg")]

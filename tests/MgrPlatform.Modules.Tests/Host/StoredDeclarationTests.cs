@@ -54,6 +54,22 @@ public sealed class StoredDeclarationTests : IDisposable
     }
 
     [Fact]
+    public async Task After_a_restart_a_command_of_a_module_with_a_bad_manifest_fails_with_the_reason()
+    {
+        await using (await StartAsync())
+        {
+            await Eventually.SeeAsync(() => File.Exists(StoredFile), static exists => exists, "the declarations are stored", Token);
+        }
+
+        TestModuleHost.WriteFile(Plugins, "exporter", "plugin.json", "{");
+        await using var test = await StartAsync();
+        test.Backend.Enable("exporter");
+        await UntilAsync(test, static agent => agent.State == ModuleState.Failed);
+
+        Assert.Matches("has failed.*plugin.json", (await test.CallAsync("exporter status")).Status);
+    }
+
+    [Fact]
     public async Task After_a_restart_a_disabled_module_is_known_without_being_loaded()
     {
         await using (await StartAsync())

@@ -56,6 +56,23 @@ public sealed class SuccessionTests
     }
 
     [Fact]
+    public async Task An_outdated_warm_module_whose_new_code_does_not_load_fails_instead_of_overwriting_the_store()
+    {
+        await using var test = await TestModuleHost.StandByAsync(static (plugins, backend) => Install(plugins, backend, Code));
+        await test.Host.WhenWarmAsync(Token);
+        test.WriteFile("notes", "module.py", "((");
+        await test.Backend.SetStoreAsync("mgr/notes/word", "new", Token);
+
+        await test.Host.StartAsync(Token);
+
+        var failed = await test.UntilAsync("notes", static status => status.State == ModuleState.Failed, "failed");
+        Assert.Contains("SyntaxError", failed.Reason, StringComparison.Ordinal);
+        test.WriteFile("notes", "module.py", Code);
+        await test.UntilAsync("notes", static status => status.State == ModuleState.Running, "running again");
+        Assert.Equal("new+", (await test.CallAsync("append")).OutputText);
+    }
+
+    [Fact]
     public async Task During_a_long_command_the_new_code_reads_at_once_and_writes_only_on_top_of_the_old_codes_changes()
     {
         await using var test = await StartAsync(Code);

@@ -182,7 +182,7 @@ internal sealed class MachineWalk
                 _runs[ready.Run].Phase = Phase.Up;
                 break;
             case ModuleInput.RunOutdated outdated:
-                _runs[outdated.Run].Served = false;
+                _runs[outdated.Run].IsOutdated = true;
                 break;
             case ModuleInput.RunUnable unable:
                 _runs[unable.Run].Phase = Phase.Gone;
@@ -267,6 +267,7 @@ internal sealed class MachineWalk
         Require(_route == (_isStandby ? null : _machine.CurrentRun), $"commands go to {_route}, but {_machine.CurrentRun} is in charge");
         Require(_machine.IsHeld == _isStandby, "it does not know whether it is held back");
         Require(_machine.CurrentRun is not { } current || _runs[current].Phase == Phase.Up, "a run that is gone is in charge");
+        Require(_route is not { } routed || !_runs[routed].IsOutdated || candidates == 1, "nothing replaces an outdated run");
         Require(candidates <= 1, "two runs are coming up");
         Require(
             _machine.State == (_isStandby ? ModuleState.Warm : ModuleState.Running) == (_machine.CurrentRun is not null),
@@ -305,5 +306,7 @@ internal sealed class MachineWalk
         public bool IsAttached { get; set; }
 
         public bool Served { get; set; }
+
+        public bool IsOutdated { get; set; }
     }
 }
