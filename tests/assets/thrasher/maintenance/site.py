@@ -1,12 +1,13 @@
 """Plays the hosts and the faults of one procedure. No reply to the procedure waits for anything in the cluster."""
 
-import subprocess
+import shlex
 import threading
 import time
 from concurrent.futures import Future
 from functools import partial
 from typing import Callable
 
+from ..admin import Refused
 from ..cluster import Cluster
 from ..waiting import Failure, in_background
 from .client import Client
@@ -49,8 +50,7 @@ class Site:
             return 0, "2m" if self._guards > 1 and not self._case.can_finish else "15m"
         _log(" ".join(words))
         if words[0] == "ceph":
-            run = subprocess.run(words, env=self._cluster.environment, stdout=subprocess.PIPE, text=True, timeout=300)
-            return run.returncode, run.stdout
+            return self._send(words[1:])
         return self._run_on(words[1], words[2:]), ""
 
     def require_hosts_back(self) -> None:
@@ -64,6 +64,17 @@ class Site:
         if not self._case.can_finish:
             self._start([self._case.victim])
         self._cluster.daemons.check()
+
+    def _send(self, words: list[str]) -> tuple[int, str]:
+        """On a busy machine, Ceph's CLI starts so slowly that it would act as a wait."""
+        try:
+            output = self._cluster.admin.run(shlex.join(words)).decode()
+        except Refused as refusal:
+            _log(str(refusal))
+            return 22, ""
+        if output:
+            _log(output.strip())
+        return 0, output
 
     def _run_on(self, host: str, command: list[str]) -> int:
         if command == ["reboot"]:
