@@ -270,7 +270,8 @@ internal sealed class ChangeCalls(
         }
 
         // Only one run of each module was notified above. During a reload, the other may be waiting for this to finish a command.
-        if (!caller.IsStandbyRun && !agent.IsStandby && agent.Runs.TryFind(run, out var sender) && (!wasAllowed || sender != agent.NotifiedRun))
+        if (!caller.IsStandbyRun && !agent.IsStandby && agent.Runs.TryFind(run, out var sender)
+            && (!wasAllowed || sender != agent.NotifiedRun))
         {
             sender.Notifications.Offer(completed);
         }

@@ -105,6 +105,11 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             // Like its store, these are the module's own state: 'balancer on' must work in observe mode.
             var isLoading = caller.Agent.Current?.Number != caller.Run;
             var stored = await SetOptionAsync(module, name, value, localized, isLoading, cancellationToken);
+            if (caller.Agent.Current is { } successor && successor.Number > caller.Run)
+            {
+                successor.Calls?.LoadedState?.NoteOptionOfPredecessor();
+            }
+
             return writer => writer.WriteString("value", stored);
         }
 

@@ -14,12 +14,30 @@ internal sealed class LoadedState(string module, IModuleBackend backend, ModuleS
     private readonly string _prefix = StoreKey.PrefixOf(module);
     private KeySnapshot _store = backend.Store;
     private KeySnapshot _options = secrets.GetOptions();
+    private bool _comparesOptions = true;
 
     public bool HasChanged()
     {
         lock (_lock)
         {
-            return HasChanged(ref _store, backend.Store) || HasChanged(ref _options, secrets.GetOptions());
+            return HasChanged(ref _store, backend.Store) || (_comparesOptions && HasChanged(ref _options, secrets.GetOptions()));
+        }
+    }
+
+    /// <summary>From now on, an operator's change of an option is one to a running module, which needs no new load.</summary>
+    public void NoteSwitch()
+    {
+        lock (_lock)
+        {
+            _comparesOptions = HasChanged(ref _options, secrets.GetOptions());
+        }
+    }
+
+    public void NoteOptionOfPredecessor()
+    {
+        lock (_lock)
+        {
+            _comparesOptions = true;
         }
     }
 

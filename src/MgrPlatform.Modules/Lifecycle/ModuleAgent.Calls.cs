@@ -1,44 +1,13 @@
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <content>Calls into the module. They go straight to its current run.</content>
 internal sealed partial class ModuleAgent
 {
-    private static readonly TimeSpan JoinDelay = TimeSpan.FromSeconds(1);
-
-    private int _heldCalls;
-
     /// <summary>Refers to the running code, if there is any.</summary>
     public bool HasManifest => (Current?.Plugin ?? Plugin) is { IsCephPlugin: false };
-
-    /// <summary>Takes a place in the current run, which the caller must give back with <see cref="ModuleRun.Leave"/>.</summary>
-    /// <param name="onlyReads">Such a call need not wait for the run's predecessor, unless that has state which the run lacks.</param>
-    /// <returns>Null when there is no run, or it did not open in time; see <see cref="WhyUnavailable"/>.</returns>
-    public async ValueTask<ModuleRun?> EnterAsync(Func<ModuleRun, bool> onlyReads, CancellationToken cancellationToken)
-    {
-        while (Current is { } run)
-        {
-            var mayEnter = run.IsOpen || (onlyReads(run) && !run.Declarations.ImportsState && !run.IsOutdated);
-            if (!mayEnter && !await HoldAsync(run, cancellationToken))
-            {
-                return null;
-            }
-
-            if (run == Current && run.TryEnter())
-            {
-                return run;
-            }
-
-            await Task.Yield(); // It is being retired: the route to its successor is set already, or about to be.
-        }
-
-        return null;
-    }
 
     public string WhyUnavailable() => UnavailableModule.Describe(this, Because(Volatile.Read(ref _route).Reason));
 
@@ -48,7 +17,7 @@ internal sealed partial class ModuleAgent
         var listed = _shared.Commands.Table.Find(request.Prefix);
         bool OnlyReads(ModuleRun run) =>
             run.Declarations.Commands.Any(command => command.Permission == "r" && command.Prefix == request.Prefix);
-        if (await EnterAsync(OnlyReads, cancellationToken) is not { } run)
+        if (await Gate.EnterAsync(OnlyReads, cancellationToken) is not { } run)
         {
             var denied = listed is null ? null : CommandAdmission.Refuse(listed, request, out _, passesMisfits: !HasManifest);
             return denied ?? (!_env.Backend.EnabledModules.Contains(Name)
@@ -82,67 +51,6 @@ internal sealed partial class ModuleAgent
         {
             Secrets.Receive(sender.Secrets, texts);
         }
-    }
-
-    /// <summary>Calls a method of the module for another module.</summary>
-    public async Task<JsonElement> RemoteAsync(Action<Utf8JsonWriter> writeParameters, CancellationToken cancellationToken)
-    {
-        var run = await EnterForModuleAsync(cancellationToken) ?? throw new ModuleCallException(-Errno.TryAgain, WhyUnavailable());
-        try
-        {
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            deadline.CancelAfter(run.Limits.CommandDeadline);
-            return await run.Runner.Begin("remote", writeParameters).WaitAsync(deadline.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new ModuleCallException(
-                -Errno.TimedOut, $"module '{Name}' did not respond within {run.Limits.CommandDeadline.TotalSeconds:0.#} s");
-        }
-        catch (ModuleCallException error)
-        {
-            var traceback = error.Traceback is null ? null : Secrets.Apply(error.Traceback);
-            throw new ModuleCallException(error.Errno, Secrets.Apply(error.Message), traceback);
-        }
-        catch (RpcException error)
-        {
-            throw new ModuleCallException(-Errno.InputOutput, $"module '{Name}' exited during the call: {Secrets.Apply(error.Message)}");
-        }
-        finally
-        {
-            run.Leave();
-        }
-    }
-
-    /// <summary>The predecessor's last command may be waiting for this very call, so a long drain takes the call too.</summary>
-    private async ValueTask<ModuleRun?> EnterForModuleAsync(CancellationToken cancellationToken)
-    {
-        if (Current is { IsOpen: false } successor && Runs.Succession.Draining is { } predecessor)
-        {
-            await successor.Opened.WaitAsync(JoinDelay, _env.Time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (predecessor.TryEnter(joinsDrain: true))
-            {
-                return predecessor;
-            }
-        }
-
-        return await EnterAsync(static _ => false, cancellationToken);
-    }
-
-    /// <summary>Waits until the run opens, is retired or exits. The limit outlasts the deadline of the predecessor's commands.</summary>
-    private async Task<bool> HoldAsync(ModuleRun run, CancellationToken cancellationToken)
-    {
-        var limits = run.Limits;
-        Task decided = Task.WhenAny(run.Opened, run.Closed, run.Runner.Ended);
-        if (Interlocked.Increment(ref _heldCalls) <= limits.QueueLength + limits.Concurrency)
-        {
-            var timeout = RunSuccession.MaxDrainOf(run) + limits.ShutdownTimeout + limits.StartTimeout;
-            await decided.WaitAsync(timeout, _env.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        Interlocked.Decrement(ref _heldCalls);
-        return decided.IsCompleted;
     }
 
     private async Task<CommandResult> ExecuteAsync(

@@ -42,6 +42,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         _machine = new ModuleMachine(_env.Options.Restarts);
         _since = _env.Time.GetUtcNow();
         Runs = new RunSupervisor(this, _env, shared);
+        Gate = new CallGate(this, _env.Time);
         _loop = Task.Run(RunAsync);
     }
 
@@ -50,6 +51,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public ModuleLog Log { get; }
 
     public RunSupervisor Runs { get; }
+
+    public CallGate Gate { get; }
 
     public ModuleAccount Account { get; }
 
@@ -296,6 +299,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 NoteSwitch(run);
                 _shared.Commands.SwitchCommands(this, run.Declarations);
                 Volatile.Write(ref _route, new Route(run, ""));
+                run.Calls?.LoadedState?.NoteSwitch();
                 break;
             case ModuleEffect.Withdraw withdraw:
                 Volatile.Write(ref _held, null);

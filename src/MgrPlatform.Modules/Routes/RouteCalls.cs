@@ -48,7 +48,7 @@ internal sealed class RouteCalls(
                 -Errno.NotFound, $"there is no module '{CallParameters.Line(request.Module)}', or it is not enabled");
         }
 
-        var run = await agent.EnterAsync(_ => request.Method == "GET", cancellationToken)
+        var run = await agent.Gate.EnterAsync(_ => request.Method == "GET", cancellationToken)
             ?? throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable());
         try
         {

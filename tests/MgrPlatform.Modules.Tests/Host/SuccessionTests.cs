@@ -87,10 +87,12 @@ public sealed class SuccessionTests
         Assert.Equal(("+", "++"), ((await slow).OutputText, (await write).OutputText));
     }
 
-    [Fact]
-    public async Task The_new_code_loads_what_the_old_code_has_saved_in_its_shutdown()
+    [Theory]
+    [InlineData("set_store")]
+    [InlineData("set_module_option")]
+    public async Task The_new_code_loads_what_the_old_code_has_saved_in_its_shutdown(string method)
     {
-        await using var test = await StartAsync(Code + "    def shutdown(self): self.set_store('word', self.loaded + 'saved')");
+        await using var test = await StartAsync(Code + $"    def shutdown(self): self.{method}('word', self.loaded + 'saved')");
 
         await test.Host.ReloadAsync("notes", Token);
 

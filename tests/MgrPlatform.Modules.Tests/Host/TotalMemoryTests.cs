@@ -93,7 +93,8 @@ public sealed class TotalMemoryTests : IDisposable
         Assert.Equal(0, test.Module("stable").Restarts);
     }
 
-    private static int ScoreOf(int process) => int.Parse(File.ReadLines($"/proc/{process}/oom_score_adj").First(), CultureInfo.InvariantCulture);
+    private static int ScoreOf(int process) =>
+        int.Parse(File.ReadLines($"/proc/{process}/oom_score_adj").First(), CultureInfo.InvariantCulture);
 
     /// <summary>Waits until both modules are loaded, and the kernel would kill them before the host.</summary>
     private static async Task UntilScoredAsync(TestModuleHost test)
