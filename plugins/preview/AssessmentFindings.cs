@@ -164,7 +164,9 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
     {
         if (assessment.ShardsPending is > 0 and var pending)
         {
-            return $"The change adds nothing to the {Count(pending, "shard")} that Ceph still has to copy.";
+            return assessment.Conditions.Count == 0
+                ? $"Afterwards, Ceph must check or recover up to {Count(pending, "shard")}."
+                : $"The change adds nothing to the {Count(pending, "shard")} that Ceph still has to copy.";
         }
 
         var movesLater = assessment.Reasons.Any(static reason => reason.Code == "marked_out");

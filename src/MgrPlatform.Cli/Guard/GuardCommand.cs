@@ -75,7 +75,9 @@ internal static class GuardCommand
                 _ => (SidecarCommand.IsExpected(error) ? error.Message : $"internal error: {error}", ExitCode.Failure),
             };
             var isUnconfirmed = command is { HasStarted: true } && code != ExitCode.Interrupted;
-            throw new CommandLineException($"{message}\n{command?.Outcome}".TrimEnd(), isUnconfirmed ? Unconfirmed : code);
+            var hasProgram = code == Refused && arguments.Client.Words.Skip(1).Intersect(["ceph", "ssh", "sudo", "systemctl"]).Any();
+            var note = command?.Outcome ?? (hasProgram ? "To run a command, put it after '--'." : "");
+            throw new CommandLineException($"{message}\n{note}".TrimEnd(), isUnconfirmed ? Unconfirmed : code);
         }
     }
 
@@ -88,6 +90,7 @@ internal static class GuardCommand
         await using var client = await ClusterConnector.ConnectAsync(
             configuration, timeout, failsFast: false, Console.Error, NullLoggerFactory.Instance, limit.Token);
         ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
+        log.Subject = "the active manager and the monitors to respond";
         var sampler = new ClusterSampler(client, configuration.Snapshot.ForDaemon(ManagerKeys.All), TimeProvider.System);
         await using var session = new GuardSession(sampler, log);
         var approval = await session.WaitUntilSafeAsync(change, limit.Token);

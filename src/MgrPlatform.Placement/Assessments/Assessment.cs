@@ -183,6 +183,12 @@ internal sealed class Assessment
         Reason[] all = [.. final, .. passing, .. _sideEffects, .. gaps, .. Present.FindGaps()];
         Reasons.AddRange(all.Distinct().OrderByDescending(static reason => reason.IsUnsafe));
 
+        // Modules rely on an incomplete result having one of the other two codes.
+        if (!IsComplete && Reasons.TrueForAll(static reason => !reason.IsGap || reason.IsAssumedWait))
+        {
+            Reasons.Add(Reason.NotSimulated("The script is not simulated for the case that it continues too early."));
+        }
+
         string Name(Step step) => Steps.Count > 1
             ? $"Line {step.Command.Line}, '{step.Command.Text.Split('\n')[0]}',"
             : $"'{step.Command.Text.Split('\n')[0]}'";

@@ -1,4 +1,5 @@
 using MgrPlatform.Placement.Runbooks;
+using MgrPlatform.Placement.Shell;
 
 namespace MgrPlatform.Placement.Assessments;
 
@@ -40,15 +41,39 @@ internal static class GuardAdvice
             return null;
         }
 
-        var expanded = $"{(command.RemoteHost is { } host ? $"ssh {host} " : "")}{string.Join(' ', command.Words)}";
-        var isExpanded = command.Text.Contains('$') && !Shell.UnknownValue.IsIn(expanded);
-        var line = command.IsShortForm ? "COMMAND" : isExpanded ? expanded : command.Text;
+        var change = DescribeChange(command, operations);
+        if (command.IsShortForm)
+        {
+            return $"Instead, run line {command.Line} as: mgrp guard {change} -- COMMAND || exit";
+        }
+
+        return first.Verb == Verb.Reboot && command.RemoteHost is null
+            ? $"Instead of line {command.Line}, run on another host: mgrp guard {change} -- ssh {first.Target} {command.Text} || exit"
+            : $"Instead, run line {command.Line} as: mgrp guard {change} -- {command.Text} || exit";
+    }
+
+    /// <summary>It keeps the line's variables, because the line may be in a loop.</summary>
+    private static string DescribeChange(ScriptCommand command, List<Operation> operations)
+    {
+        var verb = operations[0].Verb.ToString().ToLowerInvariant();
+        if (command.IsShortForm)
+        {
+            return command.Text;
+        }
+
+        if (command.Text.Contains('$'))
+        {
+            return operations is [{ Verb: Verb.Reboot }]
+                && command.Text.Split(' ') is ["ssh", var host, ..] && host.TrimStart('"') is ['$', not '(', ..] && !host.Contains('@')
+                && command.Text.Count('$') == 1
+                ? $"{verb} {host}"
+                : $"\"{command.Text.Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+        }
 
         // The short forms cannot name the daemons of one type on a host.
-        var change = operations.Exists(static one => one.Target is { Type: not null, Id: null })
-            ? $"'{line.Replace("'", @"'\''", StringComparison.Ordinal)}'"
-            : $"{first.Verb.ToString().ToLowerInvariant()} {string.Join(' ', operations.Select(static one => one.Target))}";
-        return $"Instead, run line {command.Line} as: mgrp guard {change} -- {line} || exit";
+        return operations.Exists(static one => one.Target is { Type: not null, Id: null })
+            ? $"'{command.Text.Replace("'", @"'\''", StringComparison.Ordinal)}'"
+            : $"{verb} {string.Join(' ', operations.Select(static one => one.Target))}";
     }
 
     private static bool IsDisruptive(Step step) =>

@@ -32,6 +32,11 @@ internal sealed class GuardSimulator(OperationSimulator operations, Operation[] 
 
     public void WaitAfter()
     {
+        if (FindUnmadeChange() is { } unmade)
+        {
+            step.Add(new Outcome($"guard waits for '{unmade}', but its command does something else"));
+        }
+
         // The wait would also finish the drain of other OSDs, which guard does not await.
         var drained = Select(Verb.Drain, Verb.DrainForReplacement).Osds;
         if (operations.Draining.Count > 0 && !operations.Draining.Except(drained).Any())
@@ -51,6 +56,25 @@ internal sealed class GuardSimulator(OperationSimulator operations, Operation[] 
         step.Add(operations.Waits.Wait("recovery", osds, () => FindNotStarted(osds, returning.Services) ?? FindRecovery(osds)));
     }
 
+    private static IEnumerable<string> EssenceOf(Operation command) => command.Words
+        .Where(static word => word is not ['-', '-', ..])
+        .Select(static word => word.StartsWith("osd.", StringComparison.Ordinal) ? word[4..] : word);
+
+    private string? FindUnmadeChange()
+    {
+        var all = Select(Verb.Stop);
+        var running = new Selection([.. all.Osds.Where(operations.Map.IsUp)], [.. all.Services.Where(operations.Services.IsRunning)]);
+        if (running.Names.Except(Select(Verb.Start, Verb.Restart).Names).FirstOrDefault() is { } daemon)
+        {
+            return $"stop {daemon}";
+        }
+
+        return change.Where(static one => one is { Verb: Verb.Send, ChangesNothing: false })
+            .Where(one => !step.Operations.Exists(made => EssenceOf(made).SequenceEqual(EssenceOf(one))))
+            .Select(static one => string.Join(' ', one.Words))
+            .FirstOrDefault();
+    }
+
     private Selection Select(params Verb[] verbs) => operations.Select(Array.FindAll(change, one => verbs.Contains(one.Verb)));
 
     private string? FindNotStarted(HashSet<int> osds, string[] services)
@@ -59,7 +83,8 @@ internal sealed class GuardSimulator(OperationSimulator operations, Operation[] 
         var missingOsds = osds.Where(Timeline.Now.States.HasData).Except(started.Osds.Where(operations.Map.IsUp));
         var missingServices = services.Where(operations.Services.RunsToday).Except(started.Services.Where(operations.Services.IsRunning));
         var missing = new Selection([.. missingOsds], [.. missingServices]);
-        return missing.IsEmpty ? null : $"the command does not start {OperationSimulator.Describe(missing)}";
+        var cause = missing.Osds.Any(osd => PresentState.IsKeptDown(operations.Map, osd)) ? "with noup set, Ceph" : "the command";
+        return missing.IsEmpty ? null : $"{cause} does not start {OperationSimulator.Describe(missing)}";
     }
 
     /// <summary>Finds the PGs that lack a copy on an OSD that is running. Waiting does not help those that only lack an OSD.</summary>

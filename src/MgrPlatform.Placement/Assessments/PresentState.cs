@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Placement.Copies;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -44,6 +45,9 @@ internal sealed class PresentState
         var names = RecoveryFlags.Where(entry => map.Client.Flags.HasFlag(entry.Flag)).Select(static entry => entry.Name).ToList();
         return names.Count > 0 ? Join(names) : null;
     }
+
+    public static bool IsKeptDown(OsdMap map, int osd) =>
+        map.Client.Flags.HasFlag(OsdMapFlags.NoUp) || map.FlagsOf(osd).HasFlag(OsdState.NoUp);
 
     /// <summary>One sentence for each problem.</summary>
     public IEnumerable<string> DescribeConditions()

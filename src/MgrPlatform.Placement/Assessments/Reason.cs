@@ -18,6 +18,8 @@ internal sealed record Reason(bool IsUnsafe, string Code, string Text)
     /// <summary>Whether it reports a lack of knowledge, which makes the assessment incomplete.</summary>
     public bool IsGap => Code is NotSimulatedCode or NoStatisticsCode or AssumedWaitCode;
 
+    public bool IsAssumedWait => Code == AssumedWaitCode;
+
     public string Severity => IsUnsafe ? "unsafe" : "warning";
 
     public static Reason Unsafe(string code, string text) => new(true, code, text);

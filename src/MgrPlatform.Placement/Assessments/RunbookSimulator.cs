@@ -87,8 +87,25 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
         else if (!command.IsConditional || !Array.TrueForAll(translated, ChangesNothing))
         {
             RequireCertain(command);
+            step.SideEffects.AddRange(FindUnitsOfOtherHosts(command, translated));
             operations.Run(translated, step);
         }
+    }
+
+    /// <summary>Stopping a unit that the host does not have succeeds, and leaves the OSD running.</summary>
+    private IEnumerable<Reason> FindUnitsOfOtherHosts(ScriptCommand command, Operation[] translated)
+    {
+        if (command is not { Words: ["systemctl", ..], RemoteHost: { } host } || OsdsOf(new Target("osd", Place: host)) is not { } local)
+        {
+            return [];
+        }
+
+        return translated.Where(static one => one.Target is { Type: "osd", Id: not null })
+            .SelectMany(one => OsdsOf(one.Target) ?? [])
+            .Except(local)
+            .Select(osd => Reason.NoTarget($"osd.{osd} is not on {host}. The result assumes that the command runs on the OSD's host."));
+
+        int[]? OsdsOf(Target target) => operations.Inventory.Select(target, operations.Timeline.First.Map)?.Osds;
     }
 
     private void SimulateLoop(Step step, ScriptCommand command, ScriptLoop loop, Operation[] translated)
@@ -127,7 +144,13 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
         {
             foreach (var command in guard.Commands.Where(IsCommand))
             {
-                Simulate(step, command, Translate(command));
+                var translated = Translate(command);
+                Simulate(step, command, translated);
+                if (!command.IsShortForm && command.RemoteHost == step.Command.RemoteHost
+                    && Array.Exists(translated, static one => one.Verb == Verb.Reboot))
+                {
+                    step.Add(new Outcome("the reboot ends guard itself; run guard on another host"));
+                }
             }
         }
         catch (NotSimulatedException gap) when (step.Operations.Count == 0)

@@ -4,6 +4,7 @@ using MgrPlatform.Placement.Assessments;
 using MgrPlatform.Placement.Copies;
 using MgrPlatform.Placement.Safety;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Wire.Maps.Osd;
 using static MgrPlatform.Placement.Assessments.Wording;
 using static MgrPlatform.Placement.Guards.GateDecision;
 
@@ -92,6 +93,11 @@ public sealed class ChangeGate(AssessmentRequest request)
 
     private static GateDecision? FindObstacle(ClusterSample sample, Assessment assessment, GuardedChange change, PendingRecovery recovery)
     {
+        if (sample.Map.Client.Flags.HasFlag(OsdMapFlags.NoDown) && change.StoppedOsds.Any(sample.Map.IsUp))
+        {
+            return new Wait("nodown to be unset, so that Ceph notices the stop");
+        }
+
         if (assessment.Reasons.FindAll(static reason => reason.IsUnsafe || reason.IsGap) is [_, ..] blocking)
         {
             var progress = blocking.ConvertAll(reason => FindProgress(reason, sample, recovery));
@@ -108,8 +114,22 @@ public sealed class ChangeGate(AssessmentRequest request)
         // The reports do not show which degraded PGs have a copy on an OSD that is down.
         var safer = (change.GivesUpData ? recovery.FindDegraded() : recovery.FindDegraded(change.StoppedOsds))
             ?? recovery.FindLeaving(change.StoppedOsds)
-            ?? (change.Affects("mds") && sample.IsMdsRecovering ? "the file systems to recover" : null);
+            ?? (change.Affects("mds") && sample.IsMdsRecovering ? "the file systems to recover" : null)
+            ?? FindFlagAgainstReturn(sample.Map, change);
         return safer is null ? null : new Wait(safer);
+    }
+
+    private static string? FindFlagAgainstReturn(OsdMap map, GuardedChange change)
+    {
+        var starting = change.Osds.Where(static osd => osd.Value is Goal.Start or Goal.Restart).Select(static osd => osd.Key);
+        if (starting.Where(osd => PresentState.IsKeptDown(map, osd)).ToList() is [_, ..] kept)
+        {
+            return $"noup to be unset, so that {NameOsds(kept, map)} can start";
+        }
+
+        return change.Osds.ContainsValue(Goal.Restart) && map.Client.Flags.HasFlag(OsdMapFlags.NoRecover)
+            ? "norecover to be unset, so that the OSDs can recover afterwards"
+            : null;
     }
 
     private GateDecision Decide(ClusterSample sample, Baseline baseline, bool isFresh, CancellationToken cancellationToken)

@@ -1,3 +1,5 @@
+using MgrPlatform.Wire.Text;
+
 namespace MgrPlatform.Placement.Shell;
 
 /// <summary>The arguments of <c>mgrp guard</c>.</summary>
@@ -7,6 +9,9 @@ internal sealed record GuardLine(string[] Change, string[] Command, string? Host
 {
     private static readonly string[] Options =
         ["--timeout", "--host", "-c", "--conf", "--id", "-n", "--name", "-k", "--keyring", "-m", "--mon-host", "--dir"];
+
+    /// <summary>Why guard itself would refuse the line.</summary>
+    public string? Problem { get; private init; }
 
     public static GuardLine Parse(string[] arguments)
     {
@@ -24,11 +29,21 @@ internal sealed record GuardLine(string[] Change, string[] Command, string? Host
 
             if (!Options.Contains(parts[0]))
             {
+                if (word is ['-', '-', ..])
+                {
+                    return new GuardLine([], command, null) { Problem = $"{parts[0]} is not a known option of guard" };
+                }
+
                 change.Add(word);
                 continue;
             }
 
             var value = parts.Length == 1 && own.TryDequeue(out var next) ? next : parts[^1];
+            if (parts[0] == "--timeout" && !UnknownValue.IsIn(value) && !Durations.TryParse(value, out _, out _))
+            {
+                return new GuardLine([], command, null) { Problem = $"guard refuses the timeout '{value}'" };
+            }
+
             host = parts[0] == "--host" ? value : host;
         }
 

@@ -268,7 +268,7 @@ internal sealed partial class ScriptReader
     {
         if (line.Change.Length == 0)
         {
-            Add(context with { Gap = "the line does not contain the whole change that it guards" });
+            Add(context with { Gap = line.Problem ?? "the line does not contain the whole change that it guards" });
             return;
         }
 

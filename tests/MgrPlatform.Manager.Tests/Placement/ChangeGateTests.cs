@@ -87,6 +87,19 @@ public sealed class ChangeGateTests
         AssertWaits("restricted by norecover");
     }
 
+    [Theory]
+    [InlineData(OsdMapFlags.NoUp, "noup")]
+    [InlineData(OsdMapFlags.NoDown, "nodown")]
+    [InlineData(OsdMapFlags.NoRecover, "norecover")]
+    public void A_reboot_waits_while_a_flag_would_keep_it_from_finishing(OsdMapFlags flag, string name)
+    {
+        _cluster.Commit(_cluster.Map.Client with { Flags = _cluster.Map.Client.Flags | flag });
+        Guard("reboot h0");
+        AssertWaits($"{name} to be unset");
+        _cluster.Commit(_cluster.Map.Client with { Flags = _cluster.Map.Client.Flags & ~flag });
+        Assert.IsType<Proceed>(Poll(3));
+    }
+
     [Fact]
     public void A_monitor_stops_only_after_another_one_has_returned()
     {

@@ -60,6 +60,7 @@ public sealed class RunbookTests
     [InlineData($"osd crush reweight osd.3 0; {Emptied}; stop osd.3; osd purge 3")]
     [InlineData("osd out 0 3; while true; do ssh h0 ceph osd safe-to-destroy 0 3 && break; done; stop osd.0 osd.3")]
     [InlineData("osd set noout; for h in h0 h1 h2; do mgrp guard reboot $h -- ssh $h reboot || exit; done; osd unset noout")]
+    [InlineData("for h in h0 h1; do mgrp guard \"ssh root@$h reboot\" -- ssh root@$h reboot || exit; done")]
     [InlineData("set -eu; for h in h0 h1 h2; do mgrp guard reboot $h -- ssh $h reboot; done")]
     [InlineData("ceph osd out 3 && mgrp guard remove osd.3 && systemctl stop ceph-osd@3 && ceph osd purge 3")]
     [InlineData("osd out {0..6} && mgrp guard remove osd.{0..6} || { echo no; exit 1; }; stop osd.{0..6}")]
@@ -152,14 +153,30 @@ public sealed class RunbookTests
     [InlineData("osd out 3; mgrp guard remove osd.3 || true && stop osd.3", "continues if the guard")]
     [InlineData("osd out 3; (mgrp guard remove osd.3 || exit); stop osd.3", "continues if the guard")]
     [InlineData("mgrp guard reboot h0 -- ./power-cycle h0", "effect is unknown")]
+    [InlineData("ssh h0 mgrp guard reboot h0 -- reboot", "ends guard itself")]
+    [InlineData("mgrp guard stop osd.0 -- systemctl stop ceph-osd@1", "waits for 'stop osd.0'")]
+    [InlineData("mgrp guard osd out 0 -- ceph osd out 1", "waits for 'osd out 0'")]
+    [InlineData("mgrp guard stop osd.0 --timeout 5minz", "refuses the timeout")]
+    [InlineData("mgrp guard stop osd.0 --timout 5m", "not a known option")]
     [InlineData("mgrp guard -i change.sh", "whole change")]
     [InlineData("orch host drain h0; orch host rm h0", "before the drain has finished")]
     [InlineData("ssh h0 sgdisk --zap-all /dev/sda", "operating system")]
     [InlineData("microceph disk remove 3 --confirm-failure-domain-downgrade", "effect is unknown")]
     [InlineData("osd crush rm osd.0; osd out $(ceph osd ls-tree h0)", "has changed")]
     [InlineData("./stop-it 3\nosd purge 3 --force", "unless line 1")]
-    public void A_line_that_is_not_understood_is_named(string script, string hint) =>
-        Assert.Contains(Assess(script).Reasons, reason => reason.IsGap && reason.Text.Contains(hint, StringComparison.Ordinal));
+    public void A_line_that_is_not_understood_is_named(string script, string hint)
+    {
+        var reasons = Assess(script).Reasons;
+
+        Assert.Contains(reasons, reason => reason.IsGap && reason.Text.Contains(hint, StringComparison.Ordinal));
+        Assert.Contains(reasons, static reason => reason.Code is "not_simulated" or "unknown_sizes");
+    }
+
+    [Theory]
+    [InlineData("h0", true)]
+    [InlineData("h1", false)]
+    public void A_unit_on_the_wrong_host_is_a_missing_target(string host, bool isMissing) => Assert.Equal(
+        isMissing, Assess($"ssh {host} systemctl stop ceph-osd@3").Reasons.Exists(static reason => reason.Code == "no_target"));
 
     [Theory]
     [InlineData("./unknown; osd otu 3", "did you mean 'osd out'?")]
@@ -190,7 +207,8 @@ public sealed class RunbookTests
     }
 
     [Theory]
-    [InlineData($"for h in h0 h1; do ssh $h reboot; {Healthy}; done", "mgrp guard reboot h0 -- ssh h0 reboot || exit")]
+    [InlineData($"for h in h0 h1; do ssh $h reboot; {Healthy}; done", "mgrp guard reboot $h -- ssh $h reboot || exit")]
+    [InlineData($"h=h0; ssh root@$h reboot; {Healthy}", "mgrp guard \"ssh root@$h reboot\" -- ssh root@$h reboot || exit")]
     [InlineData($"osd out 0; osd out 3; {Healthy}", "mgrp guard remove osd.0 osd.3 || exit")]
     [InlineData($"{Healthy}; sudo systemctl stop ceph-osd@3", "mgrp guard stop osd.3 -- sudo systemctl stop ceph-osd@3 || exit")]
     [InlineData("ssh h0 reboot; until ping -c1 h0; do :; done", "mgrp guard reboot h0 -- ssh h0 reboot || exit")]

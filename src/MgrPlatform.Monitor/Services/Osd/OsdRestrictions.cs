@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>Resolves the flags, such as <c>noout</c>, that are set on an OSD, on its CRUSH ancestors or on its device class.</summary>
-internal static class OsdRestrictions
+public static class OsdRestrictions
 {
     /// <summary>Returns the OSD's own state bits, combined with the flags of its ancestors and its device class.</summary>
     public static OsdState FlagsOf(this OsdMap map, int osd) => map.Client.Crush is { } crush
