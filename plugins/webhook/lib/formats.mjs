@@ -6,7 +6,7 @@ const TEST_ALERT_MS = 60_000;
 /** An event of the cluster log. */
 export function logEvent(entry, level, at) {
   const { channel, name: daemon, message, stamp, seq } = entry;
-  const id = createHash('sha256').update(JSON.stringify([daemon, stamp, seq, message])).digest('hex').slice(0, 16);
+  const id = shortHash(JSON.stringify([daemon, stamp, seq, message]));
   return { type: 'clog', level, at, channel, daemon, message, stamp, incident: `clog/${id}` };
 }
 
@@ -43,7 +43,10 @@ function alerts(events, fsid, now, resendMs) {
       add(healthLabels(code, level, fsid), healthAnnotations(event), since, event.change === 'cleared' ? at : now + 4 * resendMs);
     } else if (event.type === 'clog') {
       const { level, channel, daemon, message, at } = event;
-      add({ alertname: 'CephClusterLog', severity: severityOf(level), cluster: fsid, channel, daemon }, { summary: message }, at, at + LOG_ALERT_MS);
+      const source = { alertname: 'CephClusterLog', severity: severityOf(level), cluster: fsid, channel, daemon };
+
+      // The end counts from the post, because an entry that waited in the queue would otherwise arrive as resolved.
+      add({ ...source, message_id: shortHash(message) }, { summary: message }, at, now + LOG_ALERT_MS);
     } else {
       add({ alertname: 'CephWebhookTest', severity: 'none', cluster: fsid }, { summary: event.message }, event.at, event.at + TEST_ALERT_MS);
     }
@@ -59,5 +62,7 @@ function healthAnnotations({ summary, detail }) {
 
 // Prometheus' word for an error is critical.
 const severityOf = (level) => (level === 'error' ? 'critical' : level === 'sec' ? 'info' : level);
+
+const shortHash = (text) => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
 const iso = (ms) => new Date(ms).toISOString();

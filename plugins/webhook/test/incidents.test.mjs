@@ -47,6 +47,27 @@ for (const kind of ['alertmanager', 'plain', 'slack', 'teams', 'pagerduty']) {
   });
 }
 
+test('Alertmanager gets one alert for each different log message of a sender', async (t) => {
+  const { receiver, host } = await startWith(t, { kind: 'alertmanager' });
+  for (const message of ['first', 'second', 'third', 'first']) {
+    await host.logged('[ERR]', message);
+  }
+  await row(host, 'ops', ({ sent }) => sent === 4);
+  const alerts = (await receiver.received(1)).flat();
+  const byLabels = new Map(alerts.map(({ labels, annotations }) => [JSON.stringify(labels), annotations.summary]));
+  assert.deepEqual([...byLabels.values()], ['first', 'second', 'third']);
+});
+
+test('A log entry that waited for Alertmanager does not arrive as resolved', async (t) => {
+  const { receiver, host } = await startWith(t, { kind: 'alertmanager' });
+  receiver.answers.push({ status: 503 });
+  await host.logged('[ERR]', 'late');
+  await host.clock.pausing(1000);
+  host.clock.advance(600_000);
+  const [, [alert]] = await receiver.received(2);
+  assert.equal(Date.parse(alert.endsAt), host.clock.now() + 300_000);
+});
+
 test('PagerDuty gets only health checks by default', async (t) => {
   const { host } = await startWith(t, { kind: 'pagerduty' });
   assert.deepEqual((await host.ls())[0].events, ['health']);

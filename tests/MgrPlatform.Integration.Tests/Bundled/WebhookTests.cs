@@ -59,17 +59,21 @@ public sealed class WebhookTests
         Assert.Contains("line(1,", (await cluster.SayAsync("webhook template plain", "{{ for }}")).Status, StringComparison.Ordinal);
         await cluster.AskAsync("webhook template plain", "\uFEFF{\"own\": {{ event.message | object.to_json }} }\r\n");
 
+        var source = "Cluster: " + (await cluster.MgrpCephAsync("fsid")).Output.Trim();
         await cluster.MgrpCephAsync("log", Words);
 
         await listener.UntilAsync(body => Text(body, "own") == Words, "its own");
-        await listener.UntilAsync(body => Text(body, "text") == """Ceph info: a "quote", &lt;!channel&gt; and {{ 1 }}""", "Slack's");
         await listener.UntilAsync(
-            body => Text(body["attachments"]?[0]!["content"]!["body"]![0]!["inlines"]![0], "text") == $"Ceph info: {Words}", "Teams'");
+            body => Text(body, "text") == """Ceph info: a "quote", &lt;!channel&gt; and {{ 1 }}""" + "\n" + source, "Slack's");
+        await listener.UntilAsync(body => (CardLine(body, 0), CardLine(body, 1)) == ($"Ceph info: {Words}", source), "Teams'");
         await listener.UntilAsync(
             body => (Text(body, "routing_key"), Text(body["payload"], "summary")) == ("key", $"Ceph info: {Words}"), "PagerDuty's");
         var listed = await cluster.MgrpCephAsync("webhook", "ls", "-f", "scriban={{ data[2].name }} {{ data[2].url }}");
         Assert.Matches(@"^slack http://[\d.:]+$", listed.Output);
     }
+
+    private static string? CardLine(JsonNode body, int line) =>
+        Text(body["attachments"]?[0]!["content"]!["body"]![line]!["inlines"]![0], "text");
 
     private static JsonArray Events(JsonNode body) => body["events"]?.AsArray() ?? [];
 
