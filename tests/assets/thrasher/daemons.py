@@ -3,7 +3,7 @@
 import signal
 import subprocess
 from pathlib import Path
-from typing import Callable
+from typing import Callable, Sequence
 
 from .waiting import Failure
 
@@ -20,20 +20,20 @@ class Daemons:
         self._environment = environment
         self._running: dict[str, subprocess.Popen[bytes]] = {}
 
-    def start(self, name: str) -> None:
+    def start(self, name: str, command: Sequence[str] = ()) -> None:
         """Starts or thaws a daemon, and does not wait for it to join the cluster."""
         if name in self._running:
             self._running[name].send_signal(signal.SIGCONT)
             return
-        kind, identifier = name.split(".")
-        command = [*self._launcher(name), f"ceph-{kind}", "-f", "-i", identifier]
-        if kind != "mon":
-            command += ["-k", str(self._folder / name / "keyring")]
+        command = command or self._ceph_command(name)
         with open(self._folder / f"{name}.out", "ab") as output:
             self._running[name] = subprocess.Popen(
                 command, env=self._environment, cwd=self._folder, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         # The guard of real-cluster.sh reads it if this process is killed.
         (self._folder / f"{name}.child.pid").write_text(str(self._running[name].pid))
+
+    def pids(self) -> dict[str, int]:
+        return {name: process.pid for name, process in self._running.copy().items()}
 
     def freeze(self, name: str) -> None:
         if name in self._running:
@@ -77,6 +77,13 @@ class Daemons:
         for process in self._running.values():
             process.wait()
         self._running.clear()
+
+    def _ceph_command(self, name: str) -> list[str]:
+        kind, identifier = name.split(".")
+        command = [*self._launcher(name), f"ceph-{kind}", "-f", "-i", identifier]
+        if kind != "mon":
+            command += ["-k", str(self._folder / name / "keyring")]
+        return command
 
     def _end(self, name: str, first_signal: signal.Signals) -> None:
         self.check()

@@ -33,9 +33,9 @@ def bounded(description: str, call: Callable[[], T], timeout: float = 120) -> T:
     return future.result()
 
 
-def wait_until_resolved(find_problem: Callable[[], Optional[str]], timeout: float = 300) -> None:
+def wait_until_resolved(find_problem: Callable[[], Optional[str]], timeout: float = 300, interval: float = 0.5) -> None:
     deadline = time.monotonic() + timeout
     while problem := find_problem():
         if time.monotonic() > deadline:
             raise Failure(f"after {timeout:g} s, {problem}")
-        time.sleep(0.5)
+        time.sleep(interval)
