@@ -48,6 +48,7 @@ def rows(context: Context) -> list[Row]:
         *thrashers(context, unpack),
         *verdicts(context, unpack),
         *incidents(context, unpack),
+        *transitions(context, unpack),
     ]
 
 
@@ -112,4 +113,17 @@ def incidents(context: Context, unpack: Step) -> list[Step]:
     return [
         Step('incidents/16', [*command, '--release', '16'], 60, ['ceph16', 'cc', 'ip'], [unpack]),
         Step('incidents/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'cc', 'ip'], [unpack]),
+    ]
+
+
+def transitions(context: Context, unpack: Step) -> list[Step]:
+    def step(name: str, count: int, needs: list[str], *arguments: str) -> Step:
+        command = ['tests/assets/thrasher/transitions', '--seed', str(context.seed), '--transitions', str(count), *arguments]
+        return Step(f'transitions/{name}', command, 60, ['ceph16', 'dotnet', 'node', *needs], [unpack])
+
+    return [
+        step('dev', 500, []),
+        step('sidecar', 200, [], '--host', 'sidecar'),
+        step('16', 50, [], '--release', '16'),
+        step('20', 50, ['ceph20'], '--release', '20'),
     ]

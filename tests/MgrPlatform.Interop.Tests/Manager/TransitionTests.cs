@@ -1,0 +1,22 @@
+using MgrPlatform.Interop.Tests.Clusters;
+using MgrPlatform.Interop.Tests.Monitors;
+using MgrPlatform.TestKit.Ceph;
+
+namespace MgrPlatform.Interop.Tests.Manager;
+
+/// <summary>Generated transitions of modules. See <c>tests/assets/thrasher/README.md</c>; <c>.ci/qualify</c> has the long runs.</summary>
+public sealed class TransitionTests
+{
+    [Fact]
+    public async Task A_short_history_loses_no_setting_or_job()
+    {
+        // The cluster is a dev cluster, but the program uses Ceph's Python bindings.
+        ClusterFixture.Need(CephRelease.Pacific);
+
+        var output = await ThrasherPrograms.RunAsync(
+            "transitions", "--seed", "23962", "--transitions", "8", "--modules", "python_warm", "webhook");
+
+        // If the generator changes, pick a seed that has all of these again.
+        Assert.Matches("(?s)restart.*no monitor.*memory-limit.*reload.*failover.*upgrade.*crash.*rollback.*disable.*frozen", output);
+    }
+}
