@@ -44,7 +44,7 @@ class Volumes(CephModule):
     def install(self) -> None:
         cluster = self._cluster
         cluster.create_key(_MDS, "mon 'profile mds' mgr 'profile mds' osd 'allow *' mds allow")
-        for command in ("osd pool create meta 2", "osd pool create data 2", "fs new files meta data"):
+        for command in ("osd pool create meta 8", "osd pool create data 8", "fs new files meta data"):
             cluster.admin.run(command)
         cluster.daemons.start(_MDS)
         wait_until_resolved(lambda: "" if b"up:active" in cluster.admin.run("mds stat") else "the MDS is not active")

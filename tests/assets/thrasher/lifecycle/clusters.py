@@ -23,6 +23,10 @@ mon_osd_report_timeout = 900
 osd_debug_inject_dispatch_delay_probability = 1
 osd_debug_inject_dispatch_delay_duration = 0.01
 rbd_concurrent_management_ops = 1
+# Subvolume commands do not queue behind those delays.
+osd_op_num_shards = 8
+mds_max_purge_files = 1
+mds_client_prealloc_inos = 20
 # A resumed clone waits for a tick for each file that it copies again.
 mds_tick_interval = 0.2
 """
