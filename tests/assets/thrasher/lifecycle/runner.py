@@ -49,6 +49,7 @@ class Runner:
         for subject in subjects:
             self._change_some(subject.settings)
         for subject in subjects:
+            self.report(subject.check_work(), f"{subject.name}: ")
             subject.start_work()
         self._counts.update(f"rounds during {work}" for subject in subjects for work in subject.running_work())
         log(plan)
