@@ -7,8 +7,6 @@ namespace MgrPlatform.Modules.Hosting;
 /// <summary>Standing by and being active: which modules run, which are kept warm.</summary>
 public sealed partial class ModuleHost
 {
-    private volatile bool _hasScanned;
-
     /// <summary>Set it before disposing the host of a manager that was replaced: modules get it as their shutdown reason.</summary>
     public bool IsFailingOver { get; set; }
 
@@ -69,11 +67,6 @@ public sealed partial class ModuleHost
             return _commands.IsTakingOver;
         }
 
-        if (entry.Owner == CommandTable.HostOwner)
-        {
-            return !_hasScanned; // The admin socket is open earlier, and every module would seem to be missing.
-        }
-
         return _modules.Find(entry.Owner) is { } agent && _registry.IsStarting(agent);
     }
 
@@ -108,7 +101,6 @@ public sealed partial class ModuleHost
         _clients.FenceStored();
         _registry.Scan(isFirst: true);
         _declarations.Synchronize();
-        _hasScanned = true;
     }
 
     private void StartLoop() => _loop = Task.WhenAny(Task.Run(RunAsync, CancellationToken.None), _stalls.Exit).Unwrap();
