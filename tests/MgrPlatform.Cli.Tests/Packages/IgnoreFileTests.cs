@@ -7,12 +7,12 @@ public sealed class IgnoreFileTests
 {
     private static readonly string[] Files =
     [
-        "#a", "!a", "a b", "a.log", "a.py", "b.py", "build", "c+.py", "docs/a.md", "docs/deep/b.md", "keep.log", "src/a.py",
+        "#a", "!a", "a b", "a.dat", "a.py", "b.py", "build", "c+.py", "docs/a.md", "docs/deep/b.md", "keep.dat", "src/a.py",
         "src/build/x", "src/docs/c.md", "src/tests/t.py", "tests/t.py",
     ];
 
     [Theory]
-    [InlineData("*.log\n!keep.log\n")]
+    [InlineData("*.dat\n!keep.dat\n")]
     [InlineData("\uFEFFtests/\r\n\r\n# a.py\r\n/b.py  \r\n")]
     [InlineData("/tests\nbuild/\n")]
     [InlineData("docs/*.md\n")]
@@ -39,7 +39,7 @@ public sealed class IgnoreFileTests
     }
 
     [Fact]
-    public void A_carriage_return_alone_ends_a_line() => Assert.True(new IgnoreFile("tests/\r*.log\r").Excludes("a.log", false));
+    public void A_carriage_return_alone_ends_a_line() => Assert.True(new IgnoreFile("tests/\r*.dat\r").Excludes("a.dat", false));
 
     [Fact]
     public void An_invalid_pattern_is_named_by_its_line() => Assert.Contains(

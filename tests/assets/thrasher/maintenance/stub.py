@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -IS
-"""Linked as `ssh`, `ceph` and `guard-starts`. It passes its command line to site.py, and returns the result."""
+"""Installed as `ssh`, `ceph` and `guard-starts`. It passes its command line to site.py, and returns the result."""
 
 import json
 import os

@@ -66,7 +66,8 @@ def _install_programs(cluster: Cluster, mgrp: Path) -> Path:
     folder = cluster.folder / "programs"
     folder.mkdir()
     for name in ("ssh", "ceph", "guard-starts"):
-        (folder / name).symlink_to(Path(__file__).with_name("stub.py"))
+        (folder / name).write_text(Path(__file__).with_name("stub.py").read_text())
+        (folder / name).chmod(0o755)
     keyring = cluster.create_key("client.reader", "mon 'allow r' mgr 'allow r'")
     keyring.chmod(0o600)
     options = ["-c", str(cluster.conf), "--id", "reader", "-k", str(keyring)]
