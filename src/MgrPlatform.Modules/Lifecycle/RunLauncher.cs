@@ -26,11 +26,8 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
 
     public IRuntime RuntimeFor(RunnerStart start) => runtimeFor(start);
 
-    public void Dispose()
-    {
-        StartGate.Dispose();
-        DescribeGate.Dispose();
-    }
+    /// <summary>An upgrade can outlive its term. Disposing <see cref="DescribeGate"/> would leave it waiting there forever.</summary>
+    public void Dispose() => StartGate.Dispose();
 
     /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
     /// <returns>The stored pairs that must follow as notifications.</returns>

@@ -82,4 +82,18 @@ public sealed class StartFaultTests : IAsyncDisposable
         await _host.UntilAsync(agent, ModuleState.Stopped);
         Assert.Equal(1, agent.Status().Runs);
     }
+
+    [Fact]
+    public async Task A_trial_load_that_is_queued_when_the_host_stops_still_gets_its_turn()
+    {
+        var stopped = new FakeHost();
+        var gate = stopped.Get<RunLauncher>().DescribeGate;
+        await gate.WaitAsync(TestContext.Current.CancellationToken);
+        var queued = gate.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
+
+        await stopped.DisposeAsync();
+        gate.Release();
+
+        Assert.True(await queued);
+    }
 }
