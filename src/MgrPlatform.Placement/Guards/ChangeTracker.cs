@@ -5,7 +5,7 @@ using static MgrPlatform.Placement.Assessments.Wording;
 
 namespace MgrPlatform.Placement.Guards;
 
-/// <summary>Compares samples with the one before the command, to find out whether the cluster shows a change.</summary>
+/// <summary>Compares samples with a sample from before the command, to find out whether the cluster shows a change.</summary>
 public sealed class ChangeTracker
 {
     private readonly ClusterSample _start;
