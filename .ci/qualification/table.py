@@ -89,7 +89,7 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
 
 
 def thrashers(context: Context, unpack: Step) -> list[Step]:
-    command = ['tests/assets/thrasher/thrash', '--daemons', 'mgrp', '--seed', str(context.seed), '--seconds', str(THRASH_SECONDS)]
+    command = ['tests/thrasher/thrash', '--daemons', 'mgrp', '--seed', str(context.seed), '--seconds', str(THRASH_SECONDS)]
     return [
         Step('thrasher/16', [*command, '--release', '16'], 60, ['ceph16'], [unpack]),
         Step('thrasher/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'ceph-test'], [unpack]),
@@ -97,8 +97,8 @@ def thrashers(context: Context, unpack: Step) -> list[Step]:
 
 
 def verdicts(context: Context, unpack: Step) -> list[Step]:
-    command = ['tests/assets/thrasher/verdicts', '--seed', str(context.seed), '--commands', str(VERDICT_COMMANDS)]
-    procedures = ['tests/assets/thrasher/procedures', '--seed', str(context.seed)]
+    command = ['tests/thrasher/verdicts', '--seed', str(context.seed), '--commands', str(VERDICT_COMMANDS)]
+    procedures = ['tests/thrasher/procedures', '--seed', str(context.seed)]
     return [
         Step('verdicts/16', [*command, '--release', '16'], 60, ['ceph16'], [unpack]),
         Step('verdicts/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20'], [unpack]),
@@ -109,7 +109,7 @@ def verdicts(context: Context, unpack: Step) -> list[Step]:
 
 
 def incidents(context: Context, unpack: Step) -> list[Step]:
-    command = ['tests/assets/thrasher/incidents', '--seed', str(context.seed)]
+    command = ['tests/thrasher/incidents', '--seed', str(context.seed)]
     return [
         Step('incidents/16', [*command, '--release', '16'], 60, ['ceph16', 'cc', 'ip'], [unpack]),
         Step('incidents/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'cc', 'ip'], [unpack]),
@@ -118,7 +118,7 @@ def incidents(context: Context, unpack: Step) -> list[Step]:
 
 def transitions(context: Context, unpack: Step) -> list[Step]:
     def step(name: str, count: int, needs: list[str], *arguments: str) -> Step:
-        command = ['tests/assets/thrasher/transitions', '--seed', str(context.seed), '--transitions', str(count), *arguments]
+        command = ['tests/thrasher/transitions', '--seed', str(context.seed), '--transitions', str(count), *arguments]
         return Step(f'transitions/{name}', command, 60, ['ceph16', 'dotnet', 'node', *needs], [unpack])
 
     return [

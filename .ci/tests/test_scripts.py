@@ -1,4 +1,4 @@
-"""Every script in tests/assets is named by a step or a test, directly or through another script."""
+"""Every script in tests/assets and tests/thrasher is named by a step or a test, directly or through another script."""
 import os
 import re
 import shutil
@@ -44,7 +44,7 @@ def find_unnamed(callers: dict[str, str], scripts: dict[str, str]) -> list[str]:
 
 
 def is_script(name: str) -> bool:
-    if name.startswith('tests/assets/') and os.access(ROOT / name, os.X_OK):
+    if name.startswith(('tests/assets/', 'tests/thrasher/')) and os.access(ROOT / name, os.X_OK):
         return True
     is_part_of_package = name.endswith('.py') and (ROOT / name).with_name('__init__.py').exists()
     return bool(SCRIPT.fullmatch(name)) and not is_part_of_package

@@ -3,7 +3,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Monitors;
 
-/// <summary>Generated faults on real OSDs under mgrp's monitors and managers. See <c>tests/assets/thrasher/README.md</c>.</summary>
+/// <summary>Generated faults on real OSDs under mgrp's monitors and managers. See <c>tests/thrasher/README.md</c>.</summary>
 public sealed class ThrasherTests
 {
     [Fact]

@@ -4,7 +4,7 @@ import os
 import sys
 from pathlib import Path
 
-HELPERS = Path(__file__).resolve().parents[1] / "ceph"
+HELPERS = Path(__file__).resolve().parents[1] / "assets/ceph"
 NAMES = {16: "pacific", 20: "tentacle"}
 _MARKER = "THRASHER_RELEASE"
 _HOST_RELEASE = 16
