@@ -44,7 +44,7 @@ internal sealed class TestKeys(KeyType type = KeyType.Aes256k) : IKeyServer
         ? null
         : _rotating.GetOrAdd((service, service == EntityType.Auth ? 0 : _wipes, id), _ => CephxKey.Create(type, default, Random));
 
-    public TimeSpan Lifetime(EntityType service) => service == EntityType.Auth ? AuthTicketLife : TicketLife;
+    public TimeSpan Lifetime(EntityType service, UTime now) => service == EntityType.Auth ? AuthTicketLife : TicketLife;
 
     public ulong NewGlobalId() => (ulong)Interlocked.Increment(ref _lastGlobalId);
 

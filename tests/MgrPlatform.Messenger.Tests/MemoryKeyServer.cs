@@ -42,7 +42,7 @@ internal sealed class MemoryKeyServer(KeyType rotatingType, Random random) : IKe
         }
     }
 
-    public TimeSpan Lifetime(EntityType service) => service == EntityType.Auth ? TimeSpan.FromHours(72) : TimeSpan.FromHours(1);
+    public TimeSpan Lifetime(EntityType service, UTime now) => service == EntityType.Auth ? TimeSpan.FromHours(72) : TimeSpan.FromHours(1);
 
     /// <summary>False: no client can be given a number.</summary>
     public bool HasNumbers { get; set; } = true;

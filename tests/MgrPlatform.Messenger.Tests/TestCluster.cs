@@ -72,7 +72,6 @@ internal sealed class TestCluster
         EntityType.Manager,
         id => Keys.FindKey(EntityType.Manager, id),
         [ConnectionMode.Crc, ConnectionMode.Secure],
-        Now,
         Random.NextBytes);
 
     public ClientMachine ClientFor(

@@ -13,7 +13,6 @@ namespace MgrPlatform.Client.Monitors;
 public sealed class ClusterCredentials
 {
     private readonly MonitorClientOptions _options;
-    private readonly TimeProvider _time;
     private readonly Action _refreshTickets;
     private readonly Action _refreshRotatingKeys;
     private ClientTickets? _tickets;
@@ -21,10 +20,9 @@ public sealed class ClusterCredentials
     private ulong _globalId;
     private bool _isOpen;
 
-    internal ClusterCredentials(MonitorClientOptions options, TimeProvider time, Action refreshTickets, Action refreshRotatingKeys)
+    internal ClusterCredentials(MonitorClientOptions options, Action refreshTickets, Action refreshRotatingKeys)
     {
         _options = options;
-        _time = time;
         _refreshTickets = refreshTickets;
         _refreshRotatingKeys = refreshRotatingKeys;
     }
@@ -63,7 +61,7 @@ public sealed class ClusterCredentials
         if (RotatingKeys is not null)
         {
             return new KeyRefreshingVerifier(
-                new CephxServiceVerifier(service, FindRotatingKey, modes, UTime.From(_time.GetUtcNow()), RandomNumberGenerator.Fill),
+                new CephxServiceVerifier(service, FindRotatingKey, modes, RandomNumberGenerator.Fill),
                 _refreshRotatingKeys);
         }
 

@@ -52,7 +52,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         _prober = new MonitorProber(endpoint.Transport, time);
         _reloader = new OptionsReloader(options, Post, logger);
         Credentials = new ClusterCredentials(
-            options, time, () => Post(new MonitorClientInput.TicketRejected()), () => Post(new MonitorClientInput.RotatingKeysStale()));
+            options, () => Post(new MonitorClientInput.TicketRejected()), () => Post(new MonitorClientInput.RotatingKeysStale()));
         _timer = time.CreateTimer(_ => Post(new MonitorClientInput.TimePassed()), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _running = RunAsync();
     }

@@ -236,7 +236,9 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         var left = keys[^2].Expires.ToTimeSpan() - now.ToTimeSpan();
         var life = keys[^1].Expires.ToTimeSpan() - keys[^2].Expires.ToTimeSpan();
         var again = life / 8;
-        if (left > TimeSpan.Zero)
+
+        // Outside this range, the local clock may be wrong, so the keys are polled.
+        if (left > TimeSpan.Zero && left <= life)
         {
             return left + RotationDelay;
         }

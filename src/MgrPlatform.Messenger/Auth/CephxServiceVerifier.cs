@@ -5,12 +5,14 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>A service's side of cephx: verifies clients' tickets with the service's rotating keys.</summary>
+/// <summary>
+/// A service's side of cephx: verifies clients' tickets with the service's rotating keys. As in Ceph, a ticket is valid as long as
+/// its key is, so a daemon with a wrong clock keeps serving.
+/// </summary>
 /// <param name="service">This daemon's entity type. Tickets for other services are rejected.</param>
 /// <param name="findKey">Returns the rotating key with the given ID, or null if it is not available.</param>
-/// <param name="now">The current time, used to reject expired tickets.</param>
 public sealed class CephxServiceVerifier(
-    EntityType service, Func<ulong, CephxKey?> findKey, IReadOnlyList<ConnectionMode> modes, UTime now, FillRandom random)
+    EntityType service, Func<ulong, CephxKey?> findKey, IReadOnlyList<ConnectionMode> modes, FillRandom random)
     : IServerAuthenticator
 {
     private readonly ModeChoice _choice = new(AuthMethod.Cephx, modes);
@@ -41,9 +43,9 @@ public sealed class CephxServiceVerifier(
             return _choice.Deny($"cannot decrypt the ticket with rotating key {authorizer.Ticket.KeyId}; the keys may be outdated");
         }
 
-        if (info.Ticket.GlobalId != authorizer.GlobalId || info.Ticket.Expires < now)
+        if (info.Ticket.GlobalId != authorizer.GlobalId)
         {
-            return _choice.Deny($"the ticket belongs to another client or expired at {info.Ticket.Expires}");
+            return _choice.Deny("the ticket belongs to another client");
         }
 
         if (!Envelope.TryOpen<AuthorizerProof>(info.SessionKey, KeyUsage.Authorizer, authorizer.SealedProof, out var proof))

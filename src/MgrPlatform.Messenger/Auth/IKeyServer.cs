@@ -15,8 +15,8 @@ public interface IKeyServer
     /// <summary>Returns a service's previous, current or next rotating key by ID, or null if there is no such key.</summary>
     CephxKey? FindKey(EntityType service, ulong id);
 
-    /// <summary>Returns how long a ticket for the service is valid.</summary>
-    TimeSpan Lifetime(EntityType service);
+    /// <summary>Returns how long a ticket that is issued now is valid. It must not outlive its rotating key.</summary>
+    TimeSpan Lifetime(EntityType service, UTime now);
 
     /// <summary>Allocates a global ID. Returns zero if none is available at the moment.</summary>
     ulong NewGlobalId();

@@ -11,7 +11,7 @@ public sealed class TicketIssuer(IKeyServer keys, UTime now, FillRandom random)
 
     public ServiceTicket Issue(EntityType service, EntityName name, ulong globalId, EntityCredentials credentials)
     {
-        var lifetime = keys.Lifetime(service);
+        var lifetime = keys.Lifetime(service, now);
         var (id, rotatingKey) = keys.CurrentKey(service);
 
         // A service's session key has the weaker of the two key types, because both the entity and the service must support it.

@@ -43,7 +43,7 @@ internal sealed class MonitorAuthenticator(
         ServerAuthStep? reply = null;
         foreach (var key in peers.Accepted)
         {
-            _inner = new CephxServiceVerifier(EntityType.Monitor, id => id == PeerKeys.KeyId ? key : null, modes, now(), random);
+            _inner = new CephxServiceVerifier(EntityType.Monitor, id => id == PeerKeys.KeyId ? key : null, modes, random);
             reply = _inner.Begin(request);
             if (reply is ServerAuthStep.Send)
             {

@@ -40,7 +40,7 @@ internal sealed class PeerKeys(CephxKey fileKey, Func<KeyServer>? database = nul
 
     public CephxKey? FindKey(EntityType service, ulong id) => id == KeyId ? Newest : null;
 
-    public TimeSpan Lifetime(EntityType service) => TicketLifetime;
+    public TimeSpan Lifetime(EntityType service, UTime now) => TicketLifetime;
 
     public ulong NewGlobalId() => 0;
 

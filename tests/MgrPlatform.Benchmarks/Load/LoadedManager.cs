@@ -79,7 +79,7 @@ internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
             [new IPEndPoint(IPAddress.Loopback, 0)],
             new AcceptOptions(
                 () => new CephxServiceVerifier(
-                    EntityType.Manager, manager._keys.Find, Modes, UTime.From(DateTimeOffset.UtcNow), RandomNumberGenerator.Fill),
+                    EntityType.Manager, manager._keys.Find, Modes, RandomNumberGenerator.Fill),
                 static _ => PeerPolicy.Lossy,
                 manager._server),
             CancellationToken.None);

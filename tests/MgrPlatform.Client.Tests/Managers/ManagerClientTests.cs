@@ -138,7 +138,6 @@ public sealed class ManagerClientTests : IAsyncLifetime
                     EntityType.Manager,
                     id => keys.FindKey(EntityType.Manager, id),
                     [ConnectionMode.Secure, ConnectionMode.Crc],
-                    UTime.From(DateTimeOffset.UtcNow),
                     TestKeys.Random),
                 static _ => PeerPolicy.Lossy,
                 this),

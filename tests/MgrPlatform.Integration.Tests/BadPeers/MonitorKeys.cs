@@ -17,7 +17,7 @@ internal sealed class MonitorKeys(CephxKey key) : IKeyServer
 
     public CephxKey? FindKey(EntityType service, ulong id) => key;
 
-    public TimeSpan Lifetime(EntityType service) => TimeSpan.FromHours(1);
+    public TimeSpan Lifetime(EntityType service, UTime now) => TimeSpan.FromHours(1);
 
     public ulong NewGlobalId() => 0;
 

@@ -146,21 +146,20 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public void A_ticket_for_another_service_an_expired_one_and_one_under_an_unknown_key_are_refused()
+    public void A_ticket_for_another_service_and_one_under_an_unknown_key_are_refused()
     {
         var cluster = new TestCluster();
         var tickets = cluster.LogIn();
         var osd = tickets.Services[EntityType.Osd];
         var manager = tickets.Services[EntityType.Manager];
 
-        Assert.Contains("ticket is for osd", Refused(osd, TestCluster.Now, cluster.Keys.FindKey), StringComparison.Ordinal);
-        Assert.Contains("expired", Refused(manager, new UTime(1_700_003_601, 0), cluster.Keys.FindKey), StringComparison.Ordinal);
-        Assert.Contains("may be outdated", Refused(manager, TestCluster.Now, (_, _) => null), StringComparison.Ordinal);
+        Assert.Contains("ticket is for osd", Refused(osd, cluster.Keys.FindKey), StringComparison.Ordinal);
+        Assert.Contains("may be outdated", Refused(manager, (_, _) => null), StringComparison.Ordinal);
 
-        string Refused(ServiceTicket ticket, UTime now, Func<EntityType, ulong, CephxKey?> findKey)
+        string Refused(ServiceTicket ticket, Func<EntityType, ulong, CephxKey?> findKey)
         {
             var verifier = new CephxServiceVerifier(
-                EntityType.Manager, id => findKey(EntityType.Manager, id), [ConnectionMode.Crc], now, cluster.Random.NextBytes);
+                EntityType.Manager, id => findKey(EntityType.Manager, id), [ConnectionMode.Crc], cluster.Random.NextBytes);
             var authenticator = new CephxServiceAuthenticator(tickets.GlobalId, ticket, cluster.Random.NextBytes);
             var reply = verifier.Begin(new AuthRequest(AuthMethod.Cephx, [1], authenticator.Begin()));
             return Assert.IsType<ServerAuthStep.Refused>(reply).Reason;

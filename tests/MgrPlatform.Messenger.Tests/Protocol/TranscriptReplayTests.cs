@@ -77,7 +77,6 @@ public sealed class TranscriptReplayTests
             EntityType.Manager,
             transcript.RotatingKey,
             [transcript.First(FrameTag.AuthDone).Frame.Payload<AuthDone>().Mode],
-            now: default,
             random.Fill);
         using var server = new ServerMachine(
             us,

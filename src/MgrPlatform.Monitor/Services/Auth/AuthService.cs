@@ -163,6 +163,11 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
 
     public override void Tick()
     {
+        if (Keys.AuthLifetime != Monitor.Options.AuthTicketLifetime || Keys.ServiceLifetime != Monitor.Options.ServiceTicketLifetime)
+        {
+            Publish(Keys.Entities, Keys.Rotating);
+        }
+
         PendingKeys.Tick();
         if (Monitor.IsInQuorum && _globalIds.Left < Monitor.Options.GlobalIdBlock / (2 * (ulong)Math.Max(1, Monitor.MonMap.Ranks.Count)))
         {

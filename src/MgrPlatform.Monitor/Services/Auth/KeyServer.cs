@@ -19,6 +19,9 @@ public sealed record KeyServer(
     TimeSpan ServiceLifetime,
     GlobalIds GlobalIds) : IKeyServer
 {
+    // For an overdue rotation, which keeps the current key. Ceph's clients never renew a ticket with a lifetime of zero.
+    private static readonly TimeSpan MinLifetime = TimeSpan.FromSeconds(1);
+
     public static readonly KeyServer Empty = new(
         ImmutableSortedDictionary.Create<EntityName, EntityAuth>(EntityOrder.Instance),
         ImmutableSortedDictionary<EntityType, RotatingKeys>.Empty,
@@ -61,7 +64,15 @@ public sealed record KeyServer(
     public CephxKey? FindKey(EntityType service, ulong id) =>
         Rotating.TryGetValue(service, out var keys) && keys.Keys.TryGetValue(id, out var key) ? key.Key : null;
 
-    public TimeSpan Lifetime(EntityType service) => service == EntityType.Auth ? AuthLifetime : ServiceLifetime;
+    public TimeSpan Lifetime(EntityType service, UTime now)
+    {
+        // The current key is dropped when the next one expires.
+        var keys = Rotating[service].Keys;
+        var left = keys.GetAt(keys.Count - 1).Value.Expires.ToTimeSpan() - now.ToTimeSpan();
+        var limit = left > MinLifetime ? left : MinLifetime;
+        var configured = service == EntityType.Auth ? AuthLifetime : ServiceLifetime;
+        return configured < limit ? configured : limit;
+    }
 
     public ulong NewGlobalId() => GlobalIds.Next();
 }

@@ -378,7 +378,7 @@ internal sealed class FsChangeCommands(FsWriter writer)
         Pending.ChangeFilesystem(filesystem.Id, map => map with
         {
             Damaged = [.. map.Damaged.Where(each => each != rank)],
-            Failed = [.. map.Failed.Append(rank).Order()],
+            Failed = map.In.Contains(rank) ? [.. map.Failed.Append(rank).Order()] : map.Failed,
         });
         return CommandOutcome.AfterCommit($"repaired: restoring rank {filesystem.Id}:{rank}");
     }
@@ -397,18 +397,10 @@ internal sealed class FsChangeCommands(FsWriter writer)
         return CommandOutcome.AfterCommit($"removed failed mds.{filesystem.Id}:{rank}");
     }
 
-    // Parses a role: RANK, or FS:RANK, where FS is a file system's name or ID.
     private (Filesystem Filesystem, int Rank) Role(CommandCall call)
     {
         var role = call.Arguments.String("role");
-        var colon = role.IndexOf(':', StringComparison.Ordinal);
-        var fsName = colon < 0 ? "" : role[..colon];
-        var filesystem = Pending.Map.Filesystems.FirstOrDefault(each => colon < 0
-            ? each.Id == Pending.Map.DefaultFilesystem
-            : each.MdsMap.FsName == fsName || each.Id.ToString(CultureInfo.InvariantCulture) == fsName);
-        return filesystem is not null && int.TryParse(role[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var rank)
-            ? (filesystem, rank)
-            : throw new CommandException(Errno.Invalid, $"invalid role '{role}'");
+        return PendingFsMap.ParseRole(Pending.Map, role) ?? throw new CommandException(Errno.Invalid, $"invalid role '{role}'");
     }
 
     public static Filesystem Find(PendingFsMap pending, CommandCall call, string argument = "fs_name")

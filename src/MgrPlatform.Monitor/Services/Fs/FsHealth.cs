@@ -42,18 +42,22 @@ internal static class FsHealth
                 [.. degraded.Select(static name => $"fs {name} is degraded")]);
         }
 
-        var failed = map.Filesystems.Where(static filesystem => filesystem.MdsMap.Failed.Count > 0).ToList();
+        var failed = map.Filesystems
+            .Select(filesystem => (
+                Name: filesystem.MdsMap.FsName,
+                Ranks: filesystem.MdsMap.Failed.Count(rank => StandbyChoice.FindReplacement(map, filesystem.Id, rank) is null)))
+            .Where(static each => each.Ranks > 0)
+            .ToList();
         if (failed.Count > 0)
         {
             yield return Make(
                 "FS_WITH_FAILED_MDS",
                 HealthSeverity.Warning,
                 $"{Filesystems(failed.Count)} {(failed.Count > 1 ? "have" : "has")} a failed mds daemon",
-                [.. failed.Select(static filesystem => $"fs {filesystem.MdsMap.FsName} has {filesystem.MdsMap.Failed.Count} failed "
-                    + (filesystem.MdsMap.Failed.Count > 1 ? "mdss" : "mds"))]);
+                [.. failed.Select(static each => $"fs {each.Name} has {each.Ranks} failed {(each.Ranks > 1 ? "mdss" : "mds")}")]);
         }
 
-        foreach (var check in CheckNumbers(map).Concat(CheckDamage(map, [.. CheckHealthMetrics(map, reported)])))
+        foreach (var check in CheckNumbers(map).Concat(CheckFeatures(map)).Concat(CheckDamage(map, [.. CheckHealthMetrics(map, reported)])))
         {
             yield return check;
         }
@@ -66,6 +70,11 @@ internal static class FsHealth
     public static SortedDictionary<ulong, IReadOnlyList<MdsHealthMetric>> RestoreMetrics(
         FsMap map, IReadOnlyDictionary<string, HealthCheck> checks) =>
         new(PendingFsMap.All(map).ToDictionary(static info => info.Gid, IReadOnlyList<MdsHealthMetric> (info) => MetricsOf(info, checks)));
+
+    /// <summary>A metric's message and its metadata, such as the ID of the client to evict.</summary>
+    public static string TextOf(MdsHealthMetric metric) => metric.Metadata.Count == 0
+        ? metric.Message
+        : $"{metric.Message} {string.Join(", ", metric.Metadata.Select(static pair => $"{pair.Key}: {pair.Value}"))}";
 
     private static List<MdsHealthMetric> MetricsOf(MdsInfo info, IReadOnlyDictionary<string, HealthCheck> checks)
     {
@@ -127,21 +136,42 @@ internal static class FsHealth
                     + $"but wants {filesystem.MdsMap.MaxMds}")]);
         }
 
-        // A standby-replay daemon counts as a standby only for its own file system.
-        var wanting = map.Filesystems.Select(filesystem => (
-                Have: map.Standbys.Count
-                    + filesystem.MdsMap.Daemons.Values.Count(static info => info.State == MdsState.StandbyReplay),
-                Want: filesystem.MdsMap.StandbyCountWanted))
-            .Where(static each => each.Want > each.Have)
-            .OrderByDescending(static each => each.Want - each.Have)
-            .ToList();
-        if (wanting.Count > 0)
+        var missing = map.Filesystems
+            .Select(filesystem => filesystem.MdsMap.StandbyCountWanted - StandbyChoice.CountStandbys(map, filesystem.MdsMap))
+            .DefaultIfEmpty()
+            .Max();
+        if (missing > 0)
         {
             yield return Make(
                 "MDS_INSUFFICIENT_STANDBY",
                 HealthSeverity.Warning,
                 "insufficient standby MDS daemons available",
-                [$"have {wanting[0].Have}; want {wanting[0].Want - wanting[0].Have} more"]);
+                [$"have {map.Standbys.Count}; want {missing} more"]);
+        }
+    }
+
+    private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckFeatures(FsMap map)
+    {
+        var inline = Of(map, static mds => mds.InlineDataEnabled);
+        if (inline.Count > 0)
+        {
+            yield return Make(
+                "FS_INLINE_DATA_DEPRECATED",
+                HealthSeverity.Warning,
+                $"{Filesystems(inline.Count)} with deprecated feature inline_data",
+                [.. inline.Select(static name => $"fs {name} has deprecated feature inline_data enabled.")]);
+        }
+
+        var old = Of(map, static mds => mds.MaxMds > 1
+            && ((MdsMapFlags)mds.EverAllowedFeatures).HasFlag(MdsMapFlags.AllowSnaps)
+            && !mds.Flags.HasFlag(MdsMapFlags.AllowMultimdsSnaps));
+        if (old.Count > 0)
+        {
+            yield return Make(
+                "MULTIMDS_WITH_OLDSNAPS",
+                HealthSeverity.Error,
+                $"{Filesystems(old.Count)} {(old.Count > 1 ? "are" : "is")} multi-active mds with old snapshots",
+                [.. old.Select(static name => $"fs {name} has several ranks, and may have snapshots from before Ceph 13.2")]);
         }
     }
 
@@ -150,7 +180,7 @@ internal static class FsHealth
     {
         var byType = reported
             .SelectMany(pair => pair.Value.Select(metric => (Info: PendingFsMap.Find(map, pair.Key), Metric: metric)))
-            .Where(static each => each.Info is { Rank: >= 0 } && Metrics.ContainsKey(each.Metric.Type))
+            .Where(static each => each.Info is not null && Metrics.ContainsKey(each.Metric.Type))
             .GroupBy(static each => each.Metric.Type);
         foreach (var group in byType.OrderBy(static group => group.Key))
         {
@@ -159,7 +189,7 @@ internal static class FsHealth
                 code,
                 group.Min(static each => each.Metric.Severity),
                 summary.Replace("{0}", group.Count().ToString(System.Globalization.CultureInfo.InvariantCulture), StringComparison.Ordinal),
-                [.. group.Select(static each => DetailPrefix(each.Info!) + each.Metric.Message)]);
+                [.. group.Select(static each => DetailPrefix(each.Info!) + TextOf(each.Metric))]);
         }
     }
 

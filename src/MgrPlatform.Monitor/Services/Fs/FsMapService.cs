@@ -98,15 +98,19 @@ public sealed class FsMapService(MonitorContext monitor) : PaxosService(monitor,
             return ReplyToUnknown(operation, beacon);
         }
 
+        if (beacon.State == MdsState.Absent)
+        {
+            return false;
+        }
+
         if (info.StateSequence > beacon.Sequence)
         {
             Monitor.NoReply(operation); // A newer beacon has already been handled.
             return true;
         }
 
-        var isChange = info.State != beacon.State && beacon.State != MdsState.Boot && MdsRequests.IsValidTransition(info, beacon.State);
-        if (!info.LaggySince.IsZero || isChange || info.JoinFilesystem != MdsRequests.JoinFilesystemOf(Map, beacon)
-            || !HasSameHealthMetrics(beacon))
+        // A request that is based on an older map only shows that the MDS is alive. The MDS repeats it with its next beacon.
+        if (beacon.PaxosVersion >= EpochFor(info) && IsChange(info, beacon))
         {
             return false;
         }
@@ -136,6 +140,11 @@ public sealed class FsMapService(MonitorContext monitor) : PaxosService(monitor,
 
         var beacon = (MMDSBeacon)operation.Message;
         Detector.RecordBeacon(beacon.GlobalId, Monitor.Elapsed);
+        if (PendingFsMap.Find(Map, beacon.GlobalId)?.State != Writer.Pending.FindMds(beacon.GlobalId)?.State)
+        {
+            return UpdateOutcome.Retry; // The request must not be judged by a state that the MDS cannot know yet.
+        }
+
         if (Requests.NeedsBlocklist(beacon) && !Writer.CanChangeOsdMap)
         {
             return UpdateOutcome.NotNow;
@@ -148,7 +157,10 @@ public sealed class FsMapService(MonitorContext monitor) : PaxosService(monitor,
         }
 
         HealthMetrics[beacon.GlobalId] = beacon.Health;
-        return UpdateOutcome.AfterCommit(() => Acknowledge(operation, beacon));
+
+        // An MDS that exits or reports damage waits for the acknowledgment.
+        var mustRestart = Writer.Pending.FindMds(beacon.GlobalId) is null && beacon.State is not (MdsState.Absent or MdsState.Damaged);
+        return UpdateOutcome.AfterCommit(mustRestart ? () => Dismiss(operation) : () => Acknowledge(operation, beacon));
     }
 
     public override void OnRestart()
@@ -169,6 +181,7 @@ public sealed class FsMapService(MonitorContext monitor) : PaxosService(monitor,
         Detector.Check(Monitor.Elapsed, Monitor.Elapsed - Monitor.QuorumSince, isMonitorDown);
         if (Writer.CanChangeOsdMap)
         {
+            RankMaintenance.Apply(Writer);
             StandbyChoice.Apply(Writer.Pending);
         }
 
@@ -214,6 +227,11 @@ public sealed class FsMapService(MonitorContext monitor) : PaxosService(monitor,
     protected override void EncodePending(MonitorTransaction transaction)
     {
         PutVersion(transaction, WireWriter.Encode(Writer.Pending.Complete(Monitor.Version.Release), Monitor.QuorumFeatures));
+        foreach (var gid in Writer.Metadata.Keys.Except(Writer.Pending.Map.MdsRoles.Keys).ToList())
+        {
+            Writer.Metadata.Remove(gid);
+        }
+
         var writer = new WireWriter();
         writer.WriteMap(Writer.Metadata, Codecs.UInt64, Texts);
         if (!writer.Written.SequenceEqual(Store.Get(MetadataPrefix, MetadataKey)))
@@ -234,17 +252,30 @@ public sealed class FsMapService(MonitorContext monitor) : PaxosService(monitor,
             return false;
         }
 
-        // The MDS was removed from the map. An empty map makes it restart.
-        Monitor.Reply(operation, new MMDSMap(Monitor.Fsid, Map.Epoch, new MdsMap { Epoch = Map.Epoch, Compat = Map.Compat }, ""));
+        Dismiss(operation);
         return true;
     }
+
+    // An empty map makes an MDS restart. It has the highest epoch, because after a restore the MDS may know a later one than this map's.
+    private void Dismiss(MonitorOperation operation) =>
+        Monitor.Reply(operation, new MMDSMap(Monitor.Fsid, uint.MaxValue, new MdsMap { Epoch = uint.MaxValue, Compat = Map.Compat }, ""));
+
+    // The epoch of the newest map that is sent to this MDS.
+    private uint EpochFor(MdsInfo info) =>
+        Map.Filesystems.FirstOrDefault(filesystem => filesystem.MdsMap.Daemons.ContainsKey(info.Gid))?.MdsMap.Epoch
+        ?? Map.StandbyEpochs.GetValueOrDefault(info.Gid);
+
+    private bool IsChange(MdsInfo info, MMDSBeacon beacon) => !info.LaggySince.IsZero
+        || (info.State != beacon.State && beacon.State != MdsState.Boot)
+        || info.JoinFilesystem != MdsRequests.JoinFilesystemOf(Map, beacon)
+        || !HasSameHealthMetrics(beacon);
 
     private bool HasSameHealthMetrics(MMDSBeacon beacon)
     {
         var known = HealthMetrics.TryGetValue(beacon.GlobalId, out var metrics) ? metrics : [];
-        return known.Count == beacon.Health.Count
-            && known.Zip(beacon.Health).All(static pair =>
-                pair.First.Type == pair.Second.Type && pair.First.Message == pair.Second.Message);
+        return known.Select(Content).SequenceEqual(beacon.Health.Select(Content));
+
+        static (ushort, HealthSeverity, string) Content(MdsHealthMetric metric) => (metric.Type, metric.Severity, FsHealth.TextOf(metric));
     }
 
     private void Acknowledge(MonitorOperation operation, MMDSBeacon beacon) => Monitor.Reply(

@@ -92,7 +92,7 @@ internal static class FsSubscriptions
     }
 
     // Ceph's clients look up a name in fsmap.user, and then subscribe with the ID that they found there.
-    private static Filesystem? FindNamed(FsMap map, string which)
+    public static Filesystem? FindNamed(FsMap map, string which)
     {
         if (which.Length == 0)
         {

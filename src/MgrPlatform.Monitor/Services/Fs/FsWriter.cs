@@ -58,7 +58,6 @@ internal sealed class FsWriter(MonitorContext monitor)
 
         var mayWrite = info.Rank >= 0 && info.State != MdsState.StandbyReplay;
         Pending.Fail(gid, mayWrite ? Blocklist(info) : 0);
-        Metadata.Remove(gid);
     }
 
     // Regardless of which daemon found the damage, the rank's holder is the one that may still write.

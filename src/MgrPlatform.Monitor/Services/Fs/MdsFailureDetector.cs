@@ -23,7 +23,8 @@ internal sealed class MdsFailureDetector(FsWriter writer)
     /// <summary>Called with every tick. A monitor that was itself stalled must not fail daemons for the beacons it missed.</summary>
     public void RestartIfStalled(TimeSpan now)
     {
-        if (now - _lastTick > writer.Options.BeaconGrace / 2)
+        var options = writer.Options;
+        if (now - _lastTick > Longer(options.BeaconGrace - options.BeaconInterval, options.BeaconGrace / 2))
         {
             Restart();
         }

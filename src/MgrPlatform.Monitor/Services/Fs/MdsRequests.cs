@@ -17,14 +17,20 @@ internal sealed class MdsRequests(FsWriter writer)
     public static int JoinFilesystemOf(FsMap map, MMDSBeacon beacon) =>
         map.Filesystems.FirstOrDefault(filesystem => filesystem.MdsMap.FsName == beacon.FsName)?.Id ?? -1;
 
-    // The monitor assigns a standby's state. The standby may only report that it is exiting or that what it reads is damaged. Any other
-    // request was sent before it saw the map. A rank may stop only on request, because it must first hand over its directories.
-    public static bool IsValidTransition(MdsInfo info, MdsState wanted) => info.State is MdsState.Standby or MdsState.StandbyReplay
-        ? wanted is MdsState.Absent or MdsState.Damaged || wanted == info.State
-        : wanted is not (MdsState.Standby or MdsState.StandbyReplay) && (wanted != MdsState.Stopped || info.State == MdsState.Stopping);
+    /// <summary>The states that an MDS may request, as in Ceph 16.2 and 20.2. Only the monitor promotes a standby.</summary>
+    public static bool IsValidTransition(MdsState state, MdsState wanted) => wanted == state || (state, wanted) is
+        (not MdsState.Standby, MdsState.Damaged)
+        or (MdsState.Creating or MdsState.Starting or MdsState.ClientReplay, MdsState.Active)
+        or (MdsState.Replay, MdsState.Resolve or MdsState.Reconnect)
+        or (MdsState.Resolve, MdsState.Reconnect)
+        or (MdsState.Reconnect, MdsState.Rejoin)
+        or (MdsState.Rejoin, MdsState.ClientReplay or MdsState.Active or MdsState.Stopped) // Its predecessor had nearly stopped.
+        or (MdsState.Active, MdsState.Stopping)
+        or (MdsState.Stopping, MdsState.Stopped);
 
     // An MDS that may have written is blocklisted in the proposal that reassigns its rank, to prevent two writers.
-    public bool NeedsBlocklist(MMDSBeacon beacon) => beacon.State is MdsState.Absent or MdsState.Damaged
+    public bool NeedsBlocklist(MMDSBeacon beacon) => beacon.State == MdsState.Damaged
+        || (Pending.FindMds(beacon.GlobalId) is { } known && !IsValidTransition(known.State, beacon.State))
         || (beacon.State == MdsState.Boot
             && PendingFsMap.All(Pending.Map).Any(info => info.Name == beacon.Name && info.Gid != beacon.GlobalId));
 
@@ -38,15 +44,9 @@ internal sealed class MdsRequests(FsWriter writer)
             return true;
         }
 
-        if (info is null || info.StateSequence > beacon.Sequence)
+        if (info is null)
         {
             return false;
-        }
-
-        if (info.State == MdsState.Stopping
-            && beacon.State is not (MdsState.Stopping or MdsState.Stopped or MdsState.Absent or MdsState.Damaged))
-        {
-            return false; // The MDS has not yet seen the map that stops it.
         }
 
         Transition(info, beacon);
@@ -115,21 +115,18 @@ internal sealed class MdsRequests(FsWriter writer)
             case MdsState.Absent:
                 writer.Fail(info.Gid); // The MDS reports that it is shutting down.
                 break;
-            case MdsState.Stopped when IsValidTransition(info, beacon.State):
-                Pending.Stop(info.Gid);
-                break;
-            case MdsState.Damaged when info.Rank >= 0:
-                writer.Damage(Pending.Map.MdsRoles[info.Gid], info.Rank);
-                break;
-            case MdsState.Damaged:
+            case var wanted when !IsValidTransition(info.State, wanted):
+                writer.Log($"Removing mds.{info.Name}, which asked to go from {info.State.ToName()} to {wanted.ToName()}");
                 writer.Fail(info.Gid);
                 break;
-            default:
-                if (IsValidTransition(info, beacon.State) && info.State != beacon.State)
-                {
-                    Pending.ChangeMds(info.Gid, each => each with { State = beacon.State, StateSequence = beacon.Sequence });
-                }
-
+            case MdsState.Stopped:
+                Pending.Stop(info.Gid);
+                break;
+            case MdsState.Damaged:
+                writer.Damage(Pending.Map.MdsRoles[info.Gid], info.Rank);
+                break;
+            case var wanted when wanted != info.State:
+                Pending.ChangeMds(info.Gid, each => each with { State = wanted, StateSequence = beacon.Sequence });
                 break;
         }
     }

@@ -55,16 +55,19 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
     public static IEnumerable<MdsInfo> All(FsMap map) =>
         map.Standbys.Values.Concat(map.Filesystems.SelectMany(static filesystem => filesystem.MdsMap.Daemons.Values));
 
-    public static MdsInfo? Resolve(FsMap map, string who)
+    /// <summary>Finds an MDS by its role, global ID or name.</summary>
+    public static MdsInfo? Resolve(FsMap map, string who) =>
+        ParseRole(map, who) is var (filesystem, rank) && filesystem.MdsMap.Up.TryGetValue(rank, out var gid)
+            ? filesystem.MdsMap.Daemons[gid]
+            : All(map).FirstOrDefault(info => info.Name == who || info.Gid.ToString(CultureInfo.InvariantCulture) == who);
+
+    /// <summary>Parses RANK or FS:RANK, where FS is a file system's name or ID. Returns null if the role is invalid.</summary>
+    public static (Filesystem Filesystem, int Rank)? ParseRole(FsMap map, string role)
     {
-        var all = All(map).ToList();
-        var colon = who.IndexOf(':', StringComparison.Ordinal);
-        return all.FirstOrDefault(info => info.Name == who || info.Gid.ToString(CultureInfo.InvariantCulture) == who)
-            ?? map.Filesystems
-                .Where(filesystem => colon < 0 ? filesystem.Id == map.DefaultFilesystem : filesystem.MdsMap.FsName == who[..colon])
-                .SelectMany(static filesystem => filesystem.MdsMap.Daemons.Values)
-                .FirstOrDefault(info => info.State != MdsState.StandbyReplay
-                    && info.Rank.ToString(CultureInfo.InvariantCulture) == who[(colon + 1)..]);
+        var colon = role.IndexOf(':', StringComparison.Ordinal);
+        var filesystem = FsSubscriptions.FindNamed(map, colon < 0 ? "" : role[..colon]);
+        var hasRank = int.TryParse(role[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var rank);
+        return filesystem is not null && hasRank && colon != 0 ? (filesystem, rank) : null;
     }
 
     public void Change(Func<FsMap, FsMap> change)
@@ -226,6 +229,23 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
                 : [.. map.Failed.Append(info.Rank).Distinct().Order()],
             Stopped = info.State == MdsState.Starting ? [.. map.Stopped.Append(info.Rank).Distinct().Order()] : map.Stopped,
         });
+        ReleaseUnstartedRanks(fs);
+    }
+
+    /// <summary>
+    /// Lets the ranks whose MDS failed in <c>up:starting</c> be assigned again. The highest rank leaves the file system. A lower one
+    /// becomes failed, because ranks must have no gaps. Both stay stopped, so that the next MDS does not look for a journal.
+    /// </summary>
+    public void ReleaseUnstartedRanks(int fs)
+    {
+        var before = Find(fs)!.MdsMap;
+        var assignable = before.Up.Keys.Concat(before.Failed).Concat(before.Damaged);
+        foreach (var rank in before.In.Intersect(before.Stopped).Except(assignable).OrderDescending())
+        {
+            ChangeFilesystem(fs, map => rank == map.In.Max()
+                ? map with { In = [.. map.In.Where(each => each != rank)] }
+                : map with { Failed = [.. map.Failed.Append(rank).Order()] });
+        }
     }
 
     /// <summary>Records that an MDS has stopped its rank cleanly. The rank's standby-replay daemon is removed, so it restarts.</summary>

@@ -62,12 +62,16 @@ internal static class StandbyChoice
         return IsAvailable(follower) ? follower : null;
     }
 
+    /// <summary>A standby-replay daemon counts as a standby only for its own file system.</summary>
+    public static int CountStandbys(FsMap map, MdsMap filesystem) =>
+        map.Standbys.Count + filesystem.Daemons.Values.Count(static info => info.State == MdsState.StandbyReplay);
+
     /// <summary>Whether any rank is failed, damaged or recovering.</summary>
     public static bool IsDegraded(MdsMap map) =>
         map.Failed.Count > 0 || map.Damaged.Count > 0 || map.Daemons.Values.Any(static info => IsRecovering(info.State));
 
     // A standby that asks for this file system comes first, then one that asks for none, and last one that asks for another.
-    private static int AffinityOrder(MdsInfo info, int fs) => info.JoinFilesystem switch
+    public static int AffinityOrder(MdsInfo info, int fs) => info.JoinFilesystem switch
     {
         var wanted when wanted == fs => 0,
         < 0 => 1,

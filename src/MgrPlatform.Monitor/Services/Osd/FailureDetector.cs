@@ -162,10 +162,8 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
                 _downSince[osd] = since = Monitor.Elapsed;
             }
 
-            // An OSD that has never been up is not marked out.
             if (!isSubtreeDown
                 && IsDueOut(osd, Monitor.Elapsed - since + wait)
-                && !Pending.StateOf(osd).HasFlag(OsdState.New)
                 && !Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut)
                 && (counts ??= Pending.CountOsds()).HasInRatio(Options.MinInRatio))
             {

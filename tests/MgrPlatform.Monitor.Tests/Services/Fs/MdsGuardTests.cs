@@ -168,11 +168,11 @@ public sealed class MdsGuardTests : MdsScenario
     {
         Pass(20, Second);
 
-        BeaconWithoutCommit(Second, MdsState.Rejoin, sequence: 101);
-        BeaconWithoutCommit(Second, MdsState.Reconnect, sequence: 100);
+        BeaconWithoutCommit(Second, MdsState.Reconnect, sequence: 101);
+        BeaconWithoutCommit(Second, MdsState.Resolve, sequence: 100);
         Leader.Commit();
 
-        Assert.Equal(MdsState.Rejoin, Fs.Daemons[Second].State);
+        Assert.Equal(MdsState.Reconnect, Fs.Daemons[Second].State);
     }
 
     [Fact]
@@ -223,5 +223,7 @@ public sealed class MdsGuardTests : MdsScenario
     }
 
     private void BeaconWithoutCommit(ulong gid, MdsState state, ulong sequence) => Leader.Send(
-        Sessions[gid], commit: false, new MMDSBeacon { Fsid = LoneLeader.Fsid, GlobalId = gid, State = state, Sequence = sequence });
+        Sessions[gid],
+        commit: false,
+        new MMDSBeacon { PaxosVersion = Map.Epoch, Fsid = LoneLeader.Fsid, GlobalId = gid, State = state, Sequence = sequence });
 }

@@ -20,6 +20,9 @@ public abstract class MdsScenario
     /// <summary>What the servers are configured to serve rather than others.</summary>
     protected string JoinFilesystem { get; set; } = "";
 
+    /// <summary>The last epoch that the daemons have received; null for the newest.</summary>
+    protected uint? SeenEpoch { get; set; }
+
     /// <summary>By global id.</summary>
     private protected SortedDictionary<ulong, MonitorSession> Sessions { get; } = [];
 
@@ -63,6 +66,7 @@ public abstract class MdsScenario
         var session = Sessions[gid];
         return Leader.Send(session, new MMDSBeacon
         {
+            PaxosVersion = SeenEpoch ?? Map.Epoch,
             Fsid = LoneLeader.Fsid,
             GlobalId = gid,
             Name = session.Name.Id,

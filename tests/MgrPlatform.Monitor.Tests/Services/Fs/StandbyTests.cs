@@ -111,7 +111,9 @@ public sealed class StandbyTests : MdsScenario
         Set("standby_count_wanted", "2");
         Assert.DoesNotContain("MDS_INSUFFICIENT_STANDBY", Leader.Service<FsMapService>().HealthChecks.Keys);
 
-        Beacon(12, MdsState.Standby); // Sent before it saw the map.
+        SeenEpoch = 1;
+        Beacon(12, MdsState.Standby);
+        SeenEpoch = null;
         Assert.Equal(MdsState.StandbyReplay, Fs.Daemons[12].State);
 
         Leader.Command("mds fail", ("role_or_gid", "0"));
