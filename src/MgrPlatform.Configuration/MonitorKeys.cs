@@ -56,6 +56,7 @@ public static class MonitorKeys
     public static readonly OptionKey<TimeSpan> ComplaintTime = Runtime.Seconds("mon_op_complaint_time");
     public static readonly OptionKey<TimeSpan> OlderVersionDelay = Runtime.Seconds("mon_warn_older_version_delay");
     public static readonly OptionKey<string> CrushMinVersion = Runtime.Text("mon_crush_min_required_version");
+    public static readonly OptionKey<double> FailsafeFullRatio = Runtime.Real("osd_failsafe_full_ratio", 0, 100);
 
     // Managers.
     public static readonly OptionKey<TimeSpan> ManagerBeaconGrace = Runtime.Seconds("mon_mgr_beacon_grace");
@@ -125,6 +126,7 @@ public static class MonitorKeys
 
     // Marking OSDs down, out and in.
     public static readonly OptionKey<TimeSpan> HeartbeatGrace = Runtime.Seconds("osd_heartbeat_grace");
+    public static readonly OptionKey<TimeSpan> HeartbeatStale = Runtime.Seconds("osd_heartbeat_stale");
     public static readonly OptionKey<TimeSpan> ReportTimeout = Runtime.Seconds("mon_osd_report_timeout");
     public static readonly OptionKey<int> MinDownReporters = Runtime.Whole<int>("mon_osd_min_down_reporters");
     public static readonly OptionKey<string> ReporterSubtreeLevel = Runtime.Text("mon_osd_reporter_subtree_level");

@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Text;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.ConfigKey;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Osd;
@@ -76,7 +77,7 @@ public static class PopulatedMkfs
         transaction.Put(OsdMapPrefix, "full_latest", (ulong)map.Epoch);
 
         // The service computes its health checks only when it commits an epoch.
-        var checks = OsdHealth.Check(map).Concat(ErasureCodeHealth.Check(map)).ToDictionary();
+        var checks = OsdHealth.Check(map, MonitorSettings.Unset).Concat(ErasureCodeHealth.Check(map)).ToDictionary();
         var sorted = new SortedDictionary<string, HealthCheck>(checks, StringComparer.Ordinal);
         transaction.Put(HealthPrefix, OsdMapPrefix, WireWriter.Encode(new HealthCheckMap(sorted)));
     }

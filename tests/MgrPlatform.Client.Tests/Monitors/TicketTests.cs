@@ -1,6 +1,8 @@
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Messages.Auth;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Primitives;
@@ -136,10 +138,43 @@ public sealed class TicketTests
 
         harness.Pass(TimeSpan.FromSeconds(66));
         Assert.Single(harness.Sent.OfType<MAuth>(), IsForRotatingKeys);
-        harness.Receive(1, Stale(harness));
+        harness.Receive(1, KeysOf(harness, monitorsAhead: TimeSpan.FromSeconds(-66)));
 
         Assert.DoesNotContain(harness.Pass(TimeSpan.FromSeconds(7.4)).Sent.OfType<MAuth>(), IsForRotatingKeys);
         Assert.Single(harness.Pass(TimeSpan.FromSeconds(0.2)).Sent.OfType<MAuth>(), IsForRotatingKeys);
+    }
+
+    [Theory]
+    [InlineData(-2)]
+    [InlineData(2)]
+    public void A_manager_with_a_wrong_clock_fetches_the_keys_before_they_rotate(int hours)
+    {
+        var harness = Daemon();
+
+        harness.Receive(1, KeysOf(harness, monitorsAhead: TimeSpan.FromHours(hours)));
+
+        Assert.Contains(harness.Pass(TimeSpan.FromSeconds(30)).Sent.OfType<MAuth>(), IsForRotatingKeys);
+    }
+
+    [Fact]
+    public void A_manager_with_a_fast_clock_accepts_a_ticket_until_its_key_is_dropped()
+    {
+        var harness = Daemon();
+        var keys = harness.Keys;
+        var monitorsTime = UTime.From(DateTimeOffset.UtcNow.AddHours(-2));
+        var ticket = new TicketIssuer(keys, monitorsTime, TestKeys.Random).Issue(EntityType.Manager, Manager, 7, keys.Find(Manager)!);
+        var credentials = new ClusterCredentials(harness.Options, static () => { }, static () => { });
+
+        Assert.IsType<ServerAuthStep.Send>(RotateAndConnect());
+        Assert.IsType<ServerAuthStep.Refused>(RotateAndConnect());
+
+        ServerAuthStep RotateAndConnect()
+        {
+            keys.Rotate();
+            credentials.Take(new MonitorClientEffect.RotatingKeysChanged(keys.Rotating(EntityType.Manager, monitorsTime)));
+            var request = new AuthRequest(AuthMethod.Cephx, [1], new CephxServiceAuthenticator(7, ticket, TestKeys.Random).Begin());
+            return credentials.VerifierFor(EntityType.Manager, [ConnectionMode.Crc])!.Begin(request);
+        }
     }
 
     [Fact]
@@ -201,16 +236,15 @@ public sealed class TicketTests
         return harness.Receive(1, harness.Rotating(EntityType.Manager));
     }
 
-    private static MachineHarness Reconnect(MachineHarness harness, Messenger.Auth.ClientTickets tickets)
+    private static MachineHarness Reconnect(MachineHarness harness, ClientTickets tickets)
     {
         harness.Pass(TimeSpan.FromSeconds(5)).Close(1).Open(2, tickets: tickets);
         return harness;
     }
 
-    /// <summary>The keys as they were when the current one expired.</summary>
-    private static MAuthReply Stale(MachineHarness harness)
+    private static MAuthReply KeysOf(MachineHarness harness, TimeSpan monitorsAhead)
     {
-        var keys = harness.Keys.Rotating(EntityType.Manager, UTime.From(harness.Moment.Wall.ToTimeSpan() - TimeSpan.FromSeconds(66)));
+        var keys = harness.Keys.Rotating(EntityType.Manager, UTime.From(harness.Moment.Wall.ToTimeSpan() + monitorsAhead));
         var sealedKeys = Envelope.Seal(harness.Keys.Find(Manager)!.Key, KeyUsage.RotatingKeys, keys, TestKeys.Random);
         return new MAuthReply(2, 0, 0, WireWriter.Encode(new RotatingKeysReply(0, sealedKeys)), "");
     }

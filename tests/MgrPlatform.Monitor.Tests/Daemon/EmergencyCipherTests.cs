@@ -24,5 +24,7 @@ public sealed class EmergencyCipherTests
         admin.Type("mon set auth_allowed_ciphers aes256k");
 
         Assert.Equal(isAdmitted, cluster.Leader.Core.Keys.Find(new EntityName(EntityType.Client, "old")) is not null);
+        cluster.Pass(TimeSpan.FromSeconds(2));
+        Assert.Equal(option.Length > 0, admin.Type("health detail").Contains("AUTH_EMERGENCY_CIPHERS_SET", StringComparison.Ordinal));
     }
 }

@@ -177,6 +177,21 @@ public sealed class SingleMonitorTests
     }
 
     [Fact]
+    public void A_ticket_does_not_outlive_its_key_after_the_lifetime_is_raised()
+    {
+        var cluster = new TestCluster(1, KeyType.Aes, new() { ServiceTicketLifetime = TimeSpan.FromSeconds(15) }).Start();
+        cluster.Connect("a").Type("config set mon auth_service_ticket_ttl 3600");
+        cluster.Pass(TimeSpan.FromSeconds(2));
+        var keys = cluster.Leader.Core.Keys;
+
+        var lifetime = keys.Lifetime(EntityType.Osd, cluster.Wall);
+        Assert.InRange(lifetime.TotalSeconds, 16, 30);
+        cluster.Pass(lifetime - TimeSpan.FromMilliseconds(10));
+
+        Assert.NotNull(cluster.Leader.Core.Keys.FindKey(EntityType.Osd, keys.CurrentKey(EntityType.Osd).Id));
+    }
+
+    [Fact]
     public void Keys_that_replace_wiped_ones_get_new_ids()
     {
         var cluster = new TestCluster(1, KeyType.Aes).Start();

@@ -43,6 +43,11 @@ internal static class MapInvariants
                 fs.Up.All(rank => fs.Daemons.GetValueOrDefault(rank.Value)?.Rank == rank.Key),
                 $"a rank of {fs.FsName} has the wrong MDS");
             Require(!fs.Failed.Any(fs.Up.ContainsKey), $"a rank of {fs.FsName} is both up and failed");
+            Require(!fs.Stopped.Any(fs.Up.ContainsKey), $"a rank of {fs.FsName} is both up and stopped");
+            Require(
+                fs.In.All(rank => fs.Up.ContainsKey(rank) || fs.Failed.Contains(rank) || fs.Damaged.Contains(rank)),
+                $"a rank of {fs.FsName} is in, but neither up, failed nor damaged");
+            Require(fs.In.SequenceEqual(Enumerable.Range(0, fs.In.Count)), $"the ranks of {fs.FsName} have a gap");
         }
 
         var daemons = DaemonsOf(map).ToList();

@@ -40,6 +40,15 @@ internal sealed class SeededDaemon(SeededCluster cluster, CommitChecker commits,
 
     private MdsInfo? FindMds(ulong gid) => MapInvariants.DaemonsOf(commits.Filesystems).FirstOrDefault(mds => mds.Gid == gid);
 
+    private MdsMap FilesystemOf(ulong gid) => commits.Filesystems.Filesystems.First(fs => fs.MdsMap.Daemons.ContainsKey(gid)).MdsMap;
+
+    // The predecessor is assumed to have handed over all directories of a rank that is due to stop.
+    private bool IsEmptyRank(ulong gid)
+    {
+        var map = FilesystemOf(gid);
+        return map.In.Count > map.MaxMds && map.Daemons[gid].Rank == map.In.Max();
+    }
+
     private MMDSBeacon MdsBeacon(ulong gid) => new()
     {
         PaxosVersion = commits.Filesystems.Epoch,
@@ -52,9 +61,12 @@ internal sealed class SeededDaemon(SeededCluster cluster, CommitChecker commits,
         State = FindMds(gid)?.State switch
         {
             null => MdsState.Boot,
-            MdsState.Replay => MdsState.Reconnect,
+            MdsState.Replay when FilesystemOf(gid).In.Count > 1 => MdsState.Resolve,
+            MdsState.Replay or MdsState.Resolve => MdsState.Reconnect,
             MdsState.Reconnect => MdsState.Rejoin,
-            MdsState.Creating or MdsState.Starting or MdsState.Rejoin => MdsState.Active,
+            MdsState.Rejoin when IsEmptyRank(gid) => MdsState.Stopped,
+            MdsState.Rejoin when gid % 2 == 0 => MdsState.ClientReplay,
+            MdsState.Creating or MdsState.Starting or MdsState.Rejoin or MdsState.ClientReplay => MdsState.Active,
             MdsState.Stopping => MdsState.Stopped,
             { } unchanged => unchanged,
         },

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Services.Osd.Texts;
@@ -89,7 +90,7 @@ public sealed class MomentTests
         var moment = new Moment(name);
         var recorded = moment.Json("health.json").GetProperty("checks");
 
-        var made = OsdHealth.Check(moment.OsdMap)
+        var made = OsdHealth.Check(moment.OsdMap, MonitorSettings.Unset)
             .Concat(FsHealth.Check(moment.FsMap, new SortedDictionary<ulong, IReadOnlyList<Wire.Messages.Fs.MdsHealthMetric>>()));
 
         Assert.All(made, check =>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Services.TimeCheck;
 using MgrPlatform.Wire.Maps.Health;
 
@@ -42,6 +43,12 @@ internal static class MonitorChecks
             checks["OSD_NO_DOWN_OUT_INTERVAL"] = new HealthCheck(
                 HealthSeverity.Warning, $"mon {monitor.Name} has mon_osd_down_out_interval set to 0",
                 ["a failed OSD is never marked out, so its data is not recovered elsewhere (as with noout)"], 1);
+        }
+
+        if (monitor.Config.Get(MonitorKeys.EmergencyCiphers).Length > 0)
+        {
+            checks["AUTH_EMERGENCY_CIPHERS_SET"] =
+                new HealthCheck(HealthSeverity.Warning, "Monitors are configured to use emergency allowed ciphers", [], 1);
         }
 
         var awaitsReports = members.Count < monitor.Quorum.Count;

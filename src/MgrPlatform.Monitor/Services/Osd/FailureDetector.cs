@@ -14,6 +14,7 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
     private readonly OsdFailures _failures = new(() => writer.Options);
     private readonly Dictionary<int, TimeSpan> _downSince = [];
     private readonly Dictionary<int, TimeSpan> _lastBeacon = [];
+    private readonly Dictionary<int, TimeSpan> _beaconInterval = [];
     private readonly WaitingReporters _reporters = new();
     private TimeSpan? _lastTick;
 
@@ -28,6 +29,7 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
         foreach (var osd in _lastBeacon.Keys.Where(osd => !committed.IsUp(osd)).ToList())
         {
             _lastBeacon.Remove(osd);
+            _beaconInterval.Remove(osd);
         }
 
         foreach (var osd in _failures.Suspects.Where(osd => !committed.IsUp(osd)).ToList())
@@ -80,7 +82,11 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
         _lastBeacon[osd] = Monitor.Elapsed;
     }
 
-    public void OnBeacon(int osd) => _lastBeacon[osd] = Monitor.Elapsed;
+    public void OnBeacon(int osd, MOSDBeacon beacon)
+    {
+        _lastBeacon[osd] = Monitor.Elapsed;
+        _beaconInterval[osd] = TimeSpan.FromSeconds(beacon.IntervalSeconds);
+    }
 
     public UpdateOutcome PrepareBeacon(MonitorOperation operation, MOSDBeacon beacon)
     {
@@ -157,14 +163,17 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
             // If a whole subtree is down, the cause is probably the network or the power. Its OSDs are not marked out, and each
             // gets the full interval to start when the first one returns.
             var isSubtreeDown = IsSubtreeDown(osd, subtrees);
-            if (!_downSince.TryGetValue(osd, out var since) || isSubtreeDown)
+
+            // As in Ceph, the interval also starts again when the noout flag of an OSD or its host is removed after maintenance.
+            var isKeptIn = Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut);
+            if (!_downSince.TryGetValue(osd, out var since) || isSubtreeDown || (isKeptIn && !Pending.Flags.HasFlag(OsdMapFlags.NoOut)))
             {
                 _downSince[osd] = since = Monitor.Elapsed;
             }
 
             if (!isSubtreeDown
                 && IsDueOut(osd, Monitor.Elapsed - since + wait)
-                && !Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut)
+                && !isKeptIn
                 && (counts ??= Pending.CountOsds()).HasInRatio(Options.MinInRatio))
             {
                 Monitor.Log(
@@ -180,7 +189,7 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
 
     private bool MarkFailed()
     {
-        _failures.ForgetReporters(Pending.IsUp);
+        _failures.ForgetReporters(Pending.Exists);
         var any = false;
         OsdCounts? counts = null;
         foreach (var osd in _failures.Suspects.ToList())
@@ -188,6 +197,11 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
             if (Pending.IsUp(osd) && _failures.IsFailed(Pending, osd, Monitor.Elapsed) && TryMarkDown(osd, ref counts))
             {
                 any = true;
+            }
+            else if (_failures.IsStale(osd, Monitor.Elapsed))
+            {
+                _failures.Forget(osd);
+                _reporters.Take(target => target == osd).ForEach(Monitor.NoReply);
             }
         }
 
@@ -209,7 +223,9 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
             {
                 _lastBeacon[osd] = Monitor.Elapsed;
             }
-            else if (Monitor.Elapsed - lastBeacon > timeout && TryMarkDown(osd, ref counts))
+            else if (Monitor.Elapsed - lastBeacon > timeout
+                && Monitor.Elapsed - lastBeacon > 2 * _beaconInterval.GetValueOrDefault(osd)
+                && TryMarkDown(osd, ref counts))
             {
                 Monitor.Log(
                     LogLevel.Information,

@@ -39,12 +39,16 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
 
     public void Clear() => _reports.Clear();
 
-    /// <summary>Discards the reports of reporters that are no longer up.</summary>
-    public void ForgetReporters(Func<int, bool> isUp)
+    /// <summary>Whether a suspect's reporters have stopped sending it heartbeats, and so would never cancel their reports.</summary>
+    public bool IsStale(int target, TimeSpan now) =>
+        now - _reports[target].Values.Max() - current().HeartbeatGrace >= current().Config.Get(MonitorKeys.HeartbeatStale);
+
+    /// <summary>Discards the reports of reporters that no longer exist.</summary>
+    public void ForgetReporters(Func<int, bool> exists)
     {
         foreach (var target in _reports.Keys.ToList())
         {
-            foreach (var reporter in _reports[target].Keys.Where(reporter => !isUp(reporter)).ToList())
+            foreach (var reporter in _reports[target].Keys.Where(reporter => !exists(reporter)).ToList())
             {
                 Withdraw(target, reporter);
             }

@@ -1,9 +1,12 @@
 using System.Numerics;
+using MgrPlatform.Commands.Caps;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -16,12 +19,11 @@ internal static class OsdHealth
         | OsdMapFlags.NoDeepScrub | OsdMapFlags.NoTierAgent | OsdMapFlags.NoRebalance | OsdMapFlags.NoSnapTrim;
 
     private const OsdState Restrictions = OsdState.NoUp | OsdState.NoDown | OsdState.NoIn | OsdState.NoOut;
-    private const float FailsafeFullRatio = 0.97f; // Ceph's default. OSDs do not report their own value.
 
-    public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map) =>
+    public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map, ConfigSnapshot config) =>
     [
-        .. CheckDown(map), .. CheckOrphans(map), .. CheckFull(map), .. CheckRatios(map), .. CheckFlags(map), .. CheckRestrictions(map),
-        .. CheckPools(map),
+        .. CheckDown(map), .. CheckOrphans(map), .. CheckFull(map), .. CheckRatios(map, config), .. CheckFlags(map),
+        .. CheckRestrictions(map), .. CheckPools(map), .. CheckNetwork(map, config),
     ];
 
     /// <summary>The flags that <c>status</c> shows; null when none is set.</summary>
@@ -74,6 +76,31 @@ internal static class OsdHealth
         }
     }
 
+    // Ceph 16.2 lacks this check. Like 20.2, it skips OSDs that have only one address.
+    private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckNetwork(OsdMap map, ConfigSnapshot config)
+    {
+        var text = config.FindSet("public_network") ?? "";
+        CapNetwork[] networks =
+            [.. text.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Select(static word => new CapNetwork(word))];
+        if (networks.Length == 0 || map.Daemons.RequireOsdRelease < Release.Tentacle)
+        {
+            yield break;
+        }
+
+        bool IsInside(EntityAddress address) => networks.Any(network => network.Contains(address.EndPoint?.Address));
+        var detail = Enumerable.Range(0, map.Client.MaxOsd)
+            .Where(map.IsUp)
+            .Where(osd => map.Client.ClientAddresses[osd].Addresses is [var first, var second, ..]
+                && !(IsInside(first) && IsInside(second)))
+            .Select(osd => $"osd.{osd}'s public address is not in '{text}' subnet")
+            .ToList();
+        if (detail.Count > 0)
+        {
+            var summary = $"{detail.Count} osds(s) {(detail.Count == 1 ? "is" : "are")} not reachable";
+            yield return new("OSD_UNREACHABLE", new HealthCheck(HealthSeverity.Error, summary, detail, detail.Count));
+        }
+    }
+
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckFull(OsdMap map)
     {
         foreach (var (bit, code, inSummary, inDetail, severity) in ((OsdState, string, string, string, HealthSeverity)[])
@@ -83,7 +110,9 @@ internal static class OsdHealth
             (OsdState.NearFull, "OSD_NEARFULL", "nearfull", "near full", HealthSeverity.Warning),
         ])
         {
-            var osds = Enumerable.Range(0, map.Client.MaxOsd).Where(osd => map.StateOf(osd).HasFlag(bit) && map.IsIn(osd)).ToList();
+            var osds = Enumerable.Range(0, map.Client.MaxOsd)
+                .Where(osd => map.StateOf(osd).HasFlag(bit) && map.IsUp(osd) && map.IsIn(osd))
+                .ToList();
             if (osds.Count > 0)
             {
                 string[] details = [.. osds.Select(osd => $"osd.{osd} is {inDetail}")];
@@ -93,12 +122,13 @@ internal static class OsdHealth
     }
 
     // OSDs raise each ratio to at least the one before it. Doing the same here makes the details show the effective values.
-    private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckRatios(OsdMap map)
+    private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckRatios(OsdMap map, ConfigSnapshot config)
     {
+        var failsafe = (float)config.Get(MonitorKeys.FailsafeFullRatio);
         (string Name, float Ratio)[] ratios =
         [
             ("nearfull_ratio", map.Daemons.NearFullRatio), ("backfillfull_ratio", map.Daemons.BackfillFullRatio),
-            ("full_ratio", map.Daemons.FullRatio), ("osd_failsafe_full_ratio", FailsafeFullRatio),
+            ("full_ratio", map.Daemons.FullRatio), ("osd_failsafe_full_ratio", failsafe > 1 ? failsafe / 100 : failsafe),
         ];
         List<string> detail = [];
         for (var i = 1; i < ratios.Length; i++)
@@ -123,7 +153,9 @@ internal static class OsdHealth
         if (ShownFlags(map) is { } flags)
         {
             var severity = map.Client.Flags.HasFlag(OsdMapFlags.Full) ? HealthSeverity.Error : HealthSeverity.Warning;
-            yield return new("OSDMAP_FLAGS", new HealthCheck(severity, $"{flags} flag(s) set", [], 0));
+
+            // With Ceph's count, a mute stays when a flag is unset, and is cleared when one is added.
+            yield return new("OSDMAP_FLAGS", new HealthCheck(severity, $"{flags} flag(s) set", [], flags.Length));
         }
     }
 

@@ -23,7 +23,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 public sealed class OsdMapService : PaxosService
 {
-    private const string MapSubscription = "osdmap";
+    internal const string MapSubscription = "osdmap";
     private const string CreationSubscription = "osd_pg_creates";
 
     private readonly MapDistributor _maps;
@@ -350,7 +350,7 @@ public sealed class OsdMapService : PaxosService
             return [];
         }
 
-        return OsdHealth.Check(map).Concat(ErasureCodeHealth.Check(map)).Concat(SettingsHealth.Check(map, Monitor.Config))
+        return OsdHealth.Check(map, Monitor.Config).Concat(ErasureCodeHealth.Check(map)).Concat(SettingsHealth.Check(map, Monitor.Config))
             .Concat(OsdReleases.Check(_writer));
     }
 

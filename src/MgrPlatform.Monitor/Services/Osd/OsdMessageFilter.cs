@@ -97,7 +97,7 @@ internal sealed class OsdMessageFilter(OsdMapService service, MapDistributor map
     {
         if (UpSenderOf(operation) is { } osd)
         {
-            liveness.OnBeacon(osd);
+            liveness.OnBeacon(osd, beacon);
             trimFloor.Record(Map, osd, beacon);
             if (Map.Daemons.ExtraInfos[osd].LastPurgedSnapsScrub < beacon.LastPurgedSnapsScrub)
             {

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Maintains the fullness flags of pools, by which clients pause their writes. A pool is as full as the fullest OSD on which its
+/// Maintains the fullness flags of pools, by which clients pause their writes. A pool is as full as the fullest up OSD on which its
 /// rule can place data. Pure.
 /// </summary>
 internal static class PoolFullness
@@ -28,7 +28,9 @@ internal static class PoolFullness
             var state = OsdState.None;
             if (anyIsFull && !byRule.TryGetValue(pool.CrushRule, out state))
             {
-                state = DevicesOf(map.Crush, pool).Where(map.IsIn).Aggregate(OsdState.None, (bits, osd) => bits | map.StateOf(osd));
+                state = DevicesOf(map.Crush, pool)
+                    .Where(osd => map.IsUp(osd) && map.IsIn(osd))
+                    .Aggregate(OsdState.None, (bits, osd) => bits | map.StateOf(osd));
                 byRule[pool.CrushRule] = state;
             }
 

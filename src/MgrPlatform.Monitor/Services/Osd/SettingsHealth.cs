@@ -55,7 +55,7 @@ internal static class SettingsHealth
             var flags = string.Join(", ", unscrubbed.Select(static one => one.flag).Distinct().OrderDescending(StringComparer.Ordinal));
             yield return new("POOL_SCRUB_FLAGS", new HealthCheck(
                 HealthSeverity.Ok, $"Some pool(s) have the {flags} flag(s) set",
-                [.. unscrubbed.Select(static one => $"Pool {one.Name} has {one.flag} flag")], unscrubbed.Count));
+                [.. unscrubbed.Select(static one => $"Pool {one.Name} has {one.flag} flag")], 0));
         }
     }
 }

@@ -34,6 +34,8 @@ public sealed class DerivedMdsFieldsTests : MdsScenario
         AssertQuiesceDatabase(12, [12]);
 
         Pass(1);
+        Beacon(13, MdsState.Reconnect);
+        Beacon(13, MdsState.Rejoin);
         Beacon(13, MdsState.Active);
         AssertQuiesceDatabase(13, [12, 13]);
     }

@@ -1,8 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Osd;
-using MgrPlatform.Monitor.Store;
-using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Messages.Fs;
@@ -127,13 +125,7 @@ public sealed class MdsGuardTests : MdsScenario
     [Fact]
     public void A_frozen_daemon_from_a_converted_store_is_not_replaced()
     {
-        var frozen = new PendingFsMap(Map, () => Leader.Context.Now);
-        frozen.ChangeMds(Active, static info => info with { Flags = 1 });
-        Leader.Store.Apply(new MonitorTransaction()
-            .Put(Service.Name, frozen.Epoch, WireWriter.Encode(frozen.Map))
-            .Put(Service.Name, "last_committed", frozen.Epoch));
-        Service.Refresh();
-        Service.BeginLeading();
+        Rewrite(static map => map.ChangeMds(Active, static info => info with { Flags = 1 }));
 
         Pass(20, Second);
 

@@ -1,6 +1,7 @@
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Fs;
@@ -53,6 +54,19 @@ public abstract class MdsScenario
 
     protected void Set(string variable, string value) =>
         Assert.Equal(0, Leader.Command("fs set", ("fs_name", "cephfs"), ("var", variable), ("val", value)).Code);
+
+    /// <summary>Stores the next epoch as another release or a conversion would have left it.</summary>
+    private protected void Rewrite(Action<PendingFsMap> change)
+    {
+        var service = Leader.Service<FsMapService>();
+        var next = new PendingFsMap(Map, () => Leader.Context.Now);
+        change(next);
+        Leader.Store.Apply(new MonitorTransaction()
+            .Put(service.Name, next.Epoch, WireWriter.Encode(next.Map))
+            .Put(service.Name, "last_committed", next.Epoch));
+        service.Refresh();
+        service.BeginLeading();
+    }
 
     private protected IReadOnlyList<Message> Boot(ulong gid, string name, int port = 6800, CompatSet? compat = null)
     {

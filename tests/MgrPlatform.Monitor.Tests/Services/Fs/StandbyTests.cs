@@ -88,7 +88,7 @@ public sealed class StandbyTests : MdsScenario
         Assert.Equal(11ul, Fs.Up[0]);
 
         MakeFilesystem("later", "meta2", "data2");
-        Beacon(12, MdsState.Standby);
+        Beacon(12, MdsState.Creating);
         Assert.Equal(2, PendingFsMap.Find(Map, 12)!.JoinFilesystem);
     }
 
