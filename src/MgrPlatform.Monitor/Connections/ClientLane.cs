@@ -15,4 +15,7 @@ internal sealed class ClientLane(long id)
 
     /// <summary>True while the client waits because the limit for all clients together is reached.</summary>
     public bool IsBlocked { get; set; }
+
+    /// <summary>The unsent bytes after the last message that found the client keeping up. Only the loop uses it.</summary>
+    public long AdmittedBytes { get; set; }
 }

@@ -21,6 +21,7 @@ internal sealed class MonitorConnections(
 {
     private const ushort HighPriority = 196;
     private const long MaxUnsentToManager = 1024L * 1024 * 1024;
+    private const long CongestedAt = 1024 * 1024;
     private static readonly EntityName Monitors = new(EntityType.Monitor, "");
 
     private readonly ConcurrentDictionary<long, PeerConnection> _clients = [];
@@ -40,13 +41,24 @@ internal sealed class MonitorConnections(
     /// <summary>Sets the endpoint. Must be called before any connection is opened or accepted.</summary>
     public void Use(MessengerEndpoint endpoint) => _endpoint = endpoint;
 
+    public bool IsCongested(long client) => _clients.TryGetValue(client, out var connection) && connection.UnsentBytes >= CongestedAt;
+
     public void Send(MonitorEffect.Send effect)
     {
-        if (_clients.TryGetValue(effect.Connection, out var connection)
-            && !Queue(connection, effect.Message, effect.TransactionId)
-            && !SendToManagerOverLimit(connection, effect))
+        if (!_clients.TryGetValue(effect.Connection, out var connection) || connection.Tag is not ClientLane lane)
+        {
+            return;
+        }
+
+        var unsent = connection.UnsentBytes;
+        if (!Queue(connection, effect.Message, effect.TransactionId)
+            && !(unsent < Allowance(connection, lane) && connection.SendOverByteLimit(effect.Message, effect.TransactionId)))
         {
             connection.CutOff("the peer is not reading its messages");
+        }
+        else if (unsent < CongestedAt)
+        {
+            lane.AdmittedBytes = connection.UnsentBytes;
         }
     }
 
@@ -256,13 +268,11 @@ internal sealed class MonitorConnections(
     }
 
     /// <summary>
-    /// Lets a manager exceed the outbox's byte limit. A starting manager gets all module keys in one message, between its maps. A
-    /// few stored packages exceed a client's limit, and the manager would be disconnected at every attempt.
+    /// Below this many unsent bytes, a client may exceed the outbox's limit. A client that keeps up gets one message of any size, such
+    /// as all keys of a prefix, which the protocol cannot split. A manager gets several, because its updates are never deferred.
     /// </summary>
-    private static bool SendToManagerOverLimit(PeerConnection connection, MonitorEffect.Send effect) =>
-        connection.Peer?.Identity?.Name.Type == EntityType.Manager
-        && connection.UnsentBytes < MaxUnsentToManager
-        && connection.SendOverByteLimit(effect.Message, effect.TransactionId);
+    private static long Allowance(PeerConnection connection, ClientLane lane) =>
+        connection.Peer?.Identity?.Name.Type == EntityType.Manager ? MaxUnsentToManager : lane.AdmittedBytes + CongestedAt;
 
     private bool Queue(PeerConnection connection, Message message, ulong transactionId)
     {

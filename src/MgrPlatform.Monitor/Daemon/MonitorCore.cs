@@ -310,6 +310,7 @@ public sealed class MonitorCore
                 service.Tick();
             }
 
+            _proposals.CheckTrimming();
             return;
         }
 
@@ -337,6 +338,7 @@ public sealed class MonitorCore
         var due = Earlier(_nextTick, _proposals.Due);
         due = Earlier(due, _backlogSince);
         due = Earlier(due, _managers.WakeAt);
+        due = Earlier(due, _subscriptions.WakeAt);
         if (_monitor.IsInQuorum)
         {
             foreach (var service in _monitor.Services)

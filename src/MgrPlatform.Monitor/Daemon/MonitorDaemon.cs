@@ -110,6 +110,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 
     bool ILoopPressure.HasMonitorInputs => _inputs.Reader.Count > 0;
 
+    bool ILoopPressure.IsCongested(long connection) => _connections.IsCongested(connection);
+
     /// <summary>Opens the store, starts listening, and starts the loop.</summary>
     /// <exception cref="MonitorStoreException">
     /// The store is missing or belongs to another monitor, or its disk is nearly full.

@@ -21,6 +21,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
     private long _lastTicket;
     private long _pendingBytes;
     private long _pendingPacedBytes;
+    private bool _isTrimDue;
 
     /// <summary>
     /// When the next proposal is due; null if none is. Replies that have no state change are due at once if no proposal is in
@@ -30,7 +31,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
     {
         get
         {
-            if (_withoutChange.Count > 0 && _inFlight.Count == 0)
+            if ((_withoutChange.Count > 0 || _isTrimDue) && _inFlight.Count == 0)
             {
                 return TimeSpan.Zero;
             }
@@ -83,6 +84,9 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
     /// <summary>Called when this monitor has become the leader and has recovered all committed values.</summary>
     public void BeginLeading() => replies.BeginLeading();
 
+    /// <summary>Called with every tick, so that a service's old versions are also trimmed while it commits nothing.</summary>
+    public void CheckTrimming() => _isTrimDue = monitor.PaxosServices.Any(static service => service.CanTrim);
+
     /// <summary>Builds and returns the next proposal, or null if none is due.</summary>
     public (long Ticket, MonitorTransaction Value)? Take()
     {
@@ -108,6 +112,14 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
             {
                 proposal.Waiters.AddRange(waiters);
             }
+        }
+
+        var trimmed = _isTrimDue ? monitor.PaxosServices.Where(static service => service.CanTrim).ToList() : [];
+        _isTrimDue = false;
+        trimmed.ForEach(service => service.EncodeTrim(transaction));
+        if (services.Count == 0 && proposal.Waiters.Count == 0 && trimmed.Count == 0)
+        {
+            return null; // The versions that were to be trimmed are needed again.
         }
 
         replies.Encode(transaction, [.. proposal.Waiters.Select(static waiter => waiter.Reply).OfType<RecordedReply>()]);
@@ -147,6 +159,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache replies)
 
         var waiters = monitor.PaxosServices.Where(_pendingWaiters.ContainsKey).SelectMany(service => _pendingWaiters[service])
             .Concat(_withoutChange).ToList();
+        _isTrimDue = false;
         _pendingWaiters.Clear();
         _withoutChange.Clear();
         _pendingBytes = 0;

@@ -2,6 +2,7 @@ using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
@@ -11,6 +12,13 @@ namespace MgrPlatform.Monitor.Dispatch;
 internal sealed class SubscriptionDispatcher(MonitorContext monitor)
 {
     private const int SubscriptionLimit = 256;
+
+    private static readonly TimeSpan CongestionInterval = TimeSpan.FromMilliseconds(10);
+
+    private TimeSpan _checkCongestedAt;
+
+    /// <summary>When to check whether the congested clients have read their messages.</summary>
+    public TimeSpan? WakeAt => monitor.CongestedUpdates.IsEmpty ? null : _checkCongestedAt;
 
     /// <summary>True if deferred updates can be sent now.</summary>
     public bool HasBacklog => monitor.IsReadable && !monitor.DeferredUpdates.IsEmpty;
@@ -37,13 +45,13 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
             }
 
             var subscription = session.Subscribe(what, wanted.Start, wanted.Flags.HasFlag(SubscriptionFlags.Once));
-            if (monitor.IsReadable)
-            {
-                Update(session, subscription);
-            }
-            else
+            if (!monitor.IsReadable)
             {
                 monitor.DeferredUpdates.Add(session, subscription);
+            }
+            else if (ServiceOf(subscription) is { } service)
+            {
+                monitor.UpdateOrDefer(service, session, subscription);
             }
         }
     }
@@ -67,14 +75,12 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
     /// </summary>
     public void SendDeferred()
     {
-        while (monitor.IsReadable && monitor.DeferredUpdates.Take() is { } session)
-        {
-            foreach (var subscription in session.Subscriptions.Values.Where(static subscription => subscription.IsDeferred).ToList())
-            {
-                subscription.IsDeferred = false;
-                Update(session, subscription);
-            }
+        ResumeCongested();
 
+        // A session that is queued again for its next piece waits for the next step, when the driver knows what is unsent.
+        for (var left = monitor.DeferredUpdates.Count; left > 0 && monitor.IsReadable; left--)
+        {
+            Serve(monitor.DeferredUpdates.Take()!);
             if (monitor.Budget.IsSpent)
             {
                 return;
@@ -82,8 +88,49 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
         }
     }
 
-    private void Update(MonitorSession session, SessionSubscription subscription) =>
-        monitor.Services.FirstOrDefault(service => service.Offers(subscription.What))?.Update(session, subscription);
+    private void Serve(MonitorSession session)
+    {
+        foreach (var subscription in DeferredOf(session))
+        {
+            if (monitor.AwaitsReader(session, subscription))
+            {
+                monitor.CongestedUpdates.Add(session, subscription);
+                continue;
+            }
+
+            subscription.IsDeferred = false;
+            subscription.IsCatchingUp = false;
+            ServiceOf(subscription)?.Update(session, subscription);
+            if (monitor.Budget.IsSpent)
+            {
+                Requeue(session);
+                return;
+            }
+        }
+    }
+
+    private void Requeue(MonitorSession session) =>
+        DeferredOf(session).ForEach(subscription => monitor.DeferredUpdates.Add(session, subscription));
+
+    private void ResumeCongested()
+    {
+        if (monitor.Elapsed < _checkCongestedAt)
+        {
+            return;
+        }
+
+        _checkCongestedAt = monitor.Elapsed + CongestionInterval;
+        while (monitor.CongestedUpdates.Take() is { } session)
+        {
+            Requeue(session);
+        }
+    }
+
+    private static List<SessionSubscription> DeferredOf(MonitorSession session) =>
+        [.. session.Subscriptions.Values.Where(static subscription => subscription.IsDeferred)];
+
+    private MonitorService? ServiceOf(SessionSubscription subscription) =>
+        monitor.Services.FirstOrDefault(service => service.Offers(subscription.What));
 
     private static bool MaySubscribe(MonitorSession session, string what)
     {

@@ -4,7 +4,7 @@ namespace MgrPlatform.Monitor.Services;
 
 /// <summary>
 /// The sessions with deferred subscription updates. An update is deferred if the state is not readable or the step's budget is
-/// spent. Each session is queued only once.
+/// spent, or if the client is behind. Each session is queued only once.
 /// </summary>
 internal sealed class DeferredSubscriptions
 {
@@ -12,6 +12,8 @@ internal sealed class DeferredSubscriptions
     private readonly Queue<long> _order = [];
 
     public bool IsEmpty => _sessions.Count == 0;
+
+    public int Count => _sessions.Count;
 
     public void Add(MonitorSession session, SessionSubscription subscription)
     {

@@ -8,4 +8,7 @@ public interface ILoopPressure
 
     /// <summary>More messages from other monitors are queued. One of them may be a heartbeat.</summary>
     bool HasMonitorInputs { get; }
+
+    /// <summary>Whether a client has yet to read much of what earlier steps have sent it.</summary>
+    bool IsCongested(long connection);
 }

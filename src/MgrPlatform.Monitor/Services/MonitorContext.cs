@@ -51,6 +51,9 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 
     internal DeferredSubscriptions DeferredUpdates { get; } = new();
 
+    /// <summary>The updates that wait until their clients have read the earlier ones.</summary>
+    internal DeferredSubscriptions CongestedUpdates { get; } = new();
+
     /// <summary>True after <c>quorum exit</c>. The monitor then neither receives nor sends quorum messages.</summary>
     internal bool IsWithdrawn { get; set; }
 
@@ -235,18 +238,39 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     {
         foreach (var (session, subscription) in _subscribers.Find(name => service.Offers(name) && which?.Invoke(name) != false))
         {
-            // A manager's updates are never deferred: it must see a change before the reply to a later command. There are few
-            // managers.
-            if (Budget.IsSpent && session.Name.Type != EntityType.Manager)
-            {
-                DeferredUpdates.Add(session, subscription);
-            }
-            else
-            {
-                service.Update(session, subscription);
-            }
+            UpdateOrDefer(service, session, subscription);
         }
     }
+
+    internal void UpdateOrDefer(MonitorService service, MonitorSession session, SessionSubscription subscription)
+    {
+        if (AwaitsReader(session, subscription))
+        {
+            CongestedUpdates.Add(session, subscription);
+        }
+        else if (Budget.IsSpent && session.Type != EntityType.Manager)
+        {
+            DeferredUpdates.Add(session, subscription);
+        }
+        else
+        {
+            service.Update(session, subscription);
+        }
+    }
+
+    /// <summary>Queues the rest of a history, from version <paramref name="next"/> on.</summary>
+    internal void ContinueLater(MonitorSession session, SessionSubscription subscription, ulong next)
+    {
+        subscription.Next = next;
+        subscription.IsCatchingUp = true;
+        DeferredUpdates.Add(session, subscription);
+    }
+
+    // Unless it is still catching up, a manager must see a change before the reply to a later command. There are few managers.
+    internal bool AwaitsReader(MonitorSession session, SessionSubscription subscription) =>
+        (session.Type != EntityType.Manager || subscription.IsCatchingUp) && IsCongested(session);
+
+    internal bool IsCongested(MonitorSession session) => Budget.Pressure?.IsCongested(session.Connection) == true;
 
     /// <summary>Closes the connection of a client of this monitor.</summary>
     public void Close(MonitorSession session, string reason)
@@ -307,6 +331,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         }
 
         DeferredUpdates.Remove(connection);
+        CongestedUpdates.Remove(connection);
         foreach (var name in session.Subscriptions.Keys)
         {
             _subscribers.Remove(name, session);

@@ -37,6 +37,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     private bool _isUrgent;
     private Func<string, IEnumerable<string>>? _changedKeys;
     private bool _isLoaded;
+    private ulong _proposedFirst;
 
     /// <summary>The service's store prefix, as in Ceph: <c>osdmap</c>, <c>mdsmap</c>, <c>logm</c> and so on.</summary>
     public string Name { get; } = name;
@@ -52,6 +53,9 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     public bool IsWriteable => Monitor.IsWriteable && HasPending;
 
     internal bool HasPending { get; private set; }
+
+    /// <summary>Whether enough old versions can be erased. False while an earlier trim is in flight.</summary>
+    internal bool CanTrim => IsWriteable && FindTrimEnd() is not null;
 
     /// <summary>When the pending state should be proposed, on the monotonic clock; null if it has no changes.</summary>
     internal TimeSpan? ProposeAt => _changedAt switch
@@ -260,6 +264,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
 
     internal void EndLeading()
     {
+        _proposedFirst = 0;
         HasPending = false;
         _changedAt = null;
         _isUrgent = false;
@@ -293,22 +298,38 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         }
     }
 
-    private void EncodeTrim(MonitorTransaction transaction)
+    internal void EncodeTrim(MonitorTransaction transaction)
     {
-        var keepFrom = Math.Min(TrimTo(), LastCommitted);
-        if (FirstCommitted == 0 || keepFrom < FirstCommitted + Math.Max(1, Monitor.Config.Get(MonitorKeys.TrimMin)))
+        if (FindTrimEnd() is not { } end)
         {
             return;
         }
 
-        var count = Monitor.Config.Get(MonitorKeys.TrimMax) is > 0 and < MaxTrimCount and var configured ? configured : MaxTrimCount;
-        var end = Math.Min(keepFrom, FirstCommitted + count);
         for (var version = FirstCommitted; version < end; version++)
         {
             Trim(transaction, version);
         }
 
         transaction.Put(Name, FirstCommittedKey, end);
+        _proposedFirst = end;
+    }
+
+    private ulong? FindTrimEnd()
+    {
+        // A second trim from the same start could end earlier, and so move first_committed back to an erased version.
+        if (FirstCommitted == 0 || _proposedFirst > FirstCommitted)
+        {
+            return null;
+        }
+
+        var keepFrom = Math.Min(TrimTo(), LastCommitted);
+        if (keepFrom < FirstCommitted + Math.Max(1, Monitor.Config.Get(MonitorKeys.TrimMin)))
+        {
+            return null;
+        }
+
+        var count = Monitor.Config.Get(MonitorKeys.TrimMax) is > 0 and < MaxTrimCount and var configured ? configured : MaxTrimCount;
+        return Math.Min(keepFrom, FirstCommitted + count);
     }
 
     private static string FullKey(ulong version) => FullKey(MonitorTransaction.Version(version));

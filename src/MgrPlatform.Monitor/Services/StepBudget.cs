@@ -15,6 +15,12 @@ internal sealed class StepBudget
     /// <summary>Writing to a socket costs about as much as encrypting this many bytes.</summary>
     public const long BytesPerMessage = 8 * 1024;
 
+    /// <summary>A piece of a history, such as missed OSD maps, ends with the version that reaches this size.</summary>
+    public const long BytesPerPiece = 1024 * 1024;
+
+    /// <summary>The most versions in one piece. It is the default of Ceph's <c>osd_map_message_max</c>.</summary>
+    public const int VersionsPerPiece = 40;
+
     private long? _left;
 
     public ILoopPressure? Pressure { get; set; }

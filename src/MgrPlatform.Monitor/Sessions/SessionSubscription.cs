@@ -17,4 +17,7 @@ public sealed class SessionSubscription(string what, ulong next, bool isOnce)
 
     /// <summary>Whether an update is queued for a later step.</summary>
     internal bool IsDeferred { get; set; }
+
+    /// <summary>Whether the deferred update is the next piece of a history.</summary>
+    internal bool IsCatchingUp { get; set; }
 }

@@ -21,9 +21,10 @@ public sealed class ReplyLimitTests
     private readonly MemoryTransport _network = new();
 
     [Theory]
-    [InlineData(EntityType.Manager, true)]
-    [InlineData(EntityType.Client, false)]
-    public async Task Only_a_manager_may_have_more_queued_than_the_limit(EntityType keyType, bool staysConnected)
+    [InlineData(EntityType.Manager, Limit, true)]
+    [InlineData(EntityType.Client, Limit, false)]
+    [InlineData(EntityType.Client, 10, true)]
+    public async Task Only_a_manager_may_exceed_the_limit_with_more_than_one_message(EntityType keyType, int otherSize, bool staysConnected)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -46,9 +47,10 @@ public sealed class ReplyLimitTests
         Assert.True(inbox.TryTake(out var input));
         var ready = Assert.IsType<MonitorInput.ClientReady>(input);
 
-        var keys = new MKVData(1, "mgr/", Incremental: false, new Dictionary<string, byte[]?> { ["mgr/package"] = new byte[Limit] });
         for (var i = 0; i < Messages; i++)
         {
+            var value = new byte[i == 1 ? 4 * Limit : otherSize];
+            var keys = new MKVData(1, "mgr/", Incremental: false, new Dictionary<string, byte[]?> { ["mgr/package"] = value });
             connections.Send(new MonitorEffect.Send(ready.Connection, keys, 0, ready.Peer.Features));
         }
 

@@ -235,5 +235,7 @@ public sealed class OsdStormTests
         public bool IsStepOverdue => true;
 
         public bool HasMonitorInputs => true;
+
+        public bool IsCongested(long connection) => false;
     }
 }

@@ -75,5 +75,7 @@ public sealed class SlowReadTests
         public bool IsStepOverdue => false;
 
         public bool HasMonitorInputs => false;
+
+        public bool IsCongested(long connection) => false;
     }
 }

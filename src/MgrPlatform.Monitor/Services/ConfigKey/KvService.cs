@@ -54,6 +54,7 @@ public sealed class KvService(MonitorContext monitor) : PaxosService(monitor, "k
             return;
         }
 
+        Monitor.Budget.Charge(values.Sum(static entry => (long)entry.Key.Length + (entry.Value?.Length ?? 0)));
         Monitor.Deliver(session, subscription, new MKVData(LastCommitted, prefix, isIncremental, values), LastCommitted);
     }
 

@@ -17,6 +17,7 @@ public sealed class LogService : PaxosService
     private const byte EntriesVersion = 1;
     private const int EntriesPerVersion = 4096;
     private const int MaxLineLength = 64 * 1024;
+    private const int EntryOverhead = 128; // About the size of an entry without its text.
 
     private readonly List<LogEntry> _pending = [];
     private readonly List<LogEntry> _ownEntries = [];
@@ -51,9 +52,20 @@ public sealed class LogService : PaxosService
         }
 
         TryLevel(subscription.What[SubscriptionPrefix.Length..], out var level);
-        for (var version = Math.Max(subscription.Next, FirstCommitted); version <= LastCommitted && version > 0; version++)
+        var first = Math.Max(subscription.Next, FirstCommitted);
+        var room = StepBudget.BytesPerPiece;
+        for (var version = first; version <= LastCommitted; version++)
         {
+            if (room <= 0 || version - first == StepBudget.VersionsPerPiece)
+            {
+                Monitor.ContinueLater(session, subscription, version);
+                return;
+            }
+
             var entries = Entries(version).Where(entry => entry.Level >= level).ToList();
+            var size = entries.Sum(static entry => (long)entry.Message.Length + EntryOverhead);
+            room -= size;
+            Monitor.Budget.Charge(size);
             if (entries.Count > 0)
             {
                 Monitor.Deliver(session, subscription, new MLog(version, Monitor.Fsid, entries), version);

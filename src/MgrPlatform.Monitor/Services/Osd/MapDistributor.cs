@@ -3,6 +3,7 @@ using System.Globalization;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Osd;
@@ -16,7 +17,8 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal sealed class MapDistributor(OsdMapService service)
 {
-    private const int EpochsInOneMessage = 40;
+    // Ceph's INCSUBOSDMAP. A client with this feature subscribes again if one message did not bring it up to date.
+    private const Features AsksForMore = (Features)(1 << 10);
     private const int NotifiedAtOnce = 2;
     private const ulong CachedEpochs = 8;
 
@@ -47,48 +49,39 @@ internal sealed class MapDistributor(OsdMapService service)
 
         foreach (var session in NextOf(osds))
         {
-            Monitor.Send(session, MapsFrom(Map.Epoch).First());
+            Monitor.Send(session, MapsFrom(Map.Epoch));
         }
     }
 
+    /// <summary>Sends the next piece of the history. The rest follows as the client reads it, unless the client asks for it.</summary>
     public void Deliver(MonitorSession session, SessionSubscription subscription)
     {
-        var messages = MapsFrom(subscription.Next).ToList();
-        foreach (var message in messages.SkipLast(1))
+        var message = MapsFrom(subscription.Next);
+        var last = message.Incrementals.Keys.Concat(message.Maps.Keys).Max();
+        if (last == service.LastCommitted || (subscription.IsOnce && message.Maps.Count == 0 && session.Features.HasFlag(AsksForMore)))
         {
-            Monitor.Send(session, message);
+            Monitor.Deliver(session, subscription, message, last);
+            return;
         }
 
-        Monitor.Deliver(session, subscription, messages[^1], service.LastCommitted);
+        Monitor.Send(session, message);
+        Monitor.ContinueLater(session, subscription, last + 1);
     }
 
-    /// <summary>The incrementals from epoch <paramref name="next"/> on, or the newest full map if that is 0.</summary>
-    public IEnumerable<MOSDMap> MapsFrom(ulong next)
+    /// <summary>
+    /// One piece of the incrementals from epoch <paramref name="next"/> on. For epoch 0 it is the newest full map instead, and for a
+    /// trimmed epoch the oldest.
+    /// </summary>
+    public MOSDMap MapsFrom(ulong next)
     {
-        if (next == 0)
+        var none = ReadOnlyDictionary<uint, byte[]>.Empty;
+        if (next >= service.FirstCommitted)
         {
-            yield return MapMessage(ReadOnlyDictionary<uint, byte[]>.Empty, Only(service.LastCommitted, ReadFull(service.LastCommitted)));
-            yield break;
+            return MapMessage(ReadPiece(next, service.LastCommitted, ReadIncremental), none);
         }
 
-        if (next < service.FirstCommitted)
-        {
-            yield return MapMessage(
-                ReadOnlyDictionary<uint, byte[]>.Empty, Only(service.FirstCommitted, service.GetFull(service.FirstCommitted)));
-            next = service.FirstCommitted + 1;
-        }
-
-        while (next <= service.LastCommitted)
-        {
-            var changes = new SortedDictionary<uint, byte[]>();
-            var end = Math.Min(service.LastCommitted, next + EpochsInOneMessage - 1);
-            for (; next <= end; next++)
-            {
-                changes[(uint)next] = ReadIncremental(next) ?? throw new MonitorStoreException($"the store has no {service.Name}/{next}");
-            }
-
-            yield return MapMessage(changes, ReadOnlyDictionary<uint, byte[]>.Empty);
-        }
+        var epoch = next == 0 ? service.LastCommitted : service.FirstCommitted;
+        return MapMessage(none, ReadPiece(epoch, epoch, ReadFull));
     }
 
     /// <summary>Replies with the epochs from <paramref name="next"/> on. If there are none, the request gets no reply.</summary>
@@ -122,19 +115,18 @@ internal sealed class MapDistributor(OsdMapService service)
             return;
         }
 
-        var messages = MapsFrom(next).ToList();
-        if (messages.Count > 1 && operation.Route is not null)
+        var session = operation.Session;
+        if (!Monitor.IsCongested(session))
         {
-            Monitor.Reply(operation, MapsFrom(0).First()); // A forwarded request can have only one reply, so send the newest full map.
+            Monitor.Reply(operation, MapsFrom(next)); // The message names the newest epoch, and the OSD subscribes to the rest.
             return;
         }
 
-        // Send the oldest first, because an OSD ignores maps that do not follow its own.
-        Monitor.Reply(operation, messages[0]);
-        foreach (var message in messages.Skip(1))
-        {
-            Monitor.Send(operation.Session, message);
-        }
+        // An OSD that is far behind can send many requests that each need the same maps. One later update serves them all.
+        Monitor.NoReply(operation);
+        var subscription = session.Subscriptions.GetValueOrDefault(OsdMapService.MapSubscription)
+            ?? session.Subscribe(OsdMapService.MapSubscription, next, isOnce: true);
+        Monitor.CongestedUpdates.Add(session, subscription);
     }
 
     // Sends as many maps as are available and fit in one message. A client that needs more asks again.
@@ -147,8 +139,8 @@ internal sealed class MapDistributor(OsdMapService service)
             return;
         }
 
-        var maps = Epochs(wanted.FullFirst, wanted.FullLast, ReadFull, EpochsInOneMessage);
-        var changes = Epochs(wanted.ChangesFirst, wanted.ChangesLast, ReadIncremental, EpochsInOneMessage - maps.Count);
+        var maps = ReadPiece(wanted.FullFirst, wanted.FullLast, ReadFull);
+        var changes = ReadPiece(wanted.ChangesFirst, wanted.ChangesLast, ReadIncremental, StepBudget.VersionsPerPiece - maps.Count);
         Monitor.Reply(operation, MapMessage(changes, maps));
     }
 
@@ -169,13 +161,17 @@ internal sealed class MapDistributor(OsdMapService service)
         }
     }
 
-    private SortedDictionary<uint, byte[]> Epochs(uint first, uint last, Func<ulong, byte[]?> read, int max)
+    private SortedDictionary<uint, byte[]> ReadPiece(
+        ulong first, ulong last, Func<ulong, byte[]?> read, int max = StepBudget.VersionsPerPiece)
     {
         var found = new SortedDictionary<uint, byte[]>();
         var end = first == 0 ? 0 : Math.Min(last, service.LastCommitted);
-        for (var epoch = Math.Max(first, service.FirstCommitted); epoch <= end && found.Count < max; epoch++)
+        var room = StepBudget.BytesPerPiece;
+        for (var epoch = Math.Max(first, service.FirstCommitted); epoch <= end && found.Count < max && room > 0; epoch++)
         {
-            found[(uint)epoch] = read(epoch) ?? throw new MonitorStoreException($"the store has no epoch {epoch} of {service.Name}");
+            var bytes = read(epoch) ?? throw new MonitorStoreException($"the store has no epoch {epoch} of {service.Name}");
+            found[(uint)epoch] = bytes;
+            room -= bytes.Length;
         }
 
         return found;
@@ -225,7 +221,4 @@ internal sealed class MapDistributor(OsdMapService service)
             ReadOnlyDictionary<long, SnapInterval[]>.Empty);
         return message.WrittenFor(OsdReleases.Encoding(Map.Daemons.RequireOsdRelease));
     }
-
-    private SortedDictionary<uint, byte[]> Only(ulong epoch, byte[]? map) =>
-        new() { [(uint)epoch] = map ?? throw new MonitorStoreException($"the store has no {service.Name}/full_{epoch}") };
 }

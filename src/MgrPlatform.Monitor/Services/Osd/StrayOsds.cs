@@ -63,7 +63,7 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
                 && !_stopping.Contains(osd)
                 && Map.Client.ClientAddresses[osd].Equals(session.Addresses))
             {
-                Monitor.Send(session, maps.MapsFrom(Map.Epoch).First());
+                Monitor.Send(session, maps.MapsFrom(Map.Epoch));
             }
         }
 

@@ -82,7 +82,7 @@ public sealed class LaterPoolSettingsTests
     {
         _admin.Type(Upgrade);
 
-        var sent = new WireReader(MessageCodec.EncodeFront(new MapDistributor(Service).MapsFrom(0).Single(), client));
+        var sent = new WireReader(MessageCodec.EncodeFront(new MapDistributor(Service).MapsFrom(0), client));
 
         var map = new WireReader(MOSDMap.Decode(ref sent, MOSDMap.KindOf.Version).Maps.Values.Single()).Read<OsdMap>();
         Assert.Equal([version, version], map.Client.Pools.Values.Select(static pool => pool.StructVersion));
