@@ -14,6 +14,7 @@ export * from './documents.js';
 export * from './types/findings.js';
 export * from './types/metrics.js';
 export * from './types/placement.js';
+export * from './types/records.js';
 export * from './types/routes.js';
 export * from './types/schedules.js';
 export * from './types/jobs.js';

@@ -19,12 +19,10 @@ from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.findings import Finding, Findings, FindingsSection
 from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
-from mgrp_runtime.placement import (PlacementBucket, PlacementLimit, PlacementModel, PlacementOsd, PlacementPg, PlacementPool, ShardMove,
-                                    WhatIfResult, placement_model)
-from mgrp_runtime.previews import PreviewFailure, PreviewOsd, PreviewReason, PreviewResult, PreviewSpace, PreviewState, PreviewStep
-from mgrp_runtime.reviews import FixReview, ProposedFix
+from mgrp_runtime.placement import PlacementLimit, PlacementModel, PlacementPg, PlacementPool, ShardMove, WhatIfResult, placement_model
+from mgrp_runtime.records import (FixReview, PlacementBucket, PlacementOsd, PreviewFailure, PreviewOsd, PreviewReason, PreviewResult,
+                                  PreviewSpace, PreviewState, PreviewStep, PreviewUsage, ProposedFix, RuleLevel, RuleNeeds, RuleShortage)
 from mgrp_runtime.routes import Request, Response, call_route, route
-from mgrp_runtime.rule_needs import RuleLevel, RuleNeeds, RuleShortage
 from mgrp_runtime.schedules import ScheduleRun, cron, every, now
 from mgrp_runtime.tables import Column, Table
 
@@ -34,7 +32,7 @@ __all__ = [
     "PlacementBucket", "PlacementLimit", "PlacementModel", "PlacementOsd", "PlacementPg", "PlacementPool", "ShardMove", "WhatIfResult",
     "Finding", "Findings", "FindingsSection",
     "FixReview", "ProposedFix", "RuleLevel", "RuleNeeds", "RuleShortage",
-    "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep",
+    "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep", "PreviewUsage",
     "placement_model",
     "call_route", "cron", "every", "now", "parse_duration", "route",
     "Job", "JobStep", "job", "list_jobs", "start_job",

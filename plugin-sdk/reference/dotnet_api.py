@@ -98,5 +98,7 @@ def document_types() -> Iterator[Declaration]:
 def read() -> Api:
     api = {namespace: [found for path in sorted((SDK / "dotnet" / folder).glob("*.cs")) for found in declarations(path)]
            for namespace, folder in NAMESPACES.items()}
-    api[DOCUMENTS] += document_types()
+    for namespace, folder in NAMESPACES.items():
+        generated = sorted((SDK / "dotnet" / folder).glob("Generated/*.cs"))
+        api[namespace] += document_types() if namespace == DOCUMENTS else [found for path in generated for found in declarations(path)]
     return api

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 
@@ -9,8 +8,6 @@ namespace MgrPlatform.Plugins.Preview;
 /// <param name="isPlain">Whether they are for plain text, which has little room and may have no color.</param>
 internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
 {
-    public const string UsageMember = "osd_usage";
-
     /// <summary>Pinning is worth a mention if it leaves at most this share of the bytes.</summary>
     private const double MuchLess = 0.5;
 
@@ -39,16 +36,11 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
     private static bool AdvisesRecovery(PreviewReason reason) =>
         reason is { Remedy: not null, Code: "data_lost" or "inactive" or "not_recovered" or "degraded" or "unknown_sizes" };
 
-    private static ResultTable<JsonElement> UsageTable(JsonElement osds)
-    {
-        return ResultTable.Of(osds.EnumerateArray())
-            .Text("osd", static osd => $"osd.{osd.GetProperty("osd")}")
-            .Percent("before", static osd => Level(osd.GetProperty("before")), "Before")
-            .Percent("after", static osd => Level(osd.GetProperty("after")), "After")
-            .Text("state", static osd => osd.GetProperty("is_up").GetBoolean() ? "up" : "down", "State");
-
-        static double? Level(JsonElement level) => level.ValueKind == JsonValueKind.Number ? level.GetDouble() : null;
-    }
+    private static ResultTable<PreviewUsage> UsageTable(IEnumerable<PreviewUsage> osds) => ResultTable.Of(osds)
+        .Text("osd", static osd => $"osd.{osd.Osd}")
+        .Percent("before", static osd => osd.Before, "Before")
+        .Percent("after", static osd => osd.After, "After")
+        .Text("state", static osd => osd.IsUp ? "up" : "down", "State");
 
     private static string Count(long? count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
@@ -106,7 +98,7 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
             .Text("before", static row => row[1])
             .Text("after", static row => row[2]);
         yield return new() { Title = "Before and after", Table = comparison };
-        if (assessment.Json.TryGetProperty(UsageMember, out var osds))
+        if (assessment.OsdUsage is { } osds)
         {
             yield return new() { Title = "OSD usage after all backfill", Table = UsageTable(osds), Chart = "usage" };
         }

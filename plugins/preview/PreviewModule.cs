@@ -90,7 +90,7 @@ public sealed class PreviewModule : MgrModule
     /// <summary>The usage of every OSD is only for the chart, which the console requests in the same format.</summary>
     private static string ToJson(PreviewResult assessment)
     {
-        var members = assessment.Json.EnumerateObject().Where(static member => member.Name != AssessmentFindings.UsageMember);
+        var members = assessment.Json.EnumerateObject().Where(static member => member.Name != "osd_usage");
         return "{" + string.Join(',', members) + "}\n";
     }
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement.Assessments;
 using MgrPlatform.Placement.Reviews;
 using MgrPlatform.PluginSdk;
@@ -82,7 +82,7 @@ public sealed class ClusterPlacement(OsdMapHistory maps, Func<IPgStatistics>? st
     }
 
     public void WriteAssessment(Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken) =>
-        new AssessmentWriter(json).Write(Assessment.Of(LoadBaseline(), request, cancellationToken), request.ListsOsds);
+        json.WriteValue(AssessmentResult.Of(Assessment.Of(LoadBaseline(), request, cancellationToken), request.ListsOsds));
 
     public void WriteFixReviews(Utf8JsonWriter json, IReadOnlyList<FixRequest> fixes, bool isThorough, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement.Copies;
 using MgrPlatform.Placement.Rules;
 using MgrPlatform.Wire.Maps.Crush;
@@ -29,9 +30,9 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
         // The pools come first, because writing them collects the rules and the states.
         json.WriteObjects("pools", _map.Client.Pools.Keys.Order(), WritePool);
         json.WriteObjects("rules", _rules, rule => WriteRule(rule.Value, rule.Key.Size, rule.Key.WeightSet));
-        json.WriteObjects("osds", _projection.Osds, WriteOsd);
+        json.WriteObjects("osds", _projection.Osds, osd => DescribeOsd(osd).WriteMembers(json));
         var items = _tree.Roots().SelectMany(root => _tree.Below(root.Id).Prepend(root.Id)).Distinct();
-        json.WriteObjects("buckets", items.Select(_tree.BucketOf).OfType<CrushBucket>(), WriteBucket);
+        json.WriteObjects("buckets", items.Select(_tree.BucketOf).OfType<CrushBucket>(), item => DescribeBucket(item).WriteMembers(json));
         json.WriteStartArray("states");
         foreach (var name in _states.Values)
         {
@@ -86,7 +87,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
 
         json.WriteStartArray();
         json.WriteNumberValue(StateIndex(reports.Find(pg.Seed), cursor.Up));
-        json.WriteOptional(bytes);
+        json.WriteValue(bytes);
         json.WriteIds(mapped);
         var hasOneList = mapped.SequenceEqual(cursor.Crush) && mapped.SequenceEqual(cursor.Up) && mapped.SequenceEqual(acting);
         var needsStatus = !status.ServesIo || (bytes is not null && status.Copies != mapped.Length);
@@ -103,7 +104,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
         if (needsStatus)
         {
             json.WriteBooleanValue(status.ServesIo);
-            json.WriteOptional(bytes is null ? null : status.Copies);
+            json.WriteValue(bytes is null ? null : status.Copies);
         }
 
         json.WriteEndArray();
@@ -141,43 +142,42 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
         });
         if (rule.Source is { } source)
         {
-            new NeedsWriter(json, _map, new RuleAnalysis(_tree.Map, source, size), weightSet).Write();
+            json.WritePropertyName("needs");
+            json.WriteValue(new NeedsFinder(_map, new RuleAnalysis(_tree.Map, source, size), weightSet).Find());
         }
     }
 
-    private void WriteOsd(int osd)
+    private PlacementOsdData DescribeOsd(int osd)
     {
         var account = usage.Find(osd)!;
         _isComplete &= account.Size is not null || !_map.IsUp(osd) || !_map.IsIn(osd);
-        json.WriteNumber("id", osd);
-        json.WriteBoolean("is_up", _map.IsUp(osd));
-        json.WriteBoolean("is_in", _map.IsIn(osd));
-        json.WriteNumber("reweight", _map.WeightOf(osd) / UnitWeight);
-        json.WriteNumber("crush_weight", _tree.WeightOf(osd) / UnitWeight);
-        json.WriteString("device_class", _tree.ClassOf(osd));
-        json.WriteSize("size", account.Size);
-        json.WriteSize("used", account.Used);
-        json.WriteSize("projected", _projection.Used(osd));
-        json.WriteSize("fixed", account.Fixed);
-        json.WriteSize("undeleted", account.Undeleted);
-        json.WriteNumber("pg_count", account.PgCount);
-        json.WriteNumber("undeleted_pgs", account.UndeletedPgs);
-        json.WriteSize("max_pgs", settings?.MaxPgs(_map, osd));
-        json.WriteBoolean("is_drained", settings?.IsDrained(_map, osd) ?? false);
-        json.WriteStartObject("location");
-        foreach (var bucket in _tree.AncestorsOf(osd).DistinctBy(bucket => _tree.TypeOf(bucket.Id)))
+        var buckets = _tree.AncestorsOf(osd).Select(static bucket => bucket.Id);
+        return new PlacementOsdData
         {
-            json.WriteString(_tree.TypeOf(bucket.Id), _tree.NameOf(bucket.Id));
-        }
-
-        json.WriteEndObject();
+            Id = osd,
+            IsUp = _map.IsUp(osd),
+            IsIn = _map.IsIn(osd),
+            Reweight = _map.WeightOf(osd) / UnitWeight,
+            CrushWeight = _tree.WeightOf(osd) / UnitWeight,
+            DeviceClass = _tree.ClassOf(osd),
+            Location = buckets.DistinctBy(_tree.TypeOf).ToDictionary(_tree.TypeOf, _tree.NameOf),
+            Size = account.Size,
+            Used = account.Used,
+            Projected = _projection.Used(osd),
+            Fixed = account.Fixed,
+            Undeleted = account.Undeleted,
+            PgCount = account.PgCount,
+            UndeletedPgs = account.UndeletedPgs,
+            MaxPgs = settings?.MaxPgs(_map, osd),
+            IsDrained = settings?.IsDrained(_map, osd) ?? false,
+        };
     }
 
-    private void WriteBucket(CrushBucket bucket)
+    private PlacementBucketData DescribeBucket(CrushBucket bucket) => new()
     {
-        json.WriteString("name", _tree.NameOf(bucket.Id));
-        json.WriteString("type", _tree.TypeOf(bucket.Id));
-        json.WriteNumber("crush_weight", bucket.Weight / UnitWeight);
-        json.WriteIds("osds", [.. _tree.DevicesBelow(bucket.Id).Where(_map.Exists).Order()]);
-    }
+        Name = _tree.NameOf(bucket.Id),
+        Type = _tree.TypeOf(bucket.Id),
+        CrushWeight = bucket.Weight / UnitWeight,
+        Osds = [.. _tree.DevicesBelow(bucket.Id).Where(_map.Exists).Order()],
+    };
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Contract;
 
 namespace MgrPlatform.Placement;
 
@@ -8,22 +9,10 @@ internal static class PlacementJson
     public static void WriteSize(this Utf8JsonWriter json, string name, long? bytes)
     {
         json.WritePropertyName(name);
-        json.WriteOptional(bytes);
+        json.WriteValue(bytes);
     }
 
-    public static void WriteOptional(this Utf8JsonWriter json, long? number)
-    {
-        if (number is { } known)
-        {
-            json.WriteNumberValue(known);
-        }
-        else
-        {
-            json.WriteNullValue();
-        }
-    }
-
-    public static void WriteId(this Utf8JsonWriter json, int id) => json.WriteOptional(id == Shards.NoOsd ? null : id);
+    public static void WriteId(this Utf8JsonWriter json, int id) => json.WriteValue(id == Shards.NoOsd ? null : id);
 
     public static void WriteIds(this Utf8JsonWriter json, string name, ReadOnlySpan<int> ids)
     {
@@ -37,30 +26,6 @@ internal static class PlacementJson
         foreach (var id in ids)
         {
             json.WriteId(id);
-        }
-
-        json.WriteEndArray();
-    }
-
-    public static void WriteStrings(this Utf8JsonWriter json, string name, IEnumerable<string> texts)
-    {
-        json.WriteStartArray(name);
-        foreach (var text in texts)
-        {
-            json.WriteStringValue(text);
-        }
-
-        json.WriteEndArray();
-    }
-
-    public static void WriteObjects<T>(this Utf8JsonWriter json, string name, IEnumerable<T> items, Action<T> writeMembers)
-    {
-        json.WriteStartArray(name);
-        foreach (var item in items)
-        {
-            json.WriteStartObject();
-            writeMembers(item);
-            json.WriteEndObject();
         }
 
         json.WriteEndArray();

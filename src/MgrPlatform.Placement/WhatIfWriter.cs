@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using MgrPlatform.Contract;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -78,7 +79,7 @@ internal sealed class WhatIfWriter(Utf8JsonWriter json, PgMapper before, Cluster
                 json.WriteStringValue(name);
                 json.WriteId(source);
                 json.WriteId(target);
-                json.WriteOptional(bytes);
+                json.WriteValue(bytes);
                 json.WriteEndArray();
             }
         }

@@ -17,14 +17,15 @@ public sealed class ReferenceTests
         ["Configuration"] = ["Wire"],
         ["Client"] = ["Commands", "Configuration", "Linux", "Messenger", "Wire"],
         ["Consensus"] = [],
+        ["Contract"] = [],
         ["Monitor"] = ["Commands", "Configuration", "Consensus", "Linux", "Messenger", "Wire"],
-        ["Placement"] = ["Commands", "Configuration", "Modules", "Monitor", "PluginSdk", "Snapshots", "Wire"],
+        ["Placement"] = ["Commands", "Configuration", "Contract", "Monitor", "PluginSdk", "Snapshots", "Wire"],
         ["Manager"] =
         [
-            "Client", "Commands", "Configuration", "Linux", "Messenger", "Modules", "Placement", "PluginSdk", "Snapshots", "Threading",
-            "Wire",
+            "Client", "Commands", "Configuration", "Contract", "Linux", "Messenger", "Modules", "Placement", "PluginSdk", "Snapshots",
+            "Threading", "Wire",
         ],
-        ["Modules"] = ["Commands", "Configuration", "Linux", "PluginSdk", "Script", "Threading"],
+        ["Modules"] = ["Commands", "Configuration", "Contract", "Linux", "PluginSdk", "Script", "Threading"],
         ["Script"] = [],
         ["Script.Native"] = ["Script"],
         ["SharedRunner"] = ["Linux", "PluginSdk.Runner", "Script"],
@@ -41,8 +42,8 @@ public sealed class ReferenceTests
         ["Host.Native"] = ["CephTool", "Cli", "Linux", "Wire"],
         ["Cli"] =
         [
-            "CephTool", "Client", "Commands", "Configuration", "DevCluster", "DevHost", "Linux", "Logging", "Manager", "Messenger",
-            "Modules", "Monitor", "Placement", "Snapshots", "Threading", "Wire",
+            "CephTool", "Client", "Commands", "Configuration", "Contract", "DevCluster", "DevHost", "Linux", "Logging", "Manager",
+            "Messenger", "Modules", "Monitor", "Placement", "Snapshots", "Threading", "Wire",
         ],
         ["PluginSdk"] = [],
         ["PluginSdk.Runner"] = ["PluginSdk"],

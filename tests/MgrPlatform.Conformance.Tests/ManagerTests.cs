@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Conformance.Tests.Replay;
+using MgrPlatform.Conformance.Tests.Schema;
 using MgrPlatform.Conformance.Tests.Transcripts;
 using MgrPlatform.PluginSdk.Testing;
 
@@ -54,8 +55,37 @@ public sealed class ManagerTests : IDisposable
         await cluster.CephAsync("conformance store key kept");
         await cluster.CephAsync("module reload conformance");
         Assert.Equal("kept", await AskAsync(cluster, "stored key"));
+        Assert.DoesNotMatch("unknown member", await cluster.CephAsync("module logs conformance"));
         await cluster.FailoverAsync();
         Assert.Equal("kept", await AskAsync(cluster, "stored key"));
+    }
+
+    [Fact]
+    public async Task The_schema_describes_every_member_of_the_results_that_a_manager_computes()
+    {
+        Assert.SkipWhen(Environment.GetEnvironmentVariable("MGRP") is null or "", "set MGRP to the mgrp to test");
+        await using var cluster = await Cluster.StartAsync(WritePlugin("python", "child"));
+        await AskAsync(cluster, "job");
+        (string Method, string Parameters)[] calls =
+        [
+            ("get_placement_model", "{}"),
+            ("get_what_if", "{'change': {'out': [0]}}"),
+            ("get_assessment", "{'change': {'script': 'ceph osd out 0; other-tool'}, 'osd_usage': True}"),
+            ("get_fix_reviews", "{'fixes': [{'script': 'ceph osd out 0'}]}"),
+            ("get_placement", "{'pool': 1, 'first': 0}"),
+            ("get_server", "{'hostname': None}"),
+            ("get_metadata", "{'type': 'osd', 'id': '0'}"),
+            ("get_perf_schema", "{'type': 'osd', 'id': '0'}"),
+            ("list_jobs", "{}"),
+        ];
+        foreach (var (method, parameters) in calls)
+        {
+            var source = $"__import__('mgrp_runtime.host').host.current()._channel.request('{method}', {parameters})";
+            var result = JsonNode.Parse(await AskAsync(cluster, $"call {Quote(source)} none none"));
+
+            Assert.False(result is JsonObject members && members.ContainsKey("path"), $"{method} returned a file");
+            Assert.Null(SchemaFile.Closed.CheckDefinition($"runner.{method}.result", result));
+        }
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
@@ -89,6 +119,8 @@ public sealed class ManagerTests : IDisposable
         Assert.Equal(0.25, await cluster.MetricAsync("level"));
 
         Assert.Equal((201, "37"), await cluster.RequestAsync("POST", "/things", 7));
+        var (_, findings) = await cluster.RequestAsync("GET", "/findings");
+        Assert.Equal("is small", (string?)JsonNode.Parse(findings)!["findings"]![0]!["text"]);
         Assert.Matches("^Walking", await AskAsync(cluster, "job"));
 
         await cluster.CephAsync("osd set noout");

@@ -278,6 +278,9 @@ public sealed class ConformanceModule : MgrModule
     public RouteResponse PostThing(RouteRequest request) =>
         new(201, Convert.ToHexStringLower(request.Body.Span)) { Headers = { ["Location"] = "/things/9" } };
 
+    [ModuleRoute("GET", "/findings")]
+    public ResultFindings? GetFindings() => Findings().Findings;
+
     [ModuleRoute("GET", "/bytes")]
     public byte[] GetBytes() => [0xff, 0];
 

@@ -25,7 +25,11 @@ internal static class PlacementReport
         var review = (await model.ReviewFixesAsync([fix], thorough: true, cancellationToken))[0];
         var needs = pool.Needs!;
         var added = new PreviewOsd { Size = 9, CrushWeight = 1.5, Location = new Dictionary<string, string> { ["host"] = "b" } };
-        var request = new PreviewRequest { Script = "osd down 7", Input = new byte[] { 1 }, NewOsds = [added] };
+        var request = new PreviewRequest
+        {
+            Script = "osd down 7", Input = new byte[] { 1 }, NewOsds = [added], OsdUsage = true,
+            Host = "a", Variables = new Dictionary<string, string> { ["osdId"] = "7" }, Prompts = true,
+        };
         var preview = await host.PreviewAsync(request, cancellationToken);
         object?[] move = [result.Moves[0].Pg, Id(result.Moves[0].Source), Id(result.Moves[0].Target), result.Moves[0].Bytes];
         return JsonSerializer.Serialize(new Dictionary<string, object?[]>
@@ -51,6 +55,7 @@ internal static class PlacementReport
             [
                 preview.Complete, preview.BytesCancelled, preview.Reasons[0].Remedy, preview.Steps[0].IsSimulated,
                 preview.After.Free, preview.After.Space[0].UsableBalanced, preview.After.Failures[0].StoppedPgs,
+                preview.Steps[0].Meaning, preview.OsdUsage?[0].IsUp,
             ],
             ["copies"] = [.. model.Pgs.Take(3).Select(static each => new object?[] { each.ServesIo, each.Copies })],
             ["usage"] =

@@ -68,6 +68,7 @@ export default defineModule({
     'POST /things': {
       handler: ({ body }) => new RouteResponse(body.toString('hex'), { status: 201, headers: { Location: '/things/9' } }),
     },
+    'GET /findings': { handler: () => new Findings([{ severity: 'warning', text: 'is small' }], { incomplete: 'No data.' }) },
     'GET /bytes': { handler: () => Uint8Array.of(0xff, 0) },
     'DELETE /things/{id}': {
       async handler(request, mgr) {

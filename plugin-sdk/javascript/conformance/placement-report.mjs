@@ -11,7 +11,8 @@ export async function placementReport(model) {
   const [review] = await model.reviewFixes([{ script: 'osd in 0', kind: 'OUT', restoresIo: true, upmaps }], true);
   const { needs } = pool;
   const newOsds = [{ size: 9, crushWeight: 1.5, location: { host: 'b' } }];
-  const preview = await model.preview({ script: 'osd down 7', input: Uint8Array.of(1), newOsds });
+  const runbook = { host: 'a', variables: { osdId: '7' }, prompts: true };
+  const preview = await model.preview({ script: 'osd down 7', input: Uint8Array.of(1), newOsds, osdUsage: true, ...runbook });
   const [move] = result.moves;
   return JSON.stringify({
     model: [model.epoch, model.isComplete],
@@ -29,6 +30,7 @@ export async function placementReport(model) {
     preview: [
       preview.complete, preview.bytesCancelled, preview.reasons[0].remedy, preview.steps[0].isSimulated,
       preview.after.free, preview.after.space[0].usableBalanced, preview.after.failures[0].stoppedPgs,
+      preview.steps[0].meaning, preview.osdUsage && preview.osdUsage[0].isUp,
     ],
     copies: model.pgs.slice(0, 3).map((each) => [each.servesIo, each.copies]),
     usage: osd && [

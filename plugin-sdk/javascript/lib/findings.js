@@ -3,8 +3,8 @@
 /** A command's result as findings. The manager validates and renders them. */
 class Findings {
   /**
-   * @param {Iterable<import('../types/findings.js').Finding>} items
-   * @param {import('../types/findings.js').FindingsOptions} options
+   * @param {Iterable<import('../types/records.js').Finding>} items
+   * @param {import('../types/records.js').FindingsOptions} options
    */
   constructor(items = [], options = {}) {
     this.items = [...items];
@@ -12,7 +12,7 @@ class Findings {
   }
 }
 
-/** @param {Findings} findings @returns {object} The result of the protocol's `command`. */
+/** @param {Findings} findings @returns The result of the protocol's `command`. */
 function findingsReply({ items, options }) {
   const { failOn, stdout = '', sections = [], ...others } = options;
   const sent = sections.map(({ table, ...section }) => ({ ...section, table: table && { columns: table.columns, rows: table.rows } }));

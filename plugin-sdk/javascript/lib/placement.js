@@ -1,13 +1,14 @@
 'use strict';
 
 const { readJson } = require('./documents.js');
+const { readFixReview, readPlacementBucket, readPlacementOsd, readPreviewResult, readRuleNeeds } = require('./records.js');
 
 /** @typedef {import('../types/placement.js').PlacementChange} PlacementChange */
 /** @typedef {import('../types/placement.js').PlacementLimit} PlacementLimit */
 /** @typedef {import('../types/placement.js').PlacementModel} PlacementModel */
 /** @typedef {import('../types/placement.js').PlacementPool} PlacementPool */
-/** @typedef {import('../types/placement.js').PreviewRequest} PreviewRequest */
-/** @typedef {import('../types/placement.js').PreviewResult} PreviewResult */
+/** @typedef {import('../types/records.js').PreviewRequest} PreviewRequest */
+/** @typedef {import('../types/records.js').PreviewResult} PreviewResult */
 /** @typedef {import('../types/placement.js').ShardOsds} ShardOsds */
 /** @typedef {import('../types/placement.js').WhatIfResult} WhatIfResult */
 /** @typedef {(method: string, params: object) => Promise<any>} Call */
@@ -106,15 +107,10 @@ function indexBy(items, key) {
   return new Map(items.map((item) => [item[key], item]));
 }
 
-/** @param {{levels: object[], shortage: object | null}} needs */
-function readNeeds(needs) {
-  return { ...camelCase(needs), levels: needs.levels.map(camelCase), shortage: needs.shortage && camelCase(needs.shortage) };
-}
-
 /** @param {{name: string, unsupported: string | null, takes: {count: number, allowed: number[]}[], limits: object[], needs?: any}} rule */
 function readRule({ name, unsupported, takes, limits, needs }) {
   const allowed = takes.flatMap((take) => Array(take.count).fill(new Set(take.allowed)));
-  return { rule: name, unsupported, allowed, limits: limits.map(camelCase), needs: needs ? readNeeds(needs) : null };
+  return { rule: name, unsupported, allowed, limits: limits.map(camelCase), needs: needs ? readRuleNeeds(needs) : null };
 }
 
 /**
@@ -148,17 +144,11 @@ async function whatIf(call, epoch, change) {
   };
 }
 
-/** @param {{space: object[], failures: object[]}} state */
-function readState(state) {
-  return { ...camelCase(state), space: state.space.map(camelCase), failures: state.failures.map(camelCase) };
-}
-
 /** @type {(call: Call, request: PreviewRequest) => Promise<PreviewResult>} */
-async function preview(call, { input, newOsds = [], rebuilds = false, ...rest }) {
+async function preview(call, { input, newOsds = [], rebuilds = false, osdUsage = false, ...rest }) {
   // Unknown members are passed on, so that the host refuses them.
-  const change = { ...rest, input: input && Buffer.from(input).toString('base64'), new_osds: newOsds.map(snakeCase) };
-  const data = await callBulk(call, 'get_assessment', { change, rebuilds });
-  return { ...camelCase(data), steps: data.steps.map(camelCase), before: readState(data.before), after: readState(data.after) };
+  const change = { ...snakeCase(rest), input: input && Buffer.from(input).toString('base64'), new_osds: newOsds.map(snakeCase) };
+  return readPreviewResult(await callBulk(call, 'get_assessment', { change, rebuilds, osd_usage: osdUsage }));
 }
 
 /** @type {(call: Call) => Promise<PlacementModel>} */
@@ -177,8 +167,8 @@ async function loadPlacementModel(call) {
     epoch,
     isComplete,
     statisticsError: model.statistics_error ?? null,
-    osds: indexBy(osds.map(camelCase), 'id'),
-    buckets: indexBy(buckets.map(camelCase), 'name'),
+    osds: indexBy(osds.map(readPlacementOsd), 'id'),
+    buckets: indexBy(buckets.map(readPlacementBucket), 'name'),
     pools: indexBy(loaded, 'name'),
     pgs: loaded.flatMap((pool) => pool.pgs),
     whatIf: (change) => whatIf(call, epoch, change),
@@ -186,7 +176,7 @@ async function loadPlacementModel(call) {
     preview: (request) => preview(call, request),
     async reviewFixes(fixes, thorough = false) {
       const { reviews } = await callBulk(call, 'get_fix_reviews', { fixes: fixes.map(snakeCase), thorough });
-      return reviews.map(camelCase);
+      return reviews.map(readFixReview);
     },
   };
 }

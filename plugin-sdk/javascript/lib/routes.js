@@ -1,6 +1,7 @@
 'use strict';
 
 const { Buffer } = require('node:buffer');
+const { Findings, findingsReply } = require('./findings.js');
 const { unknownProperties } = require('./properties.js');
 
 const SIGNATURE = /^(GET|POST|PUT|PATCH|DELETE) +(\/\S*)$/;
@@ -106,7 +107,7 @@ function responseOf(result) {
   if (typeof body === 'function' || typeof body === 'symbol' || body?.[Symbol.toStringTag] === 'Response') {
     throw new TypeError('a route must return a JSON value, a string, a Buffer or a RouteResponse');
   }
-  return { status, headers, json: body };
+  return { status, headers, json: body, ...(body instanceof Findings && { findings: findingsReply(body).findings }) };
 }
 
 /** @param {Function} handler @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal */

@@ -254,6 +254,10 @@ class Module(MgrModule):
     def create_thing(self, request: Request) -> Response:
         return Response(request.body.hex(), status=201, headers={"Location": "/things/9"})
 
+    @route("GET", "/findings")
+    def findings_route(self) -> mgrp.Findings:
+        return self.findings()
+
     @route("GET", "/bytes")
     def binary(self) -> bytes:
         return b"\xff\x00"

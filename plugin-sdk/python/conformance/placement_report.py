@@ -13,7 +13,8 @@ def placement_report() -> Dict[str, Any]:
     [review] = model.review_fixes([ProposedFix("osd in 0", "OUT", restores_io=True, upmaps={"1.0": [0, 1]})], thorough=True)
     needs = pool.needs
     assert needs and needs.shortage
-    preview = model.preview("osd down 7", input=b"\1", new_osds=[PreviewOsd(9, 1.5, {"host": "b"})])
+    preview = model.preview("osd down 7", input=b"\1", new_osds=[PreviewOsd(9, 1.5, {"host": "b"})], osd_usage=True,
+                            host="a", variables={"osdId": "7"}, prompts=True)
     move = result.moves[0]
     return {
         "model": [model.epoch, model.is_complete],
@@ -32,6 +33,7 @@ def placement_report() -> Dict[str, Any]:
         "preview": [
             preview.complete, preview.bytes_cancelled, preview.reasons[0].remedy, preview.steps[0].is_simulated,
             preview.after.free, preview.after.space[0].usable_balanced, preview.after.failures[0].stopped_pgs,
+            preview.steps[0].meaning, preview.osd_usage and preview.osd_usage[0].is_up,
         ],
         "copies": [[each.serves_io, each.copies] for each in model.pgs[:3]],
         "usage": [osd.fixed, osd.undeleted, osd.pg_count, osd.undeleted_pgs, osd.max_pgs, osd.is_drained, pg.objects_to_copy,

@@ -9,45 +9,7 @@ import base64
 from typing import Any, Callable, Dict, FrozenSet, Iterable, List, Mapping, Optional, Sequence
 
 from .host import current
-from .previews import PreviewOsd, PreviewResult
-from .reviews import FixReview, ProposedFix
-from .rule_needs import RuleNeeds
-
-
-class PlacementOsd:
-    def __init__(self, data: Mapping[str, Any]) -> None:
-        self.id: int = data["id"]
-        self.is_up: bool = data["is_up"]
-        self.is_in: bool = data["is_in"]
-        self.reweight: float = data["reweight"]
-        self.crush_weight: float = data["crush_weight"]
-        self.device_class: Optional[str] = data["device_class"]
-        self.location: Dict[str, str] = data["location"]
-        """The names of the buckets above it, by type."""
-        self.size: Optional[int] = data["size"]
-        self.used: Optional[int] = data["used"]
-        self.projected: Optional[int] = data["projected"]
-        """Its usage after all pending backfill and deletion: its shards and `fixed`."""
-        self.fixed: Optional[int] = data["fixed"]
-        """The usage that belongs to no PG, such as a DB device; None if its reports do not show that."""
-        self.undeleted: Optional[int] = data["undeleted"]
-        """The usage of PGs that have left it and await deletion; None if its reports do not show that."""
-        self.pg_count: int = data["pg_count"]
-        """The PGs that count against `max_pgs`: those that it holds, receives or has not deleted yet."""
-        self.undeleted_pgs: int = data["undeleted_pgs"]
-        self.max_pgs: Optional[int] = data["max_pgs"]
-        """The PG count at which it refuses further PGs, which then block I/O; None if its options are unknown."""
-        self.is_drained: bool = data["is_drained"]
-        """Whether the cluster marks it as drained, so that no module should move data to it."""
-
-
-class PlacementBucket:
-    def __init__(self, data: Mapping[str, Any]) -> None:
-        self.name: str = data["name"]
-        self.type: str = data["type"]
-        self.crush_weight: float = data["crush_weight"]
-        self.osds: List[int] = data["osds"]
-        """The OSDs below it, at any depth."""
+from .records import FixReview, PlacementBucket, PlacementOsd, ProposedFix, RuleNeeds, _PreviewCall
 
 
 class PlacementLimit:
@@ -205,7 +167,7 @@ class WhatIfResult:
         """The monitor commands for the change's `mapped`, in its order."""
 
 
-class PlacementModel:
+class PlacementModel(_PreviewCall):
     """Where the data is and where it may go, for one OSD map epoch. Sizes are in bytes, and None if they are unknown."""
 
     def __init__(self, call: Callable[[str, Any], Any]) -> None:
@@ -240,11 +202,6 @@ class PlacementModel:
         """Has the host judge Ceph commands on a copy of the newest OSD map. Raises HostError if Ceph would refuse one."""
         change = {"script": script, "input": base64.b64encode(input).decode(), "new_osds": [dict(osd) for osd in new_osds]}
         return dict(self._call("get_assessment", {"change": change, "rebuilds": rebuilds}))
-
-    def preview(self, script: str = "", *, input: bytes = b"", new_osds: Iterable[PreviewOsd] = (),
-                rebuilds: bool = False) -> PreviewResult:
-        """The typed form of `assess`."""
-        return PreviewResult(self.assess(script, input=input, new_osds=[osd._asdict() for osd in new_osds], rebuilds=rebuilds))
 
     def review_fixes(self, fixes: Iterable[ProposedFix], *, thorough: bool = False) -> List[FixReview]:
         """Has the host assess each fix alone, and on top of the accepted ones before it. `thorough` raises the budget."""

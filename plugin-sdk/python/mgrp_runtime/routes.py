@@ -7,6 +7,7 @@ import inspect
 import json as jsonlib
 from typing import Any, Callable, Mapping, Sequence, TypeVar
 
+from .findings import Findings
 from .handlers import Handler, description
 from .host import current
 
@@ -66,7 +67,9 @@ class Response:
         self.status: int = int(status)
         self.headers: dict[str, str] = {name.lower(): str(value) for name, value in (headers or {}).items()}
         self._content = body
-        self._json = json
+        self._findings = json.to_wire() if isinstance(json, Findings) else None
+        # The manager adds the rendered findings to this object.
+        self._json = json if self._findings is None else {"items": self._findings["items"]}
 
     @property
     def body(self) -> bytes:
@@ -83,6 +86,8 @@ class Response:
 
     def to_wire(self) -> dict[str, Any]:
         result: dict[str, Any] = {"status": self.status, "headers": self.headers}
+        if self._findings is not None:
+            result["findings"] = self._findings
         if self._json is not _NO_JSON:
             result["json"] = self._json
         elif isinstance(self._content, str):

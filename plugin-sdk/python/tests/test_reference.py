@@ -39,6 +39,7 @@ class Reference(unittest.TestCase):
     def test_every_public_dotnet_member_is_found(self):
         types = signatures(dotnet_api.read())
         files = [path for folder in dotnet_api.NAMESPACES.values() for path in (SDK / "dotnet" / folder).glob("PublicAPI.*.txt")]
+        files.append(SDK / "dotnet/MgrPlatform.PluginSdk/Generated/PublicAPI.Unshipped.txt")
         lines = [line for path in files for line in path.read_text(encoding="utf-8-sig").splitlines() if line]
         self.assertGreater(len(lines), 500)
         for line in lines:

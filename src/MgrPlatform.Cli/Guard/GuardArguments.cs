@@ -1,7 +1,7 @@
 using System.Text;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Configuration.CommandLines;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Cli.Guard;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Sidecar;
 using MgrPlatform.Configuration;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.Sidecar;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Encoding;
 using Microsoft.Extensions.Logging.Abstractions;
 

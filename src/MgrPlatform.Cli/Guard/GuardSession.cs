@@ -1,7 +1,7 @@
 using MgrPlatform.Client;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.Sidecar;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement.Guards;
 
 namespace MgrPlatform.Cli.Guard;

@@ -92,11 +92,17 @@ internal static class CheckCommand
     {
         ConcurrentQueue<string> remarks = new();
         var remark = ModuleLog.PrefixOf(plugin.Name, ModuleLog.HostSource);
+        ConcurrentQueue<(LogLevel Level, string Text)> unknownMembers = new();
+        var protocol = ModuleLog.PrefixOf(plugin.Name, ModuleLog.ProtocolSource);
         cluster.Managers.Echo = (level, _, line) =>
         {
             if (level >= LogLevel.Warning && line.StartsWith(remark, StringComparison.Ordinal))
             {
                 remarks.Enqueue(line[remark.Length..]);
+            }
+            else if (line.StartsWith(protocol, StringComparison.Ordinal))
+            {
+                unknownMembers.Enqueue((level, line[protocol.Length..]));
             }
         };
         var watch = Stopwatch.StartNew();
@@ -129,6 +135,18 @@ internal static class CheckCommand
             await trial.RunAsync(token => WhenIdleAsync(cluster, plugin, token), cancellationToken);
             trial.Lines.ForEach(output.WriteLine);
             problems.AddRange(trial.Problems);
+        }
+
+        foreach (var (level, text) in unknownMembers)
+        {
+            if (level >= LogLevel.Warning)
+            {
+                problems.Add(text);
+            }
+            else
+            {
+                output.WriteLine($"  note     {text}");
+            }
         }
 
         return problems;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;

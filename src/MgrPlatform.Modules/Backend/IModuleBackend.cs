@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Backend;

@@ -69,9 +69,14 @@ internal sealed class WorkCall(
 
         await ended;
         var (error, details) = await ReadErrorAsync(call);
-        return (cancelled ?? error) is { } failure
-            ? new WorkResult(ReportFailure(failure, cancelled ?? details))
-            : new WorkResult("", await call.Reply);
+        if ((cancelled ?? error) is { } failure)
+        {
+            return new WorkResult(ReportFailure(failure, cancelled ?? details));
+        }
+
+        var result = await call.Reply;
+        agent.Log.UnknownMembers.CheckResult(work.Kind, result);
+        return new WorkResult("", result);
     }
 
     /// <returns>The failure as it may be stored and shown.</returns>

@@ -64,6 +64,7 @@ internal static class DeclarationReader
             Json = [.. JsonMarshal.GetRawUtf8Value(json)],
             Items = items,
             Misspellings = misspellings.Messages,
+            IgnoredProperties = [.. misspellings.Ignored],
         };
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
+using static MgrPlatform.Modules.Basics.MemberNames;
 
 namespace MgrPlatform.Modules.Declarations;
 
@@ -13,9 +14,7 @@ namespace MgrPlatform.Modules.Declarations;
 internal sealed class Misspellings
 {
     private const int MaxProperties = 32;
-    private const int MaxNameLength = 40;
     private const int MaxMessages = 100;
-    private const int ShortNameLength = 7;
 
     private const string Permission = "perm";
     private const string Secret = "secret";
@@ -32,6 +31,9 @@ internal sealed class Misspellings
     private readonly List<string> _messages = [];
 
     public ImmutableArray<string> Messages => [.. _messages];
+
+    /// <summary>A message for each unknown property that resembles no valid one.</summary>
+    public List<string> Ignored { get; } = [];
 
     /// <returns>The permission and secret arguments to enforce.</returns>
     public (string Permission, ImmutableArray<string> SecretNames) CheckCommand(
@@ -74,16 +76,8 @@ internal sealed class Misspellings
         return named.TrueForAll(all.Contains) ? named : all;
     }
 
-    private static string Normalize(string name) =>
-        string.Concat(name.Take(MaxNameLength).Where(char.IsLetterOrDigit)).ToLowerInvariant();
-
     private static bool IsMisspellingOf(string valid, string written) =>
         Synonyms.GetValueOrDefault(valid, []).Append(valid).Any(name => IsNear(name, written));
-
-    /// <summary>A short name with another first letter, such as "term" for "perm", is another word.</summary>
-    private static bool IsNear(string name, string written) => name.Length > ShortNameLength
-        ? EditDistance.Between(name, written) <= 2
-        : EditDistance.Between(name, written) <= 1 && name.FirstOrDefault() == written.FirstOrDefault();
 
     /// <returns>The values of the misspelled properties, by the normalized name that was meant.</returns>
     private ILookup<string, JsonElement> Find(JsonElement json, string subject)
@@ -93,7 +87,7 @@ internal sealed class Misspellings
         {
             var valid = Texts(json, "valid_properties", "", MaxProperties)
                 .Select(static name => (Name: name, Key: Normalize(name))).ToList();
-            foreach (var property in unknown.EnumerateObject().Take(MaxProperties).Where(static it => it.Name.Length <= MaxNameLength))
+            foreach (var property in unknown.EnumerateObject().Take(MaxProperties).Where(static it => it.Name.Length <= MaxLength))
             {
                 var written = Normalize(property.Name);
                 if (valid.Find(candidate => IsMisspellingOf(candidate.Key, written)) is ({ } name, var key))
@@ -101,6 +95,10 @@ internal sealed class Misspellings
                     found.Add((key, property.Value));
                     var effect = Synonyms.ContainsKey(key) ? "The stricter meaning applies" : "It is ignored";
                     Report($"{subject} has the unknown property '{property.Name}'; did you mean '{name}'? {effect}");
+                }
+                else if (Ignored.Count < MaxMessages)
+                {
+                    Ignored.Add(ModuleText.OneLine($"{subject} has the unknown property '{property.Name}', which is ignored"));
                 }
             }
         }

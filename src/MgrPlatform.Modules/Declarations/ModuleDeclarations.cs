@@ -36,6 +36,9 @@ public sealed record ModuleDeclarations(
     /// <summary>Those of the warnings that report a misspelled property.</summary>
     internal ImmutableArray<string> Misspellings { get; init; } = [];
 
+    /// <inheritdoc cref="Misspellings.Ignored"/>
+    internal ImmutableArray<string> IgnoredProperties { get; init; } = [];
+
     /// <summary>What the registered features have read, each with the name of its section.</summary>
     internal ImmutableArray<(string Section, IDeclaredItem Item)> Items { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Contract;
 using MgrPlatform.Modules.Tables;
 
 namespace MgrPlatform.Modules.Findings;
@@ -89,7 +90,7 @@ internal sealed class FindingsPage(Utf8JsonWriter json)
         json.WriteString("view", "note");
         json.WriteString("title", note.Title);
         WriteSeverity(note.Severity);
-        WriteObjects("lines", note.Lines, line =>
+        json.WriteObjects("lines", note.Lines, line =>
         {
             WriteSeverity(line.Severity);
             json.WriteString("text", line.Text);
@@ -104,11 +105,11 @@ internal sealed class FindingsPage(Utf8JsonWriter json)
             return;
         }
 
-        var names = items.SelectMany(static item => item.Arguments.Keys).Distinct();
-        Column[] all = [.. Columns, .. names.Select(name => new Column(name, name, item => item.Arguments.GetValueOrDefault(name, "")))];
+        var names = items.SelectMany(static item => item.Args.Keys).Distinct();
+        Column[] all = [.. Columns, .. names.Select(name => new Column(name, name, item => item.Args.GetValueOrDefault(name, "")))];
         StartTable("list", "Findings", Columns.Select(static column => column.Key), []);
         json.WriteStartObject();
-        WriteObjects("columns", all, column =>
+        json.WriteObjects("columns", all, column =>
         {
             json.WriteString("key", column.Key);
             json.WriteString("title", column.Title);
@@ -129,7 +130,7 @@ internal sealed class FindingsPage(Utf8JsonWriter json)
         json.WriteString("title", title);
         json.WritePropertyName("columns");
         WriteTexts(shown);
-        WriteObjects<string[]>("thresholds", limited.Length > 0 ? [limited] : [], keys =>
+        json.WriteObjects<string[]>("thresholds", limited.Length > 0 ? [limited] : [], keys =>
         {
             json.WritePropertyName("columns");
             WriteTexts(keys);
@@ -141,29 +142,7 @@ internal sealed class FindingsPage(Utf8JsonWriter json)
 
     private void WriteSeverity(Severity? severity) => json.WriteString("severity", severity is { } set ? ResultFindings.NameOf(set) : "");
 
-    private void WriteTexts(IEnumerable<string> texts)
-    {
-        json.WriteStartArray();
-        foreach (var text in texts)
-        {
-            json.WriteStringValue(text);
-        }
-
-        json.WriteEndArray();
-    }
-
-    private void WriteObjects<T>(string name, T[] items, Action<T> writeMembers)
-    {
-        json.WriteStartArray(name);
-        foreach (var item in items)
-        {
-            json.WriteStartObject();
-            writeMembers(item);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
+    private void WriteTexts(IEnumerable<string> texts) => json.WriteList(texts, json.WriteStringValue);
 
     private sealed record Column(string Key, string Title, Func<Finding, string> Cell);
 

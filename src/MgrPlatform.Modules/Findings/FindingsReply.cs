@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Modules.Tables;
 
 namespace MgrPlatform.Modules.Findings;
@@ -19,43 +20,44 @@ internal static class FindingsReply
             return result with { Output = JsonBytes.Write(writer => new FindingsPage(writer).Write(findings)) };
         }
 
+        // A script that discards the output still logs why it failed.
+        if (result.IsSuccess && findings.FindFailure() is { } failure)
+        {
+            result = result with { Code = -Errno.Canceled, Status = $"{failure} {result.Status}".TrimEnd() };
+        }
+
         if (!StructuredOutput.IsStructured(format))
         {
-            result = result with { Output = Encoding.UTF8.GetBytes(new FindingsText(terminal).Format(findings)) };
-        }
-        else if (result.Output.IsEmpty)
-        {
-            result = result with { Output = StructuredOutput.Render(writer => WriteData(writer, findings), format) };
+            return result with { Output = Encoding.UTF8.GetBytes(new FindingsText(terminal).Format(findings)) };
         }
 
-        // A script that discards the output still logs why it failed.
-        return result.IsSuccess && findings.FindFailure() is { } failure
-            ? result with { Code = -Errno.Canceled, Status = $"{failure} {result.Status}".TrimEnd() }
-            : result;
+        if (result.Output.IsEmpty)
+        {
+            return result with { Output = StructuredOutput.Render(writer => new FindingsJson(writer).Write(findings), format) };
+        }
+
+        // The module's own output may not mention it.
+        return findings.Incomplete.Length == 0 || result.Status.Contains(findings.IncompleteNotice, StringComparison.OrdinalIgnoreCase)
+            ? result
+            : result with { Status = $"{result.Status} {findings.IncompleteNotice}".TrimStart() };
     }
 
-    private static void WriteData(Utf8JsonWriter json, ResultFindings findings)
+    /// <summary>The output of <c>-f json</c>, as the body of a route's response.</summary>
+    /// <param name="body">The SDK's own JSON for the same object. Clients may read its members, so they keep their values.</param>
+    /// <exception cref="FormatException">The findings are invalid.</exception>
+    public static byte[] RenderForRoute(JsonElement json, JsonElement body)
     {
-        json.WriteStartObject();
-        json.WriteString("severity", ResultFindings.NameOf(findings.Overall));
-        json.WriteString("incomplete", findings.Incomplete.Length > 0 ? findings.Incomplete : null);
-        json.WriteStartArray("findings");
-        foreach (var item in findings.Items)
+        var rendered = JsonElement.Parse(JsonBytes.Write(writer => new FindingsJson(writer).Write(FindingsReader.Read(json))).Span);
+        var members = rendered.EnumerateObject().ToDictionary(static member => member.Name, static member => member.Value);
+        if (body.ValueKind == JsonValueKind.Object)
         {
-            (string Name, string Text)[] members =
-            [
-                ("severity", ResultFindings.NameOf(item.Severity)), ("title", item.Title), ("subject", item.Subject), ("text", item.Text),
-                ("affects", item.Affects), ("advice", item.Advice), ("link", item.Link), ("fix", item.Fix), ("effect", item.Effect),
-            ];
-            json.WriteStartObject();
-            Array.ForEach(members, member => json.WriteString(member.Name, member.Text.Length > 0 ? member.Text : null));
-            json.WriteStartArray("evidence");
-            Array.ForEach(item.Evidence, json.WriteStringValue);
-            json.WriteEndArray();
-            json.WriteEndObject();
+            foreach (var member in body.EnumerateObject())
+            {
+                var isUnset = member.Value.ValueKind == JsonValueKind.Null;
+                members[member.Name] = isUnset ? members.GetValueOrDefault(member.Name, member.Value) : member.Value;
+            }
         }
 
-        json.WriteEndArray();
-        json.WriteEndObject();
+        return JsonBytes.Write(writer => writer.WriteMap(members, value => value.WriteTo(writer))).ToArray();
     }
 }

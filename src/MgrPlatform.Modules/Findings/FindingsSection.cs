@@ -1,7 +1,8 @@
-using MgrPlatform.Modules.Tables;
-
 namespace MgrPlatform.Modules.Findings;
 
-/// <summary>Lines of text or a table, after the findings.</summary>
-/// <param name="Chart">If not empty, the table is a chart, which only pages show: <c>bars</c>, or <c>usage</c> to mark nearfull.</param>
-internal sealed record FindingsSection(string Title, string[] Lines, ResultTable? Table, string Chart);
+/// <summary>Lines of text or a table, after the findings. A table with a chart is not printed as text.</summary>
+internal sealed partial record FindingsSection
+{
+    private FindingsSection Validate(FindingsReader reader) =>
+        Table is not null && Lines.Length > 0 ? throw reader.Invalid("lines", "cannot be combined with a table") : this;
+}

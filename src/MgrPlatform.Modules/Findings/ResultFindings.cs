@@ -1,37 +1,20 @@
 namespace MgrPlatform.Modules.Findings;
 
 /// <summary>The findings that a module's command has returned.</summary>
-internal sealed record ResultFindings(Finding[] Items)
+internal sealed partial record ResultFindings
 {
-    public required string Headline { get; init; }
-
-    /// <summary>It only colors the headline. The default is <see cref="Overall"/>.</summary>
-    public required Severity? HeadlineSeverity { get; init; }
-
-    public required string[] Context { get; init; }
-
-    public required FindingsSection[] Sections { get; init; }
-
-    public required string[] Summary { get; init; }
-
-    /// <summary>Why findings may be missing, or empty.</summary>
-    public required string Incomplete { get; init; }
-
-    /// <summary>Empty if the command never fails because of its findings.</summary>
-    public required string FailOn { get; init; }
-
-    /// <summary>The start of the error message, or empty for the default.</summary>
-    public required string Failure { get; init; }
+    private const int MaxArgumentNames = 16;
 
     /// <summary>An incomplete result is at least a warning.</summary>
     public Severity Overall =>
         Items.Select(static item => item.Severity).Append(Incomplete.Length > 0 ? Severity.Warning : Severity.Ok).Max();
 
-    /// <summary>Without a summary, an empty or incomplete result must still be recognizable as such.</summary>
+    public string IncompleteNotice => $"The result is incomplete. {Incomplete}";
+
+    /// <summary>An empty or incomplete result must be recognizable as such, whatever the summary is.</summary>
     public string[] ClosingLines => this switch
     {
-        { Summary: [], Incomplete.Length: > 0 } when !Array.Exists(Items, item => item.Text == Incomplete) =>
-            [$"The result is incomplete. {Incomplete}"],
+        { Incomplete.Length: > 0, ShowsIncomplete: false } => [.. Summary, IncompleteNotice],
         { Summary: [], Items: [], Headline: "" } => ["No findings."],
         _ => Summary,
     };
@@ -39,6 +22,18 @@ internal sealed record ResultFindings(Finding[] Items)
     public IEnumerable<Finding> Reasons => Items.Where(static item => item.Title.Length == 0);
 
     public IEnumerable<Finding> Titled => Items.Where(static item => item.Title.Length > 0);
+
+    /// <summary>Whether the module's own lines already call the result incomplete, and give the reason.</summary>
+    private bool ShowsIncomplete
+    {
+        get
+        {
+            string[] verdict = [Headline, .. Summary];
+            var details = Items.Select(static item => item.Text).Concat(Sections.SelectMany(static section => section.Lines));
+            return verdict.Any(static line => line.Contains("incomplete", StringComparison.OrdinalIgnoreCase))
+                && verdict.Concat(details).Any(line => line.Contains(Incomplete, StringComparison.OrdinalIgnoreCase));
+        }
+    }
 
     public static string NameOf(Severity severity) => severity.ToString().ToLowerInvariant();
 
@@ -60,6 +55,11 @@ internal sealed record ResultFindings(Finding[] Items)
             _ => null,
         };
     }
+
+    private ResultFindings Validate(FindingsReader reader) =>
+        Items.SelectMany(static item => item.Args.Keys).Distinct().Count() > MaxArgumentNames
+            ? throw reader.Invalid("items", $"have more than {MaxArgumentNames} different names in their 'args'")
+            : this;
 
     private string Describe(Finding worst)
     {

@@ -39,6 +39,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
                 -Errno.TryAgain, $"'{method}' is not allowed on a standby manager or before the module is enabled");
         }
 
+        agent.Log.UnknownMembers.CheckParameters(method, parameters);
         return await call.Handler(this, parameters, cancellationToken);
     }
 
@@ -49,6 +50,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
 
     public void Notify(string method, JsonElement parameters)
     {
+        agent.Log.UnknownMembers.CheckParameters(method, parameters);
         switch (method)
         {
             case "log":

@@ -287,6 +287,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                     agent.Log.Write(LogLevel.Warning, "host", warning);
                 }
 
+                agent.Log.UnknownMembers.Note(declarations.IgnoredProperties);
                 ClockMessage.Send(runner, env.Options);
                 shared.Features.RunLoaded?.Invoke(calls, declarations);
                 var run = new ModuleRun(

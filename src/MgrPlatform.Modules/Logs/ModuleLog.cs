@@ -26,6 +26,9 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     /// <summary>The source of the line that reports a failed reload.</summary>
     public const string ReloadSource = "reload";
 
+    /// <summary>The source of the lines about unknown members in the module's messages.</summary>
+    public const string ProtocolSource = "host.protocol";
+
     private const int SourceLength = 256;
 
     private readonly Lock _lock = new();
@@ -47,6 +50,8 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     public Func<string, string> Mask { get; init; } = static text => text;
 
     internal ClusterLogBudget Cluster { get; } = new(module, time);
+
+    internal UnknownMembers UnknownMembers => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
 
     /// <summary>How the lines from one source of a module begin in the manager's log.</summary>
     public static string PrefixOf(string module, string source) => $"{module}: {source}: ";

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Placement;
@@ -13,7 +13,7 @@ internal static class ChangeReader
 
     public static OsdMapDraft Draft(JsonElement parameters)
     {
-        var draft = Section(parameters, "draft", ["weights", "compat_weights", "upmap_items"]);
+        var draft = Section(parameters, "draft", "get_placement");
         return new OsdMapDraft
         {
             Weights = Weights(draft, "weights"),
@@ -24,7 +24,7 @@ internal static class ChangeReader
 
     public static MapChange Change(JsonElement parameters)
     {
-        var change = Section(parameters, "change", ["out", "reweights", "rules", "mapped"]);
+        var change = Section(parameters, "change", "get_what_if");
         var reweights = Weights(change, "reweights");
         if (reweights.Values.Any(static weight => weight is < 0 or > 1))
         {
@@ -43,7 +43,7 @@ internal static class ChangeReader
 
     public static AssessmentRequest Assessment(JsonElement parameters)
     {
-        var change = Section(parameters, "change", ["script", "input", "upmap_items", "new_osds", "host", "variables", "prompts"]);
+        var change = Section(parameters, "change", "get_assessment");
         return new AssessmentRequest(Read(change, "script", "be a string", Name) ?? "")
         {
             Input = Read(change, "input", "be base64", static input => input.GetBytesFromBase64()),
@@ -64,7 +64,7 @@ internal static class ChangeReader
 
     private static FixRequest OneFix(JsonElement json)
     {
-        var fix = Members(json, "fix", ["script", "kind", "moves_data", "restores_io", "upmaps", "is_paced", "rebuilds"]);
+        var fix = Members(json, "fix", "get_fix_reviews.params.fixes");
         var change = new AssessmentRequest(Read(fix, "script", "be a string", Name) ?? "")
         {
             UpmapItems = Read(fix, "upmaps", "map each PG to an even number of OSD ids", static pgs => Map(pgs, FlatPairs)) ?? [],
@@ -93,14 +93,15 @@ internal static class ChangeReader
         return osd.Fixed >= 0 && osd.Size > osd.Fixed ? osd : throw new FormatException();
     }
 
-    private static OrderedDictionary<string, JsonElement> Section(JsonElement parameters, string name, string[] known)
+    private static OrderedDictionary<string, JsonElement> Section(JsonElement parameters, string name, string method)
     {
         parameters.TryGetProperty(name, out var section);
-        return Members(section, name, known);
+        return Members(section, name, $"{method}.params.{name}");
     }
 
-    private static OrderedDictionary<string, JsonElement> Members(JsonElement section, string name, string[] known)
+    private static OrderedDictionary<string, JsonElement> Members(JsonElement section, string name, string path)
     {
+        var known = MessageShape.Find(path)!.Names;
         var members = Convert(section, name, "be an object", static given => Map(given, static value => value)) ?? [];
         return members.Keys.Except(known).FirstOrDefault() is { } unknown
             ? throw new ModuleCallException(-Errno.Invalid, $"'{name}' has no member '{unknown}'; use {string.Join(", ", known)}")

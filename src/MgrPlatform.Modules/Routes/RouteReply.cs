@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Findings;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Routes;
@@ -15,7 +16,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
     private const int MaxHeaderLength = 4096;
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
-    public static RouteReply Read(JsonElement response)
+    public static RouteReply Read(JsonElement response, Action<string> warn)
     {
         if (response.ValueKind != JsonValueKind.Object)
         {
@@ -28,7 +29,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
             throw new FormatException("'status' must be a whole number from 200 to 599");
         }
 
-        var (body, contentType) = ReadBody(response);
+        var (body, contentType) = ReadBody(response, warn);
         if (body.Length > ForwardedRequest.MaxBodySize)
         {
             throw new FormatException($"its body has {body.Length} bytes; at most {ForwardedRequest.MaxBodySize >> 20} MiB are allowed");
@@ -53,11 +54,12 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         writer.WriteBase64String("body_base64", Body);
     }
 
-    private static (byte[] Body, string ContentType) ReadBody(JsonElement response)
+    private static (byte[] Body, string ContentType) ReadBody(JsonElement response, Action<string> warn)
     {
         if (response.TryGetProperty("json", out var json))
         {
-            return (JsonMarshal.GetRawUtf8Value(json).ToArray(), "application/json");
+            var rendered = TryGet(response, "findings", out var findings) ? RenderFindings(findings, json, warn) : null;
+            return (rendered ?? JsonMarshal.GetRawUtf8Value(json).ToArray(), "application/json");
         }
 
         if (TryGet(response, "body_base64", out var encoded))
@@ -74,6 +76,21 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         }
 
         return (Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8");
+    }
+
+    /// <returns>Null if they cannot be rendered. That does not fail the route, which may return any JSON.</returns>
+    private static byte[]? RenderFindings(JsonElement findings, JsonElement json, Action<string> warn)
+    {
+        try
+        {
+            var body = FindingsReply.RenderForRoute(findings, json);
+            return body.Length <= ForwardedRequest.MaxBodySize ? body : throw new FormatException("they are too large");
+        }
+        catch (Exception error) when (error is FormatException or Commands.CommandException)
+        {
+            warn($"returned findings that cannot be rendered: {error.Message}");
+            return null;
+        }
     }
 
     private static Dictionary<string, string> ReadHeaders(JsonElement response)

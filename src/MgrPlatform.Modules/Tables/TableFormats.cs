@@ -22,7 +22,7 @@ internal static class TableFormats
             : Encoding.UTF8.GetBytes(string.Join('\n', TableText.Lines(table)) + '\n');
     }
 
-    private static void WriteObjects(Utf8JsonWriter writer, ResultTable table)
+    public static void WriteObjects(Utf8JsonWriter writer, ResultTable table)
     {
         writer.WriteStartArray();
         foreach (var row in table.Rows)

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement.Copies;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Maps.Osd;

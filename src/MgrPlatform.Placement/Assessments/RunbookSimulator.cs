@@ -1,5 +1,5 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement.Runbooks;
 using MgrPlatform.Placement.Shell;
 using MgrPlatform.PluginSdk;

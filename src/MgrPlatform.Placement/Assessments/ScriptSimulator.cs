@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Monitor.Services.Config;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Placement.Safety;

@@ -1,5 +1,5 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement.Assessments;
 using MgrPlatform.Placement.Copies;
 using MgrPlatform.Placement.Safety;

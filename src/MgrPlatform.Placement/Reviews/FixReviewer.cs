@@ -1,5 +1,5 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement.Assessments;
 using MgrPlatform.PluginSdk;
 
@@ -14,12 +14,12 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
 {
     private const string OneAtATime = "Apply the other fixes first, and then check again.";
 
-    private readonly Dictionary<(string Script, bool RestoresIo, bool IsPaced), Review> _reviewed = [];
+    private readonly Dictionary<(string Script, bool RestoresIo, bool IsPaced), FixReviewData> _reviewed = [];
     private Assessment? _accepted;
 
     private Assessment Unchanged => field ??= Assessment.Of(loadBaseline(), new AssessmentRequest(""), cancellationToken);
 
-    public Review Next(FixRequest fix)
+    public FixReviewData Next(FixRequest fix)
     {
         if (fix.Change.UpmapItems.Count > 0 || fix.Change.Rebuilds)
         {
@@ -31,6 +31,20 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         return _reviewed.TryGetValue(key, out var known) ? known : _reviewed[key] = Decide(fix);
     }
 
+    private static FixReviewData Decision(bool isAccepted, string? effect) => new()
+    {
+        IsAccepted = isAccepted,
+        Effect = effect,
+        Remedy = null,
+        ShouldRetry = false,
+        MovesData = false,
+        BytesMoved = null,
+        Risks = [],
+    };
+
+    private static FixReviewData Withheld(string reason, string? remedy) =>
+        Decision(isAccepted: false, $"The fix is withheld. {reason}") with { Remedy = remedy };
+
     private static List<Reason> ReasonsOf(FixRequest fix, Assessment assessment) =>
         assessment.Reasons.FindAll(reason => !(fix.IsPaced && reason.Code == "pg_limit"));
 
@@ -38,11 +52,11 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
     private static bool IsObjection(FixRequest fix, Reason reason) =>
         reason.IsUnsafe || reason.Code == "unplaced" || (!fix.RestoresIo && reason.Code is "degraded" or "failure_stops_io");
 
-    private static Review? FindObjection(FixRequest fix, Assessment alone, List<Reason> reasons)
+    private static FixReviewData? FindObjection(FixRequest fix, Assessment alone, List<Reason> reasons)
     {
         if (reasons.Find(reason => IsObjection(fix, reason)) is { } objection)
         {
-            return Review.Withheld($"Its simulation shows: {objection.Text}", FixWording.RemedyFor(objection, alone.Before));
+            return Withheld($"Its simulation shows: {objection.Text}", FixWording.RemedyFor(objection, alone.Before));
         }
 
         // Ceph hides the size of an OSD until it is in, so waiting would not help. The fix's effect says that it is unknown.
@@ -53,13 +67,13 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
             return null;
         }
 
-        var review = Review.Withheld(
+        var review = Withheld(
             "It moves data, and without current statistics it is unknown whether that fits.",
             "Check again when the manager has the statistics of all PGs and OSDs.");
         return review with { ShouldRetry = true };
     }
 
-    private Review Decide(FixRequest fix)
+    private FixReviewData Decide(FixRequest fix)
     {
         cancellationToken.ThrowIfCancellationRequested();
         try
@@ -72,11 +86,11 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
             return review with { ShouldRetry = error.Errno == -Errno.TryAgain };
         }
 
-        Review Unassessed(string reason, string? remedy) =>
-            Review.Withheld(reason, remedy) with { MovesData = fix.MovesData, Risks = [reason] };
+        FixReviewData Unassessed(string reason, string? remedy) =>
+            Withheld(reason, remedy) with { MovesData = fix.MovesData, Risks = [reason] };
     }
 
-    private Review Simulate(FixRequest fix)
+    private FixReviewData Simulate(FixRequest fix)
     {
         var alone = Unchanged.Then(fix.Change, cancellationToken);
         var reasons = ReasonsOf(fix, alone);
@@ -92,14 +106,14 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         var bytes = hasUnknownMoves || !changesMap ? null : alone.Movement.Bytes;
         var review = FindObjection(fix, alone, reasons)
             ?? AddToAccepted(fix, alone, reasons)
-            ?? new Review(true, FixWording.EffectOf(alone, reasons, movesData)) { BytesMoved = bytes };
+            ?? Decision(isAccepted: true, FixWording.EffectOf(alone, reasons, movesData)) with { BytesMoved = bytes };
         var risks = reasons.Where(static reason => reason.Code is not ("much_data" or "nearfull"));
         return review with { MovesData = movesData, Risks = [.. risks.Select(static reason => reason.Text)] };
     }
 
     /// <param name="reasons">Those of the fix alone. It gains a warning if this fix takes the last pool off a device class.</param>
     /// <returns>The objection; null if the fix was added.</returns>
-    private Review? AddToAccepted(FixRequest fix, Assessment alone, List<Reason> reasons)
+    private FixReviewData? AddToAccepted(FixRequest fix, Assessment alone, List<Reason> reasons)
     {
         if (_accepted is not { } earlier)
         {
@@ -111,7 +125,7 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         var together = earlier.Then(fix.Change, cancellationToken);
         if (ReasonsOf(fix, together).Except(earlier.Reasons).FirstOrDefault(reason => IsObjection(fix, reason)) is { } objection)
         {
-            return Review.Withheld($"It passes alone, but not together with the fixes above it: {objection.Text}", OneAtATime);
+            return Withheld($"It passes alone, but not together with the fixes above it: {objection.Text}", OneAtATime);
         }
 
         if (together.Reasons.Except([.. earlier.Reasons, .. reasons]).FirstOrDefault(static one => one.Code == "unused_osds") is { } unused)

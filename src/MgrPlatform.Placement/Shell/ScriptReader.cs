@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.PluginSdk;
 using static MgrPlatform.Placement.Shell.ShellNode;
 

@@ -23,13 +23,13 @@ public sealed class HandlerTrialTests
         using var pager = new TcpListener(IPAddress.Loopback, 0);
         pager.Start();
         var manifest = $$"""
-            {"name": "probe", "language": "python", "capabilities": {"commands": ["osd"]}, {{sandbox}}
+            {"name": "probe", "language": "python", "capabilities": {"commands": ["osd"], "documents": ["placement"]}, {{sandbox}}
              "pages": [{"title": "Ratio", "sections": [{"command": "ratio", "args": {"by": 0} }]}]}
             """;
         var code = $$"""
             import socket
             from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
-            from mgrp import every, route
+            from mgrp import every, placement_model, route
             class Module(MgrModule):
                 @every("1s")
                 def page(self):
@@ -53,6 +53,10 @@ public sealed class HandlerTrialTests
                 @CLIReadCommand("unset")
                 def unset(self):
                     return -2, "", "not configured"
+                @CLIReadCommand("assess")
+                def assess(self):
+                    osd = {"size": 9, "crush_weight": 1, "location": {"root": "default"}, "deviceClass": "ssd", "vendor": "a"}
+                    return 0, placement_model().assess(new_osds=[osd])["verdict"], ""
                 @CLIWriteCommand("wipe")
                 def wipe(self):
                     raise AssertionError()
@@ -63,8 +67,15 @@ public sealed class HandlerTrialTests
         var run = await ToolRun.RunMgrpAsync(folder, "module", "check", folder);
 
         string[] notes =
-            ["ran      schedule change", "note     schedule page needs access", "unset returned: not configured", "skipped  command wipe"];
-        string[] errors = ["NameError", "schedule denied: denied: send 'status'", "KeyError: 'missing'", "ZeroDivisionError"];
+        [
+            "ran      schedule change", "note     schedule page needs access", "unset returned: not configured", "skipped  command wipe",
+            "unknown member 'vendor'",
+        ];
+        string[] errors =
+        [
+            "NameError", "schedule denied: denied: send 'status'", "KeyError: 'missing'", "ZeroDivisionError",
+            "'deviceClass'; did you mean 'device_class'?",
+        ];
         Assert.True(run.ExitCode == 1, run.Everything);
         Assert.All(notes, note => Assert.True(run.Output.Contains(note, StringComparison.Ordinal), run.Everything));
         Assert.All(errors, error => Assert.True(run.Error.Contains(error, StringComparison.Ordinal), run.Everything));

@@ -14,7 +14,7 @@ internal sealed class Conversation : IAsyncDisposable
     private readonly Transcript _transcript;
     private readonly Pattern _pattern;
     private readonly Placeholders _placeholders;
-    private readonly ProtocolSchema _schema = new();
+    private readonly ProtocolSchema _schema = new(SchemaFile.Closed);
     private readonly LogLines _log;
     private readonly List<JsonNode> _maybe = [];
     private readonly List<TranscriptLine> _expected = [];

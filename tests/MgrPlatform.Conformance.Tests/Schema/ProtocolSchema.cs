@@ -6,27 +6,24 @@ namespace MgrPlatform.Conformance.Tests.Schema;
 /// protocol.schema.json, applied to whole conversations: the params of a message by its method, the result by the
 /// method of the request that it answers.
 /// </summary>
-internal sealed class ProtocolSchema
+internal sealed class ProtocolSchema(SchemaFile file)
 {
-    private static readonly Lazy<SchemaValidator> Validator = new(() => new SchemaValidator(
-        JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "plugin-sdk", "protocol", "protocol.schema.json")))!.AsObject()));
-
     private readonly Dictionary<(string Asker, long Id), string> _asked = [];
 
     /// <summary>Each with who sends it: <c>runner.get</c>.</summary>
     public static IEnumerable<string> Methods =>
-        Validator.Value.Definitions.Where(name => name.EndsWith(".params", StringComparison.Ordinal))
+        SchemaFile.Closed.Definitions.Where(name => name.EndsWith(".params", StringComparison.Ordinal))
             .Select(name => name[..^".params".Length]);
 
     /// <summary>Whether the schema knows the method at all: transcripts also send methods of later versions.</summary>
-    public static bool Knows(string side, string method) => Validator.Value.Has($"{side}.{method}.params");
+    public static bool Knows(string side, string method) => SchemaFile.Closed.Definitions.Contains($"{side}.{method}.params");
 
     /// <summary>Null when the message is as the schema says, else a sentence.</summary>
     /// <param name="side"><c>host</c> or <c>runner</c>: who sent it.</param>
     /// <param name="message">The message.</param>
     public string? Check(string side, JsonObject message)
     {
-        if (Validator.Value.CheckMessage(message) is { } wrong)
+        if (file.CheckMessage(message) is { } wrong)
         {
             return wrong;
         }
@@ -47,12 +44,12 @@ internal sealed class ProtocolSchema
             return side == "runner" ? $"the protocol has no method {method} that a runner sends" : null;
         }
 
-        if (id is null == Validator.Value.Has($"{side}.{method}.result"))
+        if (id is null == file.Definitions.Contains($"{side}.{method}.result"))
         {
             return $"{method} is a {(id is null ? "request" : "notification")} in the protocol";
         }
 
-        return Validator.Value.CheckDefinition($"{side}.{method}.params", message["params"] ?? new JsonObject());
+        return file.CheckDefinition($"{side}.{method}.params", message["params"] ?? new JsonObject());
     }
 
     private string? CheckResult(string asker, long? id, JsonObject message)
@@ -63,7 +60,7 @@ internal sealed class ProtocolSchema
         }
 
         return message.ContainsKey("result") && Knows(asker, method)
-            ? Validator.Value.CheckDefinition($"{asker}.{method}.result", message["result"])
+            ? file.CheckDefinition($"{asker}.{method}.result", message["result"])
             : null;
     }
 }

@@ -13,17 +13,17 @@ public sealed class ProtocolSchemaTests
     public void Messages_of_the_protocol_are_accepted(string message) => Assert.Null(Check("runner", message));
 
     [Theory]
-    [InlineData("""{"id": 1, "method": "get", "params": {"name": "osd_map"}}""", "jsonrpc is missing")]
+    [InlineData("""{"id": 1, "method": "get", "params": {"name": "osd_map"}}""", "[\"jsonrpc\"]")]
     [InlineData("""{"jsonrpc": "2.0", "id": "1", "method": "get", "params": {"name": "osd_map"}}""", "integer")]
-    [InlineData("""{"jsonrpc": "2.0", "id": 1, "method": "get", "params": {"nome": "osd_map"}}""", "name is missing")]
+    [InlineData("""{"jsonrpc": "2.0", "id": 1, "method": "get", "params": {"nome": "osd_map"}}""", "[\"name\"]")]
     [InlineData("""{"jsonrpc": "2.0", "id": 1, "method": "get", "params": ["osd_map"]}""", "object")]
     [InlineData("""{"jsonrpc": "2.0", "id": 1, "method": "fetch", "params": {}}""", "no method fetch")]
     [InlineData("""{"jsonrpc": "2.0", "method": "get", "params": {"name": "osd_map"}}""", "get is a request")]
     [InlineData("""{"jsonrpc": "2.0", "id": 1, "method": "log", "params": {"lines": []}}""", "log is a notification")]
-    [InlineData("""{"jsonrpc": "2.0", "method": "log", "params": {"lines": [{"level": "notice", "message": "x"}]}}""", "notice")]
+    [InlineData("""{"jsonrpc": "2.0", "method": "log", "params": {"lines": [{"level": "notice", "message": "x"}]}}""", "level: enum")]
     [InlineData(
         """{"jsonrpc": "2.0", "id": 1, "method": "progress_update", "params": {"id": "a", "message": "m", "fraction": 1.5}}""",
-        "out of range")]
+        "fraction: maximum")]
     [InlineData("""{"jsonrpc": "2.0", "id": 9, "result": {}}""", "nobody asked with id 9")]
     public void A_protocol_violation_is_reported(string message, string problem) =>
         Assert.Contains(problem, Check("runner", message), StringComparison.Ordinal);
@@ -31,9 +31,9 @@ public sealed class ProtocolSchemaTests
     [Theory]
     [InlineData("command", """{"retval": 0, "stdout": "", "stderr": ""}""", null)]
     [InlineData("command", """{"retval": 0, "stdout_base64": "/wA=", "stderr": ""}""", null)]
-    [InlineData("command", """{"retval": 0, "stderr": ""}""", "matches 0 of")]
+    [InlineData("command", """{"retval": 0, "stderr": ""}""", "[\"stdout\"]")]
     [InlineData("command", """{"retval": "0", "stdout": "", "stderr": ""}""", "integer")]
-    [InlineData("remote", """{}""", "matches 0 of")]
+    [InlineData("remote", """{}""", "[\"value\"]")]
     [InlineData("ping", "[]", "object")]
     public void A_result_is_validated_against_the_schema_of_its_method(string method, string result, string? problem)
     {
@@ -43,7 +43,7 @@ public sealed class ProtocolSchemaTests
             "remote" => """{"caller": "a", "method": "b", "args": []}""",
             _ => "{}",
         };
-        var schema = new ProtocolSchema();
+        var schema = new ProtocolSchema(SchemaFile.Closed);
         Assert.Null(schema.Check(
             "host", JsonNode.Parse($$"""{"jsonrpc": "2.0", "id": 5, "method": "{{method}}", "params": {{parameters}}}""")!.AsObject()));
 
@@ -51,6 +51,23 @@ public sealed class ProtocolSchemaTests
 
         Assert.True(problem is null ? told is null : told?.Contains(problem, StringComparison.Ordinal) == true, told);
     }
+
+    [Theory]
+    [InlineData("runner.progress_clear.params", """{"typo": 1}""")]
+    [InlineData("runner.remote.params", """{"module": "a", "method": "b", "args": [], "typo": 1}""")]
+    [InlineData("runner.get_fix_reviews.params", """{"fixes": [{"typo": 1}]}""")]
+    public void The_transcripts_refuse_a_member_that_the_schema_does_not_describe(string definition, string value)
+    {
+        Assert.Null(SchemaFile.Open.CheckDefinition(definition, JsonNode.Parse(value)));
+        Assert.Contains("/typo", SchemaFile.Closed.CheckDefinition(definition, JsonNode.Parse(value)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Every_object_names_its_members_or_is_declared_open() => Assert.Empty(
+        from schema in SchemaFile.Objects(SchemaFile.Read())
+        where schema["type"] is not JsonObject && $"{schema["type"]}".Contains("object", StringComparison.Ordinal)
+        where !schema.ContainsKey("properties") && !schema.ContainsKey("additionalProperties")
+        select schema.GetPath());
 
     [Fact]
     public void Every_method_of_the_document_is_in_the_schema()
@@ -69,5 +86,6 @@ public sealed class ProtocolSchemaTests
         .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
         .Select(line => line.Split('`')[1]);
 
-    private static string? Check(string side, string message) => new ProtocolSchema().Check(side, JsonNode.Parse(message)!.AsObject());
+    private static string? Check(string side, string message) =>
+        new ProtocolSchema(SchemaFile.Open).Check(side, JsonNode.Parse(message)!.AsObject());
 }

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement;
 using MgrPlatform.Placement.Assessments;
 using MgrPlatform.PluginSdk;

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement.Guards;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Osd;

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Maps.Osd;

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Placement;
 using MgrPlatform.Placement;
 using MgrPlatform.PluginSdk.Hosting;

@@ -1,6 +1,6 @@
 using System.Text;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement;
 using MgrPlatform.Placement.Assessments;
 using MgrPlatform.Placement.Copies;

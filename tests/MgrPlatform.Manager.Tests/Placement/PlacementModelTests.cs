@@ -1,8 +1,8 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;

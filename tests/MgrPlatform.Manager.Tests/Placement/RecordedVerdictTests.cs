@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Configuration;
+using MgrPlatform.Contract;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement;
 using MgrPlatform.Placement.Assessments;
 using MgrPlatform.Placement.Safety;

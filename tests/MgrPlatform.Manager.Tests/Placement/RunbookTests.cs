@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement;
 using MgrPlatform.Placement.Assessments;
 using MgrPlatform.PluginSdk;

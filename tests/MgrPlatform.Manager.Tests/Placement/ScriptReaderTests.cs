@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Contract;
 using MgrPlatform.Placement.Shell;
 using MgrPlatform.PluginSdk;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Routes;
 
 namespace MgrPlatform.Modules.Tests.Findings;
 
@@ -106,8 +107,61 @@ public sealed class FindingsReplyTests
 
         Assert.Equal("No findings.\n", Reply("{}").OutputText);
         Assert.Equal("The result is incomplete. No data.\n", Reply(Incomplete).OutputText);
-        Assert.Equal("""{"severity":"warning","incomplete":"No data.","findings":[]}""", Reply(Incomplete, "json").OutputText.TrimEnd());
+        Assert.Equal(
+            """{"severity":"warning","incomplete":"No data.","findings":[],"headline":null,"context":[],"sections":[],"summary":[]}""",
+            Reply(Incomplete, "json").OutputText.TrimEnd());
+        Assert.Equal("The result is incomplete. No data.", Reply(Incomplete, "json", stdout: "[]").Status);
     }
+
+    [Theory]
+    [InlineData("0 problems.", "The result is incomplete. No data.\n")]
+    [InlineData("0 incomplete PGs.", "The result is incomplete. No data.\n")]
+    [InlineData("Incomplete: no data.", "")]
+    public void A_summary_does_not_hide_that_a_result_is_incomplete(string summary, string added) =>
+        Assert.Equal($"{summary}\n{added}", Reply($$"""{"incomplete": "No data.", "summary": ["{{summary}}"]}""").OutputText);
+
+    [Fact]
+    public void The_JSON_has_every_text_of_the_reply()
+    {
+        var missing = Texts(JsonNode.Parse(Sample)).Except(Texts(JsonNode.Parse(Reply(Sample, "json").OutputText)));
+
+        // The headline's color, and the columns, whose keys name the cells.
+        Assert.Equal(["ok", "severity", "step", "osd", "used", "percent"], missing);
+
+        static IEnumerable<string> Texts(JsonNode? node) => node switch
+        {
+            JsonObject members => members.SelectMany(static member => Texts(member.Value)),
+            JsonArray items => items.SelectMany(Texts),
+            _ => [$"{node}"],
+        };
+    }
+
+    [Fact]
+    public void A_route_has_the_JSON_of_a_command_and_keeps_the_members_of_the_SDK()
+    {
+        var response = JsonElement.Parse($$"""{"json": {"items": 1, "severity": null}, "findings": {{Sample}} }""");
+        var expected = JsonNode.Parse(Reply(Sample, "json").OutputText)!;
+        expected["items"] = 1;
+
+        Assert.Equal($"{expected}", $"{JsonNode.Parse(RouteReply.Read(response, Assert.Fail).Body)}");
+    }
+
+    [Fact]
+    public void Invalid_findings_do_not_fail_a_route()
+    {
+        List<string> warnings = [];
+
+        var reply = RouteReply.Read(JsonElement.Parse("""{"json": {}, "findings": {"severity": "high"}}"""), warnings.Add);
+
+        Assert.Equal("{}"u8, reply.Body);
+        Assert.Contains("'severity' is 'high'", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(@"ceph -s\n", "ceph -s")]
+    [InlineData(@"ceph -s\nceph df", "The fix is withheld, because it contains a line break or another control character.")]
+    public void A_fix_is_printed_unchanged_or_not_at_all(string fix, string shown) =>
+        Assert.Equal($"- x\n    {shown}\n", Reply($$"""{"items": [{"severity": "ok", "text": "x", "fix": "{{fix}}"}]}""").OutputText);
 
     [Fact]
     public void The_module_can_supply_the_structured_output()

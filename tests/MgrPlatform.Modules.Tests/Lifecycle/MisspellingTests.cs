@@ -47,6 +47,7 @@ public sealed class MisspellingTests
         Assert.Equal(routes, declared.All<RouteDeclaration>().Count(static route => route.Permission == "rw"));
         Assert.Equal(3 + routes, declared.Warnings.Length);
         Assert.Contains("'secrets'; did you mean 'secret'?", host.Logs("probe"), StringComparison.Ordinal);
+        Assert.Contains("'note', which is ignored", host.Logs("probe"), StringComparison.Ordinal);
         var plugin = PluginCatalog.Read(Path.Combine(host.Plugins, "probe"));
         Assert.Equal<string>(declared.Warnings, (await host.Host.TryLoadAsync(plugin, TestContext.Current.CancellationToken)).Misspellings);
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Storage;
 

@@ -33,7 +33,13 @@ internal static class RouteJson
             ReadOnlyMemory<byte> bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes.Span))),
             var value => ("json", PlainJson.From(value)),
         };
-        return new JsonObject { ["status"] = response.Status, ["headers"] = Headers(response.Headers), [member] = body };
+        var json = new JsonObject { ["status"] = response.Status, ["headers"] = Headers(response.Headers), [member] = body };
+        if (response.Body is ResultFindings findings)
+        {
+            json["findings"] = findings.ToJson();
+        }
+
+        return json;
     }
 
     public static Dictionary<string, string[]> Query(JsonElement message)

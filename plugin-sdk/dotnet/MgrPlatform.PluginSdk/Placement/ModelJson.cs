@@ -1,14 +1,31 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk.Placement;
 
-/// <summary>Reads the values of plugin-sdk/protocol/placement.md.</summary>
+/// <summary>Converts the values of plugin-sdk/protocol/placement.md.</summary>
 internal static class ModelJson
 {
     public static long? GetSize(this JsonElement json) => json.ValueKind == JsonValueKind.Null ? null : json.GetInt64();
 
-    public static double? GetRatio(this JsonElement json) => json.ValueKind == JsonValueKind.Null ? null : json.GetDouble();
+    public static bool IsNull(this JsonElement json) => json.ValueKind is JsonValueKind.Null or JsonValueKind.Undefined;
+
+    public static JsonElement GetOptional(this JsonElement json, string name) => json.TryGetProperty(name, out var value) ? value : default;
+
+    /// <summary>An older host refuses the members of a change that it does not know.</summary>
+    public static JsonObject WithoutUnset(this JsonObject change)
+    {
+        foreach (var (name, value) in change.ToList())
+        {
+            if (value is null or JsonObject { Count: 0 } || value.GetValueKind() == JsonValueKind.False)
+            {
+                change.Remove(name);
+            }
+        }
+
+        return change;
+    }
 
     public static int GetId(this JsonElement json) => json.ValueKind == JsonValueKind.Null ? PlacementModel.NoOsd : json.GetInt32();
 

@@ -26,8 +26,8 @@ public sealed class PlacementChange
         ["mapped"] = new JsonObject(Mapped.Select(static pg => Member(pg.Key, Ids(pg.Value)))),
     };
 
-    internal static KeyValuePair<string, JsonNode?> Member(string name, JsonNode? value) => new(name, value);
+    private static KeyValuePair<string, JsonNode?> Member(string name, JsonNode? value) => new(name, value);
 
-    internal static JsonArray Ids(IEnumerable<int> osds) =>
+    private static JsonArray Ids(IEnumerable<int> osds) =>
         new([.. osds.Select(static osd => osd == PlacementModel.NoOsd ? null : (JsonNode)osd)]);
 }

@@ -95,11 +95,7 @@ public sealed class PlacementModel
         IHostChannel channel, PreviewRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var parameters = new JsonObject
-        {
-            ["change"] = request.ToChange(), ["rebuilds"] = request.Rebuilds, ["osd_usage"] = request.OsdUsage,
-        };
-        return new PreviewResult(await CallAsync(channel, "get_assessment", parameters, cancellationToken).ConfigureAwait(false));
+        return new PreviewResult(await CallAsync(channel, "get_assessment", request.ToJson(), cancellationToken).ConfigureAwait(false));
     }
 
     private static async ValueTask<JsonElement> CallAsync(

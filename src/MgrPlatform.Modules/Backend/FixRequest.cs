@@ -1,4 +1,0 @@
-namespace MgrPlatform.Modules.Backend;
-
-/// <summary>One fix of <c>get_fix_reviews</c>. The SDK's <c>ProposedFix</c> explains the members.</summary>
-public sealed record FixRequest(AssessmentRequest Change, string Kind, bool MovesData, bool RestoresIo, bool IsPaced);
