@@ -53,6 +53,8 @@ public static class MonitorKeys
     public static readonly OptionKey<int> DataAvailableCritical = Runtime.Whole<int>("mon_data_avail_crit");
     public static readonly OptionKey<long> DataSizeWarn = Runtime.Whole<long>("mon_data_size_warn");
     public static readonly OptionKey<TimeSpan> ClockDriftAllowed = Runtime.Seconds("mon_clock_drift_allowed");
+    public static readonly OptionKey<TimeSpan> TimeCheckInterval = Runtime.Seconds("mon_timecheck_interval", 1, 86400);
+    public static readonly OptionKey<TimeSpan> TimeCheckSkewInterval = Runtime.Seconds("mon_timecheck_skew_interval", 1, 86400);
     public static readonly OptionKey<TimeSpan> ComplaintTime = Runtime.Seconds("mon_op_complaint_time");
     public static readonly OptionKey<TimeSpan> OlderVersionDelay = Runtime.Seconds("mon_warn_older_version_delay");
     public static readonly OptionKey<string> CrushMinVersion = Runtime.Text("mon_crush_min_required_version");

@@ -84,12 +84,12 @@ public sealed record MonitorOptions
     /// <summary>A larger clock skew between monitors raises a health warning.</summary>
     public TimeSpan ClockDriftAllowed { get; init; } = MonitorKeys.ClockDriftAllowed.Default;
 
-    public TimeSpan TimeCheckInterval { get; init; } = TimeSpan.FromSeconds(300);
+    public TimeSpan TimeCheckInterval { get; init; } = MonitorKeys.TimeCheckInterval.Default;
 
     /// <summary>
     /// The interval of clock checks while there is a skew. It is multiplied by the number of consecutive rounds with a skew.
     /// </summary>
-    public TimeSpan TimeCheckSkewInterval { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan TimeCheckSkewInterval { get; init; } = MonitorKeys.TimeCheckSkewInterval.Default;
 
     /// <summary>The options of the OSD map service.</summary>
     public OsdMapOptions Osds { get; init; } = new();

@@ -35,6 +35,8 @@ public static class MonitorSettings
         DataAvailableWarn = config.GetOr(MonitorKeys.DataAvailableWarn, options.DataAvailableWarn),
         DataAvailableCritical = config.GetOr(MonitorKeys.DataAvailableCritical, options.DataAvailableCritical),
         DataSizeWarn = config.GetOr(MonitorKeys.DataSizeWarn, options.DataSizeWarn),
+        TimeCheckInterval = config.GetOr(MonitorKeys.TimeCheckInterval, options.TimeCheckInterval),
+        TimeCheckSkewInterval = config.GetOr(MonitorKeys.TimeCheckSkewInterval, options.TimeCheckSkewInterval),
         ClockDriftAllowed = config.GetOr(MonitorKeys.ClockDriftAllowed, options.ClockDriftAllowed),
         ConfigKeyMaxEntrySize = config.GetOr(MonitorKeys.ConfigKeyMaxEntrySize, options.ConfigKeyMaxEntrySize),
         LogVersionsKept = config.GetOr(MonitorKeys.LogVersionsKept, options.LogVersionsKept),

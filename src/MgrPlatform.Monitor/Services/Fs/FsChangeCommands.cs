@@ -251,6 +251,10 @@ internal sealed class FsChangeCommands(FsWriter writer)
     {
         var filesystem = Find(Pending, call);
         var variable = call.Arguments.String("var");
+        Refuse.If(
+            variable == FsSettings.MultimdsSnaps && call.Arguments.Find("confirm") != "--yes-i-am-really-a-mds",
+            Errno.PermissionDenied,
+            $"only an MDS may set {variable}");
         var (change, status) = ReadSetting(call, filesystem.MdsMap, variable, call.Arguments.String("val"));
         var changed = change(filesystem.MdsMap);
         if (!changed.Flags.HasFlag(MdsMapFlags.AllowStandbyReplay))

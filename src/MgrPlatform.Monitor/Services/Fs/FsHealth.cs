@@ -162,9 +162,7 @@ internal static class FsHealth
                 [.. inline.Select(static name => $"fs {name} has deprecated feature inline_data enabled.")]);
         }
 
-        var old = Of(map, static mds => mds.MaxMds > 1
-            && ((MdsMapFlags)mds.EverAllowedFeatures).HasFlag(MdsMapFlags.AllowSnaps)
-            && !mds.Flags.HasFlag(MdsMapFlags.AllowMultimdsSnaps));
+        var old = Of(map, static mds => mds.MaxMds > 1 && FsSettings.MayHaveOldSnapshots(mds));
         if (old.Count > 0)
         {
             yield return Make(

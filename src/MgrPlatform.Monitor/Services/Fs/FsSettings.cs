@@ -10,6 +10,9 @@ namespace MgrPlatform.Monitor.Services.Fs;
 /// <summary>Parses the variables of <c>fs set</c> into a change of the MDS map and a status message.</summary>
 internal static class FsSettings
 {
+    /// <summary>An MDS sets this variable when it has converted the snapshots from before Ceph 13.2.</summary>
+    public const string MultimdsSnaps = "allow_multimds_snaps";
+
     private const int RankLimit = 256;
     private const long MinFileSize = 64 * 1024; // The minimum stripe unit of a file.
     private const long MinSeconds = 30;
@@ -36,7 +39,7 @@ internal static class FsSettings
     private static (Func<MdsMap, MdsMap> Change, string Status) Parse(
         MdsMap current, string variable, string value, bool isConfirmed) => variable switch
     {
-        "max_mds" => (SetMaxMds(value), ""),
+        "max_mds" => (SetMaxMds(current, value), ""),
         "max_file_size" => (SetMaxFileSize(ParseInteger(variable, value, MinFileSize, $"must at least {MinFileSize}")), ""),
         "session_timeout" => (map => map with { SessionTimeout = Seconds(variable, value) }, ""),
         "session_autoclose" => (map => map with { SessionAutoclose = Seconds(variable, value) }, ""),
@@ -52,6 +55,7 @@ internal static class FsSettings
             map => map with { InlineDataEnabled = IsTrue(value) }, IsTrue(value) ? "inline data enabled" : "inline data disabled"),
         "allow_new_snaps" => (
             Flag(MdsMapFlags.AllowSnaps, IsTrue(value)), IsTrue(value) ? "enabled new snapshots" : "disabled new snapshots"),
+        MultimdsSnaps => (Flag(MdsMapFlags.AllowMultimdsSnaps, IsTrue(value)), ""),
         "allow_standby_replay" => (Flag(MdsMapFlags.AllowStandbyReplay, IsTrue(value)), ""),
         "allow_dirfrags" => (
             static map => map,
@@ -74,6 +78,10 @@ internal static class FsSettings
         "max_xattr_size" => (map => map with { MaxXattrSize = (ulong)ParseInteger(variable, value, 0, "must be non-negative") }, ""),
         _ => throw new CommandException(Errno.Invalid, $"unknown variable {variable}"),
     };
+
+    /// <summary>Whether snapshots may exist in the format from before Ceph 13.2, which supports only one rank.</summary>
+    public static bool MayHaveOldSnapshots(MdsMap map) =>
+        ((MdsMapFlags)map.EverAllowedFeatures).HasFlag(MdsMapFlags.AllowSnaps) && !map.Flags.HasFlag(MdsMapFlags.AllowMultimdsSnaps);
 
     public static bool IsTrue(string value) => value switch
     {
@@ -112,7 +120,7 @@ internal static class FsSettings
         return map => map with { RequiredClientFeatures = features == 0 ? [] : [features] };
     }
 
-    private static Func<MdsMap, MdsMap> SetMaxMds(string value)
+    private static Func<MdsMap, MdsMap> SetMaxMds(MdsMap current, string value)
     {
         if (!long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var count))
         {
@@ -123,6 +131,8 @@ internal static class FsSettings
         {
             <= 0 => throw new CommandException(Errno.Invalid, "You must specify at least one MDS"),
             > RankLimit => throw new CommandException(Errno.Invalid, $"may not have more than {RankLimit} MDS ranks"),
+            > 1 when count > current.MaxMds && MayHaveOldSnapshots(current) => throw new CommandException(
+                Errno.Invalid, $"{current.FsName} cannot have several ranks, because it may have snapshots from before Ceph 13.2"),
             _ => map => map with { MaxMds = (int)count, Flags = map.Flags & ~MdsMapFlags.NotJoinable },
         };
     }

@@ -11,7 +11,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Detects failed OSDs from missing beacons and from their peers' failure reports. Marks them down, and later out.</summary>
 internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
 {
-    private readonly OsdFailures _failures = new(() => writer.Options);
+    private readonly OsdFailures _failures = new(() => writer.Options, () => writer.Context.Now);
     private readonly Dictionary<int, TimeSpan> _downSince = [];
     private readonly Dictionary<int, TimeSpan> _lastBeacon = [];
     private readonly Dictionary<int, TimeSpan> _beaconInterval = [];

@@ -1,6 +1,7 @@
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Crush;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -8,7 +9,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// Tracks the OSDs' failure reports about their peers, and decides when they justify marking an OSD down. Only the leader has
 /// them.
 /// </summary>
-internal sealed class OsdFailures(Func<OsdMapOptions> current)
+internal sealed class OsdFailures(Func<OsdMapOptions> current, Func<UTime> wallClock)
 {
     private readonly SortedDictionary<int, Dictionary<int, TimeSpan>> _reports = [];
 
@@ -84,7 +85,7 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
 
     // The grace period grows with the laggy history of the target and of its reporters. An OSD is laggy if it was marked down
     // earlier although it was only slow.
-    private static TimeSpan GraceOf(
+    private TimeSpan GraceOf(
         PendingOsdMap map, int target, TimeSpan failedFor, Dictionary<int, TimeSpan>.KeyCollection reporters, OsdMapOptions options)
     {
         if (!options.Config.Get(MonitorKeys.AdjustsHeartbeatGrace))
@@ -93,11 +94,17 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
         }
 
         var own = LaggySeconds(map, target, failedFor, options);
-        var peers = reporters.Average(reporter => LaggySeconds(map, reporter, failedFor, options));
+        var peers = reporters.Average(reporter => LaggySeconds(map, reporter, SinceLastDown(map, reporter), options));
         return options.HeartbeatGrace + TimeSpan.FromSeconds(own + peers);
     }
 
-    /// <summary>The time that an OSD's laggy history adds to a timeout. It decays while the OSD stays away.</summary>
+    private TimeSpan SinceLastDown(PendingOsdMap map, int osd)
+    {
+        var age = wallClock().ToTimeSpan() - map.ExtraInfoOf(osd).DownStamp.ToTimeSpan();
+        return age > TimeSpan.Zero ? age : TimeSpan.Zero;
+    }
+
+    /// <summary>The time that an OSD's laggy history adds to a timeout. It decays with the time since its failure.</summary>
     public static double LaggySeconds(PendingOsdMap map, int osd, TimeSpan awayFor, OsdMapOptions options)
     {
         var info = map.ExtraInfoOf(osd);

@@ -47,7 +47,8 @@ public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(mo
 
     public override void Tick()
     {
-        if (_next is not { } due || due > Monitor.Elapsed)
+        // A round also starts at once if the interval has been lowered below the remaining wait.
+        if (_next is not { } due || (due > Monitor.Elapsed && due - Monitor.Elapsed <= NextInterval()))
         {
             return;
         }

@@ -190,11 +190,17 @@ public sealed class RankLifeTests : MdsScenario
     [Fact]
     public void Inline_data_and_old_snapshots_are_reported()
     {
-        RewriteFs(static map => map with { InlineDataEnabled = true, Flags = MdsMapFlags.AllowSnaps, EverAllowedFeatures = 2 });
+        RewriteFs(static map => map with { MaxMds = 2, InlineDataEnabled = true, Flags = MdsMapFlags.AllowSnaps, EverAllowedFeatures = 2 });
 
         Set("max_mds", "2");
 
         Assert.Equal(["FS_INLINE_DATA_DEPRECATED", "MDS_UP_LESS_THAN_MAX", "MULTIMDS_WITH_OLDSNAPS"], Checks.Keys);
+        Assert.Equal(-22, Leader.Command("fs set", ("fs_name", "cephfs"), ("var", "max_mds"), ("val", "3")).Code);
+
+        (string, object)[] converted = [("fs_name", "cephfs"), ("var", "allow_multimds_snaps"), ("val", "true")];
+        Assert.Equal(-1, Leader.Command("fs set", converted).Code);
+        Leader.Command("fs set", [.. converted, ("confirm", "--yes-i-am-really-a-mds")]);
+        Assert.DoesNotContain("MULTIMDS_WITH_OLDSNAPS", Checks);
     }
 
     [Fact]

@@ -66,6 +66,21 @@ public sealed class OsdCheckTests
         Assert.Equal(staysUp, _cluster.Map.IsUp(3));
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(24, false)]
+    public void A_reporter_that_was_laggy_long_ago_does_not_delay_a_failure(int hoursAgo, bool staysUp)
+    {
+        var stamp = UTime.From(_cluster.Leader.Context.Now.ToTimeSpan() - TimeSpan.FromHours(hoursAgo));
+        var pending = _cluster.Service.Pending;
+        pending.NewExtraInfo[0] = pending.ExtraInfoOf(0) with { DownStamp = stamp, LaggyInterval = 300, LaggyProbability = 1u << 31 };
+
+        _cluster.Report(0, 3, seconds: 25);
+        _cluster.Report(1, 3, seconds: 25);
+
+        Assert.Equal(staysUp, _cluster.Map.IsUp(3));
+    }
+
     [Fact]
     public void A_full_OSD_that_is_down_blocks_no_writes()
     {
