@@ -3,13 +3,14 @@
 import argparse
 import json
 from pathlib import Path
+from typing import Optional
 
 from . import program, release
 from .cluster import Cluster
 from .topology import Topology
 from .waiting import wait_until_resolved
 
-_OPTIONS = "mon_min_osdmap_epochs = 100000\nmon_osd_crush_smoke_test = false\nosd_objectstore = memstore\nmemstore_device_bytes = 64G"
+_OPTIONS = "mon_min_osdmap_epochs = 100000\nmon_osd_crush_smoke_test = false\n[osd.0]\nbluestore_block_size = 64G"
 _MAX_GROWTH_MIB = 200
 
 
@@ -31,7 +32,11 @@ def _monitor_mib(cluster: Cluster, field: str) -> int:
 
 
 def _wait_until_up(cluster: Cluster) -> None:
-    wait_until_resolved(lambda: None if cluster.admin.query("osd stat")["num_up_osds"] else "osd.0 is down")
+    def find_problem() -> Optional[str]:
+        cluster.daemons.check()
+        return None if cluster.admin.query("osd stat")["num_up_osds"] else "osd.0 is down"
+
+    wait_until_resolved(find_problem)
 
 
 def main() -> int:
