@@ -100,8 +100,9 @@ internal sealed class MdsMachine(ulong gid)
             effects.Add(new MdsEffect.Moved(_state));
         }
 
+        // The monitors ignore a request that is based on an older map, so it is repeated with each map until it is granted.
         var wanted = After(_state);
-        if (wanted != _wanted)
+        if (wanted != _wanted || wanted != _state)
         {
             _wanted = wanted;
             Send(now, effects);

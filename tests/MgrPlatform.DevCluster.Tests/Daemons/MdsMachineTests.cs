@@ -45,6 +45,16 @@ public sealed class MdsMachineTests
     }
 
     [Fact]
+    public void An_MDS_repeats_a_request_that_a_newer_map_has_overtaken()
+    {
+        Step(Map(4, MdsState.Creating), 0);
+
+        Step(Map(5, MdsState.Creating), 0);
+
+        Assert.Equal([Beacon(2, 5, MdsState.Active)], _effects);
+    }
+
+    [Fact]
     public void An_MDS_sends_a_beacon_every_four_seconds()
     {
         Step(Map(4, MdsState.Standby), 0);
