@@ -2,6 +2,8 @@ import js from '@eslint/js';
 import globals from 'globals';
 import typescript from 'typescript-eslint';
 
+const forbidImports = (files, group) => ({ files, rules: { 'no-restricted-imports': ['error', { patterns: [{ group }] }] } });
+
 export default [
   js.configs.recommended,
   {
@@ -16,6 +18,9 @@ export default [
   { files: ['**/*.js'], languageOptions: { globals: globals.node } },
   { files: ['**/*.cjs'], languageOptions: { sourceType: 'commonjs', globals: globals.node } },
   ...typescript.configs.recommended.map((config) => ({ ...config, files: ['**/*.ts', '**/*.tsx'] })),
+  // The console's layers: pages use parts, and both use the data types and helpers above their folders.
+  forbidImports(['console/src/*.ts'], ['**/pages/*', '**/parts/*']),
+  forbidImports(['console/src/parts/*'], ['**/pages/*']),
   // Some of their functions run in the browser.
   { files: ['console/test/*'], languageOptions: { globals: globals.browser } },
 ];

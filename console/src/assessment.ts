@@ -4,8 +4,7 @@ import { post, type Values } from './api';
 import { bytes, count, percent } from './format';
 import { useRepeat } from './hooks';
 import { HostContext, isBuiltIn, isForHost } from './moduleHost';
-import type { Note } from './parts/Findings';
-import type { Table } from './parts/HintedTable';
+import type { Note, Table } from './outputModel';
 
 const TIMEOUT_SECONDS = 60;
 const REFRESH_SECONDS = 30;

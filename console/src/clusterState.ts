@@ -2,13 +2,16 @@
 import { createContext } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { events, get } from './api';
+import type { Check, Severity } from './healthModel';
 import { useRepeat } from './hooks';
-import type { ProgressEvents } from './pages/ClusterJobs';
-import type { Check, Severity } from './pages/HealthChecks';
-import type { Host } from './pages/Osds';
 
 const REFRESH_SECONDS = 5;
 const STALE_SECONDS = 15;
+
+export type Osd = [id: number, isUp: boolean, isIn: boolean, used: number | null, latencyMs: number, groups: number];
+export interface Host { rack: string; host: string; osds: Osd[] }
+
+export type ProgressEvents = Record<string, { message: string; progress: number }>;
 
 export type Rate = `${'read' | 'write'}_${'bytes_sec' | 'op_per_sec'}` | 'recovering_bytes_per_sec';
 

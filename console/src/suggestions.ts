@@ -3,8 +3,8 @@ import { createContext } from 'preact';
 import { useState } from 'preact/hooks';
 import { get, queryOf, sentence, type Reply, type Values } from './api';
 import { useRepeat } from './hooks';
+import { isTable } from './outputModel';
 import type { Page, PageArgument } from './pageModel';
-import { isTable } from './parts/HintedTable';
 
 const REFRESH_SECONDS = 60;
 const MAX_CHOICES = 2000;

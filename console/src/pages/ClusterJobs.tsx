@@ -1,10 +1,9 @@
 import { useContext } from 'preact/hooks';
+import type { ProgressEvents } from '../clusterState';
 import { percent } from '../format';
 import { PagesContext, useLive } from '../hooks';
 import { linkToJob } from '../pageModel';
 import { JobBadge, JobMeter, moodOf, progressOf, type Job } from '../parts/JobState';
-
-export type ProgressEvents = Record<string, { message: string; progress: number }>;
 
 const SHOWN_ENTRIES = 4;
 const URGENCY = ['bad', 'warn', 'info'];

@@ -1,5 +1,6 @@
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, outputOf, queryOf, run, sentence, type Reply, type Values } from '../api';
+import type { Argument, Command } from '../commandModel';
 import { dateTime, shellLine } from '../format';
 import { SessionContext } from '../hooks';
 import type { Section } from '../pageModel';
@@ -8,12 +9,6 @@ import { Confirm } from '../parts/Confirm';
 import { Problem, ShellLine } from '../parts/Notes';
 import { StructuredOutput } from '../parts/StructuredOutput';
 import { SuggestionsContext, type Suggestion } from '../suggestions';
-
-interface Schema { type: string; format?: string; enum?: string[]; minimum?: number; maximum?: number; items?: Schema }
-interface Argument { name: string; type: string; required: boolean; schema: Schema; description?: string; example?: string }
-export interface Command {
-  prefix: string; help: string; perm: string; shell_only?: boolean; needs_full_key: boolean; arguments: Argument[]
-}
 
 interface Outcome { reply?: Reply; failure?: string; isRunning?: boolean; time?: number }
 

@@ -1,8 +1,9 @@
 import { useState } from 'preact/hooks';
+import type { Command } from '../commandModel';
 import { useLive } from '../hooks';
 import { LongList } from '../parts/LongList';
 import { Problem } from '../parts/Notes';
-import { CommandForm, type Command } from './CommandForm';
+import { CommandForm } from './CommandForm';
 
 export const linkTo = (prefix: string) => `#commands/${prefix.replaceAll(' ', '+')}`;
 

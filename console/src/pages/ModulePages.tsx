@@ -1,10 +1,11 @@
 import { useEffect } from 'preact/hooks';
 import { events, type Values } from '../api';
+import type { Command } from '../commandModel';
 import { useLive } from '../hooks';
 import { inputsOf, linkToPage, pageId, setInputs, type Page, type PagesByModule, type Section } from '../pageModel';
 import { Problem } from '../parts/Notes';
 import { SuggestionsContext, useSuggestions } from '../suggestions';
-import { CommandForm, Field, valuesOf, type Command } from './CommandForm';
+import { CommandForm, Field, valuesOf } from './CommandForm';
 import { ModuleJobs } from './ModuleJobs';
 import { NamedMetric } from './ModuleMetrics';
 import { State, type ModuleStatus } from './Modules';

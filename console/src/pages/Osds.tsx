@@ -1,12 +1,11 @@
 import { useContext, useMemo, useState } from 'preact/hooks';
+import type { Host, Osd } from '../clusterState';
 import { count, percent } from '../format';
 import { useLive, useWidth } from '../hooks';
 import { RatiosContext, type FullRatios } from '../limits';
 import { LongList } from '../parts/LongList';
 import { NEARFULL_MARGIN, Problem } from '../parts/Notes';
 
-type Osd = [id: number, isUp: boolean, isIn: boolean, used: number | null, latencyMs: number, groups: number];
-export interface Host { rack: string; host: string; osds: Osd[] }
 interface Line { title: string; osds?: Osd[] }
 
 const CELL = 48;

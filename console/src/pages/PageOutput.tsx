@@ -1,15 +1,16 @@
 import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { events, outputOf, run, sentence, type Reply, type Values } from '../api';
 import { DownContext } from '../clusterState';
+import type { Command } from '../commandModel';
 import { dateTime } from '../format';
 import { SessionContext, useRepeat } from '../hooks';
+import { isTable } from '../outputModel';
 import { setInputs, type RowAction, type Section, type TableView } from '../pageModel';
 import { useChange, type Ask } from '../parts/Confirm';
 import { isFindings } from '../parts/Findings';
-import { isTable } from '../parts/HintedTable';
 import { Problem } from '../parts/Notes';
 import { StructuredOutput } from '../parts/StructuredOutput';
-import { lineOf, type Command } from './CommandForm';
+import { lineOf } from './CommandForm';
 import { linkTo } from './Commands';
 
 const RETRY_SECONDS = 5;

@@ -1,9 +1,9 @@
 // Links from health checks to the pages of running modules that have the input 'health_check'.
 import { useContext, useState } from 'preact/hooks';
 import { get, queryOf } from '../api';
+import type { Command } from '../commandModel';
 import { PagesContext, useRepeat } from '../hooks';
 import { linkToPage, type Page } from '../pageModel';
-import type { Command } from './CommandForm';
 
 const INPUT = 'health_check';
 const REFRESH_SECONDS = 30;

@@ -3,7 +3,8 @@ import { DownContext, namesDown } from '../clusterState';
 import { count, type Format } from '../format';
 import { useWidth } from '../hooks';
 import { LEVEL_MOODS, reachedBy, type Limit } from '../limits';
-import { compare, formatOf, isNumeric, seriesByKind, textOf, titleOf, type Series, type Table } from './HintedTable';
+import type { Table } from '../outputModel';
+import { compare, formatOf, isNumeric, seriesByKind, textOf, titleOf, type Series } from './HintedTable';
 import { DURATION_STEPS } from './Plot';
 
 // No orange or red, which mark the part of a bar above a limit.

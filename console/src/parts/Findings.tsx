@@ -1,13 +1,12 @@
 // The parts of a findings reply that tables do not have.
+import { isTable, type Cell, type Note, type Table } from '../outputModel';
 import type { Section } from '../pageModel';
-import { CellText, isNumeric, isTable, moodOfSeverity, titleOf, type Cell, type Table, type ViewProps } from './HintedTable';
+import { CellText, isNumeric, moodOfSeverity, titleOf, type ViewProps } from './HintedTable';
 import { useFirstRows } from './TableViews';
 
 /** With more columns, a row becomes a block on a phone. */
 const PHONE_COLUMNS = 3;
 const SHORT_TEXT = 14;
-
-export interface Note { title: string; severity: string; lines: { severity: string; text: string }[] }
 
 type TableSection = Pick<Section, 'title' | 'columns' | 'thresholds'> & { view: 'table' | 'list' | 'bars'; table: Table };
 

@@ -1,7 +1,7 @@
 import { useContext } from 'preact/hooks';
 import { countDown, DownContext, namesDown, type ClusterState } from '../clusterState';
 import { count } from '../format';
-import { MOODS, sortedChecks } from '../pages/HealthChecks';
+import { MOODS, sortedChecks } from '../healthModel';
 
 const HAVE_BADGES = ['OSD_DOWN', 'OSD_HOST_DOWN'];
 

@@ -3,16 +3,9 @@ import { useContext, useMemo, useState } from 'preact/hooks';
 import { DownContext, namesDown } from '../clusterState';
 import { bytes, dateTime, duration, number, percent, type Format } from '../format';
 import { LEVEL_MOODS, reachedBy, type Limit } from '../limits';
+import type { Cell, Column, Table } from '../outputModel';
 import { DownMark } from './Health';
 import { LongList } from './LongList';
-
-export type Cell = string | number | boolean | null;
-
-/** The limits come from the page, and not from the command. */
-export interface Column { key: string; title?: string; kind?: string; limits?: Limit[] }
-
-/** What a command returns for the format table-json. */
-export interface Table { columns: Column[]; rows: Cell[][] }
 
 export interface ViewProps { label: string; table: Table; buttons?: (row: Cell[]) => ComponentChildren }
 
@@ -27,12 +20,6 @@ const SEVERITIES = {
   bad: /^(critical|error|high|unsafe)$/i, warn: /^(warning|medium|not simulated)$/i, info: /^(info|low)$/i, good: /^(ok|safe)$/i,
 };
 const BY_NAME = new Intl.Collator('en', { numeric: true }).compare;
-
-export function isTable(output: unknown): output is Table {
-  const { columns, rows } = (output ?? {}) as Partial<Table>;
-  return Array.isArray(columns) && columns.length > 0 && columns.every((column) => typeof column?.key === 'string')
-    && Array.isArray(rows) && rows.every(Array.isArray);
-}
 
 export const formatOf = (kind = 'text'): Format | undefined => (Object.hasOwn(FORMATS, kind) ? FORMATS[kind] : undefined);
 export const isNumeric = ({ kind }: Column): boolean => kind !== 'time' && formatOf(kind) !== undefined;

@@ -2,10 +2,11 @@ import type { ComponentChildren, FunctionComponent } from 'preact';
 import { useContext, useMemo } from 'preact/hooks';
 import type { Reply, Values } from '../api';
 import { limitsOf, RatiosContext, valueOf } from '../limits';
+import { isTable, type Cell, type Table } from '../outputModel';
 import type { RowAction, Section, TableView } from '../pageModel';
 import { Bars } from './Bars';
 import { isFindings, NoteView, WrappedTable } from './Findings';
-import { HintedTable, isTable, type Cell, type Table, type ViewProps } from './HintedTable';
+import { HintedTable, type ViewProps } from './HintedTable';
 import { Problem } from './Notes';
 import { Lines, List, problemOf, Tiles, withColumns } from './TableViews';
 

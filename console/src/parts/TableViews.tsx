@@ -1,11 +1,10 @@
 import { useState } from 'preact/hooks';
 import { count } from '../format';
 import { LEVEL_MOODS, reachedBy } from '../limits';
+import type { Cell, Column, Table } from '../outputModel';
 import type { TableView } from '../pageModel';
 import { DownMark } from './Health';
-import {
-  CellText, formatOf, isNumeric, moodOfSeverity, seriesByKind, textOf, titleOf, type Cell, type Column, type Table, type ViewProps,
-} from './HintedTable';
+import { CellText, formatOf, isNumeric, moodOfSeverity, seriesByKind, textOf, titleOf, type ViewProps } from './HintedTable';
 import { ShellLine } from './Notes';
 import { Plot } from './Plot';
 
