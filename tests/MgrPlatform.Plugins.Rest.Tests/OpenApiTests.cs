@@ -25,6 +25,17 @@ public sealed class OpenApiTests
     }
 
     [Fact]
+    public async Task Every_integer_has_64_bits()
+    {
+        await using var rest = await RestFixture.StartAsync();
+
+        var text = (await rest.GetAsync("openapi.json")).ToJsonString();
+
+        Assert.Contains("\"quota_max_bytes\":{\"type\":\"integer\",\"format\":\"int64\"}", text, StringComparison.Ordinal);
+        Assert.Equal(text.AsSpan().Count("\"integer\""), text.AsSpan().Count("\"int64\""));
+    }
+
+    [Fact]
     public async Task Forms_and_the_document_get_the_description_and_example_of_an_argument()
     {
         const string Commands = """
@@ -40,7 +51,7 @@ public sealed class OpenApiTests
         var operations = document["paths"]!["/api/v2/command/probe"]!;
         Assert.Equal("The OSDs", $"{operations["get"]!["parameters"]![0]!["description"]}");
         Assert.Equal(
-            """{"type":"array","items":{"type":"integer"},"description":"The OSDs","examples":[[3,4]]}""",
+            """{"type":"array","items":{"type":"integer","format":"int64"},"description":"The OSDs","examples":[[3,4]]}""",
             operations["post"]!["requestBody"]!["content"]![0]!["schema"]!["properties"]!["osds"]!.ToJsonString());
     }
 

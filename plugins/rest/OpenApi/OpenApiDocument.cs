@@ -36,10 +36,11 @@ internal static partial class OpenApiDocument
         }
 
         AddOperationIds(paths);
-        return new JsonObject
+        var document = new JsonObject
         {
             ["openapi"] = "3.1.0",
             ["info"] = new JsonObject { ["title"] = title, ["version"] = "2" },
+            ["servers"] = new JsonArray(new JsonObject { ["url"] = "/" }),
             ["security"] = new JsonArray(
                 new JsonObject { ["username"] = new JsonArray(), ["apikey"] = new JsonArray() },
                 new JsonObject { ["bearer"] = new JsonArray() },
@@ -47,6 +48,27 @@ internal static partial class OpenApiDocument
             ["paths"] = paths,
             ["components"] = Components(),
         };
+        WidenIntegers(document);
+        return document;
+    }
+
+    /// <summary>Generators read an integer without a format as 32 bits, which cannot hold a size of 2 GiB.</summary>
+    private static void WidenIntegers(JsonNode? node)
+    {
+        if (node is JsonArray items)
+        {
+            items.ToList().ForEach(WidenIntegers);
+        }
+        else if (node is JsonObject members)
+        {
+            members.ToList().ForEach(static member => WidenIntegers(member.Value));
+            if (IsInteger(members["type"]))
+            {
+                members["format"] ??= "int64";
+            }
+        }
+
+        static bool IsInteger(JsonNode? type) => type is JsonArray types ? types.Any(IsInteger) : $"{type as JsonValue}" == "integer";
     }
 
     private static JsonObject Components() => new()

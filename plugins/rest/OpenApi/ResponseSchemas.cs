@@ -58,7 +58,9 @@ internal static class ResponseSchemas
         ["PageArgument"] = "example:string choices:string choices_command:string",
         ["PageSection"] = "view:string title:string command:string args:string{} columns:string[] metric:string jobs:string[] "
             + "thresholds:PageThreshold[] actions:RowAction[] fields:string[] input_label:string output:string",
-        ["PageThreshold"] = "columns:string[] level:string from:number|string",
+
+        // 'from' is a number or a string, but a generated client would read only the first of two types.
+        ["PageThreshold"] = "columns:string[] level:string from:any",
         ["RowAction"] = "title:string command:string input:string",
         ["ModuleSchedule"] = "module:string name:string desc:string schedule:string state:string last_run:string? "
             + "last_duration_s:number? last_error:string? next_run:string? waiting_for:string?",
