@@ -38,7 +38,7 @@ public sealed class CommandMapCheckTests
     [Theory]
     [InlineData("""{"fs":"x"}""", "the command has no 'prefix'; send it as a string, as in {\"prefix\": \"fs status\"}")]
     [InlineData("""{"prefix":5}""", "the command has no 'prefix'; send it as a string, as in {\"prefix\": \"fs status\"}")]
-    [InlineData("""{"prefix":"fs statsu"}""", "no such command: 'fs statsu'; did you mean 'fs status'?")]
+    [InlineData("""{"prefix":"fs statsu"}""", "No handler found for 'fs statsu': no such command: 'fs statsu'; did you mean 'fs status'?")]
     [InlineData("""{"prefix":"fs status","fs":5}""", "5 is not text (argument 'fs'); usage: fs status [<fs>]")]
     [InlineData("""{"prefix":"fs status","fs":["a"]}""", "[\"a\"] is not text (argument 'fs'); usage: fs status [<fs>]")]
     [InlineData("""{"prefix":"osd in"}""", "the argument 'ids' (CephOsdName) is missing; usage: osd in <id|osd.id>...")]

@@ -47,6 +47,7 @@ public static class CommandAdmission
         };
         return request.Caller.IsAllowed(asked) ? null : CommandResult.Failure(
             Errno.AccessDenied,
-            $"access denied: {request.Caller.Entity} may not send '{entry.Prefix}': its mgr capabilities lack '{needs}' for it");
+            $"{CephPhrases.AccessDenied} {request.Caller.Entity} may not send '{entry.Prefix}': "
+                + $"its mgr capabilities lack '{needs}' for it");
     }
 }

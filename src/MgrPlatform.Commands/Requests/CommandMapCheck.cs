@@ -35,7 +35,7 @@ public static class CommandMapCheck
     public static CommandBinding Unknown(CommandTable table, JsonObject command) => CommandBinding.Refuse(
         null,
         PrefixOf(command) is { } prefix
-            ? ArgumentBinder.Unknown(table, prefix.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            ? $"{CephPhrases.NoHandler(prefix)}: {ArgumentBinder.Unknown(table, prefix.Split(' ', StringSplitOptions.RemoveEmptyEntries))}"
             : "the command has no 'prefix'; send it as a string, as in {\"prefix\": \"fs status\"}");
 
     public static CommandBinding Bind(CommandEntry entry, JsonObject command)
