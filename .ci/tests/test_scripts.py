@@ -11,6 +11,7 @@ from qualification.step import Step
 
 # These record test data from Ceph, and check nothing.
 RECORDERS = [
+    'tests/assets/ceph-commands/merge.py',
     'tests/assets/ceph-commands/record.py',
     'tests/assets/commands/erasure-profiles.py',
     'tests/assets/configuration/record.sh',

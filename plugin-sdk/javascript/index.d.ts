@@ -334,6 +334,8 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   setHealthChecks(checks: Record<string, HealthCheck>): Promise<void>;
   /** Writes to the cluster log. */
   clusterLog(level: 'debug' | 'info' | 'sec' | 'warning' | 'error', message: string, settings?: { channel?: 'cluster' | 'audit' }): Promise<void>;
+  /** Sends one command line, such as `ceph osd out 3`. Quotes work as in a shell, but nothing is expanded. Check `retval`. */
+  sendLine(line: string, settings?: { inbuf?: string; timeout?: number }): Promise<{ retval: number; stdout: string; stderr: string }>;
   /** Sends a command to the monitors or a daemon. It also resolves if the command fails, so check `retval`. */
   sendCommand(
     cmd: string | ({ prefix: string } & Record<string, unknown>),

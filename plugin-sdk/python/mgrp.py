@@ -14,6 +14,7 @@ These names are not in `mgr_module` or on `MgrModule`, so they cannot collide wi
 """
 
 from mgrp_runtime.argtypes import Argument
+from mgrp_runtime.command_lines import send_line
 from mgrp_runtime.document_types import Df, FsMap, Health, OsdMap, OsdStats, PgSummary
 from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.findings import Finding, Findings, FindingsSection
@@ -34,6 +35,6 @@ __all__ = [
     "FixReview", "ProposedFix", "RuleLevel", "RuleNeeds", "RuleShortage",
     "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep", "PreviewUsage",
     "placement_model",
-    "call_route", "cron", "every", "now", "parse_duration", "route",
+    "call_route", "cron", "every", "now", "parse_duration", "route", "send_line",
     "Job", "JobStep", "job", "list_jobs", "start_job",
 ]

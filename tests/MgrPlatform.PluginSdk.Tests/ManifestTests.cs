@@ -34,6 +34,17 @@ public sealed class ManifestTests : IDisposable
     }
 
     [Fact]
+    public async Task A_command_with_NaN_is_not_sent()
+    {
+        await using var host = await StartAsync(Everything);
+
+        var reply = await host.CommandAsync("nan");
+
+        Assert.Equal((-22, "the argument 'weight' of 'osd reweight' must be a finite number"), (reply.Code, reply.Status));
+        Assert.Empty(host.SentCommands);
+    }
+
+    [Fact]
     public void A_limit_is_read_as_the_manager_reads_it()
     {
         File.WriteAllText(_manifest, """{"name": "a", "limits": {"metric_series": 20.0}}""");
@@ -132,6 +143,10 @@ public sealed class ManifestTests : IDisposable
         public static object Top(
             [Argument(Range = "1|5")] int count, [Argument(Choices = "up|down")] string? order, [Argument(Range = "0")] int[]? osds) =>
             new { count, order, osds };
+
+        [ModuleCommand("nan")]
+        public async Task<CommandReply> SendNanAsync(CancellationToken cancellationToken) =>
+            await Host.SendCommandAsync(CephTarget.Mon, new() { ["prefix"] = "osd reweight", ["weight"] = double.NaN }, cancellationToken);
 
         [ModuleCommand("act")]
         public async Task ActAsync(CancellationToken cancellationToken)

@@ -71,7 +71,7 @@ public sealed class CommandTests
         Assert.False(add.ContainsKey("get"));
         var schema = add["post"]!["requestBody"]!["content"]!["application/json"]!["schema"]!;
         Assert.Equal("""["url"]""", schema["required"]!.ToJsonString());
-        Assert.Equal("""{"type":"integer","minimum":1,"maximum":9}""", schema["properties"]!["tries"]!.ToJsonString());
+        Assert.Equal("""{"type":"integer","minimum":1,"maximum":9,"format":"int64"}""", schema["properties"]!["tries"]!.ToJsonString());
         Assert.Equal("array", (string?)schema["properties"]!["tags"]!["type"]);
     }
 

@@ -53,19 +53,17 @@ public sealed class ConsoleRouteTests
     }
 
     [Fact]
-    public async Task Monitor_commands_are_validated_and_those_that_handle_keys_are_forbidden()
+    public async Task Monitor_commands_are_passed_to_the_host_and_those_that_handle_keys_are_forbidden()
     {
         await using var rest = await StartAsync();
         async Task<HttpStatusCode> PostAsync(string body) => (await rest.SendAsync("POST", "cluster/command", body)).Status;
 
         Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("""{"prefix": "auth ls"}"""));
         Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("""{"prefix": "osd new"}"""));
-        Assert.Equal(HttpStatusCode.BadRequest, await PostAsync("""{"prefix": "osd reweight", "id": 1, "weight": 1.5}"""));
-        Assert.Equal(HttpStatusCode.BadRequest, await PostAsync("""{"prefix": "osd reweight", "id": 1}"""));
-        Assert.Equal(HttpStatusCode.OK, await PostAsync("""{"prefix": "osd reweight", "id": "osd.1", "weight": "1"}"""));
+        Assert.Equal(HttpStatusCode.OK, await PostAsync("""{"prefix": "osd reweight", "id": "osd.1", "weight": ["1"]}"""));
 
         var sent = Assert.Single(rest.Host.SentCommands, static sent => sent.Command.ContainsKey("id"));
-        Assert.Equal("""{"prefix":"osd reweight","id":1,"weight":1.0,"format":"json"}""", sent.Command.ToJsonString());
+        Assert.Equal("""{"prefix":"osd reweight","id":"osd.1","weight":"1","format":"json"}""", sent.Command.ToJsonString());
         Assert.Contains("key 'ada' sends 'osd reweight'", Assert.Single(rest.Host.ClusterLog), StringComparison.Ordinal);
     }
 

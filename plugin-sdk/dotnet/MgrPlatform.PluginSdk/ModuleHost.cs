@@ -183,9 +183,26 @@ public sealed class ModuleHost
             ? SendAsync(target, command, input, tag, cancellationToken)
             : TaggedCommands.SendAsync(tag, () => SendAsync(target, command, input, tag, cancellationToken)));
 
+    /// <summary>Sends one command line and waits for its outcome. Quotes work as in a shell, but nothing is expanded.</summary>
+    /// <param name="line">For example <c>ceph osd out 3</c> or <c>tell osd.3 compact</c>.</param>
+    /// <param name="cancellationToken">Ends the wait; the command may still be carried out.</param>
+    /// <param name="input">The input, as passed with <c>ceph -i</c>.</param>
+    /// <returns>The command's outcome, which is EINVAL for an invalid line.</returns>
+    public async ValueTask<CommandReply> SendLineAsync(string line, CancellationToken cancellationToken, string input = "")
+    {
+        var command = new JsonObject { ["prefix"] = line };
+        var call = new JsonObject { ["target"] = "mon", ["id"] = "", ["cmd"] = command, ["is_line"] = true, ["inbuf"] = input };
+        return Replies.Reply(await _channel.CallAsync("send_command", CallTrigger.AddTo(call), cancellationToken).ConfigureAwait(false));
+    }
+
     private async Task<CommandReply> SendAsync(
         CephTarget target, JsonObject command, string input, string? tag, CancellationToken cancellationToken)
     {
+        if (NonFiniteNumbers.FindProblem(command) is { } problem)
+        {
+            return CommandReply.Failure(ErrorCode.Invalid, problem);
+        }
+
         var reply = await _channel.CallAsync(
             "send_command",
             CallTrigger.AddTo(

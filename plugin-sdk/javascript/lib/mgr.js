@@ -5,6 +5,8 @@ const { readFile } = require('node:fs/promises');
 const { HostError } = require('./errors.js');
 const { jobCalls } = require('./jobs.js');
 
+const EINVAL = 22;
+
 /** What a module sees of its manager and of the cluster. One per module; see `index.d.ts` for each member. */
 class Mgr {
   #call;
@@ -119,7 +121,18 @@ class Mgr {
   }
 
   sendCommand(cmd, { target = 'mon', id = '', inbuf = '', tag = null, timeout } = {}) {
+    // JSON would turn NaN and Infinity into null, which means that the argument is absent.
+    const isNotFinite = (value) => typeof value === 'number' && !Number.isFinite(value);
+    const invalid = Object.keys(cmd ?? {}).find((name) => [cmd[name]].flat().some(isNotFinite));
+    if (invalid !== undefined) {
+      const stderr = `the argument '${invalid}' of '${cmd.prefix}' must be a finite number`;
+      return Promise.resolve({ retval: -EINVAL, stdout: '', stderr });
+    }
     return this.#call('send_command', { target, id, cmd: typeof cmd === 'string' ? { prefix: cmd } : cmd, inbuf, tag }, { timeout });
+  }
+
+  sendLine(line, { inbuf = '', timeout } = {}) {
+    return this.#call('send_command', { target: 'mon', cmd: { prefix: line }, is_line: true, inbuf }, { timeout });
   }
 
   async remote(module, method, args = [], { kwargs = {}, timeout } = {}) {

@@ -75,3 +75,12 @@ test('A strict host checks and converts arguments', async () => {
   assert.equal(reply.stdout, '{"n":5,"osds":[3],"yes":true}');
   assert.equal((await (await createTestHost(definition)).command({ prefix: 'set', n: 99 })).retval, 0);
 });
+
+test('A command with NaN or Infinity is not sent, because JSON would make it null', async () => {
+  const host = await createTestHost(empty);
+  for (const expire of [0 / 0, Infinity, [1, NaN]]) {
+    const { retval, stderr } = await host.mgr.sendCommand({ prefix: 'osd blocklist', expire });
+    assert.deepEqual([retval, stderr], [-22, "the argument 'expire' of 'osd blocklist' must be a finite number"]);
+  }
+  assert.deepEqual(host.sentCommands, []);
+});

@@ -298,6 +298,10 @@ class Host:
         """Start a command; `completion.complete(retval, stdout, stderr)` is called once, with a failure if need be."""
         if isinstance(command, str):
             command = json.loads(command)
+        problem = _find_non_finite(command)
+        if problem:
+            completion.complete(-errno.EINVAL, "", problem)
+            return
 
         # mgr_module's own completion sets an event; a module's may do anything, so not on the thread that reads
         plain = getattr(type(completion).complete, "__module__", None) == "mgr_module"
@@ -326,6 +330,10 @@ class Host:
         answer = self._channel.request("send_command", {
             "target": "mon", "id": "", "cmd": dict(arguments, prefix=prefix), "tag": None, "inbuf": inbuf})
         return answer.get("retval", 0), _output(answer), answer.get("stderr") or ""
+
+    def send_line(self, line: str, inbuf: str) -> "Tuple[int, Any, str]":
+        reply = self._channel.request("send_command", {"target": "mon", "cmd": {"prefix": line}, "is_line": True, "inbuf": inbuf})
+        return reply.get("retval", 0), _output(reply), reply.get("stderr") or ""
 
     def start_job(self, job: "Mapping[str, Any]") -> None:
         self._channel.request("start_job", job)
@@ -363,6 +371,15 @@ def _stored(init: "Mapping[str, Any]") -> "Mapping[str, str]":
         return init.get("store") or {}
     with open(init["store_path"], "rb") as file:
         return json.load(file)
+
+
+def _find_non_finite(command: "Any") -> "Optional[str]":
+    """JSON has no NaN or infinity, so the host cannot make this check."""
+    for name, value in command.items() if isinstance(command, dict) else ():
+        values = value if isinstance(value, list) else [value]
+        if any(isinstance(number, float) and not abs(number) < float("inf") for number in values):
+            return "the argument '%s' of '%s' must be a finite number" % (name, command.get("prefix"))
+    return None
 
 
 def _output(result: "Mapping[str, Any]") -> "Any":

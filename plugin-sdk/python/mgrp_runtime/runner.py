@@ -253,7 +253,7 @@ class Runner:
         except ProtocolFailure:
             raise
         except databases.MissingLibrary as e:
-            raise ProtocolFailure("%s. Install it, then: ceph module reload %s" % (e, name), errno=-errno.ENOENT) from None
+            raise ProtocolFailure("%s. Install it, then run 'ceph module reload %s'" % (e, name), errno=-errno.ENOENT) from None
         except BaseException as e:
             raise plugin.load_failure(e) from None
         self._serves = declared.serves or bool(params.get("standby"))

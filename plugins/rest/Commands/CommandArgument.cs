@@ -1,16 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Plugins.Rest.Commands;
 
 /// <summary>One argument of a command as Ceph describes it.</summary>
 internal sealed record CommandArgument(string Name, string Type, bool IsRequired, bool IsList, IReadOnlyList<string> Choices, string Range)
 {
-    /// <summary>The allowed characters, as a regular expression's character class; empty if any are allowed.</summary>
-    public string Letters { get; private init; } = "";
-
     /// <summary>The module has declared it secret.</summary>
     public bool IsSecret { get; init; }
 
@@ -29,10 +25,7 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
             !description.TryGetProperty("req", out var required) || required.ToString() is not ("false" or "False"),
             n != "1",
             description.TryGetProperty("strings", out var strings) ? strings.GetString()!.Split('|') : [],
-            description.TryGetProperty("range", out var range) ? range.GetString() ?? "" : "")
-        {
-            Letters = description.TryGetProperty("goodchars", out var letters) ? letters.ToString() : "",
-        };
+            description.TryGetProperty("range", out var range) ? range.GetString() ?? "" : "");
     }
 
     /// <summary>Adds the description and example from the description of its command.</summary>
@@ -56,15 +49,6 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
     /// <summary>Its OpenAPI query parameter.</summary>
     public JsonObject QueryParameter() =>
         Describe(new JsonObject { ["name"] = Name, ["in"] = "query", ["required"] = IsRequired, ["schema"] = Schema() });
-
-    /// <summary>Converts a value to its declared type. Ceph's monitors rely on clients for this conversion and for range checks.</summary>
-    public JsonNode Convert(JsonNode given)
-    {
-        List<JsonNode> values = [.. (given as JsonArray ?? [given.DeepClone()]).Select(value => ConvertOne($"{value}"))];
-        return IsList ? new JsonArray([.. values])
-            : values is [var one] ? one
-            : throw ProblemException.BadRequest($"{Name} takes exactly one value");
-    }
 
     /// <summary>Its JSON schema.</summary>
     public JsonObject Schema()
@@ -120,25 +104,4 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
         "CephBool" when bool.TryParse(text, out var flag) => flag,
         _ => text,
     };
-
-    private JsonNode ConvertOne(string text)
-    {
-        var schema = (this with { IsList = false }).Schema();
-        bool Fits(double number) =>
-            double.IsFinite(number) && !(number < (double?)schema["minimum"] || number > (double?)schema["maximum"]);
-        JsonNode? value = Type switch
-        {
-            "CephInt" => long.TryParse(text, CultureInfo.InvariantCulture, out var whole) && Fits(whole) ? whole : null,
-            "CephOsdName" => uint.TryParse(text.Replace("osd.", "", StringComparison.Ordinal), out var osd) ? osd : null,
-            "CephFloat" => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && Fits(real)
-                ? JsonNode.Parse(real.ToString("0.0###############", CultureInfo.InvariantCulture)) // Monitors reject 1 as a float.
-                : null,
-            "CephBool" => bool.TryParse(text, out var flag) ? flag : null,
-            _ when Choices.Count > 0 => Choices.Contains(text) ? text : null,
-            _ => Letters.Length == 0 || Regex.IsMatch(text, $@"\A{Letters}*\z", RegexOptions.NonBacktracking) ? text : null,
-        };
-        var allowed = $"{Range}{Letters}{string.Join('|', Choices)}";
-        return value ?? throw ProblemException.BadRequest(
-            $"invalid value '{text}' for {Name}; expected {Type}{(allowed.Length > 0 ? $" in {allowed}" : "")}");
-    }
 }

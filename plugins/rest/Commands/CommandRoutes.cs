@@ -76,7 +76,7 @@ internal static class CommandRoutes
             JsonObject request;
             try
             {
-                request = Admit(context, catalog.Target, command, map.DeepClone().AsObject());
+                request = Admit(context, command, map.DeepClone().AsObject());
             }
             catch (ProblemException) when (attempt == 0 && command.HasManifest)
             {
@@ -109,7 +109,7 @@ internal static class CommandRoutes
     }
 
     /// <summary>Checks the request against the description, and completes the command to send.</summary>
-    private static JsonObject Admit(HttpContext context, CephTarget target, CommandDescription command, JsonObject map)
+    private static JsonObject Admit(HttpContext context, CommandDescription command, JsonObject map)
     {
         var prefix = command.Prefix;
         if (!HttpMethods.IsPost(context.Request.Method) && !command.IsReadOnly)
@@ -124,9 +124,13 @@ internal static class CommandRoutes
         }
 
         AddQuery(map, command, context.Request.Query);
-        foreach (var argument in target == CephTarget.Mgr ? [] : command.Arguments.Where(it => it.IsRequired || map.ContainsKey(it.Name)))
+        foreach (var argument in command.Arguments)
         {
-            map[argument.Name] = argument.Convert(map[argument.Name] ?? throw ProblemException.BadRequest($"{argument.Name} is missing"));
+            // Form encoders put every value in a list. The host validates the rest.
+            if (!argument.IsList && map[argument.Name] is JsonArray and [{ } only])
+            {
+                map[argument.Name] = only.DeepClone();
+            }
         }
 
         map["prefix"] = prefix;

@@ -58,6 +58,9 @@ internal sealed class RouteProxy(ModuleHost host)
         return new ProblemException(StatusCodes.Status503ServiceUnavailable, $"{reason}; retry later");
     }
 
+    private async Task<string> FindCliAsync(HttpContext context) =>
+        (await ModuleFeatures.ReadAsync(new ClusterView(host), context.RequestAborted)).Cli;
+
     private async Task ForwardAsync(HttpContext context)
     {
         var module = RouteScope.NameOf(context, "name");
@@ -73,7 +76,7 @@ internal sealed class RouteProxy(ModuleHost host)
 
             // An exception's text may hold anything that the module knows, and a read-only key can trigger it.
             var detail = Math.Abs(failed.Errno) == ErrorCode.InputOutput
-                ? $"the route of module '{module}' failed; for details, run: ceph module logs {module}"
+                ? $"the route of module '{module}' failed; for details, run: {await FindCliAsync(context)} module logs {module}"
                 : failed.Message;
             throw new ProblemException(StatusOf(failed.Errno), detail, failed.Errno);
         }

@@ -1,4 +1,5 @@
 using System.Text;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Words;
 
@@ -28,9 +29,9 @@ internal sealed class PipedCommands
         {
             try
             {
-                await runAsync(arguments.ForPipedLine(PipedLineSplitter.Split(line)));
+                await runAsync(arguments.ForPipedLine(ShellWords.Split(line)));
             }
-            catch (CommandLineException error)
+            catch (Exception error) when (error is CommandLineException or CommandException)
             {
                 await stderr.WriteLineAsync($"mgrp: {error.Message}");
             }

@@ -1,5 +1,6 @@
 using System.Text;
 using MgrPlatform.CephTool.Words;
+using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Contract;
 using MgrPlatform.Wire.Text;
@@ -67,7 +68,7 @@ internal sealed class GuardArguments
         {
             [] => Encoding.UTF8.GetString(input.Span).TrimStart('\uFEFF'),
             [var line] => line,
-            var words => string.Join(' ', words.Select(Quote)),
+            var words => ShellWords.Join(words),
         };
         if (string.IsNullOrWhiteSpace(script))
         {
@@ -81,11 +82,6 @@ internal sealed class GuardArguments
             Variables = ReadVariables(),
         };
     }
-
-    private static string Quote(string word) =>
-        word.Length > 0 && word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "-_.=/:,+@".Contains(letter))
-            ? word
-            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private static CephArguments Parse(string[] args)
     {

@@ -53,6 +53,7 @@ internal sealed class ModuleFinder
         Node = arguments.ValuesOf("node").LastOrDefault("node"),
         BuildSources = true,
         ScanInterval = TimeSpan.Zero,
+        Hints = CommandHints.ForRun(RunArguments.SelectingOptions(arguments)),
     };
 
     /// <summary>Searches without a cluster.</summary>

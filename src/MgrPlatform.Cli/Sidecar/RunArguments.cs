@@ -51,6 +51,25 @@ internal sealed class RunArguments
 
     private bool HasLeadingModule => _leading.ValuesOf("module").Any();
 
+    /// <summary>The options with which another command reaches the same module and cluster. A key is left out.</summary>
+    public static IEnumerable<string> SelectingOptions(CephArguments arguments)
+    {
+        var connection = arguments.Connection;
+        (string Name, string? Value)[] options =
+        [
+            ("dir", arguments.Directory),
+            ("conf", connection.Conf),
+            ("cluster", connection.Cluster),
+            ("name", connection.Name),
+            ("mon-host", connection.Overrides.GetValueOrDefault("mon_host")),
+            ("keyring", connection.Overrides.GetValueOrDefault("keyring")),
+            ("from", arguments.ValuesOf("from").LastOrDefault()),
+            .. arguments.ValuesOf("module").Select(static path => ("module", (string?)path)),
+        ];
+        return options.Where(static option => option.Value is not null)
+            .SelectMany(static option => new[] { $"--{option.Name}", option.Value! });
+    }
+
     /// <returns>The error for an unknown option that resembles one of mgrp more than those of the command, or null.</returns>
     public static string? FindMistypedOption(CephArguments arguments, CommandEntry? command)
     {

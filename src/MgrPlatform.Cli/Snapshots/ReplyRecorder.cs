@@ -34,7 +34,8 @@ internal sealed class ReplyRecorder(CapturedCluster cluster, string? module) : I
         var result = await send();
         var reply = new RecordedReply(daemon, arguments, result.Code, result.OutputText, result.Status);
         var isText = command.Request.Input.IsEmpty && Utf8.IsValid(result.Output.Span);
-        if (isText && new ReplyFilter(cluster, command.MaskSecrets).Apply(reply) is { } filtered)
+        var row = CephCommandTable.Find(command.Target, command.Request.Prefix);
+        if (isText && row is not null && new ReplyFilter(cluster, command.MaskSecrets).Apply(reply, row.IsRecordable) is { } filtered)
         {
             Add(filtered);
         }

@@ -74,6 +74,9 @@ public sealed record ArgumentDeclaration(string Name, ArgumentType Type)
         }
     }
 
+    /// <summary>16.2 declares some flags as a choice with the single value <c>--NAME</c>. Later releases still accept that.</summary>
+    internal bool IsChoiceFlag => Choices is [var word] && ArgumentJson.IsOptionWord(this, word);
+
     private bool IsFormat => Name == "format" && Type == ArgumentType.Choices;
 
     internal string Option => "--" + Name.Replace('_', '-');

@@ -130,7 +130,7 @@ public static class ArgumentBinder
         words.Count >= entry.Signature.Words.Length
         && entry.Signature.Words.AsSpan().SequenceEqual([.. words.Take(entry.Signature.Words.Length)]);
 
-    private static List<string> TakeFormat(IReadOnlyList<string> words, out string? format, out string error)
+    internal static List<string> TakeFormat(IReadOnlyList<string> words, out string? format, out string error)
     {
         format = null;
         error = "";

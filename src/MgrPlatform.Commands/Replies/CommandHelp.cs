@@ -78,7 +78,7 @@ public static class CommandHelp
         AppendRows(text, "Arguments", [.. arguments], width);
 
         // An example is never wrapped, so that it can be pasted.
-        var examples = syntax.Examples().Select(words => $"{Indent}{program} {string.Join(' ', words.Select(Quote))}\n").ToList();
+        var examples = syntax.Examples().Select(words => $"{Indent}{program} {ShellWords.Join(words)}\n").ToList();
         text.Append(examples.Count > 0 ? "\nExamples:\n" : "").AppendJoin("", examples);
     }
 
@@ -107,11 +107,6 @@ public static class CommandHelp
             lead = new string(' ', lead.Length);
         }
     }
-
-    private static string Quote(string word) =>
-        word.All(static c => char.IsAsciiLetterOrDigit(c) || "%+,-./:=@_".Contains(c, StringComparison.Ordinal))
-            ? word
-            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private static void AppendColumns(StringBuilder text, string left, string right, int leftWidth, int width)
     {

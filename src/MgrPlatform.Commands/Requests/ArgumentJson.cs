@@ -45,11 +45,8 @@ internal static class ArgumentJson
                 return JsonValue.Create(true);
             case JsonValueKind.String:
                 return ArgumentText.Read(argument, given.GetValue<string>(), partial: false, out error);
-            case JsonValueKind.True or JsonValueKind.False when argument.Type == ArgumentType.Bool:
+            case JsonValueKind.True or JsonValueKind.False when argument.Type == ArgumentType.Bool || argument.IsChoiceFlag:
                 error = "";
-                return given.DeepClone();
-            case JsonValueKind.True or JsonValueKind.False when argument.Choices is [var word] && IsOptionWord(argument, word):
-                error = ""; // 16.2 declares this flag as a choice with the single value --NAME. Later releases declare it as CephBool.
                 return given.DeepClone();
             case JsonValueKind.Number when argument.Type is ArgumentType.Int or ArgumentType.Float or ArgumentType.OsdName:
                 return ArgumentText.Read(argument, given.ToJsonString(), partial: false, out error);

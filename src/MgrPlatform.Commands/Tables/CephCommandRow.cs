@@ -3,9 +3,12 @@ using System.Text.Json.Nodes;
 namespace MgrPlatform.Commands;
 
 /// <summary>A row of <see cref="CephCommandTable"/>. The project's README describes the cells.</summary>
-public sealed class CephCommandRow(string effect, string arguments)
+public sealed class CephCommandRow(string prefix, string effect, string recording, string exceptions, string arguments)
 {
-    public IEnumerable<ArgumentDeclaration> Arguments => arguments == "-" ? [] : arguments.Split(' ').Select(ParseArgument);
+    /// <summary>Accepts what the signature of any supported release accepts.</summary>
+    public CommandSignature Signature => field ??= CommandSignature.Parse(arguments == "-" ? prefix : $"{prefix} {arguments}");
+
+    public ArgumentExceptions Exceptions => field ??= ArgumentExceptions.Parse(exceptions);
 
     public bool AlwaysReads => effect == "read";
 
@@ -17,16 +20,16 @@ public sealed class CephCommandRow(string effect, string arguments)
         _ => throw new FormatException($"Tables/ceph.tsv: '{effect}' is not an effect"),
     };
 
+    /// <summary>Whether a recording may hold the reply. Free text can be removed only from JSON.</summary>
+    public bool IsRecordable(bool isJson) => recording switch
+    {
+        "any" => true,
+        "json" => isJson,
+        "-" => false,
+        _ => throw new FormatException($"Tables/ceph.tsv: '{recording}' is not valid in the column 'recording'"),
+    };
+
     private static bool Holds(string condition, JsonObject command) => condition.Split('=') is [var name, var values]
         ? values.Split('|').Contains($"{command[name]}")
         : !command.ContainsKey(condition.TrimStart('!'));
-
-    private static ArgumentDeclaration ParseArgument(string text)
-    {
-        var parts = text.Split(':');
-        var (name, type) = (parts[0], parts[1]);
-        return type == "Flag"
-            ? new ArgumentDeclaration(name, ArgumentType.Choices) { Choices = ["--" + name.Replace('_', '-')] }
-            : new ArgumentDeclaration(name, Enum.Parse<ArgumentType>(type.TrimEnd('[', ']'))) { IsRepeated = type.EndsWith(']') };
-    }
 }

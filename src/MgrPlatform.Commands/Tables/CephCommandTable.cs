@@ -17,6 +17,10 @@ public static class CephCommandTable
     /// <param name="target"><see cref="Cluster"/>, <see cref="Module"/>, or a daemon's type for a <c>tell</c> command.</param>
     public static CephCommandRow? Find(string target, string prefix) => Rows.Value.GetValueOrDefault((target, prefix));
 
+    /// <summary>Finds a built-in command of the target, or a command of ceph-mgr's modules.</summary>
+    public static CephCommandRow? Find(CommandTarget target, string prefix) =>
+        target.IsDaemon ? Find(target.Type, prefix) : Find(Cluster, prefix) ?? Find(Module, prefix);
+
     public static IEnumerable<string> PrefixesOf(string target) =>
         Rows.Value.Keys.Where(key => key.Target == target).Select(static key => key.Prefix);
 
@@ -27,14 +31,14 @@ public static class CephCommandTable
         reader.ReadLine(); // Skip the header row.
         while (reader.ReadLine() is { } line)
         {
-            if (line.Split('\t') is not [var targets, var prefix, var effect, var arguments])
+            if (line.Split('\t') is not [var targets, var prefix, var effect, var recording, var exceptions, var arguments])
             {
-                throw new FormatException($"Tables/ceph.tsv: '{line}' does not have four cells");
+                throw new FormatException($"Tables/ceph.tsv: '{line}' does not have six cells");
             }
 
             foreach (var target in targets.Split(','))
             {
-                rows.Add((target, prefix), new CephCommandRow(effect, arguments));
+                rows.Add((target, prefix), new CephCommandRow(prefix, effect, recording, exceptions, arguments));
             }
         }
 

@@ -32,7 +32,7 @@ internal static class SidecarServices
             IsSidecar = true,
             RunsSchedules = options.StoreDirectory is not null,
             ObservesByDefault = !options.Acts,
-            CommandLine = options.CommandLine,
+            Hints = options.Hints,
         })
         .AddSingleton(s => CreateBackend(s, options, identity, view))
         .AddSingleton<IModuleBackend>(static s => s.Get<ManagerBackend>())

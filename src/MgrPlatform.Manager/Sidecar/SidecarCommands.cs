@@ -12,7 +12,8 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
     private static readonly string[] StatusCommands = ["status", "health", "mgr services"];
-    private static readonly string[] SettingCommands = ["config set", "config get", "config rm", "mgr module enable", "mgr module disable"];
+    private static readonly string[] SettingCommands =
+        ["config set", "config get", "config rm", "config-key rm", "mgr module enable", "mgr module disable"];
 
     // In a manager, such a command would come back through a monitor, which cannot relay administrative commands.
     private static readonly CommandCaller Relayed = new("mon.", static asked => asked.Permission != CommandPermission.Everything);

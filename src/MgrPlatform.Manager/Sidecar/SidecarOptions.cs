@@ -19,13 +19,6 @@ public sealed record SidecarOptions(ModuleHostOptions Host, string? StoreDirecto
     /// <summary>Is called with the data that a module is about to wait for. The result is disposed when the wait ends.</summary>
     public Func<string, IDisposable?>? ReportWait { get; init; }
 
-    /// <inheritdoc cref="ModuleHostOptions.CommandLine"/>
-    internal string CommandLine => StoreDirectory is null
-        ? Host.CommandLine
-        : $"mgrp ceph --dir {QuoteForShell(Path.GetDirectoryName(Path.GetFullPath(StoreDirectory))!)}";
-
-    private static string QuoteForShell(string path) =>
-        path.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '-')
-            ? path
-            : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    internal CommandHints Hints =>
+        StoreDirectory is null ? Host.Hints : CommandHints.ForSidecar(Path.GetDirectoryName(Path.GetFullPath(StoreDirectory))!);
 }

@@ -76,7 +76,7 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
         }
 
         var note = $"module '{agent.Name}' is in observe mode: {held} change(s) recorded and not sent; "
-            + $"see '{env.Options.CommandLine} module actions {agent.Name}'";
+            + $"see 'ceph module actions {agent.Name}'";
         return result with { Status = result.Status.Length == 0 ? note : $"{result.Status.TrimEnd()}\n{note}" };
     }
 
@@ -91,7 +91,7 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
         var isConfined = OperatorSandbox.Of(agent.Name, env.Backend.Options).ApplyTo(plugin.Manifest?.Sandbox) is not null;
         return CommandResult.Success(
             $"module '{agent.Name}' is in observe mode: its changes are recorded and not sent; "
-                + $"see '{env.Options.CommandLine} module actions {agent.Name}'\n",
+                + env.Options.Hints.Adapt($"see 'ceph module actions {agent.Name}'\n"),
             isConfined ? "" : UnconfinedNote);
     }
 

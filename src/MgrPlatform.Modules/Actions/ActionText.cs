@@ -15,7 +15,7 @@ internal readonly record struct ActionText(string Line, bool HidesSomething)
     /// <param name="isSecret">Decides for an argument's name and value, in addition to the heuristics.</param>
     public static ActionText Of(CommandTarget target, CommandRequest request, Func<string, JsonNode?, bool>? isSecret = null)
     {
-        var isForDaemon = ChangeRules.IsForDaemon(target);
+        var isForDaemon = target.IsDaemon;
         var builtIn = isForDaemon ? null : ChangeRules.FindBuiltIn(request.Prefix);
         var line = new StringBuilder(isForDaemon ? $"tell {ModuleText.Cut(target.Type, 16)}.{ModuleText.Cut(target.Id, 64)} " : "");
         line.Append(ModuleText.Cut(request.Prefix, MaxLineLength));

@@ -28,7 +28,7 @@ internal static class ChangeRules
     public static bool? IsChange(CommandTarget target, CommandRequest request, Plugin? owner, CommandDeclaration? declared)
     {
         var isBuiltInChange = IsBuiltInChange(target, request);
-        if (isBuiltInChange is not null || IsForDaemon(target))
+        if (isBuiltInChange is not null || target.IsDaemon)
         {
             return isBuiltInChange;
         }
@@ -50,12 +50,12 @@ internal static class ChangeRules
     /// <summary>Null for a command that is not known to be built into its target.</summary>
     public static bool? IsBuiltInChange(CommandTarget target, CommandRequest request)
     {
-        if (IsForDaemon(target) && request.Command.ContainsKey("output-file"))
+        if (target.IsDaemon && request.Command.ContainsKey("output-file"))
         {
             return true; // Since 20.2 any such command can write its output to a file on the daemon's host.
         }
 
-        return !IsForDaemon(target) && FindBuiltIn(request.Prefix) is { } builtIn
+        return !target.IsDaemon && FindBuiltIn(request.Prefix) is { } builtIn
             ? builtIn.Declaration.Traits.HasFlag(CommandTraits.Write)
             : !FindCephBuiltIn(target, request.Prefix)?.OnlyReads(request.Command);
     }
@@ -64,16 +64,13 @@ internal static class ChangeRules
     public static bool IsChange(string caller, Plugin? callee, string method) =>
         callee?.Name != caller && !(callee is { IsCephPlugin: true } && CephMethodReads.Contains($"{callee.Name}.{method}"));
 
-    /// <summary>The command goes to one daemon, as with <c>ceph tell</c>.</summary>
-    public static bool IsForDaemon(CommandTarget target) => target is not ({ Type: "mgr" } or { Type: "mon", Id.Length: 0 });
-
     /// <summary>A command of the monitors, the manager or the module host.</summary>
     public static CommandEntry? FindBuiltIn(string prefix) =>
         CommandCatalog.Manager.Table.Find(prefix) ?? CommandCatalog.ModuleHost.Table.Find(prefix)
             ?? CommandCatalog.Monitor.Table.Find(prefix);
 
     public static CephCommandRow? FindCephBuiltIn(CommandTarget target, string prefix) =>
-        CephCommandTable.Find(IsForDaemon(target) ? target.Type : CephCommandTable.Cluster, prefix);
+        CephCommandTable.Find(target.IsDaemon ? target.Type : CephCommandTable.Cluster, prefix);
 
     private static bool AlwaysReads(string prefix)
     {

@@ -43,8 +43,7 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
     public string NameOf(string module) => IsObserved(module) ? Observe : Act;
 
     /// <summary>The command line that ends the module's observe mode.</summary>
-    public string ActCommand(string module) =>
-        options.RunsSchedules ? $"{options.CommandLine} module mode {module} {Act}" : "the same command with 'mgrp run --act'";
+    public string ActCommand(string module) => options.Hints.Line($"module mode {module} {Act}");
 
     public static bool IsModeKey(string key) =>
         key.StartsWith(Prefix, StringComparison.Ordinal) || key.StartsWith(Acting.Prefix, StringComparison.Ordinal);
@@ -95,7 +94,7 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
         var obstacle = Obstacle(module, "it is connected now");
         if (Logins.HasRun(module, withHostKey: true))
         {
-            return $"{obstacle}; run '{options.CommandLine} mgr module disable {module}', repeat this command, and enable the module again";
+            return $"{obstacle}; run 'ceph mgr module disable {module}', repeat this command, and enable the module again";
         }
 
         return clients.Has(module) ? obstacle : null;

@@ -60,7 +60,7 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
             ["health"] = new JsonObject(health),
             ["mode"] = modes.NameOf(agent.Name),
             ["declares_changes"] = manifest is null || ChangeRules.DeclaresChanges(manifest.Capabilities),
-            ["cli"] = env.Options.CommandLine,
+            ["cli"] = env.Options.Hints.Program,
             ["commands"] = List(declarations.Commands.Select(static command => command.Prefix).Distinct()),
         };
     }

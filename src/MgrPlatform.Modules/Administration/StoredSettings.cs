@@ -76,7 +76,7 @@ internal sealed class StoredSettings(
         if (env.Backend.EnabledModules.Contains(module))
         {
             throw new CommandException(
-                Errno.Busy, $"module '{module}' is enabled; run '{env.Options.CommandLine} mgr module disable {module}' first");
+                Errno.Busy, $"module '{module}' is enabled; run 'ceph mgr module disable {module}' first");
         }
     }
 
@@ -148,7 +148,7 @@ internal sealed class StoredSettings(
             .Select(static option => option.Name)
             .ToList();
         return changed.Count == 0 ? "" : $"the module may still use the old value of {string.Join(", ", changed)}, "
-            + $"which it does not declare as 'runtime'; to apply the change, run 'ceph module reload {agent.Name}'";
+            + agent.AdaptHints($"which it does not declare as 'runtime'; to apply the change, run 'ceph module reload {agent.Name}'");
     }
 
     private bool IsSecret(ModuleAgent agent, OptionDeclaration option) =>

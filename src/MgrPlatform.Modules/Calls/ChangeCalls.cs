@@ -22,6 +22,8 @@ internal sealed class ChangeCalls(
     HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, CommandRouter router, CallerSessions sessions,
     ActionGate gate, ActionTriggers triggers, ModuleRegistry plugins) : IHostFeature
 {
+    private readonly ModuleArguments _arguments = new(modules, commands);
+
     public void Register(FeatureRegistry registry)
     {
         registry.AddCall("send_command", SendCommandAsync);
@@ -33,12 +35,30 @@ internal sealed class ChangeCalls(
     private async Task<Action<Utf8JsonWriter>?> SendCommandAsync(
         ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var (agent, plugin) = (caller.Agent, caller.Plugin);
         var request = ReadRequest(caller, parameters);
         var target = new CommandTarget(OptionalText(parameters, "target") ?? "mon", OptionalText(parameters, "id") ?? "");
-        var entry = ChangeRules.IsForDaemon(target) ? null : commands.Table.Find(request.Prefix);
+        if (parameters.TryGetProperty("is_line", out var isLine) && isLine.ValueKind == JsonValueKind.True)
+        {
+            try
+            {
+                (target, request) = _arguments.BindLine(request);
+            }
+            catch (Commands.CommandException error)
+            {
+                return writer => Write(writer, CommandResult.Failure(error.Errno, error.Message));
+            }
+        }
+
+        return await SendRequestAsync(caller, target, request, parameters, cancellationToken);
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> SendRequestAsync(
+        ModuleCalls caller, CommandTarget target, CommandRequest request, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var (agent, plugin) = (caller.Agent, caller.Plugin);
+        var entry = target.IsDaemon ? null : commands.Table.Find(request.Prefix);
         var (declared, owner) = (entry?.Declaration, modules.Find(entry?.Module ?? ""));
-        request = ModuleArguments.Convert(plugin, target, entry, request, out var misfit);
+        request = _arguments.Validate(plugin, target, request, out var misfit);
         var isObserved = gate.IsObserved(caller);
         if (owner is not null && isObserved)
         {
@@ -103,7 +123,7 @@ internal sealed class ChangeCalls(
         {
             // An OSD refuses without a message.
             var reason = result.Status.TrimEnd() is { Length: > 0 } text ? text : $"access to '{request.Prefix}' was denied";
-            result = result with { Status = $"{reason}\n{advise(plugin, ChangeRules.IsForDaemon(target) ? target.Type : null)}" };
+            result = result with { Status = $"{reason}\n{advise(plugin, target.IsDaemon ? target.Type : null)}" };
             agent.Log.Write(LogLevel.Warning, "host", result.Status); // The module may not pass the error on.
         }
 
@@ -167,7 +187,7 @@ internal sealed class ChangeCalls(
     /// them to the manager itself, and a module must get the same result in both.
     /// </summary>
     private static bool IsDeniedByMonitors(CommandTarget target, CommandRequest request) =>
-        !ChangeRules.IsForDaemon(target) && CommandCatalog.Manager.Table.Find(request.Prefix)?.Declaration.Service is "pg" or "service";
+        !target.IsDaemon && CommandCatalog.Manager.Table.Find(request.Prefix)?.Declaration.Service is "pg" or "service";
 
     /// <summary>The module whose code runs for a command, and the trigger in its action log.</summary>
     private static (string Module, string Trigger)? FindHandler(ModuleAgent? owner, CommandRequest request)

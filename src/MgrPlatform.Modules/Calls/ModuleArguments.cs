@@ -1,63 +1,55 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Calls;
 
-/// <summary>Converts the arguments of a module's command by the signature of its target.</summary>
-internal static class ModuleArguments
+/// <summary>Applies the signature of its target to a command that a module sends.</summary>
+internal sealed class ModuleArguments(ModuleDirectory modules, ModuleCommandTable commands)
 {
-    /// <param name="entry">The command's declaration in this host, if it has one.</param>
+    /// <summary>Replaces a request whose prefix is a whole command line.</summary>
+    /// <exception cref="CommandException">The line is invalid.</exception>
+    public (CommandTarget, CommandRequest) BindLine(CommandRequest line)
+    {
+        var (target, command) = CommandLineBinder.Bind(line.Prefix, FindSignature);
+        var request = line with { Command = command };
+        return (FindInHost(target, request.Prefix) is null ? target : new CommandTarget("mgr", ""), request);
+    }
+
     /// <param name="error">Why the command must not be sent, or null.</param>
-    public static CommandRequest Convert(
-        Plugin sender, CommandTarget target, CommandEntry? entry, CommandRequest request, out string? error)
+    public CommandRequest Validate(Plugin sender, CommandTarget target, CommandRequest request, out string? error)
     {
         error = null;
-        var row = ChangeRules.FindCephBuiltIn(target, request.Prefix);
-        if (entry is null && !ChangeRules.IsForDaemon(target))
-        {
-            row ??= CephCommandTable.Find(CephCommandTable.Module, request.Prefix);
-        }
-
-        if ((row?.Arguments ?? entry?.Signature.Arguments) is not { } arguments)
+        if (FindSignature(target, request.Prefix) is not { } signature)
         {
             return request;
         }
 
-        if (FindRequiredNull(target, request) is { } name)
+        // ceph-mgr never checks the declarations of its modules, so those of an unknown one may demand more than it needs.
+        var row = CephCommandTable.Find(target, request.Prefix);
+        var isUnreliable = row is null && FindInHost(target, request.Prefix) is { } entry
+            && modules.Find(entry.Module) is { HasManifest: false };
+        var validator = new CommandValidator(signature.Arguments, row?.Exceptions ?? ArgumentExceptions.None)
         {
-            error = $"the argument '{name}' of '{request.Prefix}' must not be null";
-            return request;
-        }
-
-        if (ArgumentConverter.Convert(request.Command, arguments, out var problem) is { } converted)
+            PassesInvalidValues = sender.IsCephPlugin || isUnreliable,
+        };
+        if (validator.Validate(request.Command, !request.Input.IsEmpty, out var problem) is { } converted)
         {
             return request with { Command = converted };
         }
 
-        // This host checks its own commands when it runs them. A module of ceph-mgr may rely on a daemon that ignores the argument.
-        error = row is null || sender.IsCephPlugin ? null : problem;
+        error = isUnreliable ? null : problem;
         return request;
     }
 
-    /// <summary>Ceph's monitors leave this check to the CLI. Without a required argument, they use an empty value or abort.</summary>
-    private static string? FindRequiredNull(CommandTarget target, CommandRequest request)
-    {
-        if (ChangeRules.FindCephBuiltIn(target, request.Prefix) is not { } row)
-        {
-            return null;
-        }
+    private CommandSignature? FindSignature(CommandTarget target, string prefix) =>
+        FindInHost(target, prefix)?.Signature
+        ?? CephCommandTable.Find(target, prefix)?.Signature
+        ?? (target.IsDaemon ? null : ChangeRules.FindBuiltIn(prefix)?.Signature);
 
-        var signature = ChangeRules.IsForDaemon(target) ? null : ChangeRules.FindBuiltIn(request.Prefix)?.Signature;
-        return row.Arguments.Select(static argument => argument.Name).FirstOrDefault(name => IsNull(name) && IsNeeded(name));
-
-        bool IsNull(string name) => request.Command.TryGetPropertyValue(name, out var value) && value is null;
-
-        bool IsNeeded(string name) => (request.Prefix, name) switch
-        {
-            ("config-key set" or "config-key put", "val") => request.Input.IsEmpty,
-            _ when signature is null => !row.AlwaysReads,
-            _ => signature.Arguments.Any(argument => argument.Name == name && argument.IsRequired),
-        };
-    }
+    /// <summary>A module cannot relax a built-in command by declaring one of the same name.</summary>
+    private CommandEntry? FindInHost(CommandTarget target, string prefix) =>
+        target.IsDaemon || ChangeRules.FindCephBuiltIn(target, prefix) is not null ? null : commands.Table.Find(prefix);
 }

@@ -46,7 +46,7 @@ internal sealed partial class ReaderKeys(HostEnvironment env, RunFolder runFolde
     {
         var reply = await AskAsync(new JsonObject { ["prefix"] = "auth get", ["entity"] = entity, ["format"] = "json" }, cancellationToken);
         var create = $"  ceph auth get-or-create {entity} {Caps}";
-        var reload = env.Options.RunsSchedules ? $"\n  {env.Options.CommandLine} module reload {module}" : "";
+        var reload = env.Options.RunsSchedules ? $"\n  {env.Options.Hints.Line($"module reload {module}")}" : "";
         if (reply.Code == -Errno.NotFound)
         {
             throw Refuse($"To create it, run:\n{create}{reload}");

@@ -12,6 +12,13 @@ internal sealed class CommandRouter(
     /// <param name="entry">From the command table; null when the command is not there.</param>
     public async Task<CommandResult> ExecuteAsync(CommandEntry? entry, CommandRequest request, CancellationToken cancellationToken)
     {
+        var result = await RouteAsync(entry, request, cancellationToken);
+        var status = modules.Find(entry?.Module ?? "")?.AdaptHints(result.Status) ?? env.Options.Hints.Adapt(result.Status);
+        return result with { Status = status };
+    }
+
+    private async Task<CommandResult> RouteAsync(CommandEntry? entry, CommandRequest request, CancellationToken cancellationToken)
+    {
         if (CommandShape.FindProblem(request.Command) is { } problem)
         {
             return CommandResult.Failure(Errno.Invalid, problem);
@@ -67,8 +74,8 @@ internal sealed class CommandRouter(
             : env.Backend.SendCommandAsync(new CommandTarget("mgr", ""), request.Command, request.Input, cancellationToken);
 
     private string MissingModule(string command) =>
-        $"no module on mgr.{env.Backend.Identity.ManagerId} has the command '{command}'. Enabled but missing: "
-            + $"{string.Join(", ", commands.Missing)}. See 'ceph health detail' for the remedy";
+        $"{CephPhrases.NoHandler(command)}: no module on mgr.{env.Backend.Identity.ManagerId} has the command '{command}'. "
+            + $"Enabled but missing: {string.Join(", ", commands.Missing)}. See 'ceph health detail' for the remedy";
 
     private async Task<CommandResult> ExecuteBuiltInAsync(CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)
     {

@@ -42,7 +42,7 @@ internal sealed partial class PackageChanges(
             throw new CommandException(
                 Errno.Busy,
                 $"{module} {plugin.Version} has no code for {UnfinishedJobs.Describe(missing)}, so nothing was changed; "
-                    + $"wait for the end, or run '{env.Options.CommandLine} module job cancel {module} {first.Id}'");
+                    + $"wait for the end, or run 'ceph module job cancel {module} {ShellWords.Quote(first.Id)}'");
         }
     }
 
@@ -122,19 +122,20 @@ internal sealed partial class PackageChanges(
         var mode = modes.IsObserved(module) ? " in observe mode" : "";
         if (!isEnabled && !env.Backend.EnabledModules.Contains(module))
         {
-            return $"; 'ceph mgr module enable {module}' starts it{mode}";
+            return env.Options.Hints.Adapt($"; 'ceph mgr module enable {module}' starts it{mode}");
         }
 
         var status = await new ModuleArrival(env, modules, commands).WaitAsync(module, cancellationToken);
-        return status?.State == ModuleState.Running
+        var state = status?.State == ModuleState.Running
             ? $" and runs{mode}{NoteOnJobsWithoutCode(module)}"
             : $"{mode} but is not running yet{ModuleAgent.Because(status?.Reason ?? "")}; see 'ceph module logs {module}'";
+        return env.Options.Hints.Adapt(state);
     }
 
     /// <summary>A job can start after the trial load, and an automatic rollback is never refused.</summary>
     private string NoteOnJobsWithoutCode(string module) =>
         modules.Find(module)?.Current is { } run && UnfinishedJobs.MissingFrom(run.Declarations, env.Backend, module) is [_, ..] missing
-            ? $", but it has no code for {UnfinishedJobs.Describe(missing)}; see '{env.Options.CommandLine} module job ls {module}'"
+            ? $", but it has no code for {UnfinishedJobs.Describe(missing)}; see 'ceph module job ls {module}'"
             : "";
 
     /// <summary>Once <c>trust rm</c> has returned, no package that relies on that key is committed.</summary>

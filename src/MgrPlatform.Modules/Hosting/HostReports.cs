@@ -26,7 +26,8 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
         {
             var kind = sources.Key;
             ImmutableArray<string> lines = [];
-            guard.Run(kind.Code, () => lines = [.. sources.SelectMany(static source => source.FindDetails())]);
+            var details = sources.SelectMany(static source => source.FindDetails());
+            guard.Run(kind.Code, () => lines = [.. details.Select(env.Options.Hints.Adapt)]);
             if (!lines.IsEmpty)
             {
                 checks = checks.Add(kind.Code, new HealthCheck(kind.Severity, Summarize(kind, lines), lines.Length, lines));

@@ -42,6 +42,8 @@ internal sealed partial class ModuleAgent
         }
     }
 
+    public string AdaptHints(string message) => _env.Options.Hints.Adapt(message, Name, Declarations.Commands);
+
     /// <summary>Masks from now on those secrets of another module that it passes to this one.</summary>
     public void ReceiveSecrets(ModuleAgent sender, IEnumerable<string> texts)
     {
@@ -70,7 +72,8 @@ internal sealed partial class ModuleAgent
         var session = _shared.Sessions.Open(bound);
         try
         {
-            return await run.ExecuteAsync(bound, session, cancellationToken);
+            var result = await run.ExecuteAsync(bound, session, cancellationToken);
+            return run.Plugin.IsCephPlugin ? CephPhrases.MarkDenial(result) : result;
         }
         finally
         {

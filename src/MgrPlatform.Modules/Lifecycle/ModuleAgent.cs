@@ -38,7 +38,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         var logger = _env.Loggers.CreateLogger($"module.{name}");
         Secrets = new SecretMask(() => shared.Secrets.ValuesOf(name, Declarations));
         Account = new ModuleAccount { Mask = Secrets.Apply };
-        Log = new ModuleLog(name, logger, _env.Time) { OnLine = line => shared.Logs.Route(this, line), Mask = Secrets.Apply };
+        Func<string, string> prepare = text => AdaptHints(Secrets.Apply(text));
+        Log = new ModuleLog(name, logger, _env.Time) { OnLine = line => shared.Logs.Route(this, line), Mask = prepare };
         _machine = new ModuleMachine(_env.Options.Restarts);
         _since = _env.Time.GetUtcNow();
         Runs = new RunSupervisor(this, _env, shared);
@@ -130,8 +131,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             plugin?.Kind ?? "",
             plugin?.IsCephPlugin ?? false,
             state,
-            state == ModuleState.Disabled && reason.Length == 0 ? KnownProblem : reason,
-            standing.ReloadProblem,
+            AdaptHints(state == ModuleState.Disabled && reason.Length == 0 ? KnownProblem : reason),
+            AdaptHints(standing.ReloadProblem),
             _since,
             run?.Runner.ProcessId,
             Account.CpuPercent,
@@ -150,7 +151,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             _machine.RestartReason,
             _machine.LastRun,
             run?.Number,
-            error,
+            AdaptHints(error),
             time,
             Log.Dropped,
             run?.Notifications.Dropped ?? 0,

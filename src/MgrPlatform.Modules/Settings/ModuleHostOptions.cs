@@ -79,8 +79,7 @@ public sealed record ModuleHostOptions
     /// <summary>False for a host that exits after one command.</summary>
     public bool RunsSchedules { get; init; } = true;
 
-    /// <summary>What an operator types in a shell before a command of this host or its modules.</summary>
-    public string CommandLine { get; init; } = "ceph";
+    public CommandHints Hints { get; init; } = CommandHints.ForManager;
 
     /// <summary>A module is in observe mode until an operator sets it to act.</summary>
     public bool ObservesByDefault { get; init; }

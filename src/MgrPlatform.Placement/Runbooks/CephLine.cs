@@ -74,7 +74,7 @@ internal static class CephLine
             if (targets.Select(target => CephCommandTable.Find(target, prefix)).FirstOrDefault(static row => row is not null) is { } row)
             {
                 // Some commands read only without certain arguments, and any word could be one of them.
-                var given = length < words.Length ? row.Arguments : [];
+                var given = length < words.Length ? row.Signature.Arguments : [];
                 return row.OnlyReads(new JsonObject(given.Select(static argument => KeyValuePair.Create(argument.Name, (JsonNode?)"?"))));
             }
         }

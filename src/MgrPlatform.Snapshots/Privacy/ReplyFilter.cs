@@ -26,8 +26,9 @@ public sealed partial class ReplyFilter(CapturedCluster cluster, Func<string, st
 
     private readonly OptionFilter _options = new(cluster, []);
 
+    /// <param name="isRecordable">Whether the reply of this command may be kept. Its argument is whether the reply is JSON.</param>
     /// <returns>Null if the command or its reply could hold a secret that cannot be removed.</returns>
-    public RecordedReply? Apply(RecordedReply reply)
+    public RecordedReply? Apply(RecordedReply reply, Func<bool, bool> isRecordable)
     {
         var prefix = $"{reply.Command["prefix"]}";
         if (reply.Command.Any(argument => HasSecret(prefix, argument.Key, argument.Value)))
@@ -44,7 +45,7 @@ public sealed partial class ReplyFilter(CapturedCluster cluster, Func<string, st
         // XML, YAML and invalid JSON have the same members as JSON, but cannot be filtered.
         var isJson = reply.Output.AsSpan().TrimStart() is ['{' or '[', ..];
         var isUnfiltered = !isJson && $"{reply.Command["format"]}" is not ("" or "plain" or "json" or "json-pretty");
-        if (isUnfiltered || !RecordableCommands.Contains(reply.Daemon, prefix, isJson || reply.Output.Length == 0))
+        if (isUnfiltered || !isRecordable(isJson || reply.Output.Length == 0))
         {
             return null;
         }

@@ -28,6 +28,11 @@ public sealed class RunOptionTests : IDisposable
                 self.log.error("the token is %s", token)
                 values = [self.max_age, self.get_module_option("filter"), self.get_module_option("label"), token[::-1], option]
                 return 0, repr(values), ""
+
+            @CLIReadCommand("advise")
+            def advise(self):
+                code, _, error = self.mon_command({"prefix": "osd tree", "epoch": float("nan")})
+                return code, "", f"{error}; run 'ceph config set mgr mgr/probe/label x'"
         """;
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-");
@@ -35,6 +40,18 @@ public sealed class RunOptionTests : IDisposable
     public RunOptionTests() => File.WriteAllText(Path.Combine(_folder.CreateSubdirectory("probe").FullName, "module.py"), Source);
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    [Trait("tier", "slow")]
+    public async Task NaN_is_refused_and_a_hint_names_the_option_of_run()
+    {
+        var run = await ToolRun.RunMgrpAsync(_folder.FullName, Arguments("advise"));
+
+        Assert.Equal(Errno.Invalid, run.ExitCode);
+        Assert.Contains(
+            "'epoch' of 'osd tree' must be a finite number; run the same command with 'mgrp run --option label=x'",
+            run.Error, StringComparison.Ordinal);
+    }
 
     [Fact]
     [Trait("tier", "slow")]

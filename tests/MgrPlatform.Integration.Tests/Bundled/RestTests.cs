@@ -40,6 +40,7 @@ public sealed class RestTests
 
         await AssertManagerCommandsWorkAsync(cluster, address);
         await AssertOnlyAdministratorsGrantAccessAsync(cluster, client);
+        await AssertMonitorCommandsAreValidatedAsync(client);
 
         await cluster.AskAsync("module reload rest");
         await cluster.UntilTextAsync("module logs rest", "run 1 exited"); // Until then the old code may respond.
@@ -78,6 +79,18 @@ public sealed class RestTests
         {
             var result = await GetAsync(guest, $"/api/v2/cluster/command?prefix={prefix}");
             Assert.NotEqual(JsonValueKind.Null, result.GetProperty("output").ValueKind);
+        }
+    }
+
+    private static async Task AssertMonitorCommandsAreValidatedAsync(HttpClient fullKey)
+    {
+        var token = TestContext.Current.CancellationToken;
+        foreach (var (weight, isValid) in new[] { ("&weight=1.5", false), ("", false), ("&weight=1", true) })
+        {
+            using var response = await fullKey.PostAsync($"/api/v2/cluster/command?prefix=osd+reweight&id=osd.1{weight}", null, token);
+            var body = await response.Content.ReadAsStringAsync(token);
+            Assert.Equal(isValid ? HttpStatusCode.OK : HttpStatusCode.BadRequest, response.StatusCode);
+            Assert.Equal(!isValid, body.Contains("the argument", StringComparison.Ordinal));
         }
     }
 

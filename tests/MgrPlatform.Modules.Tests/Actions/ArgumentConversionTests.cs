@@ -25,16 +25,20 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("mon.", "osd reweight", "'id':'osd.3','weight':'0'", "'id':3,'weight':0.0")]
     [InlineData("mon.", "osd out", "'ids':[0,'1']", "'ids':['0','1']")]
     [InlineData("mon.", "osd out", "'ids':7,'format':'json'", "'ids':['7'],'format':'json'")]
-    [InlineData("mon.", "config set", "'value':true,'force':'true'", "'value':'true','force':true")]
-    [InlineData("mon.", "osd pool create", "'pg_num':32.0,'size':'3','rule':null", "'pg_num':32,'size':3")]
-    [InlineData("mon.", "osd primary-temp", "'id':-1", "'id':-1")]
-    [InlineData("mon.", "mgr module enable", "'force':true", "'force':'--force'")]
+    [InlineData("mon.", "config set",
+        "'who':'a','name':'b','value':true,'force':'true'", "'who':'a','name':'b','value':'true','force':true")]
+    [InlineData("mon.", "osd pool create", "'pool':'a','pg_num':32.0,'size':'3','rule':null", "'pool':'a','pg_num':32,'size':3")]
+    [InlineData("mon.", "osd primary-temp", "'pgid':'1.0','id':-1", "'pgid':'1.0','id':-1")]
+    [InlineData("mon.", "mgr module enable", "'module':'a','force':true", "'module':'a','force':'--force'")]
     [InlineData("mon.", "mgr module enable", "'module':'a','force':false", "'module':'a'")]
-    [InlineData("mon.", "fs subvolume resize", "'new_size':1024", "'new_size':'1024'")]
+    [InlineData("mon.", "fs subvolume resize",
+        "'vol_name':'a','sub_name':'b','new_size':1024", "'vol_name':'a','sub_name':'b','new_size':'1024'")]
     [InlineData("mon.", "a later command", "'weight':1", "'weight':1")]
     [InlineData("mgr.", "osd ok-to-stop", "'ids':[0]", "'ids':['0']")]
-    [InlineData("mon.a", "config set", "'val':5", "'val':['5']")]
+    [InlineData("mon.a", "config set", "'var':'a','val':5", "'var':'a','val':['5']")]
     [InlineData("osd.0", "dump_osd_network", "'value':'0'", "'value':0")]
+    [InlineData("osd.0", "bench", "'count':1,'size':null", "'count':1")]
+    [InlineData("mon.", "log last", "'channel':'mine','level':''", "'channel':'mine','level':''")]
     [InlineData("mds.a", "session ls", "'filters':'id=1'", "'filters':['id=1']")]
     public async Task Arguments_get_the_types_of_the_targets_signature(string target, string prefix, string given, string sent)
     {
@@ -44,13 +48,17 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("osd reweight", "weight", "'heavy'", "a number")]
+    [InlineData("osd reweight", "weight", "'heavy'", "a number, 0 to 1")]
+    [InlineData("osd reweight", "weight", "1.5", "a number, 0 to 1")]
+    [InlineData("osd pool set-quota", "field", "'bytes'", "one of max_objects, max_bytes")]
+    [InlineData("auth caps", "caps", "[]", "a list with at least one element")]
+    [InlineData("fs new", "fs_name", "'a b'", "text with only the characters [A-Za-z0-9-_.]")]
     [InlineData("osd reweight", "id", "0.5", "an OSD's number or name")]
-    [InlineData("osd pool create", "pg_num", "1e40", "a whole number")]
+    [InlineData("osd pool create", "pg_num", "1e40", "a whole number, 0 or more")]
     [InlineData("osd pool create", "pool", "['a']", "text")]
     [InlineData("osd lost", "yes_i_really_mean_it", "'never'", "true or false")]
     [InlineData("osd out", "ids", "[0,null]", "a list in which each element is text")]
-    [InlineData("pg map", "pgid", "1.10", "text")]
+    [InlineData("pg map", "pgid", "1.10", "a PG ID as text, such as \"2.1f\"")]
     [InlineData("osd dump", "extra", "{}", "text, a number, true, false or a list of these")]
     public async Task An_argument_that_cannot_be_converted_fails_in_both_modes(string prefix, string name, string value, string type)
     {
@@ -69,6 +77,8 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("osd pool rename", "destpool")]
     [InlineData("config-key set", "val")]
     [InlineData("osd out", "ids")]
+    [InlineData("mgr fail", "who")]
+    [InlineData("osd crush unlink", "ancestor")]
     public async Task A_command_with_null_for_a_required_argument_is_not_sent(string prefix, string name)
     {
         var reply = await SendAsync("mon.", prefix, $"'key':'a','{name}':null");
@@ -76,6 +86,76 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
         Assert.Equal((-22, $"the argument '{name}' of '{prefix}' must not be null"), ((int)reply["retval"]!, (string?)reply["stderr"]));
         Assert.Empty(_host.Backend.Sent);
     }
+
+    [Theory]
+    [InlineData("mon.", "osd reweight", "'id':0,'wieght':1", "weight")]
+    [InlineData("mon.", "osd crush set", "'id':0,'args':['host=a']", "weight")]
+    [InlineData("mon.", "config rm", "'who':'mgr','key':'a'", "name")]
+    [InlineData("mgr.", "fs subvolume rm", "'vol_name':'a'", "sub_name")]
+    [InlineData("osd.0", "config set", "'var':'a'", "val")]
+    public async Task A_command_without_a_required_argument_is_not_sent(string target, string prefix, string given, string name)
+    {
+        var reply = await SendAsync(target, prefix, given);
+
+        Assert.Equal((-22, $"the argument '{name}' of '{prefix}' is missing"), ((int)reply["retval"]!, (string?)reply["stderr"]));
+        Assert.Empty(_host.Backend.Sent);
+    }
+
+    [Theory]
+    [InlineData("ceph osd reweight osd.3 1\n", "mon.", "'osd reweight','id':3,'weight':1.0")]
+    [InlineData("-f json osd pool ls detail", "mon.", "'osd pool ls','detail':'detail','format':'json'")]
+    [InlineData("osd pool rename 'a $b' \"c;d\"", "mon.", "'osd pool rename','srcpool':'a $b','destpool':'c;d'")]
+    [InlineData("osd purge 3 --yes-i-really-mean-it", "mon.", "'osd purge','id':3,'yes_i_really_mean_it':true")]
+    [InlineData("mgr module enable a --force", "mon.", "'mgr module enable','module':'a','force':'--force'")]
+    [InlineData("ceph tell osd.3 compact", "osd.3", "'compact'")]
+    public async Task A_line_is_sent_as_Cephs_CLI_would_send_it(string line, string target, string sent)
+    {
+        _host.Backend.Reply = static (to, command) => CommandResult.Success(command.ToJsonString(), $"{to.Type}.{to.Id}");
+
+        var reply = await SendLineAsync(_sender, line);
+
+        Assert.Equal((target, $"{{'prefix':{sent}}}"), ($"{reply["stderr"]}", $"{reply["stdout"]}".Replace('"', '\'')));
+    }
+
+    [Theory]
+    [InlineData("ceph osd out 1; ceph osd out 2", "a shell would interpret ';'")]
+    [InlineData("osd out 1\nosd out 2", "a shell would interpret a line break")]
+    [InlineData("osd out {1..3}", "a shell would interpret '{'")]
+    [InlineData("osd out \"$id\"", "a shell would interpret '$'")]
+    [InlineData("osd out 1 # 2", "a shell would interpret '#'")]
+    [InlineData("osd out '1", "no closing quote")]
+    [InlineData("osd out 1 -c other.conf", "'-c' is an option of the CLI")]
+    [InlineData("osd reweight 3 nan", "(argument 'weight')")]
+    [InlineData("osd reweight 3", "'weight' (CephFloat) is missing")]
+    [InlineData("osd destroy 3 1", "'1' is one argument too many")]
+    [InlineData("osd rewieght 3 1", "unknown command 'osd rewieght'; did you mean 'osd reweight'?")]
+    [InlineData("tell osd.* compact", "'tell' needs one monitor, OSD or MDS")]
+    [InlineData("systemctl stop ceph-osd@3", "unknown command")]
+    [InlineData("ceph", "unknown command")]
+    public async Task An_invalid_line_is_not_sent(string line, string error)
+    {
+        var reply = await SendLineAsync(_sender, line);
+
+        Assert.Equal(-22, (int)reply["retval"]!);
+        Assert.Contains(error, $"{reply["stderr"]}", StringComparison.Ordinal);
+        Assert.Empty(_host.Backend.Sent);
+    }
+
+    [Fact]
+    public async Task The_manifest_and_observe_mode_apply_to_a_line()
+    {
+        var limited = _host.Add("limited", new PluginCapabilities { Commands = ["osd out"] });
+        await _host.Get<ModuleModes>().ObserveAsync(limited.Plugin!, TestContext.Current.CancellationToken);
+
+        var held = await SendLineAsync(limited, "ceph osd out 3");
+        var denied = await Assert.ThrowsAsync<PluginSdk.ModuleCallException>(() => SendLineAsync(limited, "ceph osd down 3"));
+
+        Assert.Equal((0, -13), ((int)held["retval"]!, denied.Errno));
+        Assert.Empty(_host.Backend.Sent);
+    }
+
+    private Task<JsonNode> SendLineAsync(ModuleAgent sender, string line) => _host.CallAsync(
+        sender, "send_command", new JsonObject { ["cmd"] = new JsonObject { ["prefix"] = line }, ["is_line"] = true }.ToJsonString());
 
     private Task<JsonNode> SendAsync(string target, string prefix, string arguments)
     {

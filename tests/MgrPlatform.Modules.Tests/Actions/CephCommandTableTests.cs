@@ -21,11 +21,18 @@ public sealed class CephCommandTableTests
             var row = CephCommandTable.Find(cells[0], cells[1]);
             Assert.NotNull(row);
             Assert.Null(Record.Exception(() => row.OnlyReads([])));
-            foreach (var declared in cells[3].Split(' ').Where(static text => text != "-"))
+            Assert.True(row.IsRecordable(isJson: true) || !row.IsRecordable(isJson: false));
+            var known = row.Signature.Arguments.Select(static argument => argument.Name).ToHashSet();
+            var exceptions = row.Exceptions;
+            Assert.Subset(known, new HashSet<string>([.. exceptions.NotNull, .. exceptions.Input, .. exceptions.Unchecked]));
+            var signature = CommandSignature.Parse($"{cells[1]} {cells[3]}");
+            foreach (var declared in signature.Arguments.Where(it => (cells[1], it.Name) != ("osd crush set", "prior_version")))
             {
-                var argument = Assert.Single(row.Arguments, known => known.Name == declared.Split(':')[0]);
-                Assert.Equal(declared.EndsWith(']'), argument.IsList);
-                Assert.Equal(declared.Contains(":Float", StringComparison.Ordinal), argument.Type == ArgumentType.Float);
+                var argument = Assert.Single(row.Signature.Arguments, merged => merged.Name == declared.Name);
+                Assert.Equal(declared.IsList, argument.IsList);
+                Assert.Equal(declared.Type == ArgumentType.Float, argument.Type == ArgumentType.Float);
+                Assert.True(declared.IsRequired || !argument.IsRequired);
+                Assert.Empty(argument.Choices.IsEmpty ? [] : declared.Choices.Except(argument.Choices));
             }
         });
     }

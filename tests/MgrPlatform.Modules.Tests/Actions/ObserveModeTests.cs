@@ -51,7 +51,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
         var agent = await ObserveAsync(Declare(("watched look", "r")));
         _host.Backend.Reply = static (_, _) => CommandResult.Success("from the cluster");
 
-        var reply = await SendAsync(agent, $$"""{"prefix": "{{prefix}}"}""", target, id);
+        var reply = await SendAsync(agent, SampleCommand.Of(new(target, id), prefix), target, id);
 
         Assert.Equal((0, isChange, ""), ((int)reply["retval"]!, (string?)reply["stdout"] == "", (string?)reply["stderr"]));
         Assert.Equal(isChange || target == "mgr" || prefix == "other look" ? 0 : 1, _host.Backend.Sent.Count);
@@ -154,9 +154,12 @@ public sealed class ObserveModeTests : IAsyncDisposable
 
     [Theory]
     [InlineData("""{"prefix": "osd pg-upmap-items", "pgid": "1.2", "id": [0, 1]}""", "osd pg-upmap-items pgid=1.2 id=[0,1]")]
-    [InlineData("""{"prefix": "config set", "name": "osd_max_backfills", "value": "8"}""", "config set name=osd_max_backfills value=8")]
-    [InlineData("""{"prefix": "config set", "name": "rgw_admin_token", "value": "s3"}""", "config set name=rgw_admin_token value=***")]
-    [InlineData("""{"prefix": "config set", "name": "mgr/a/pin", "value": "s3"}""", "config set name=mgr/a/pin value=***")]
+    [InlineData("""{"prefix": "config set", "who": "osd", "name": "osd_max_backfills", "value": "8"}""",
+        "config set who=osd name=osd_max_backfills value=8")]
+    [InlineData("""{"prefix": "config set", "who": "osd", "name": "rgw_admin_token", "value": "s3"}""",
+        "config set who=osd name=rgw_admin_token value=***")]
+    [InlineData("""{"prefix": "config set", "who": "osd", "name": "mgr/a/pin", "value": "s3"}""",
+        "config set who=osd name=mgr/a/pin value=***")]
     [InlineData("""{"prefix": "config-key set", "key": "a/b", "val": "s3"}""", "config-key set key=a/b val=***")]
     [InlineData("""{"prefix": "osd out", "ids": ["1"], "password": "s3"}""", """osd out ids=["1"] password=***""")]
     [InlineData("""{"prefix": "hook add", "name": "a", "pw": "s3", "to": "https://h/s3"}""", "hook add name=a pw=*** to=***")]

@@ -16,7 +16,7 @@ public sealed class TriggerTests
             asked, served = threading.Event(), threading.Event()
 
             def flag(self, key):
-                return self.mon_command({'prefix': 'osd set', 'key': key})
+                return self.mon_command({'prefix': 'health mute', 'code': key})
 
             def serve(self):
                 self.asked.wait()
@@ -42,22 +42,22 @@ public sealed class TriggerTests
           commands: {
             'flagger go': {
               desc: 'Set a flag', perm: 'rw',
-              handler: async (_, mgr) => (await mgr.sendCommand({ prefix: 'osd set', key: 'from-command' })).stdout,
+              handler: async (_, mgr) => (await mgr.sendCommand({ prefix: 'health mute', code: 'from-command' })).stdout,
             },
           },
-          notify: { osd_map: (_, mgr) => mgr.sendCommand({ prefix: 'osd set', key: 'from-notify' }) },
+          notify: { osd_map: (_, mgr) => mgr.sendCommand({ prefix: 'health mute', code: 'from-notify' }) },
         });
         """;
 
-    private const string ByCommand = "command 'flagger go' by client.admin: osd set key=from-command";
-    private const string ByNotification = "notification osd_map: osd set key=from-notify";
+    private const string ByCommand = "command 'flagger go' by client.admin: health mute code=from-command";
+    private const string ByNotification = "notification osd_map: health mute code=from-notify";
 
     [Fact]
     public Task Python_reports_its_triggers() => RunAsync(
         "python",
         "module.py",
         Python,
-        ["serve: osd set key=from-serve", "remote call by flagger: osd set key=from-remote", ByCommand, ByNotification]);
+        ["serve: health mute code=from-serve", "remote call by flagger: health mute code=from-remote", ByCommand, ByNotification]);
 
     [Fact]
     public Task Triggers_are_inferred_for_a_runner_that_reports_none() =>
@@ -70,7 +70,7 @@ public sealed class TriggerTests
             TestModuleHost.WriteFile(plugins, "flagger", file, code);
             TestModuleHost.WriteFile(plugins, "flagger", "plugin.json", $$"""
                 {"name": "flagger", "language": "{{language}}", "entry": "{{file}}",
-                 "capabilities": {"commands": ["osd set"], "remote": ["*"], "documents": ["osd_map"]} }
+                 "capabilities": {"commands": ["health mute"], "remote": ["*"], "documents": ["osd_map"]} }
                 """);
             backend.Enable("flagger");
         });

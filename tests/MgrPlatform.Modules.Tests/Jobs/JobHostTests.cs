@@ -143,7 +143,7 @@ public sealed class JobHostTests
         Assert.Equal(("Walking", "running (observed), 25%"), (progress.Message, progress.Bar));
         var actions = (await host.RunAsync("module actions walker")).OutputText;
         Assert.Matches("command 'walker start' .* job start walk/a", actions);
-        Assert.Matches("job 'walk/a' +observed +osd set", actions);
+        Assert.Matches("job 'walk/a' +observed +health mute", actions);
         Assert.Empty(host.Calls);
 
         host.Backend.Disable("walker");

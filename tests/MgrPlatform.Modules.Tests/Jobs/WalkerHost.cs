@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Tests.Jobs;
 internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
 {
     private const string Manifest =
-        """{"name": "walker", "language": "python", "capabilities": {"commands": ["osd set"], "store": ["*"]}}""";
+        """{"name": "walker", "language": "python", "capabilities": {"commands": ["health mute"], "store": ["*"]}}""";
 
     private const string Source = """
         import os
@@ -29,7 +29,7 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
 
             @job(cleanup="undo")
             def walk(self, job):
-                self.mon_command({"prefix": "osd set", "key": str(job.state)})
+                self.mon_command({"prefix": "health mute", "code": str(job.state)})
                 while self.get_module_option("behavior") == "hold" and not job.interrupted.wait(0.02):
                     pass
                 token = self.get_module_option("token")
@@ -50,7 +50,7 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
 
             def undo(self, job):
                 assert self.get_module_option("behavior") != "fail", "cannot undo"
-                self.mon_command({"prefix": "osd set", "key": "undo%d" % job.state})
+                self.mon_command({"prefix": "health mute", "code": "undo%d" % job.state})
         """;
 
     /// <summary>A fake of Ceph's module, which stores the last call.</summary>
@@ -67,7 +67,7 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
     public MemoryBackend Backend => test.Backend;
 
     /// <summary>The state with which each step began, and the clean-ups.</summary>
-    public string Calls => string.Join(' ', Backend.Sent.Select(static sent => $"{sent.Command["key"]}"));
+    public string Calls => string.Join(' ', Backend.Sent.Select(static sent => $"{sent.Command["code"]}"));
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -19,7 +19,8 @@ public sealed class CommandRoutingTests : IAsyncDisposable
     {
         var agent = _host.Add("sender", new PluginCapabilities { Commands = [prefix] });
 
-        await _host.CallAsync(agent, "send_command", $$"""{"target": "mon", "id": "{{id}}", "cmd": {"prefix": "{{prefix}}"} }""");
+        var command = SampleCommand.Of(new("mon", id), prefix);
+        await _host.CallAsync(agent, "send_command", $$"""{"target": "mon", "id": "{{id}}", "cmd": {{command}} }""");
 
         Assert.Equal(target, Assert.Single(_host.Backend.Sent, sent => $"{sent.Command["prefix"]}" == prefix).Target.Type);
     }

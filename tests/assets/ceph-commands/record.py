@@ -13,14 +13,31 @@ import rados
 ASK = json.dumps({"prefix": "get_command_descriptions"})
 
 
+def declare(argument: dict[str, Any]) -> str:
+    """Write an argument as Ceph's CLI reads it, without the fields that have their default."""
+    fields = {"name": argument["name"], "type": argument.get("type", "CephString")}
+    fields.update((key, argument[key]) for key in ("strings", "range", "goodchars") if argument.get(key))
+    if str(argument.get("n", 1)) != "1":
+        fields["n"] = str(argument["n"]).upper()
+    fields.update((key, "false") for key in ("req", "positional") if str(argument.get(key, True)).lower() != "true")
+    return ",".join(f"{key}={value}" for key, value in fields.items())
+
+
 def row(target: str, permission: str, signature: list[Any]) -> str:
     prefix = " ".join(part for part in signature if isinstance(part, str))
-    arguments = []
-    for part in signature:
-        if isinstance(part, dict):
-            kind = part.get("type", "CephString").removeprefix("Ceph")
-            arguments.append(f"{part['name']}:{kind}{'' if str(part.get('n', 1)) == '1' else '[]'}")
+    arguments = [declare(part) for part in signature if isinstance(part, dict)]
     return "\t".join([target, prefix, permission or "-", " ".join(arguments) or "-"])
+
+
+def parse(declaration: str) -> Iterator[Any]:
+    positional = True
+    for part in declaration.split():
+        if part == "--":
+            positional = False
+        elif "=" in part:
+            yield {"positional": positional, **dict(pair.partition("=")[::2] for pair in part.split(","))}
+        else:
+            yield part
 
 
 def of_daemons(conf: str) -> Iterator[str]:
@@ -72,9 +89,7 @@ def of_modules(directories: list[str]) -> Iterator[str]:
                 module: Any = member
                 module._register_commands(file.parent.name)
                 for command in module.COMMANDS:
-                    parts = [part for part in command["cmd"].split() if part != "--"]
-                    signature = [dict(pair.partition("=")[::2] for pair in part.split(",")) if "=" in part else part for part in parts]
-                    yield row("module", command["perm"], signature)
+                    yield row("module", command["perm"], list(parse(command["cmd"])))
 
 
 if __name__ == "__main__":

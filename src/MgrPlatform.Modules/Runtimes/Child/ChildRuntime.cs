@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Confined;
@@ -109,6 +110,6 @@ internal sealed class ChildRuntime(
     }
 
     private static string AttachLine(RunnerStart start, LaunchPlan plan, string socket, string token) =>
-        $"MGRP_SOCKET={socket} MGRP_TOKEN={token} MGRP_MODULE={start.Plugin.Name} MGRP_PATH={start.Plugin.Folder} "
-        + string.Join(' ', plan.Arguments.Prepend(plan.Program));
+        $"MGRP_SOCKET={ShellWords.Quote(socket)} MGRP_TOKEN={token} MGRP_MODULE={start.Plugin.Name} "
+        + $"MGRP_PATH={ShellWords.Quote(start.Plugin.Folder)} {ShellWords.Join(plan.Arguments.Prepend(plan.Program))}";
 }

@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+
+namespace MgrPlatform.Commands;
+
+/// <summary>The arguments of a command for which its signature is not the whole truth.</summary>
+public sealed record ArgumentExceptions
+{
+    public static ArgumentExceptions None { get; } = new();
+
+    /// <summary>Optional, but the command does more or erases something without them, so null must not mean absent.</summary>
+    public ImmutableArray<string> NotNull { get; private init; } = [];
+
+    /// <summary>The command's input can replace them all.</summary>
+    public ImmutableArray<string> Input { get; private init; } = [];
+
+    /// <summary>The target accepts more texts than the signature does.</summary>
+    public ImmutableArray<string> Unchecked { get; private init; } = [];
+
+    /// <summary>Required, but one of Ceph's modules leaves them out and expects success.</summary>
+    public ImmutableArray<string> Omitted { get; private init; } = [];
+
+    internal static ArgumentExceptions Parse(string cell) => cell.Split(' ').Aggregate(None, static (all, text) => text.Split('=') switch
+    {
+        ["-"] => all,
+        ["not-null", var names] => all with { NotNull = [.. names.Split('|')] },
+        ["input", var names] => all with { Input = [.. names.Split('|')] },
+        ["unchecked", var names] => all with { Unchecked = [.. names.Split('|')] },
+        ["omitted", var names] => all with { Omitted = [.. names.Split('|')] },
+        _ => throw new FormatException($"Tables/ceph.tsv: '{text}' is not an exception"),
+    });
+}
