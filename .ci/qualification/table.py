@@ -16,6 +16,7 @@ RELEASES = {
 ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
 
 THRASH_SECONDS = 1200
+COMPARE_SECONDS = 1800
 VERDICT_COMMANDS = 100
 MINUTES_PER_CEPH_RELEASE = 20
 
@@ -91,9 +92,12 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
 
 def thrashers(context: Context, unpack: Step) -> list[Step]:
     command = ['tests/thrasher/thrash', '--daemons', 'mgrp', '--seed', str(context.seed), '--seconds', str(THRASH_SECONDS)]
+    compare = ['tests/thrasher/thrash', '--services', '--daemons', 'both', '--seed', str(context.seed), '--seconds', str(COMPARE_SECONDS)]
     return [
         Step('thrasher/16', [*command, '--release', '16'], 60, ['ceph16'], [unpack]),
         Step('thrasher/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'ceph-test'], [unpack]),
+        Step('thrasher/services/16', [*compare, '--release', '16'], 100, ['ceph16', 'cc', 'ip'], [unpack]),
+        Step('thrasher/services/20', [*compare, '--release', '20'], 100, ['ceph16', 'ceph20', 'cc', 'ip'], [unpack]),
     ]
 
 

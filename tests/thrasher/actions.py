@@ -88,12 +88,12 @@ class Actions:
         self._create_pool(pool, snapshots, *layout)
 
     def _settle(self) -> None:
-        recovery.restore(self._cluster)
+        self.perform("restore")
         recovery.wait_until_clean(self._cluster, self._check)
         if blocked := self._workload.verify(120) or self._workload.write(120):
             raise Failure(f"all PGs are clean, but these clients are blocked: {', '.join(blocked)}")
 
-    def _replace(self, osd: str, removal: str) -> None:
+    def _replace(self, osd: str, removal: str, state: str = "started") -> None:
         """Erases a disk. That is harmless only if every PG is clean, and no other OSD drops out before this one."""
         self._settle()
         self._admin.run("osd set nodown")
@@ -102,7 +102,7 @@ class Actions:
         self._admin.run(f"osd down {osd}")
         self._admin.run("osd unset nodown")
         self._admin.run(f"osd {removal} {osd} --yes-i-really-mean-it")
-        self._cluster.create_osds(osd)
+        self._cluster.create_osds(osd, start=state != "stopped")
 
 
 def _creation(pool: str, layout: tuple[str, ...]) -> str:

@@ -1,5 +1,6 @@
 """Creates and removes a cluster of BlueStore OSDs, with Ceph's monitors and managers or mgrp's."""
 
+import json
 import os
 import random
 import shlex
@@ -11,8 +12,10 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
-from typing import Optional
+from typing import Any, Optional, Sequence
 
+import ceph_daemon
+import cephfs
 import rados
 
 from . import release
@@ -42,13 +45,15 @@ class Cluster:
     """A context manager. Without `mgrp`, the monitors and managers are Ceph's. `options` override the file `base`."""
 
     def __init__(self, topology: Topology = Topology(), mgrp: Optional[Path] = None, options: str = "",
-                 address: Optional[str] = None, launcher: Launcher = lambda _: [], base: Path = _OPTIONS) -> None:
+                 address: Optional[str] = None, launcher: Launcher = lambda _: [], base: Path = _OPTIONS,
+                 monitor_addresses: Sequence[str] = ()) -> None:
         self.topology = topology
         self.saved_logs: Optional[Path] = None
         self._mgrp = mgrp
         self._base = base
         self._options = options
         self._address = address
+        self._monitor_addresses = monitor_addresses
         self._launcher = launcher
         self._cleanup = ExitStack()
         self._epochs_added = 0
@@ -84,6 +89,17 @@ class Cluster:
         bounded("connecting to the monitors", connection.connect)
         return connection
 
+    def mount(self, **options: str) -> cephfs.LibCephFS:
+        client = cephfs.LibCephFS(conffile=str(self.conf), conf={"admin_socket": "", **options})
+        bounded("mounting the file system", client.mount)
+        return client
+
+    def tell(self, daemon: str, command: str) -> Any:
+        """Uses the admin socket. Raises RuntimeError if the daemon does not listen."""
+        path = f"{self.folder}/{daemon}.asok"
+        output = bounded(f"'{command}' on {daemon}", lambda: ceph_daemon.admin_socket(path, command.split(), "json"))
+        return json.loads(output or "null")
+
     def execute(self, *command: str, **environment: str) -> str:
         """Runs a program of the release in the cluster's folder."""
         run = subprocess.run(command, cwd=self.folder, env={**self.environment, **environment},
@@ -98,8 +114,12 @@ class Cluster:
         keyring.write_bytes(self.admin.run(f"auth get-or-create {name} {caps}"))
         return keyring
 
-    def create_osds(self, *osds: str) -> None:
-        """Starts OSDs on empty disks. Their IDs must be unused or destroyed."""
+    def create_mds(self, name: str) -> None:
+        self.create_key(name, "mon 'profile mds' mgr 'profile mds' osd 'allow *' mds allow")
+        self.daemons.start(name)
+
+    def create_osds(self, *osds: str, start: bool = True) -> None:
+        """Creates OSDs on empty disks. Their IDs must be unused or destroyed."""
         uuids = {osd: str(uuid.uuid4()) for osd in osds}
         for osd in osds:
             shutil.rmtree(self.folder / osd, ignore_errors=True)
@@ -114,7 +134,18 @@ class Cluster:
 
         with ThreadPoolExecutor(len(osds)) as threads:
             for osd in threads.map(format_disk, osds):
-                self.daemons.start(osd)
+                if start:
+                    self.daemons.start(osd)
+
+    def install_modules(self, sources: dict[str, str]) -> None:
+        """Also installs empty always-on modules, because Ceph's take long to load and their absence raises a health check."""
+        always_on = {name for names in self.admin.query("mgr dump")["always_on_modules"].values() for name in names}
+        empty = {name: "from mgr_module import MgrModule\nclass Module(MgrModule): pass\n" for name in always_on - {"crash"}}
+        for name, source in {**empty, **sources}.items():
+            folder = self.folder / "modules" / name
+            folder.mkdir()
+            (folder / "__init__.py").write_text("from .module import Module\n")
+            (folder / "module.py").write_text(source)
 
     def add_epochs(self, count: int) -> None:
         """Commits OSD maps that change nothing of importance."""
@@ -132,7 +163,7 @@ class Cluster:
             self._install_mgrp(self._mgrp)
         address = self._address or self._reserve_address()
         self.execute(_SCRIPT, "up", str(self.folder), str(_FIRST_PORT), "0",
-                     MKFS_ONLY="1", NO_MGR="1", NO_MDS="1", BLUESTORE="0", MGR_MODULES="crash",
+                     MKFS_ONLY="1", NO_MGR="1", NO_MDS="1", BLUESTORE="0", MGR_MODULES="crash", MON_IPS=" ".join(self._monitor_addresses),
                      MONS=str(self.topology.monitor_count), CLUSTER_IP=address, GLOBAL_LINES=self._configuration())
         for monitor in self.topology.monitors:
             self.daemons.start(monitor)
@@ -143,6 +174,8 @@ class Cluster:
             self.create_key(manager, "mon 'allow profile mgr' osd 'allow *' mds 'allow *'")
             self.daemons.start(manager)
         self.create_osds(*self.topology.osds)
+        for mds in self.topology.metadata_servers:
+            self.create_mds(mds)
         self.admin.run("osd crush rule create-replicated by-osd default osd")
         self.admin.run("osd crush rule create-replicated fast default host fast")
         self.admin.run("osd erasure-code-profile set small plugin=jerasure k=2 m=1 crush-failure-domain=host")

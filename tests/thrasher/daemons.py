@@ -1,5 +1,6 @@
 """Runs daemons as child processes, so that a signal never reaches a reused PID and every exit is seen."""
 
+import re
 import signal
 import subprocess
 from pathlib import Path
@@ -19,6 +20,12 @@ class Daemons:
         self._folder = folder
         self._environment = environment
         self._running: dict[str, subprocess.Popen[bytes]] = {}
+        self._output_offsets: dict[str, int] = {}
+        self._crash_handlers: dict[str, Callable[[Failure], None]] = {}
+
+    def supervise(self, name: str, on_crash: Callable[[Failure], None]) -> None:
+        """Makes `check` report a crash of this daemon and start it again, instead of raising."""
+        self._crash_handlers[name] = on_crash
 
     def start(self, name: str, command: Sequence[str] = ()) -> None:
         """Starts or thaws a daemon, and does not wait for it to join the cluster."""
@@ -27,6 +34,7 @@ class Daemons:
             return
         command = command or self._ceph_command(name)
         with open(self._folder / f"{name}.out", "ab") as output:
+            self._output_offsets[name] = output.tell()
             self._running[name] = subprocess.Popen(
                 command, env=self._environment, cwd=self._folder, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         # The guard of real-cluster.sh reads it if this process is killed.
@@ -67,9 +75,15 @@ class Daemons:
                 self.start(name)
 
     def check(self) -> None:
-        for name, process in self._running.items():
-            if process.poll() is not None:
-                raise self._crash(name, process.returncode)
+        for name, process in list(self._running.items()):
+            if process.poll() is None:
+                continue
+            crash = self._crash(name, process.returncode)
+            if name not in self._crash_handlers:
+                raise crash
+            self._crash_handlers[name](crash)
+            del self._running[name]
+            self.start(name)
 
     def close(self) -> None:
         for process in self._running.values():
@@ -97,9 +111,12 @@ class Daemons:
             raise self._crash(name, process.returncode)
 
     def _crash(self, name: str, status: int) -> Failure:
-        lines = (self._folder / f"{name}.out").read_text(errors="replace").splitlines()
-        assertions = [line for line in lines if "FAILED ceph_assert" in line or "ceph_abort_msg" in line]
-        return Failure("\n".join([f"{name} crashed with status {status}", *(assertions[:1] or lines[-20:])]))
+        output = (self._folder / f"{name}.out").read_bytes()[self._output_offsets[name]:]
+        lines = output.decode(errors="replace").splitlines()
+        assertions = [line for line in lines if re.search("FAILED ceph_assert|ceph_abort_msg|Assertion .* failed", line)]
+        traces = [lines[index:index + 12] for index, line in enumerate(lines) if "Caught signal" in line]
+        details = assertions[:1] or (traces[0] if traces else lines[-20:])
+        return Failure("\n".join([f"{name} crashed with status {status}", *details]))
 
 
 def _reap(process: "subprocess.Popen[bytes]") -> None:

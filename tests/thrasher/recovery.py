@@ -32,7 +32,7 @@ def wait_until_clean(cluster: Cluster, check: Callable[[], None]) -> None:
     epoch = cluster.admin.query("osd stat")["epoch"]
     # An idle PG reports again only after osd_pg_stat_report_interval_max epochs.
     cluster.add_epochs(7)
-    wait_until_resolved(lambda: _missing_daemons(cluster, check) or _unclean_pgs(cluster, epoch))
+    wait_until_resolved(lambda: _missing_daemons(cluster, check) or unclean_pgs(cluster, epoch))
 
 
 def _missing_daemons(cluster: Cluster, check: Callable[[], None]) -> Optional[str]:
@@ -48,7 +48,7 @@ def _missing_daemons(cluster: Cluster, check: Callable[[], None]) -> Optional[st
     return None
 
 
-def _unclean_pgs(cluster: Cluster, since_epoch: int) -> Optional[str]:
+def unclean_pgs(cluster: Cluster, since_epoch: int) -> Optional[str]:
     try:
         reports = {pg["pgid"]: pg for pg in cluster.admin.query("pg ls").get("pg_stats", [])}
     except Refused as refusal:

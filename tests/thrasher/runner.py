@@ -18,7 +18,7 @@ from .workload import Workload
 
 # The state of the cluster can make these fail. An error in any other action fails the run.
 _REFUSABLE = ("ceph", "upmap", "create-pool", "recreate-pool")
-_WAITS = ("sleep", "write", "await-up")
+_WAITS = ("sleep", "write", "await-up", "await-ranks", "await-quorum", "quiet")
 
 
 @dataclass
@@ -42,6 +42,9 @@ class Thrasher:
         self.workload = Workload(cluster.connect())
         self.actions = Actions(cluster, self.workload, self.check)
         self.steps: list[Step] = []
+        self.reached: Counter[str] = Counter()
+        # Faults that fail the run, but do not end it.
+        self.problems: list[str] = []
         self._observers = observers
         self._pools = initial_pools(cluster.topology) if pools is None else pools
         self._model_tests: list[ModelTest] = []
@@ -103,13 +106,28 @@ class Thrasher:
             test.finish()
         self.check()
         self._check_map_checksums()
-        return self.workload.counts + Counter({
+        return self.workload.counts + self.reached + Counter({
             "actions": sum(step.verb not in _WAITS for step in self.steps),
+            "accepted commands": sum(step.verb in _REFUSABLE and not step.refusal for step in self.steps),
             "refused actions": sum(step.refusal is not None for step in self.steps),
             "epochs": (report := self.cluster.admin.query("report"))["osdmap_last_committed"],
             "trimmed epochs": report["osdmap_first_committed"] - 1,
             "rounds of ceph_test_rados": sum(test.passed_rounds for test in self._model_tests),
         })
+
+    def shortfalls(self, counts: Counter[str], seconds: float) -> list[str]:
+        """Names what a run of this length must have done, but has not."""
+        minimum = self._minimum(counts, seconds)
+        return [f"{name}: {counts[name]} instead of at least {least}" for name, least in minimum.items() if counts[name] < least]
+
+    def _minimum(self, counts: Counter[str], seconds: float) -> dict[str, int]:
+        minutes = int(seconds / 60)
+        return {
+            "actions": 1 + minutes,
+            "accepted commands": max(counts["refused actions"], minutes // 2),
+            "writes": 1 + 20 * minutes,
+            "trimmed epochs": minutes // 4,
+        }
 
     def _check_map_checksums(self) -> None:
         """An OSD logs this if an incremental gives it another map than the monitors have."""
@@ -119,6 +137,6 @@ class Thrasher:
                     raise Failure(f"{osd} logged: {line.strip()}")
 
     def _save_state(self) -> None:
-        for command in ("report", "pg ls"):
+        for command in ("report", "fs dump", "pg ls"):
             state = json.dumps(self.cluster.admin.query(command), indent=1)
             (self.cluster.folder / f"{command.replace(' ', '-')}.json").write_text(state)

@@ -11,6 +11,7 @@ class Topology:
     monitor_count: int = 3
     manager_count: int = 2
     stretch: bool = False
+    mds_count: int = 0
 
     @property
     def monitors(self) -> list[str]:
@@ -25,8 +26,12 @@ class Topology:
         return [f"osd.{number}" for number in range(sum(self.hosts))]
 
     @property
+    def metadata_servers(self) -> list[str]:
+        return [f"mds.{name}" for name in "mnopq"[:self.mds_count]]
+
+    @property
     def daemons(self) -> list[str]:
-        return self.monitors + self.managers + self.osds
+        return self.monitors + self.managers + self.osds + self.metadata_servers
 
     @property
     def fast_osds(self) -> list[str]:

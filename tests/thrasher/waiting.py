@@ -33,6 +33,14 @@ def bounded(description: str, call: Callable[[], T], timeout: float = 120) -> T:
     return future.result()
 
 
+def poll(find: Callable[[], T], timeout: float, interval: float) -> T:
+    """Returns the first true result, or the last one."""
+    deadline = time.monotonic() + timeout
+    while not (result := find()) and time.monotonic() < deadline:
+        time.sleep(interval)
+    return result
+
+
 def wait_until_resolved(find_problem: Callable[[], Optional[str]], timeout: float = 300, interval: float = 0.5) -> None:
     deadline = time.monotonic() + timeout
     while problem := find_problem():

@@ -5,7 +5,8 @@ import random
 import threading
 from collections import Counter
 from concurrent.futures import Future, wait
-from typing import Callable, Optional
+from operator import methodcaller
+from typing import Callable, Optional, Protocol, Sequence
 
 import rados
 
@@ -15,11 +16,24 @@ from .writer import Writer
 _WRITERS_PER_POOL = 8
 _MAX_PAUSE_SECONDS = 3
 
-Task = Callable[[Writer], None]
+
+class Client(Protocol):
+    name: str
+    counts: Counter[str]
+
+    def step(self) -> None:
+        """Makes a change, and checks some data."""
+
+    def verify(self) -> None:
+        """Checks all data."""
+
+
+Task = Callable[[Client], None]
+_STEP = methodcaller("step")
 
 
 class _Worker:
-    def __init__(self, writer: Writer) -> None:
+    def __init__(self, writer: Client) -> None:
         self.writer = writer
         self.error: Optional[Exception] = None
         self.is_retired = False
@@ -36,7 +50,7 @@ class _Worker:
             try:
                 task, done = self._tasks.get(timeout=random.uniform(0, _MAX_PAUSE_SECONDS))
             except queue.Empty:
-                task, done = Writer.step, Future()
+                task, done = _STEP, Future()
             if not done.set_running_or_notify_cancel():
                 continue
             try:
@@ -67,7 +81,9 @@ class Workload:
             handles = bounded(f"opening pool {pool}", lambda: [self._connection.open_ioctx(pool) for _ in range(_WRITERS_PER_POOL)])
         except rados.Error as error:
             raise Failure(f"the client cannot open pool {pool}: {error}") from error
-        writers = [Writer(io, f"w{number}", pool_snapshots) for number, io in enumerate(handles)]
+        self.add_writers(pool, [Writer(io, f"w{number}", pool_snapshots) for number, io in enumerate(handles)])
+
+    def add_writers(self, pool: str, writers: Sequence[Client]) -> None:
         self._counts += [writer.counts for writer in writers]
         self._pools[pool] = [_Worker(writer) for writer in writers]
 
@@ -78,11 +94,11 @@ class Workload:
 
     def write(self, timeout: float) -> list[str]:
         """Makes every writer read and write now. Returns those that are still blocked after the timeout."""
-        return self._run_everywhere(Writer.step, timeout)
+        return self._run_on(self._workers(), _STEP, timeout)
 
     def verify(self, timeout: float) -> list[str]:
         """Reads back every object and snapshot. Returns the writers that are still blocked after the timeout."""
-        return self._run_everywhere(Writer.verify, timeout)
+        return self._run_on(self._workers(), methodcaller("verify"), timeout)
 
     def check(self) -> None:
         if errors := [f"client {worker.writer.name}: {worker.error}" for worker in self._workers() if worker.error]:
@@ -91,8 +107,12 @@ class Workload:
     def _workers(self) -> list[_Worker]:
         return [worker for workers in self._pools.values() for worker in workers]
 
-    def _run_everywhere(self, task: Task, timeout: float) -> list[str]:
-        names = {worker.submit(task): worker.writer.name for worker in self._workers()}
+    def run(self, pool: str, task: Task, timeout: float) -> list[str]:
+        """Gives a task to the writers of one pool. Returns those that are still blocked after the timeout."""
+        return self._run_on(self._pools[pool], task, timeout)
+
+    def _run_on(self, workers: list[_Worker], task: Task, timeout: float) -> list[str]:
+        names = {worker.submit(task): worker.writer.name for worker in workers}
         blocked = wait(names, timeout).not_done
         for future in blocked:
             future.cancel()

@@ -11,11 +11,11 @@ from pathlib import Path
 
 from .. import program, release
 from ..cluster import Cluster
+from ..machines import CONTROL_ADDRESS, Machines
 from ..waiting import Failure
 from . import score
 from .fault import Fault
 from .faults import FAULTS
-from .machines import CONTROL_ADDRESS, Machines
 from .plan import TOPOLOGY, Plan, choose_faults, place_faults
 from .score import Case
 from .site import Site

@@ -6,8 +6,6 @@ from concurrent.futures import Future
 from functools import partial
 from typing import Any
 
-import cephfs
-
 from ..cluster import Cluster
 from ..waiting import bounded, in_background
 
@@ -20,17 +18,11 @@ _WRITES_PER_SECOND = 12
 _MAX_PENDING_PER_PG = 3
 
 
-def mount(cluster: Cluster, **options: str) -> cephfs.LibCephFS:
-    client = cephfs.LibCephFS(conffile=str(cluster.conf), conf={"admin_socket": "", **options})
-    bounded("mounting the file system", client.mount)
-    return client
-
-
 class Clients:
     def __init__(self, cluster: Cluster) -> None:
         self._connection = cluster.connect()
         self._pool = self._connection.open_ioctx(POOL)
-        self._files = mount(cluster)
+        self._files = cluster.mount()
         self._objects: dict[str, str] = {}
         names = (f"object{number}" for number in itertools.count())
         while len(self._objects) < PG_COUNT:

@@ -5,10 +5,10 @@ import shutil
 from typing import Any, Callable
 
 from ..admin import Refused
+from ..machines import MTU, NETWORKS
 from ..waiting import wait_until_resolved
 from .clients import POOL
 from .fault import Cause, Place
-from .machines import MTU, NETWORKS
 from .site import Site
 
 

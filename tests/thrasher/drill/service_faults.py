@@ -1,7 +1,7 @@
 """Faults of monitors, managers and CephFS."""
 
 from ..waiting import bounded, in_background
-from .clients import SHARED_FILE, mount
+from .clients import SHARED_FILE
 from .fault import Cause, Place
 from .site import FILE_SYSTEM, FRAGILE_MODULE, MANAGER, MDS, Site
 
@@ -76,7 +76,7 @@ def mds_read_only(site: Site, place: Place) -> Cause:
 
 
 def client_holds_caps(site: Site, place: Place) -> Cause:
-    client = mount(site.cluster, client_inject_release_failure="true")
+    client = site.cluster.mount(client_inject_release_failure="true")
     identifier = client.get_instance_id()
     site.undo.callback(site.tell, MDS, f"session kill {identifier}")
     site.undo.callback(bounded, "closing the faulty client", client.abort_conn)

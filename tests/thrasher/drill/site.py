@@ -1,16 +1,13 @@
 """The cluster on which incidents are staged, with its pools, its file system and its clients."""
 
-import json
 from concurrent.futures import wait
 from contextlib import ExitStack
 from typing import Any
 
-import ceph_daemon
-
 from ..cluster import Cluster
+from ..machines import Machines
 from ..waiting import Failure, wait_until_resolved
 from .clients import PG_COUNT, POOL, Clients, find_blocked
-from .machines import Machines
 
 MANAGER = "mgr.x"
 MDS = "mds.m"
@@ -92,8 +89,7 @@ class Site:
         self.daemons.start(MANAGER)
 
     def tell(self, daemon: str, command: str) -> Any:
-        output = ceph_daemon.admin_socket(f"{self.cluster.folder}/{daemon}.asok", command.split(), "json")
-        return json.loads(output or "null")
+        return self.cluster.tell(daemon, command)
 
     def checks(self) -> set[str]:
         return set(self.admin.query("health")["checks"])
@@ -132,22 +128,13 @@ class Site:
         return "" if self.is_mds_active() else "the MDS is not active"
 
     def _install_modules(self) -> None:
-        """Ceph's always-on modules take long to load, and their absence raises a health check, so they are left empty."""
-        always_on = {name for names in self.admin.query("mgr dump")["always_on_modules"].values() for name in names}
-        sources = {name: "from mgr_module import MgrModule\nclass Module(MgrModule): pass\n" for name in always_on - {"crash"}}
-        sources[FRAGILE_MODULE] = _FRAGILE_SOURCE.format(trigger=str(self.module_trigger))
         self.daemons.kill(MANAGER)
-        for name, source in sources.items():
-            folder = self.cluster.folder / "modules" / name
-            folder.mkdir()
-            (folder / "__init__.py").write_text("from .module import Module\n")
-            (folder / "module.py").write_text(source)
+        self.cluster.install_modules({FRAGILE_MODULE: _FRAGILE_SOURCE.format(trigger=str(self.module_trigger))})
         self.admin.run(f"mgr module enable {FRAGILE_MODULE} --force")
         self.daemons.start(MANAGER)
 
     def _create_pools(self) -> None:
-        self.cluster.create_key(MDS, "mon 'profile mds' mgr 'profile mds' osd 'allow *' mds allow")
-        self.daemons.start(MDS)
+        self.cluster.create_mds(MDS)
         wait_until_resolved(lambda: ", ".join(f"{osd} is down" for osd in self.down_osds()))
         for pool, pgs in _POOLS.items():
             self.admin.run(f"osd pool create {pool} {pgs} {pgs} replicated replicated_rule")

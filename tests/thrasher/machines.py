@@ -1,4 +1,4 @@
-"""Gives each OSD host a name and two network links, and each daemon a disk and a clock that can fail."""
+"""Gives each host a name and two network links, and each daemon a disk and a clock that can fail."""
 
 import ctypes
 import os
@@ -9,15 +9,16 @@ import tempfile
 from contextlib import ExitStack
 from pathlib import Path
 
-from .. import release
-from ..topology import Topology
-from ..waiting import Failure
+from . import release
+from .topology import Topology
+from .waiting import Failure
 
 MTU = 9000
 NETWORKS = {"public": "192.0.2", "cluster": "198.51.100"}
-# The host of the monitors, the manager, the MDS and the clients.
+# The host of the clients, and of each daemon that has no other host.
 CONTROL_ADDRESS = "192.0.2.1"
 _MANAGER_PORTS = (7600, 7699)
+_UNUSED_MAC = "02:00:00:00:00:ff"
 _CLONE_NEWUTS = 0x04000000
 _CLONE_NEWNET = 0x40000000
 # A connection resumes soon after its link is repaired. Kernels before 6.15 lack the setting.
@@ -27,8 +28,11 @@ _LIMIT_BACKOFF = "file=/proc/sys/net/ipv4/tcp_rto_max_ms; [ ! -e $file ] || echo
 class Machines:
     """A context manager. It moves the calling thread to a new network namespace, so no fault can reach the real network."""
 
-    def __init__(self, topology: Topology) -> None:
+    def __init__(self, topology: Topology, monitor_hosts: bool = False) -> None:
         self.hosts = {f"h{number}": topology.osds_of(number) for number in range(len(topology.hosts))}
+        if monitor_hosts:
+            self.hosts.update({monitor.replace(".", "-"): [monitor] for monitor in topology.monitors})
+        self._hosts_by_daemon = {daemon: host for host, daemons in self.hosts.items() for daemon in daemons}
         self._topology = topology
         self._entries: dict[str, list[str]] = {}
 
@@ -52,22 +56,25 @@ class Machines:
     def __exit__(self, *_: object) -> None:
         self._cleanup.close()
 
-    def host_of(self, osd: str) -> str:
-        return next(host for host, osds in self.hosts.items() if osd in osds)
+    def host_of(self, daemon: str) -> str:
+        return self._hosts_by_daemon[daemon]
+
+    def address_of(self, daemon: str) -> str:
+        return self._address(self.host_of(daemon), "public")
 
     def configuration(self) -> str:
         lines = []
         for manager in self._topology.managers:
             lines += [f"[{manager}]", f"ms_bind_port_min = {_MANAGER_PORTS[0]}", f"ms_bind_port_max = {_MANAGER_PORTS[1]}"]
-        for osd in self._topology.osds:
-            lines += [f"[{osd}]", *(f"{network}_addr = {self._address(self.host_of(osd), network)}" for network in NETWORKS)]
+        for daemon, host in self._hosts_by_daemon.items():
+            lines += [f"[{daemon}]", *(f"{network}_addr = {self._address(host, network)}" for network in NETWORKS)]
         return "\n".join(lines)
 
     def launcher(self, daemon: str) -> list[str]:
         preload = ["env", f"LD_PRELOAD={self._folder}/hardware.so", f"HARDWARE_FAULTS={self._folder / daemon}"]
-        if daemon in self._topology.osds:
+        if daemon in self._hosts_by_daemon:
             return self._entries[self.host_of(daemon)] + preload
-        return preload if daemon in self._topology.monitors else []
+        return preload if daemon in self._topology.daemons else []
 
     def set_hardware(self, daemon: str, sync_delay_ms: int = 0, clock_offset_ms: int = 0, used_percent: int = 20) -> None:
         if daemon in self._topology.osds:
@@ -79,6 +86,17 @@ class Machines:
     def set_link(self, host: str, network: str, is_connected: bool) -> None:
         """Changes the switch's port. The host sees no change in its own interface."""
         self._shell([f"ip link set {host}-{network} {f'master {network}' if is_connected else 'nomaster'}"])
+
+    def separate(self, first: str, second: str) -> None:
+        """Silently loses all packets between the hosts of two daemons. Other hosts still reach both."""
+        for source, target in ((first, second), (second, first)):
+            entry = f"{self.address_of(target)} lladdr {_UNUSED_MAC} dev public nud permanent"
+            self._shell([f"ip neighbour replace {entry}"], self.host_of(source))
+
+    def heal(self) -> None:
+        """Undoes `separate`."""
+        for host in self.hosts:
+            self._shell(["ip neighbour flush dev public nud permanent"], host)
 
     def set_switch_mtu(self, host: str, mtu: int) -> None:
         self._shell([f"ip link set {host}-cluster mtu {mtu}"])

@@ -5,6 +5,7 @@
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/statfs.h>
@@ -46,13 +47,28 @@ int fdatasync(int descriptor)
     return syscall(SYS_fdatasync, descriptor);
 }
 
+static struct timespec shifted(struct timespec time, long milliseconds)
+{
+    __int128 nanoseconds = (__int128)time.tv_sec * 1000000000 + time.tv_nsec + milliseconds * 1000000;
+    return (struct timespec){nanoseconds / 1000000000, nanoseconds % 1000000000};
+}
+
+/* The kernel compares a deadline with the true time. A condition does not reveal its clock, but no uptime is 30 years. */
+int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *deadline)
+{
+    if (deadline->tv_sec < 1000000000) {
+        return pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, deadline);
+    }
+
+    struct timespec true_deadline = shifted(*deadline, -faults->clock_offset_ms);
+    return pthread_cond_clockwait(condition, mutex, CLOCK_REALTIME, &true_deadline);
+}
+
 int clock_gettime(clockid_t clock, struct timespec *time)
 {
     int result = real_clock_gettime ? real_clock_gettime(clock, time) : syscall(SYS_clock_gettime, clock, time);
     if (result == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)) {
-        long nanoseconds = time->tv_nsec + faults->clock_offset_ms * 1000000L;
-        time->tv_sec += nanoseconds / 1000000000;
-        time->tv_nsec = nanoseconds % 1000000000;
+        *time = shifted(*time, faults->clock_offset_ms);
     }
 
     return result;
