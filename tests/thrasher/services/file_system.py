@@ -1,20 +1,22 @@
 """The file system and its long-lived mounts."""
 
 from operator import methodcaller
-from typing import Optional
+from typing import Callable, Optional
 
 from ..runner import Thrasher
-from ..waiting import Failure, bounded, wait_until_resolved
+from ..waiting import Failure, bounded, poll, wait_until_resolved
 from .file_writer import FileWriter
 from .fs_map import NAME, FsMap
 
 _DATA_POOL = "fsdata"
 _WRITERS = 2
+_STOP_TIMEOUT = 40
 TIMEOUT = 120
 
 
 class FileSystem:
-    def __init__(self, thrasher: Thrasher) -> None:
+    def __init__(self, thrasher: Thrasher, note: Callable[[str], None]) -> None:
+        self._note = note
         self._thrasher = thrasher
         self._cluster = thrasher.cluster
         self._admin = thrasher.cluster.admin
@@ -41,7 +43,12 @@ class FileSystem:
         return self.read_map().pending_change(self.running())
 
     def await_ranks(self) -> None:
-        wait_until_resolved(self.pending_change, TIMEOUT)
+        if not poll(lambda: not self.pending_change(), _STOP_TIMEOUT, 0.5):
+            self._restart_stalled_stop()
+            wait_until_resolved(self.pending_change, TIMEOUT)
+
+    def flush_journal(self) -> None:
+        self._cluster.tell(self.read_map().holders[0].name, "flush journal")
 
     def ask_writers(self, method: str, timeout: float) -> list[str]:
         """Calls a method of each FileWriter in its thread, and returns those that are still blocked."""
@@ -58,3 +65,13 @@ class FileSystem:
             self.set("down", "false")
         self.await_ranks()
         self.require_writers("mount")
+
+    def _restart_stalled_stop(self) -> None:
+        """An MDS can stall in a stop, also under ceph-mon. One that has asked for down:stopped waits for the monitors, and stays."""
+        for mds in self.read_map().holders.values():
+            if mds.state != "stopping" or mds.name not in self.running():
+                continue
+            if self._cluster.tell(mds.name, "status")["want_state"] == "up:stopping":
+                self._cluster.daemons.kill(mds.name)
+                self._cluster.daemons.start(mds.name)
+                self._note("restarts of an MDS that stalled in up:stopping")

@@ -143,10 +143,16 @@ class ServiceGenerator:
 
     def _take_down(self) -> History:
         """The last rank closes all sessions, so the clients unmount first."""
+        # In 16.2, a replay of the first journal segment of a restarted rank 0 marks it damaged, also under ceph-mon.
+        avoids_replay = self._release == 16
+        if avoids_replay:
+            yield from self._set("allow_standby_replay", "false")
         yield "unmount"
         yield from self._set("down", "true")
         yield "quiet"
         yield from self._set("down", "false")
+        if avoids_replay:
+            yield "flush-journal"
         yield "mount"
         yield "quiet"
 

@@ -52,7 +52,7 @@ class ServiceThrasher(Thrasher):
         self._record = record
         self._recorded_lines: list[str] = []
         self._last_state: state.State = {}
-        self._files = FileSystem(self)
+        self._files = FileSystem(self, self._note)
         self._mds = MdsFaults(self, self._files, self._note, self._report)
         self._monitors = MonitorFaults(cluster, machines, self._note)
         self._tickets = Tickets(cluster, self._note, self._report)
@@ -68,6 +68,7 @@ class ServiceThrasher(Thrasher):
             "kill-rank": self._mds.kill_rank,
             "kill-standbys": self._mds.kill_standbys,
             "await-ranks": self._files.await_ranks,
+            "flush-journal": self._files.flush_journal,
             "mount": lambda: self._files.require_writers("mount"),
             "unmount": lambda: self._files.require_writers("unmount"),
             "isolate": self._monitors.isolate,
