@@ -11,7 +11,6 @@ from qualification.step import Step
 
 # These record test data from Ceph, and check nothing.
 RECORDERS = [
-    'tests/assets/ceph-commands/merge.py',
     'tests/assets/ceph-commands/record.py',
     'tests/assets/commands/erasure-profiles.py',
     'tests/assets/configuration/record.sh',
