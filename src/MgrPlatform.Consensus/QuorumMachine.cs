@@ -323,6 +323,7 @@ public sealed class QuorumMachine
                 break;
             case PingMessage ping when rank != QuorumMap.NoRank && rank != _context.Rank:
                 _watch.OnPing(from, ping);
+                _elector.ResendProposal(rank);
                 break;
             default:
                 break; // The monmap service handles join requests.

@@ -37,6 +37,28 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    public void A_member_that_missed_the_proposal_joins_without_waiting_for_a_timeout()
+    {
+        var rig = QuorumRig.WithQuorum(3);
+        rig.Kill(rig["b"]);
+        rig.Settle();
+        rig.Cuts.Add(("a", "b"));
+        rig["b"].Start();
+        foreach (var node in rig.Nodes)
+        {
+            node.Step(new QuorumInput.Slowed(15));
+        }
+
+        rig.Settle();
+        Assert.Equal(QuorumRole.Electing, rig["a"].Machine.Role);
+
+        rig.Cuts.Clear();
+        rig.Advance(rig.Options.PingInterval * 3);
+
+        Assert.Equal([0, 1, 2], rig["b"].Machine.Quorum);
+    }
+
+    [Fact]
     public void A_silent_leader_is_detected_before_its_lease_expires()
     {
         var rig = QuorumRig.WithQuorum(3);

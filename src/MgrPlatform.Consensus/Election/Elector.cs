@@ -223,8 +223,8 @@ internal sealed class Elector(MachineContext context)
     }
 
     /// <summary>
-    /// Handles a proposal for an older epoch. If this member is a candidate, the sender has missed its proposal, so it is sent
-    /// again.
+    /// Proposes again to a member that is alive but has not voted. A proposal is lost before the two have exchanged probes,
+    /// and the member would then stay outside the quorum until its election times out.
     /// </summary>
     public void ResendProposal(int from)
     {
