@@ -33,7 +33,9 @@ internal sealed class ClusterConnection : ICommandEndpoint
         var path = directory.FindAdminSocket();
         var shown = directory.Shown(here);
         var file = path.StartsWith(directory.FullPath, StringComparison.Ordinal) ? Path.Combine(shown, Path.GetFileName(path)) : path;
-        var start = shown == ClusterDirectory.DefaultName ? "start one with 'mgrp dev'" : $"start one with 'mgrp dev --dir {shown}'";
+        var start = shown == ClusterDirectory.DefaultName
+            ? "start one with 'mgrp dev'"
+            : $"start one with 'mgrp dev --dir {ShellWords.Quote(shown)}'";
         if (!directory.IsReadable())
         {
             throw new CommandLineException($"the cluster in {shown} belongs to another user; run mgrp as that user", ExitCode.Failure);
@@ -41,7 +43,7 @@ internal sealed class ClusterConnection : ICommandEndpoint
 
         if (path == directory.SidecarSocket)
         {
-            var stopped = $"the sidecar in {shown} is not running; start it with 'mgrp sidecar --dir {shown}'";
+            var stopped = $"the sidecar in {shown} is not running; start it with 'mgrp sidecar --dir {ShellWords.Quote(shown)}'";
             return File.Exists(path) ? new ClusterConnection(path, stopped) : throw new CommandLineException(stopped, ExitCode.Failure);
         }
 

@@ -31,14 +31,13 @@ internal static class Suggestions
 
     /// <param name="commands">The modules' commands, none of which matches.</param>
     /// <param name="isShortForm">The first word may also be a mistyped subcommand.</param>
-    public static string ForModuleCommand(IReadOnlyList<string> words, CommandTable commands, bool isShortForm)
+    public static string ForModuleCommand(IReadOnlyList<string> words, CommandTable commands, bool isShortForm, string program)
     {
         if (ForClusterCommand(words) is { } elsewhere)
         {
             return elsewhere;
         }
 
-        var program = isShortForm ? "mgrp" : "mgrp run";
         var shown = commands.Entries.Where(static entry => entry.IsShown).ToLookup(static entry => entry.Signature.Words[0]);
         if (shown.Contains(words[0]))
         {

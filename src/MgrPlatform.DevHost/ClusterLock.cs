@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+
 namespace MgrPlatform.DevHost;
 
 /// <summary>Ensures that only one process at a time runs the cluster in a folder.</summary>
@@ -24,7 +26,9 @@ public static class ClusterLock
         catch (IOException error) when (error.HResult == Held)
         {
             throw new IOException(
-                $"a {what} is already running in {directory}; use it with 'mgrp ceph', or start another one with --dir", error);
+                $"a {what} is already running in {directory}; use it with 'mgrp ceph --dir {ShellWords.Quote(directory)}', "
+                    + "or start another one with --dir",
+                error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

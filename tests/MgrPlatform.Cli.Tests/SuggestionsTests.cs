@@ -19,7 +19,7 @@ public sealed class SuggestionsTests
     [InlineData("shed", "unknown command 'shed'; see 'mgrp --help'")]
     [InlineData("config-key set k secret", "'config-key set' is a cluster command; use 'mgrp ceph config-key set'")]
     public void An_unknown_first_word_gets_a_harmless_suggestion(string line, string message) =>
-        Assert.Equal(message, Suggestions.ForModuleCommand(line.Split(' '), Commands, isShortForm: true));
+        Assert.Equal(message, Suggestions.ForModuleCommand(line.Split(' '), Commands, isShortForm: true, "mgrp"));
 
     [Theory]
     [InlineData("module install -i x.mgrp", "'module install' is a cluster command; use 'mgrp ceph module install'")]

@@ -128,7 +128,9 @@ class Mgr {
       const stderr = `the argument '${invalid}' of '${cmd.prefix}' must be a finite number`;
       return Promise.resolve({ retval: -EINVAL, stdout: '', stderr });
     }
-    return this.#call('send_command', { target, id, cmd: typeof cmd === 'string' ? { prefix: cmd } : cmd, inbuf, tag }, { timeout });
+    const params = { target, id, cmd: typeof cmd === 'string' ? { prefix: cmd } : cmd, inbuf, tag };
+    const unset = Object.keys(cmd ?? {}).filter((name) => cmd[name] === undefined);
+    return this.#call('send_command', unset.length > 0 ? { ...params, undefined_args: unset } : params, { timeout });
   }
 
   sendLine(line, { inbuf = '', timeout } = {}) {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
+using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.AspNetCore.Connections;
@@ -99,7 +100,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         var modules = cluster.Managers.Modules;
         var storage = cluster.Storage;
         var shown = files.Shown(Environment.CurrentDirectory);
-        var where = shown == ClusterDirectory.DefaultName ? "" : $"--dir {shown} ";
+        var where = shown == ClusterDirectory.DefaultName ? "" : $"--dir {ShellWords.Quote(shown)} ";
         terminal.Print("");
         terminal.Print($"The configuration, the admin key, the stores and the logs are in {shown}. In another terminal:");
         terminal.Print($"  mgrp ceph {where}-s");
@@ -111,7 +112,8 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 
         terminal.Print($"  mgrp ceph {where}module ls");
         terminal.Print($"  mgrp ceph {where}mgr fail             (fail over to a standby)");
-        terminal.Print($"  ceph -c {Path.Combine(shown, Path.GetFileName(directory.Conf))} -s        (Ceph's CLI, if installed)");
+        var conf = ShellWords.Quote(Path.Combine(shown, Path.GetFileName(directory.Conf)));
+        terminal.Print($"  ceph -c {conf} -s        (Ceph's CLI, if installed)");
         foreach (var module in modules.Where(module => module.State == ModuleState.Disabled
             && options.PluginPaths.Any(path => module.Folder.StartsWith(path, StringComparison.Ordinal))))
         {

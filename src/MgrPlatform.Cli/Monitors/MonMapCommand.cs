@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
@@ -75,8 +76,9 @@ internal static class MonMapCommand
                         "Never start them with their old stores again. Delete the stores, and add new monitors with 'mon add' and mkfs.");
                 }
 
-                output.WriteLine($"To undo this before the monitor starts: mgrp mon map --data {data} --from {old}");
-                output.WriteLine($"To start the monitor: mgrp mon run --data {data} --id NAME");
+                var undo = ShellWords.Join(["mgrp", "mon", "map", "--data", data, "--from", old]);
+                output.WriteLine($"To undo this before the monitor starts: {undo}");
+                output.WriteLine($"To start the monitor: mgrp mon run --data {ShellWords.Quote(data)} --id NAME");
             }
         }
         catch (Exception error) when (error is MonitorStoreException or IOException or UnauthorizedAccessException)

@@ -132,11 +132,11 @@ internal static class ModuleDevCommand
         terminal.Print("");
         terminal.Print(commands.Count == 0
             ? $"Save a change in {plugin.Folder} to reload the module. "
-                + $"Run its commands from another terminal: mgrp ceph --dir {directory} ..."
+                + $"Run its commands from another terminal: mgrp ceph --dir {ShellWords.Quote(directory)} ..."
             : $"Save a change in {plugin.Folder} to reload the module. Type a command here, or run it from another terminal:");
         foreach (var command in commands)
         {
-            terminal.Print($"  {command.Signature.Usage,-30}  mgrp ceph --dir {directory} {command.Prefix}");
+            terminal.Print($"  {command.Signature.Usage,-30}  mgrp ceph --dir {ShellWords.Quote(directory)} {command.Prefix}");
         }
 
         terminal.Print(help);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using MgrPlatform.Cli.Scaffold;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Plugins;
 
@@ -43,9 +44,9 @@ internal static class NewCommand
         var files = PluginScaffold.Write(Path.GetFullPath(shown), language, SdkDirectory.Of(PluginScaffold.RuntimeOf(language)));
         output.WriteLine($"Created {shown} ({string.Join(", ", files)}).");
         output.WriteLine();
-        output.WriteLine($"  mgrp module dev {shown}      run it, and reload it whenever you save a change");
-        output.WriteLine($"  mgrp module check {shown}    check the manifest and the code");
-        output.WriteLine($"  less {shown}/README.md       read about its files and tests");
+        output.WriteLine($"  mgrp module dev {ShellWords.Quote(shown)}      run it, and reload it whenever you save a change");
+        output.WriteLine($"  mgrp module check {ShellWords.Quote(shown)}    check the manifest and the code");
+        output.WriteLine($"  less {ShellWords.Quote(shown)}/README.md       read about its files and tests");
         return ExitCode.Success;
     }
 }

@@ -99,7 +99,9 @@ internal sealed class ModuleFinder
         {
             // The commands of a module that does not load are unknown, so it may be the one that has this command.
             var problems = _problems.Keys.Select(module => $"\n{FindLoadError(module)!.Message}");
-            var message = Suggestions.ForModuleCommand(Words, KnownCommands, _line.IsShortForm) + string.Concat(problems);
+            var options = ShellWords.Join(RunArguments.SelectingOptions(_line.Provisional));
+            var program = _line.IsShortForm ? _line.Program : $"{_line.Program} {options}".TrimEnd();
+            var message = Suggestions.ForModuleCommand(Words, KnownCommands, _line.IsShortForm, program) + string.Concat(problems);
             throw new CommandLineException(message, _line.IsShortForm ? ExitCode.Usage : Errno.Invalid);
         }
 

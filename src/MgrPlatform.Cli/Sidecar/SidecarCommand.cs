@@ -156,7 +156,7 @@ internal sealed class SidecarCommand(
     {
         // A service's working directory is /, and the operator's is another one.
         var here = Environment.CurrentDirectory;
-        var ceph = $"mgrp ceph --dir {(here == "/" ? directory.FullPath : directory.Shown(here))}";
+        var ceph = $"mgrp ceph --dir {ShellWords.Quote(here == "/" ? directory.FullPath : directory.Shown(here))}";
         Console.WriteLine($"Connected to cluster {sidecar.Identity.Fsid} as {configuration.Name}.");
         Console.WriteLine($"Modules start in {(options.Acts ? "act" : "observe")} mode. List them with '{ceph} module ls'.");
         if (sidecar.Services.TryGetValue("rest", out var address))

@@ -101,5 +101,5 @@ public static class EntityKeySearch
     private static IReadOnlyList<string> Warnings(string path) =>
         (File.GetUnixFileMode(path) & ForOthers) == 0
             ? []
-            : [$"{path} is readable or writable by other users; run `chmod 600 {path}`"];
+            : [$"{path} is readable or writable by other users; run `chmod 600 {ShellWords.Quote(path)}`"];
 }

@@ -17,7 +17,7 @@ public static class CommandLineBinder
             throw Invalid($"the command line has {line.Length} characters; the limit is {MaxLength}");
         }
 
-        var words = ArgumentBinder.TakeFormat(ShellWords.Split(line.Trim(), refusesSyntax: true), out var format, out var error);
+        var words = ArgumentBinder.TakeFormat(ShellWords.Split(line.Trim(), isStrict: true), out var format, out var error);
         if (error.Length > 0)
         {
             throw Invalid(error);
@@ -28,7 +28,7 @@ public static class CommandLineBinder
             throw Invalid($"'{option}' is an option of the CLI; a module can pass only --format");
         }
 
-        (var target, words) = TakeTarget(words is ["ceph", .. var rest] ? rest : words);
+        (var target, words) = TakeTarget(RemoveProgram(words));
         var signature = Enumerable.Range(1, Math.Min(words.Count, MaxPrefixWords))
             .Select(length => findSignature(target, string.Join(' ', words[..length])))
             .LastOrDefault(static found => found is not null) ?? throw Unknown(target, words);
@@ -41,11 +41,20 @@ public static class CommandLineBinder
         return (target, command);
     }
 
+    private static List<string> RemoveProgram(List<string> words) => words switch
+    {
+        ["sudo", "ceph" or "/usr/bin/ceph", .. var rest] => rest,
+        ["ceph" or "/usr/bin/ceph", .. var rest] => rest,
+        _ => words,
+    };
+
     private static (CommandTarget, List<string>) TakeTarget(List<string> words) => words switch
     {
         ["tell", var name, .. var rest] => name.Split('.', 2) is [("mon" or "osd" or "mds") and var type, not ("" or "*") and var id]
             ? (new CommandTarget(type, id), rest)
             : throw Invalid($"'tell' needs one monitor, OSD or MDS, such as osd.3, and not '{name}'"),
+        ["pg", [>= '0' and <= '9', ..] pg, var command, ..] =>
+            throw Invalid($"a module must send this to the PG's primary OSD, as 'tell osd.N pg {pg} {command}'"),
         _ => (new CommandTarget("mon", ""), words),
     };
 

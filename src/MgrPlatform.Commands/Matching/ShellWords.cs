@@ -15,9 +15,9 @@ public static class ShellWords
 
     public static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
-    /// <param name="refusesSyntax">Fails where a shell would expand something, redirect, or start a comment or another command.</param>
+    /// <param name="isStrict">Skips a final comment, and fails where a shell would expand, redirect or start another command.</param>
     /// <exception cref="CommandException">A quote is not closed, or the line has syntax that is refused.</exception>
-    public static List<string> Split(string line, bool refusesSyntax = false)
+    public static List<string> Split(string line, bool isStrict = false)
     {
         List<string> words = [];
         StringBuilder? word = null;
@@ -31,11 +31,16 @@ public static class ShellWords
                 continue;
             }
 
-            if (refusesSyntax && IsSyntax(line.AsSpan(i), quote, startsWord: word is null))
+            if (isStrict && letter == '#' && word is null && !line.AsSpan(i).Contains('\n'))
+            {
+                break;
+            }
+
+            if (isStrict && IsSyntax(line.AsSpan(i), quote, startsWord: word is null))
             {
                 var shown = letter is '\n' or '\r' or '\\' ? "a line break" : $"'{letter}'";
                 throw new CommandException(
-                    Errno.Invalid, $"a shell would interpret {shown} in this line; send one command, and put such text in single quotes");
+                    Errno.Invalid, $"a shell would interpret {shown} in this line; send one command at a time, or quote it if it is text");
             }
 
             word ??= new StringBuilder();

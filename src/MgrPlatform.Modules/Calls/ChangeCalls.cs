@@ -49,6 +49,7 @@ internal sealed class ChangeCalls(
             }
         }
 
+        ModuleArguments.RestoreUndefined(target, request, parameters);
         return await SendRequestAsync(caller, target, request, parameters, cancellationToken);
     }
 
@@ -232,7 +233,9 @@ internal sealed class ChangeCalls(
             ExpectedDeclaration = command[DeclarationTag.Member]?.ToString(),
         };
         command.Remove(DeclarationTag.Member);
-        return request.Prefix.Length > 0 ? request : throw new ModuleCallException(-Errno.Invalid, "'cmd' has no 'prefix'");
+        return request.Prefix.Length > 0
+            ? request
+            : throw new ModuleCallException(-Errno.Invalid, "the command is empty: 'cmd' has no 'prefix'");
     }
 
     private async Task<JsonElement> CallAsync(

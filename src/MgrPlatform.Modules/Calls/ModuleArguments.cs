@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Catalog;
@@ -9,6 +10,19 @@ namespace MgrPlatform.Modules.Calls;
 /// <summary>Applies the signature of its target to a command that a module sends.</summary>
 internal sealed class ModuleArguments(ModuleDirectory modules, ModuleCommandTable commands)
 {
+    /// <summary>JavaScript's <c>undefined</c> means absent, except where a value that a module failed to compute would do harm.</summary>
+    public static void RestoreUndefined(CommandTarget target, CommandRequest request, JsonElement parameters)
+    {
+        if (parameters.TryGetProperty("undefined_args", out var names) && names.ValueKind == JsonValueKind.Array
+            && CephCommandTable.Find(target, request.Prefix) is { } row)
+        {
+            foreach (var name in row.Exceptions.NotNull.Intersect(names.EnumerateArray().Select(static name => name.ToString())))
+            {
+                request.Command.TryAdd(name, null);
+            }
+        }
+    }
+
     /// <summary>Replaces a request whose prefix is a whole command line.</summary>
     /// <exception cref="CommandException">The line is invalid.</exception>
     public (CommandTarget, CommandRequest) BindLine(CommandRequest line)

@@ -108,7 +108,8 @@ internal sealed class RouteCalls(
             if (problem is null)
             {
                 return RouteReply.Read(
-                    outcome.Response, text => agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"the route '{route.Name}' {text}"));
+                    outcome.Response,
+                    text => agent.Log.Write(LogLevel.Warning, ModuleLog.ProtocolSource, $"the route '{route.Name}' {text}"));
             }
         }
         catch (FormatException error)

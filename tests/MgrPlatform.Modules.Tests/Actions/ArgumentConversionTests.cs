@@ -107,6 +107,8 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("osd pool rename 'a $b' \"c;d\"", "mon.", "'osd pool rename','srcpool':'a $b','destpool':'c;d'")]
     [InlineData("osd purge 3 --yes-i-really-mean-it", "mon.", "'osd purge','id':3,'yes_i_really_mean_it':true")]
     [InlineData("mgr module enable a --force", "mon.", "'mgr module enable','module':'a','force':'--force'")]
+    [InlineData("sudo ceph osd out 1 # 2", "mon.", "'osd out','ids':['1']")]
+    [InlineData("tell osd.3 pg 1.0 query", "osd.3", "'pg','pgid':'1.0','cmd':'query'")]
     [InlineData("ceph tell osd.3 compact", "osd.3", "'compact'")]
     public async Task A_line_is_sent_as_Cephs_CLI_would_send_it(string line, string target, string sent)
     {
@@ -122,7 +124,8 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("osd out 1\nosd out 2", "a shell would interpret a line break")]
     [InlineData("osd out {1..3}", "a shell would interpret '{'")]
     [InlineData("osd out \"$id\"", "a shell would interpret '$'")]
-    [InlineData("osd out 1 # 2", "a shell would interpret '#'")]
+    [InlineData("osd out 1 # 2\nosd out 3", "a shell would interpret '#'")]
+    [InlineData("ceph pg 1.0 query", "as 'tell osd.N pg 1.0 query'")]
     [InlineData("osd out '1", "no closing quote")]
     [InlineData("osd out 1 -c other.conf", "'-c' is an option of the CLI")]
     [InlineData("osd reweight 3 nan", "(argument 'weight')")]
@@ -139,6 +142,16 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
         Assert.Equal(-22, (int)reply["retval"]!);
         Assert.Contains(error, $"{reply["stderr"]}", StringComparison.Ordinal);
         Assert.Empty(_host.Backend.Sent);
+    }
+
+    [Theory]
+    [InlineData("mgr fail", -22)]
+    [InlineData("a later command", 0)]
+    public async Task An_undefined_argument_is_left_out_only_where_that_is_harmless(string prefix, int code)
+    {
+        var reply = await _host.CallAsync(_sender, "send_command", $$"""{"cmd": {"prefix": "{{prefix}}"}, "undefined_args": ["who"]}""");
+
+        Assert.Equal((code, code == 0 ? $"{{'prefix':'{prefix}'}}" : ""), ((int)reply["retval"]!, $"{reply["stdout"]}"));
     }
 
     [Fact]
