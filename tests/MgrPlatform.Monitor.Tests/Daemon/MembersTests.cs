@@ -44,6 +44,23 @@ public sealed class MembersTests
     }
 
     [Fact]
+    public void A_returning_leader_does_not_log_its_own_absence_as_a_new_failure()
+    {
+        var cluster = new TestCluster(3).Start();
+        cluster.Kill("a");
+        cluster.Until(() => cluster.Monitors["b"].Context.IsWriteable);
+        cluster.Pass(TimeSpan.FromSeconds(5));
+
+        cluster.Restart("a");
+        cluster.Until(() => cluster.Monitors["a"].Context.IsWriteable);
+        cluster.Pass(TimeSpan.FromSeconds(5));
+
+        var log = cluster.Connect("a").Run("log last").Output;
+        Assert.Equal(1, log.AsSpan().Count("Health check failed: 1/3 mons down"));
+        Assert.Contains("Health check cleared: MON_DOWN", log, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_muted_check_is_unmuted_when_it_improves_and_then_worsens()
     {
         var cluster = new TestCluster(5).Start();

@@ -43,6 +43,8 @@ internal sealed class FsWriter(MonitorContext monitor)
 
     public void Log(string text) => monitor.Log(LogLevel.Information, text);
 
+    public void Warn(string text) => monitor.Log(LogLevel.Warning, text);
+
     /// <summary>Makes the pending OSD map part of the FS map's proposal.</summary>
     public void ProposeOsdMap() => Osds.Propose(immediately: true);
 

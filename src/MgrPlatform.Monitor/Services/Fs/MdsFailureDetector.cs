@@ -94,7 +94,9 @@ internal sealed class MdsFailureDetector(FsWriter writer)
             return; // It keeps its rank and may still recover.
         }
 
-        writer.Log($"MDS daemon mds.{info.Name} is not responding, replacing it as rank {info.Rank}");
+        // A quick recovery can end before any health check is logged, so this line is the only warning.
+        writer.Warn($"Replacing daemon mds.{info.Name} as rank {info.Rank} with standby daemon mds.{standby.Name} "
+            + $"in file system {Pending.Find(fs)!.MdsMap.FsName}, because it is not responding");
         writer.Fail(info.Gid);
         Pending.Promote(standby.Gid, fs, info.Rank); // At once, so that the next rank cannot count on the same standby.
     }

@@ -9,13 +9,24 @@ internal static class RankMaintenance
     {
         foreach (var id in writer.Pending.Map.Filesystems.Select(static filesystem => filesystem.Id))
         {
-            writer.Pending.ReleaseUnstartedRanks(id); // Earlier releases left such ranks in the map.
+            RepairRanks(writer, id);
             ExpectStandby(writer.Pending, id);
             if (StandbyChoice.IsJoinable(writer.Pending, id))
             {
                 RestartLoneResolver(writer, id);
                 ImproveAffinity(writer, id);
             }
+        }
+    }
+
+    // Earlier releases left ranks in the map that no MDS would ever get.
+    private static void RepairRanks(FsWriter writer, int id)
+    {
+        var before = writer.Pending.Find(id)!.MdsMap;
+        writer.Pending.ReleaseUnstartedRanks(id);
+        if (!ReferenceEquals(before, writer.Pending.Find(id)!.MdsMap))
+        {
+            writer.Log($"Repairing file system {before.FsName}, which has a rank that is both in and stopped");
         }
     }
 

@@ -97,12 +97,13 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
             return;
         }
 
-        if (TrimMutes() || !IsSame(OwnChecks(), _leaderChecks))
+        var own = OwnChecks();
+        if (TrimMutes() || !IsSame(own, _leaderChecks))
         {
             Propose();
         }
 
-        LogChanges();
+        LogChanges(own);
     }
 
     protected override void UpdateFromStore()
@@ -205,13 +206,18 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     private SortedDictionary<string, HealthCheck> OwnChecks() =>
         MonitorChecks.Of(Monitor, _members, Monitor.Service<TimeCheck.TimeCheckService>(), _versions, _leaderChecks);
 
-    private void LogChanges()
+    private void LogChanges(SortedDictionary<string, HealthCheck> own)
     {
         var checks = Checks();
         var now = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (code, check) in checks)
         {
             now[code] = check.Summary;
+            if (ReferenceEquals(check, _leaderChecks.GetValueOrDefault(code)) && !own.ContainsKey(code))
+            {
+                continue; // Its cause is gone, as when a monitor that was down now leads. The next commit clears it.
+            }
+
             if (!_logged.TryGetValue(code, out var before))
             {
                 Monitor.Log(Level(check), $"Health check failed: {check.Summary} ({code})");

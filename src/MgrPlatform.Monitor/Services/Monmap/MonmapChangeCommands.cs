@@ -189,7 +189,9 @@ internal static class MonmapChangeCommands
 
         auth.WipeRotatingKeys();
         monmap.Change(monmap.Pending with { AuthEpoch = monmap.Map.Epoch + 1 });
-        return CommandOutcome.AfterCommit(CommandResult.FromStatus("wiped rotating service keys!"));
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus(
+            "wiped rotating service keys! Restart each OSD, MDS and ceph-mgr of a release without aes256k, such as 16.2: "
+                + "it refuses new connections until it has the new keys"));
     }
 
     private static int Cipher(string name) => name.Trim() switch
