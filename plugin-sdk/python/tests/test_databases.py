@@ -35,7 +35,7 @@ class Databases(unittest.TestCase):
         return self.runner.initialize(documents="private")
 
     def test_a_module_that_opens_one_does_not_load_without_the_library_and_the_error_names_the_package(self):
-        with self.assertRaisesRegex(CallFailed, "package libsqlite3-mod-ceph .*libnowhere.* ceph module reload probe$"):
+        with self.assertRaisesRegex(CallFailed, "package libsqlite3-mod-ceph .*libnowhere.* 'ceph module reload probe'$"):
             self.start(MODULE + "\nURI = 'file:///p:/x.db?vfs=ceph'\n", {"name": "mgr.x", "cluster": "ceph", "conf": "", "options": {}})
 
     def test_without_a_cluster_it_cannot_run(self):

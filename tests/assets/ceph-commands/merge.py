@@ -10,12 +10,16 @@ Argument = dict[str, str]
 Signature = dict[str, Argument]
 
 
+def parse(cell: str) -> Signature:
+    arguments = [dict(field.split("=", 1) for field in text.split(",")) for text in cell.split() if text != "-"]
+    return {argument["name"]: argument for argument in arguments}
+
+
 def read_release(path: Path) -> list[tuple[str, str, Signature]]:
     commands = []
     for line in path.read_text().splitlines():
         target, prefix, _, cell = line.split("\t")
-        arguments = [dict(field.split("=", 1) for field in text.split(",")) for text in cell.split() if text != "-"]
-        signature = {argument["name"]: argument for argument in arguments}
+        signature = parse(cell)
         # This second signature takes a whole CRUSH map as input. The column 'exceptions' covers it.
         if (prefix, list(signature)) != ("osd crush set", ["prior_version"]):
             commands.append((target, prefix, signature))
@@ -75,7 +79,8 @@ def main() -> None:
     for row in rows:
         signatures = [signature for target in row[0].split(",") for signature in recorded[target, row[1]]]
         if signatures:
-            row[-1] = merge(signatures)
+            # The row counts as one more release, so a choice that was added by hand stays.
+            row[-1] = merge(signatures if row[-1] == "-" else [*signatures, parse(row[-1])])
     TABLE.write_text("".join("\t".join(row) + "\n" for row in rows))
 
 
