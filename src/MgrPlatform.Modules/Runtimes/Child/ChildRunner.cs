@@ -95,10 +95,10 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
     {
-        var call = Confinement is { } confinement
+        RunnerCall Send() => Confinement is { } confinement
             ? ConfinedReplies.Begin(_connection!, method, writeParameters, confinement)
             : _connection!.Begin(method, writeParameters);
-        (_process as SharedTenant)?.NoteCall(method, call.Reply);
+        var call = _process is SharedTenant tenant ? tenant.Track(method, Send) : Send();
         return launch.Start.Plugin.Language switch
         {
             PluginLanguage.DotNet => call, // This runner also replies to cancelled calls.

@@ -14,6 +14,7 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
     private readonly TaskCompletionSource<string?> _admitted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<string> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ImmutableList<Task> _calls = []; // Those in progress, and those that have ended since the last call or ping.
+    private int _sending;
 
     public long Number { get; } = Launcher.NextId();
 
@@ -30,20 +31,33 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
     public bool IsBlameless { get; private set; }
 
     /// <summary>Whether a call from the host has no response yet.</summary>
-    public bool IsCalled => Volatile.Read(ref _calls).Exists(IsUnanswered);
+    public bool IsCalled => Volatile.Read(ref _sending) > 0 || Volatile.Read(ref _calls).Exists(IsUnanswered);
 
     /// <summary>The timestamp at which its serve was started.</summary>
     public long Served { get; private set; }
 
     public ProcessUsage? Usage => process.UsageOf(this);
 
-    public void NoteCall(string method, Task reply)
+    /// <summary>A call counts from before it is sent, because it can crash the process before the sending thread continues.</summary>
+    public RunnerCall Track(string method, Func<RunnerCall> send)
     {
         Served = method == "start" ? Stopwatch.GetTimestamp() : Served;
         ImmutableInterlocked.Update(ref _calls, static calls => calls.FindAll(IsUnanswered));
-        if (method != "ping" && !reply.IsCompleted)
+        if (method == "ping")
         {
-            ImmutableInterlocked.Update(ref _calls, calls => calls.Add(reply));
+            return send();
+        }
+
+        Interlocked.Increment(ref _sending);
+        try
+        {
+            var call = send();
+            ImmutableInterlocked.Update(ref _calls, calls => call.IsUnsent ? calls : calls.Add(call.Reply));
+            return call;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _sending);
         }
     }
 
