@@ -112,7 +112,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
         }
         catch (TimeoutException)
         {
-            return CommandResult.Failure(Errno.TimedOut, $"the change is not stored yet; check 'ceph module job ls'");
+            return CommandResult.Failure(Errno.TimedOut, "the change is not stored yet; check 'ceph module job ls'");
         }
     }
 

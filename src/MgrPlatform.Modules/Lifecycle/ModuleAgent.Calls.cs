@@ -42,6 +42,8 @@ internal sealed partial class ModuleAgent
         }
     }
 
+    public string ForOperator(string text) => AdaptHints(Secrets.Apply(text));
+
     public string AdaptHints(string message) => _env.Options.Hints.Adapt(message, Name, Declarations.Commands);
 
     /// <summary>Masks from now on those secrets of another module that it passes to this one.</summary>

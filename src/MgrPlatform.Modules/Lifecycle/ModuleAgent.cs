@@ -38,8 +38,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         var logger = _env.Loggers.CreateLogger($"module.{name}");
         Secrets = new SecretMask(() => shared.Secrets.ValuesOf(name, Declarations));
         Account = new ModuleAccount { Mask = Secrets.Apply };
-        Func<string, string> prepare = text => AdaptHints(Secrets.Apply(text));
-        Log = new ModuleLog(name, logger, _env.Time) { OnLine = line => shared.Logs.Route(this, line), Mask = prepare };
+        Log = new ModuleLog(name, logger, _env.Time) { OnLine = line => shared.Logs.Route(this, line), Mask = ForOperator };
         _machine = new ModuleMachine(_env.Options.Restarts);
         _since = _env.Time.GetUtcNow();
         Runs = new RunSupervisor(this, _env, shared);

@@ -50,7 +50,7 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
             var body = check.Value;
             var details = body.TryGetProperty("detail", out var given) && given.ValueKind == JsonValueKind.Array
                 ? given.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.String).Take(MaxDetails)
-                    .Select(line => Lines(Prepare(caller, line.GetString()!))).ToImmutableArray()
+                    .Select(line => Lines(caller.Agent.ForOperator(line.GetString()!))).ToImmutableArray()
                 : [];
             var severity = OptionalText(body, "severity") switch
             {
@@ -60,7 +60,7 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
                     -Errno.Invalid, $"{check.Name}: severity '{other}' is not one of warning, error"),
             };
             var count = Number(body, "count");
-            var summary = Line(Prepare(caller, OptionalText(body, "summary") ?? check.Name));
+            var summary = Line(caller.Agent.ForOperator(OptionalText(body, "summary") ?? check.Name));
             checks[Line(check.Name)] = new HealthCheck(severity, summary, count > 0 ? count : Math.Max(1, details.Length), details);
             var (explanation, remedy) = (Advice(caller, body, "explanation"), Advice(caller, body, "remedy"));
             if (explanation.Length > 0 || remedy.Length > 0)
@@ -75,10 +75,8 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
         return null;
     }
 
-    private static string Prepare(ModuleCalls caller, string text) => caller.Agent.AdaptHints(caller.Agent.Secrets.Apply(text));
-
     private static string Advice(ModuleCalls caller, JsonElement check, string name) =>
-        ControlCharacters.ReplaceKeepingLines(Cut(Prepare(caller, OptionalText(check, name) ?? ""))).Trim();
+        ControlCharacters.ReplaceKeepingLines(Cut(caller.Agent.ForOperator(OptionalText(check, name) ?? ""))).Trim();
 
     private Action<Utf8JsonWriter>? UpdateProgress(ModuleCalls caller, JsonElement parameters)
     {
