@@ -20,6 +20,11 @@ internal static class AnalysisRunner
         }
 
         diagnosis.AccountForHealthChecks();
+        if (diagnosis.Unexplained.Count > 0)
+        {
+            await TryAsync("hosts", () => DaemonHosts.FindAsync(cluster, diagnosis));
+        }
+
         diagnosis.SortByHarm();
         await Fixes.ReviewAsync(diagnosis.Findings, cluster);
         return diagnosis;

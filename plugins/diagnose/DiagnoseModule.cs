@@ -7,6 +7,7 @@ namespace MgrPlatform.Plugins.Diagnose;
 /// <summary>Names the causes of an incident. It sends only commands that read.</summary>
 public sealed partial class DiagnoseModule : MgrModule
 {
+    private const string AnalysisHelp = "Only this analysis: monitors, managers, pgs, cephfs, clients, slow, scrubs, crashes or changes";
     private const string FailHelp = "Exit with 125 if a finding has this severity or worse, or if the diagnosis is incomplete";
 
     private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -18,6 +19,7 @@ public sealed partial class DiagnoseModule : MgrModule
         new Pgs.PgAnalysis(),
         new Slow.SlowAnalysis(History),
         new FileSystems.FileSystemAnalysis(),
+        new ClientAnalysis(),
         new Scrubs.ScrubAnalysis(),
         new Crashes.CrashAnalysis(),
         new Changes.ChangeAnalysis(), // It needs the results of all others.
@@ -26,8 +28,7 @@ public sealed partial class DiagnoseModule : MgrModule
     [ModuleCommand("diagnose", Permission = "r", Description = "Name the cause of blocked I/O, stuck PGs, slow OSDs and late scrubs")]
     public async Task<CommandReply> DiagnoseAsync(
         CommandContext context,
-        [Argument(Description = "Only this analysis: monitors, managers, pgs, cephfs, slow, scrubs, crashes or changes", Example = "pgs")]
-        string? analysis = null,
+        [Argument(Description = AnalysisHelp, Example = "pgs")] string? analysis = null,
         [Argument(Name = "fail_on", Choices = "critical|warning|info", Description = FailHelp, Example = "warning")] string? failOn = null,
         CancellationToken cancellationToken = default)
     {

@@ -19,6 +19,9 @@ internal sealed class Diagnosis
 
     public List<Symptom> Unexplained { get; } = [];
 
+    /// <summary>The daemons that the unexplained health checks name.</summary>
+    public List<(string Code, string Host, string Name)> Daemons { get; } = [];
+
     public List<SkippedAnalysis> Skipped { get; } = [];
 
     /// <summary>By code, why a health check needs no finding.</summary>
@@ -68,6 +71,11 @@ internal sealed class Diagnosis
             }
         }
     }
+
+    /// <summary>The host with the most daemons comes first.</summary>
+    public IEnumerable<IGrouping<string, string>> HostsOf(string code) => Daemons.Where(daemon => daemon.Code == code)
+        .GroupBy(static daemon => daemon.Host, static daemon => daemon.Name)
+        .OrderByDescending(static host => host.Count());
 
     public void SortByHarm()
     {

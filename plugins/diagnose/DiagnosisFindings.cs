@@ -1,4 +1,5 @@
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Plugins.Diagnose.Monitors;
 
 namespace MgrPlatform.Plugins.Diagnose;
 
@@ -71,13 +72,22 @@ internal static class DiagnosisFindings
 
     public static string Scope(Diagnosis diagnosis) => $"Examined: {string.Join(", ", diagnosis.Examined.DefaultIfEmpty("nothing"))}.";
 
+    public static IEnumerable<string> Details(Diagnosis diagnosis, string code) =>
+        diagnosis.HostsOf(code).Select(static host => $"On host {host.Key}: {string.Join(", ", host)}").Concat(diagnosis.DetailsOf(code));
+
+    private static IEnumerable<string> Indent(IEnumerable<string> lines) =>
+        lines.Select(static line => $"  {line.ReplaceLineEndings(" ")}");
+
     private static string[] Notes(Diagnosis diagnosis, List<Finding> hidden) =>
     [
         .. hidden.CountBy(static finding => finding.Id)
             .Select(static kind => $"... and {kind.Value:N0} more of {kind.Key}; '-f json' lists all"),
         .. diagnosis.Dismissed.GroupBy(static check => check.Value, static check => check.Key)
-            .Select(static group => $"DISMISSED {string.Join(", ", group)}: {group.Key}"),
-        .. diagnosis.Unexplained.Select(static symptom => $"UNEXPLAINED {symptom.Id}: {symptom.Message}"),
+            .SelectMany(group => Indent(diagnosis.DetailsOf(group)).Prepend($"DISMISSED {string.Join(", ", group)}: {group.Key}")),
+        .. diagnosis.Unexplained.GroupBy(static symptom => symptom.Id, static symptom => $"UNEXPLAINED {symptom.Id}: {symptom.Message}")
+            .SelectMany(group => group.Concat(Indent(Details(diagnosis, group.Key)))),
+        .. diagnosis.Health?.Checks.Where(static check => check.Value.Muted)
+            .Select(static check => $"MUTED {check.Key}: {check.Value.Summary.Message}") ?? [],
         .. diagnosis.Skipped.GroupBy(static skipped => skipped.Reason, static skipped => skipped.Id)
             .Select(static group => $"SKIPPED {string.Join(", ", group)}: {group.Key}"),
     ];

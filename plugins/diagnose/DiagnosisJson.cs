@@ -9,7 +9,14 @@ internal static class DiagnosisJson
     public static JsonObject Format(Diagnosis diagnosis) => new()
     {
         ["findings"] = Array(diagnosis.Findings, finding => Format(finding, diagnosis.Health)),
-        ["unexplained"] = Array(diagnosis.Unexplained, static entry => new JsonObject { ["id"] = entry.Id, ["message"] = entry.Message }),
+        ["unexplained"] = Array(diagnosis.Unexplained, entry => new JsonObject
+        {
+            ["id"] = entry.Id,
+            ["message"] = entry.Message,
+            ["hosts"] = Array(
+                diagnosis.HostsOf(entry.Id),
+                static host => new JsonObject { ["host"] = host.Key, ["daemons"] = Array(host, static name => name) }),
+        }),
         ["dismissed"] = Array(diagnosis.Dismissed, static entry => new JsonObject { ["id"] = entry.Key, ["reason"] = entry.Value }),
         ["examined"] = Array(diagnosis.Examined, static id => id),
         ["skipped"] = Array(diagnosis.Skipped, static entry => new JsonObject { ["id"] = entry.Id, ["reason"] = entry.Reason }),
@@ -61,6 +68,7 @@ internal static class DiagnosisJson
             ["id"] = check.Key,
             ["severity"] = check.Value.Severity,
             ["message"] = check.Value.Summary.Message,
+            ["detail"] = Array(check.Value.Detail, static detail => detail.Message),
         }),
     };
 

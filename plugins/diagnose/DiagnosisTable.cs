@@ -10,7 +10,7 @@ internal static class DiagnosisTable
         .Text("finding", static row => row.Heading, "Finding")
         .Text("severity", static row => row.Severity, "Severity")
         .Text("reason", static row => row.Reason, "Reason")
-        .Text("evidence", static row => string.Join(' ', row.Finding?.Evidence ?? []), "Evidence")
+        .Text("evidence", static row => row.Details ?? string.Join(' ', row.Finding?.Evidence ?? []), "Evidence")
         .Text("affects", static row => row.Finding?.Affects ?? "", "Affects")
         .Text("advice", static row => $"{row.Finding?.Advice} {row.Finding?.Link}".Trim(), "Next step")
         .Text("fix", static row => row.Finding?.Fix ?? "", "Run")
@@ -23,7 +23,7 @@ internal static class DiagnosisTable
         List<Row> rows =
         [
             .. findings.Select(DiagnosisFindings.ToItem).Select(static item => new Row(item.Title!, item.Severity, item.Text, item)),
-            .. symptoms.Select(static symptom => new Row($"The cause of {symptom.Id} is not known", "warning", symptom.Message)),
+            .. symptoms.Select(symptom => OfCheck(symptom.Id, $"The cause of {symptom.Id} is not known", "warning", symptom.Message)),
             .. diagnosis.Skipped.GroupBy(static skipped => skipped.Reason, static skipped => skipped.Id)
                 .Select(static group => new Row($"Skipped: {string.Join(", ", group)}", "info", group.Key)),
         ];
@@ -38,8 +38,11 @@ internal static class DiagnosisTable
         }
 
         var dismissed = diagnosis.Dismissed.Where(check => healthCheck is null || check.Key == healthCheck);
-        return [.. rows, .. dismissed.Select(static check => new Row($"Dismissed: {check.Key}", "info", check.Value))];
+        return [.. rows, .. dismissed.Select(check => OfCheck(check.Key, $"Dismissed: {check.Key}", "info", check.Value))];
+
+        Row OfCheck(string code, string heading, string severity, string reason) =>
+            new(heading, severity, reason, Details: string.Join("; ", DiagnosisFindings.Details(diagnosis, code)));
     }
 
-    internal sealed record Row(string Heading, string Severity, string Reason, ResultFinding? Finding = null);
+    internal sealed record Row(string Heading, string Severity, string Reason, ResultFinding? Finding = null, string? Details = null);
 }

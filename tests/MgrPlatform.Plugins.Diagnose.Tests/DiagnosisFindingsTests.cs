@@ -23,9 +23,32 @@ public sealed class DiagnosisFindingsTests
         Assert.Equal(
             [("critical", "DOWN a (blocked I/O)", "It is down.", "ceph -s"), ("warning", "SLOW osd.1 (slowness)", "It is slow.", null)],
             findings.Items.Select(static item => (item.Severity, item.Title, item.Text, item.Fix)));
-        Assert.Equal(["UNEXPLAINED B: bad"], findings.Sections[0].Lines);
+        Assert.Equal(["UNEXPLAINED B: bad", "MUTED C: bad"], findings.Sections[0].Lines);
         Assert.Equal(["Found 2 causes. The cause of 1 symptom is not known.", "Examined: pgs."], findings.Summary);
         Assert.Equal("The cause of B is not known.", findings.Incomplete);
+    }
+
+    [Fact]
+    public async Task A_check_without_a_finding_keeps_its_details_and_its_daemons_are_grouped_by_host()
+    {
+        var cluster = new Monitors.DaemonCluster();
+        cluster.Documents["osd_metadata"] = """{"0": {"hostname": "h0"}, "1": {"hostname": "h1"}, "10": {"hostname": "h1"}}""";
+        string[] details = ["osd.0 is slow", "osd.1 waits for osd.10.", "osd.10 and osd.99 are slow"];
+        cluster.Raise("NEW", details);
+        cluster.Raise("POOL_NO_REDUNDANCY", "pool 'p' has no replicas");
+
+        await cluster.RunAsync(new Crashes.CrashAnalysis());
+
+        Assert.Equal(
+            [
+                "DISMISSED POOL_NO_REDUNDANCY: It reports a setting, and not a failure.", "  pool 'p' has no replicas",
+                "UNEXPLAINED NEW: NEW", "  On host h1: osd.1, osd.10", "  On host h0: osd.0", .. details.Select(static line => $"  {line}"),
+            ],
+            DiagnosisFindings.Of(cluster.Diagnosis, showsAll: false).Sections[0].Lines);
+        var json = DiagnosisJson.Format(cluster.Diagnosis);
+        Assert.Equal("""{"host":"h1","daemons":["osd.1","osd.10"]}""", json["unexplained"]![0]!["hosts"]![0]!.ToJsonString());
+        Assert.Equal(details, json["health"]!["checks"]![0]!["detail"]!.AsArray().GetValues<string>());
+        Assert.EndsWith(details[^1], DiagnosisTable.Rows(cluster.Diagnosis, "NEW")[0].Details, StringComparison.Ordinal);
     }
 
     [Fact]

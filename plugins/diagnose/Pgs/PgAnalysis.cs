@@ -7,7 +7,7 @@ internal sealed class PgAnalysis : IAnalysis
 
     private static readonly string[] PgChecks =
     [
-        "PG_AVAILABILITY", "PG_DEGRADED", "PG_BACKFILL_FULL", "PG_RECOVERY_FULL", "OBJECT_UNFOUND", "OBJECT_MISPLACED", "OSD_SCRUB_ERRORS",
+        "PG_AVAILABILITY", "PG_DEGRADED", "PG_BACKFILL_FULL", "PG_RECOVERY_FULL", "OBJECT_UNFOUND", "OBJECT_MISPLACED",
     ];
 
     public string Id => Name;

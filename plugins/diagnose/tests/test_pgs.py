@@ -371,7 +371,8 @@ osd_heartbeat_interval = 1
 
         # A snapshot has no cluster log, and one PG does not single out an OSD.
         saved = self.cluster.diagnose_snapshot("pgs")
-        self.assertEqual(([], ["PG_DAMAGED"]), (causes(saved), [symptom["id"] for symptom in saved["unexplained"]]))
+        self.assertEqual([], causes(saved))
+        self.assertEqual(["PG_DAMAGED", "OSD_SCRUB_ERRORS"], [symptom["id"] for symptom in saved["unexplained"]])
         self.damage(others)
         self.assertEqual([("OSD_DAMAGED_COPIES", "osd.1")], causes(self.cluster.diagnose_snapshot("pgs")))
         self.cluster.ceph(*(f"pg repair {pg}" for pg, _ in (first, *others)))

@@ -72,6 +72,7 @@ internal sealed class DaemonCluster : TimeProvider
             Diagnosis.Health = await cluster.GetHealthAsync();
             await analysis.RunAsync(cluster, Diagnosis);
             Diagnosis.AccountForHealthChecks();
+            await DaemonHosts.FindAsync(cluster, Diagnosis);
         }
 
         var unexplained = Diagnosis.Unexplained.Select(static symptom => $"?{symptom.Id}");
