@@ -13,20 +13,18 @@ namespace MgrPlatform.PluginSdk.Runner;
 /// </summary>
 internal sealed class PluginCode
 {
-    private static readonly HashSet<string> Framework =
-    [
-        .. ((string?)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") ?? "").Split(':')
-            .Where(static path => path.Contains(".App/", StringComparison.Ordinal)).Select(static path => Path.GetFileName(path)),
-    ];
+    /// <summary>File names. A plugin's copy of one of these is not loaded a second time.</summary>
+    private static readonly HashSet<string> Shared = FindSharedAssemblies();
 
     public PluginCode(string path, bool isUnloadable)
     {
         // .NET uses ReadyToRun code only from a mapped file, and never in an unloadable context. A file that is overwritten while it is
         // mapped can crash the process, so code that shares its process is read into memory. The host gives each run a private copy.
         var config = new PluginConfig(path) { LoadInMemory = isUnloadable, IsUnloadable = isUnloadable };
-        config.SharedAssemblies.Add(typeof(MgrModule).Assembly.GetName());
         var files = Directory.GetFiles(Path.GetDirectoryName(path)!);
-        foreach (var copy in files.Where(static file => Framework.Contains(Path.GetFileName(file))))
+
+        // Only copies are named, because the loader loads each named assembly with everything that it references.
+        foreach (var copy in files.Where(static file => Shared.Contains(Path.GetFileName(file))))
         {
             config.SharedAssemblies.Add(new AssemblyName(Path.GetFileNameWithoutExtension(copy)));
         }
@@ -62,5 +60,39 @@ internal sealed class PluginCode
         Context.Assemblies.ToList().ForEach(TypeDescriptor.Refresh);
         Context.Unload();
         return new WeakReference(Context);
+    }
+
+    private static HashSet<string> FindSharedAssemblies()
+    {
+        HashSet<string> names = ["MgrPlatform.PluginSdk.dll"];
+        string? upgrades = null;
+        foreach (var path in ((string?)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") ?? "").Split(':'))
+        {
+            // The host names a plugin's newer versions of framework assemblies by a path that leaves the runner's directory.
+            var isUpgrade = path.Contains("/../", StringComparison.Ordinal);
+            upgrades = isUpgrade ? Path.GetDirectoryName(path) : upgrades;
+            if (isUpgrade || path.Contains(".App/", StringComparison.Ordinal))
+            {
+                names.Add(Path.GetFileName(path));
+            }
+        }
+
+        if (upgrades is not null)
+        {
+            AssemblyLoadContext.Default.Resolving += (context, name) => LoadDependency(context, name.Name, upgrades);
+
+            // It does not apply to the .NET programs that the module starts.
+            Environment.SetEnvironmentVariable("DOTNET_ADDITIONAL_DEPS", null);
+        }
+
+        return names;
+    }
+
+    /// <summary>A newer version of a framework assembly can need one that the framework lacks.</summary>
+    private static Assembly? LoadDependency(AssemblyLoadContext context, string? name, string folder)
+    {
+        var file = Path.Join(folder, $"{name}.dll");
+        var isReferenced = context.Assemblies.SelectMany(static loaded => loaded.GetReferencedAssemblies()).Any(used => used.Name == name);
+        return isReferenced && File.Exists(file) ? context.LoadFromAssemblyPath(file) : null;
     }
 }

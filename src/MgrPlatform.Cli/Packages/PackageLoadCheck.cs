@@ -2,6 +2,7 @@ using MgrPlatform.Cli.Plugins;
 using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runtimes.DotNet;
 
 namespace MgrPlatform.Cli.Packages;
 
@@ -18,6 +19,11 @@ internal static class PackageLoadCheck
             var folder = Path.Combine(scratch.FullName, reader.Contents.Name);
             reader.Unpack(folder, cancellationToken);
             var plugin = PluginCatalog.Read(folder);
+            if (FrameworkUpgrades.FindConflict(plugin) is { } conflict)
+            {
+                throw new CommandLineException($"cannot pack {plugin.Name}: {conflict}", ExitCode.Failure);
+            }
+
             var result = new LoadResult(plugin.Problem, IsHostAtFault: false);
             if (plugin.Problem is null)
             {

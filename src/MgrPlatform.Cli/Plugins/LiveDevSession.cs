@@ -87,6 +87,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
             Python = options.Python,
             Node = options.Node,
             BuildSources = true,
+            ReloadsOnSave = true,
             Debug = options.Debug,
             Interceptor = recording?.Recorder,
         };

@@ -20,6 +20,7 @@ internal static class TermOptions
         Python = options.Python,
         Node = options.Node,
         BuildSources = options.BuildSources,
+        ReloadsOnSave = options.BuildSources,
         Debug = options.Debug,
         Rados = RadosLogins.Of(options.Configuration),
         Restarts = options.Restarts,

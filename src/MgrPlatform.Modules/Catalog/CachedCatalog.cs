@@ -78,7 +78,10 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         var isOverdue = time.GetElapsedTime(folder.CheckedAt) >= CheckInterval * (isQuiet ? interval : 1);
         if (!isOverdue && (isQuiet || folder.Scans % interval != 0))
         {
-            return IsUnchanged(entries[0]); // A directory in the folder's path can be replaced without an event.
+            // A directory in the folder's path can be replaced without an event. Large libraries must not delay a saved file.
+            var hasEvents = folder.IsWatched == true && !isQuiet;
+            return IsUnchanged(entries[0])
+                && (!hasEvents || entries.Where(static entry => entry.IsSource).Take(EntriesPerScan).All(IsUnchanged));
         }
 
         // Before the check, so that no change is missed.
@@ -108,7 +111,7 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         try
         {
             List<Entry> entries = [];
-            foreach (var entry in EntriesOf(path, plugin is not null).Select(Entry.Of))
+            foreach (var entry in EntriesOf(path, plugin is not null))
             {
                 if (entry.Version.ChangedSeconds >= settled || entries.Count >= FolderFiles.Limit)
                 {
@@ -129,20 +132,19 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     }
 
     /// <summary>Everything that <see cref="PluginCatalog.ReadIfPlugin"/> depends on, beginning with the folder.</summary>
-    private static IEnumerable<string> EntriesOf(string path, bool isPlugin)
+    private static IEnumerable<Entry> EntriesOf(string path, bool isPlugin)
     {
-        string[] own = [path, Path.Combine(path, "..")];
-        return isPlugin
-            ? own.Concat(FolderFiles.Loadable(path).Select(static entry => entry.Path))
-            : [path, Path.Combine(path, "__init__.py")];
+        Entry[] own = [Entry.Of(path), Entry.Of(Path.Combine(path, isPlugin ? ".." : "__init__.py"))];
+        var files = isPlugin ? FolderFiles.Loadable(path) : [];
+        return own.Concat(files.Select(static file => Entry.Of(file.Path, file.Role == FileRole.Source)));
     }
 
-    private readonly record struct Entry(byte[] Path, Posix.FileVersion Version)
+    private readonly record struct Entry(byte[] Path, Posix.FileVersion Version, bool IsSource)
     {
-        public static Entry Of(string path)
+        public static Entry Of(string path, bool isSource = false)
         {
             var bytes = Encoding.UTF8.GetBytes(path + '\0');
-            return new Entry(bytes, Posix.VersionOf(bytes));
+            return new Entry(bytes, Posix.VersionOf(bytes), isSource);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
@@ -9,13 +10,13 @@ namespace MgrPlatform.Modules.Dispatch;
 /// <summary>Tracks the available and enabled modules. Gives each plugin an agent and passes it the desired state.</summary>
 internal sealed partial class ModuleRegistry(
     HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleCommandTable commands, AgentFactory agents,
-    HostSignals signals)
+    HostSignals signals, BuildInputs inputs)
 {
     private readonly Lock _lock = new();
     private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
     private volatile bool _isStandby;
 
-    private PluginScanner Scanner => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(env, features, AgentFor));
+    private PluginScanner Scanner => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(env, features, inputs, AgentFor));
 
     /// <summary>Ceph's modules that the cluster has enabled and that no plugin path has.</summary>
     public string[] MissingOfCeph { get; private set; } = [];

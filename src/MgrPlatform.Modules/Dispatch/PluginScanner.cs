@@ -9,12 +9,14 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Dispatch;
 
 /// <summary>Watches the cluster's packages and the plugin paths, in this order, and notifies the agents of changes.</summary>
-internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry features, Func<string, ModuleAgent> agentFor)
+internal sealed partial class PluginScanner(
+    HostEnvironment env, FeatureRegistry features, BuildInputs inputs, Func<string, ModuleAgent> agentFor)
 {
     /// <summary>How long a folder may be missing while it is being replaced with a new copy.</summary>
     private static readonly TimeSpan AbsenceGracePeriod = TimeSpan.FromSeconds(3);
 
-    private readonly Dictionary<string, ulong> _changing = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (ulong Stamp, TimeSpan Since)> _changing = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ulong> _inputRevisions = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
     private readonly CachedCatalog _folders = new(TimeProvider.System, DirectoryEvents.Shared); // Files have the real time.
@@ -43,9 +45,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
         }
     }
 
-    /// <summary>
-    /// Compares the plugin paths with what is known. A changed folder must look the same twice before it is loaded: it may be half written.
-    /// </summary>
+    /// <summary>Compares the plugin paths with what is known.</summary>
     /// <param name="isFirst">No module runs yet, so every directory is accepted immediately.</param>
     /// <param name="atOnce">A module that is about to be reloaded. Its directory is accepted immediately.</param>
     public void Scan(bool isFirst, string? atOnce = null)
@@ -79,19 +79,22 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
         foreach (var plugin in found.Values.Where(plugin => !coming.Contains(plugin.Name)))
         {
             _absentSince.Remove(plugin.Name);
-            if (_catalog.TryGetValue(plugin.Name, out var known)
+            if (plugin.Name == atOnce)
+            {
+                inputs.RequestRebuild(plugin.Folder);
+            }
+
+            var revision = inputs.ReadRevision(plugin.Folder);
+            if (_catalog.TryGetValue(plugin.Name, out var known) && _inputRevisions[plugin.Name] == revision
                 && known.Stamp == plugin.Stamp && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
             {
                 _changing.Remove(plugin.Name);
             }
-            else if (isFirst || IsWhole(plugin.Name) || (_changing.TryGetValue(plugin.Name, out var seen) && seen == plugin.Stamp))
+            else if (isFirst || IsWhole(plugin.Name) || IsSaved(known, plugin) || HasSettled(plugin.Name, plugin.Stamp + revision))
             {
                 _changing.Remove(plugin.Name);
+                _inputRevisions[plugin.Name] = revision;
                 Accept(plugin, isNews: !isFirst && plugin.Name != atOnce);
-            }
-            else
-            {
-                _changing[plugin.Name] = plugin.Stamp;
             }
         }
 
@@ -109,6 +112,21 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
 
         bool IsWhole(string name) =>
             name == atOnce || Coming.Contains(name) || packages.GetValueOrDefault(name) != _packages.GetValueOrDefault(name);
+    }
+
+    private bool IsSaved(Plugin? known, Plugin found) => env.Options.ReloadsOnSave && found.Problem is null
+        && known?.Folder == found.Folder && EditorSave.IsComplete(inputs.ReadVersions(found.Folder));
+
+    /// <summary>A changed folder may be half written, so it must look the same for a while.</summary>
+    private bool HasSettled(string name, ulong stamp)
+    {
+        if (_changing.TryGetValue(name, out var seen) && seen.Stamp == stamp)
+        {
+            return env.Clock() - seen.Since >= env.Options.ScanInterval;
+        }
+
+        _changing[name] = (stamp, env.Clock());
+        return false;
     }
 
     /// <summary>What a loaded module is left with in place of what the scan has found; null if the scan decides.</summary>
@@ -136,6 +154,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
     {
         _catalog = _catalog.Remove(plugin.Name);
         _absentSince.Remove(plugin.Name);
+        _inputRevisions.Remove(plugin.Name);
         _loads.TryRemove(plugin.Name, out _);
         agentFor(plugin.Name).SetPlugin(null);
         if (!_packages.ContainsKey(plugin.Name) && env.Backend.EnabledModules.Contains(plugin.Name))

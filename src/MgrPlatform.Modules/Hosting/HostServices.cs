@@ -55,7 +55,9 @@ public static class HostServices
         .AddScoped(static s => new DocumentLinks(s.Get<DocumentFiles>().Folder, s.Get<RunFolder>().OnDisk, s.Get<TimeProvider>()))
         .AddScoped(static s => new SandboxPlanner(s.Get<HostEnvironment>(), s.Get<ModuleSecrets>().GetOptions, s.Get<DocumentLinks>()))
         .AddScoped(static s => new SharedGroup(s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName))
-        .AddScoped(static s => new ModuleRuntimes(s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName, s.Get<SharedGroup>()))
+        .AddScoped(static _ => new BuildInputs())
+        .AddScoped(static s => new ModuleRuntimes(
+            s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName, s.Get<SharedGroup>(), s.Get<BuildInputs>()))
         .AddScoped(static s => new RunLauncher(
             s.Get<HostEnvironment>(), s.Get<ModuleSecrets>(), s.Get<DocumentFiles>(), s.Get<Func<RunnerStart, IRuntime>>()))
         .AddScoped(static s => new LogRouter(s.Get<HostEnvironment>()))
@@ -67,7 +69,7 @@ public static class HostServices
         .AddFeature(static s => new ManifestRecorder(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>()))
         .AddScoped(static s => new ModuleRegistry(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(),
-            s.Get<AgentFactory>(), s.Get<HostSignals>()))
+            s.Get<AgentFactory>(), s.Get<HostSignals>(), s.Get<BuildInputs>()))
         .AddScoped(static s => new EventForwarder(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<HostSignals>()))
         .AddScoped(static s => new CommandRouter(

@@ -1,4 +1,5 @@
 using MgrPlatform.Linux;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
@@ -17,7 +18,11 @@ internal sealed class ScanPace : IDisposable
     private readonly HostEnvironment _env;
     private readonly ModuleRegistry _registry;
     private readonly HostSignals _signals;
+    private readonly ITimer? _saveTimer;
     private volatile bool _hasEvents;
+    private volatile bool _mayBeSaved;
+    private bool _isAwaitingSave;
+    private TimeSpan _pausedUntil;
     private TimeSpan _earliest;
     private TimeSpan _latest;
 
@@ -25,6 +30,11 @@ internal sealed class ScanPace : IDisposable
     {
         (_env, _registry, _signals) = (env, registry, signals);
         PlanNext(Interval);
+        if (env.Options.ReloadsOnSave)
+        {
+            _saveTimer = env.Time.CreateTimer(OnSaveDelay, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        }
+
         if (Interval > TimeSpan.Zero)
         {
             DirectoryEvents.Shared.Changed += OnEvents;
@@ -41,19 +51,25 @@ internal sealed class ScanPace : IDisposable
             return false;
         }
 
+        if (_mayBeSaved && _env.Clock() >= _pausedUntil)
+        {
+            return true;
+        }
+
         if (!_hasEvents && !_registry.NeedsScans)
         {
             return _env.Clock() >= _latest;
         }
 
         _signals.KeepPolling();
-        return _env.Clock() >= _earliest;
+        return !Volatile.Read(ref _isAwaitingSave) && _env.Clock() >= _earliest;
     }
 
     public void Scan()
     {
         var start = _env.Clock();
         _hasEvents = false;
+        _mayBeSaved = false;
         try
         {
             _registry.Scan(isFirst: false);
@@ -61,11 +77,16 @@ internal sealed class ScanPace : IDisposable
         finally
         {
             var pause = (_env.Clock() - start) * PausePerScan;
+            _pausedUntil = _env.Clock() + pause;
             PlanNext(pause > Interval ? pause : Interval);
         }
     }
 
-    public void Dispose() => DirectoryEvents.Shared.Changed -= OnEvents;
+    public void Dispose()
+    {
+        DirectoryEvents.Shared.Changed -= OnEvents;
+        _saveTimer?.Dispose();
+    }
 
     private void PlanNext(TimeSpan pause)
     {
@@ -75,7 +96,19 @@ internal sealed class ScanPace : IDisposable
 
     private void OnEvents()
     {
+        if (_saveTimer is not null && !Interlocked.Exchange(ref _isAwaitingSave, true))
+        {
+            _saveTimer.Change(EditorSave.Delay, Timeout.InfiniteTimeSpan);
+        }
+
         _hasEvents = true;
         _signals.KeepPolling();
+    }
+
+    private void OnSaveDelay(object? state)
+    {
+        _mayBeSaved = true;
+        Volatile.Write(ref _isAwaitingSave, false);
+        _signals.Wake();
     }
 }

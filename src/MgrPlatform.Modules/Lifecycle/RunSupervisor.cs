@@ -216,7 +216,6 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         var registered = false;
 
         // The agent shows its new state only after this effect.
-        var isRestart = agent.State == ModuleState.Backoff || agent.Current is { IsSuperseded: true };
         var hasPredecessor = !isStandby && (agent.IsStandby || _runs.Values.Any(static run => !run.IsSuperseded));
         if (agent.Current is null)
         {
@@ -257,7 +256,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                 var start = new RunnerStart(plugin, number, calls, agent.Log, attach)
                 {
                     ReportAttachLine = line => agent.Post(new ModuleInput.AttachReady(number, line)),
-                    IsRestart = isRestart,
+                    OtherRuns = [.. _runs.Keys],
                     UsesDebugger = usesDebugger,
                     Confinement = confinement,
                 };

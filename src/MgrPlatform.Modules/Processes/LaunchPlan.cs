@@ -17,6 +17,9 @@ public sealed record LaunchPlan(
     /// <summary>The engine's name, as <c>module ls</c> shows it.</summary>
     public string Engine { get; init; } = "";
 
+    /// <summary>A runner that has any cannot join a process that is already running.</summary>
+    internal ImmutableArray<LaunchFile> Files { get; init; } = [];
+
     /// <summary>Launches an mgrp program installed next to the SDKs, directly if its executable needs no <c>dotnet</c>.</summary>
     /// <param name="program">Its path below the SDKs' folder, without <c>.dll</c>.</param>
     internal static LaunchPlan OfOwn(ModuleHostOptions options, string program, params string[] arguments)

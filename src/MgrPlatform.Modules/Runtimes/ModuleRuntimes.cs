@@ -14,12 +14,12 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Runtimes;
 
 /// <summary>Decides how a plugin runs: on which engine, and in which process.</summary>
-internal sealed class ModuleRuntimes(HostEnvironment env, string runDirectory, SharedGroup group) : IAsyncDisposable
+internal sealed class ModuleRuntimes(HostEnvironment env, string runDirectory, SharedGroup group, BuildInputs inputs) : IAsyncDisposable
 {
     private const int MaxLeaks = 100;
 
     private readonly ConcurrentQueue<string> _leaks = new();
-    private readonly PluginBuilds _builds = new(env.Options);
+    private readonly PluginBuilds _builds = new(env.Options, inputs);
     private readonly PythonParents _parents = new(env, runDirectory);
     private readonly ModuleDebugger? _debugger = env.Options.Debug is { } debug ? new(env.Options, debug, runDirectory) : null;
 
@@ -85,7 +85,7 @@ internal sealed class ModuleRuntimes(HostEnvironment env, string runDirectory, S
             return new HostedScript(launch, env.Options, AddLeak);
         }
 
-        return (manifest is { IsShared: true } ? await group.TryJoinAsync(launch, cancellationToken) : null)
+        return (manifest is { IsShared: true } && launch.Plan.Files.IsEmpty ? await group.TryJoinAsync(launch, cancellationToken) : null)
             ?? (isForked ? await _parents.TryForkAsync(launch) : null)
             ?? OwnProcess.Start(launch);
     }

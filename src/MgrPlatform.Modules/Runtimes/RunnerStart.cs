@@ -19,8 +19,8 @@ public sealed record RunnerStart(
     /// <summary>The number of a run that only reads a module's declarations. Regular runs count from 1.</summary>
     public const int DescribingRun = 0;
 
-    /// <summary>An automatic restart after a failure, which can reuse the previous run's build.</summary>
-    public bool IsRestart { get; init; }
+    /// <summary>The numbers of the module's runs that still need their files.</summary>
+    public IReadOnlyList<int> OtherRuns { get; init; } = [];
 
     /// <summary>The run is started as <see cref="DebugOptions"/> describes.</summary>
     public bool UsesDebugger { get; init; }

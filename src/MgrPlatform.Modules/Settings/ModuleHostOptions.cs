@@ -91,6 +91,9 @@ public sealed record ModuleHostOptions
     /// <summary>Look for changed plugin folders this often; zero: only on <c>module reload</c>.</summary>
     public TimeSpan ScanInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>For development: one saved file is loaded at once, without waiting a <see cref="ScanInterval"/> for others.</summary>
+    public bool ReloadsOnSave { get; init; }
+
     /// <summary>The maximum number of modules that start concurrently.</summary>
     public int ParallelStarts { get; init; } = Math.Max(2, Environment.ProcessorCount);
 

@@ -33,7 +33,8 @@ internal sealed class ChildRuntime(
         var folder = Path.Combine(runDirectory, $"{start.Plugin.Name}.{start.Run}");
         CreatePrivate(folder);
         var (path, token) = (Path.Combine(folder, "s"), Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
-        var environment = OwnProcess.Inherited.SetItems(plan.Environment);
+        var files = plan.Files.Select(file => file.WriteTo(folder)).ToList();
+        var environment = OwnProcess.Inherited.SetItems(plan.Environment).SetItems(files);
         if (start.Plugin.Capabilities.Rados)
         {
             environment = environment.SetItems(OwnProcess.ClusterAccess);
@@ -61,7 +62,8 @@ internal sealed class ChildRuntime(
             {
                 start.Log.Write(
                     LogLevel.Information, "host", $"waiting {AttachTimeout.TotalMinutes:0} minutes for a runner that is started by hand");
-                start.ReportAttachLine?.Invoke(AttachLine(start, plan, path, token));
+                var variables = string.Concat(files.Select(static file => $"{file.Key}={ShellWords.Quote(file.Value)} "));
+                start.ReportAttachLine?.Invoke(variables + AttachLine(start, plan, path, token));
             }
             else
             {

@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runtimes.DotNet;
 using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Runtimes.Debugging;
@@ -19,6 +20,7 @@ internal sealed class ModuleDebugger(ModuleHostOptions options, DebugOptions deb
 
     private Launcher? _launcher;
     private InspectorProxy? _inspector;
+    private FrameworkUpgrades? _upgrades;
 
     public async Task<IRunProcess> StartAsync(RunLaunch launch, CancellationToken cancellationToken)
     {
@@ -38,6 +40,13 @@ internal sealed class ModuleDebugger(ModuleHostOptions options, DebugOptions deb
                 _ => throw new RunnerStartException(
                     "--debug supports Python, JavaScript and .NET modules; use 'ceph module attach' instead", isPermanent: true),
             };
+        }
+
+        if (launch.Plan is { Engine: "dotnet", Entry: { } assembly } && FrameworkUpgrades.Of(assembly).Identity != _upgrades?.Identity)
+        {
+            throw new RunnerStartException(
+                "the project now needs other versions of framework assemblies than the debugged process has loaded; restart mgrp",
+                isPermanent: true);
         }
 
         return await DebuggedRun.StartAsync(_launcher, launch, debug.Waits, cancellationToken);
@@ -124,7 +133,22 @@ internal sealed class ModuleDebugger(ModuleHostOptions options, DebugOptions deb
 
     private Launcher StartDotNet(RunLaunch launch)
     {
-        var launcher = new Launcher(LaunchPlan.OfOwn(options, "shared/mgrp-shared"), runDirectory, new(debug.Report));
+        var plan = LaunchPlan.OfOwn(options, "shared/mgrp-shared");
+        _upgrades = FrameworkUpgrades.Of(launch.Plan.Entry!);
+        if (!_upgrades.IsEmpty)
+        {
+            // The process outlives the copy of its first run.
+            var folder = Directory.CreateDirectory(Path.Combine(runDirectory, "debugged.assemblies")).FullName;
+            foreach (var file in Directory.GetFiles(Path.GetDirectoryName(launch.Plan.Entry)!, "*.dll").Except([launch.Plan.Entry!]))
+            {
+                File.Copy(file, Path.Combine(folder, Path.GetFileName(file)), overwrite: true);
+            }
+
+            var variable = _upgrades.ToLaunchFile(Path.Combine(options.SdkDirectory, "shared"), folder).WriteTo(folder);
+            plan = plan with { Environment = plan.Environment.SetItems([variable]) };
+        }
+
+        var launcher = new Launcher(plan, runDirectory, new(debug.Report));
         Announce(launch, $"a .NET debugger to process {launcher.Id}");
         return launcher;
     }

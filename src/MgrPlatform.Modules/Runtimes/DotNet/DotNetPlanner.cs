@@ -22,9 +22,16 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
     public async Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         var assembly = await builds.PrepareAsync(start, cancellationToken);
+        var upgrades = FrameworkUpgrades.Of(assembly);
+        var plan = Plan(start) with
+        {
+            Entry = assembly,
+            Engine = "dotnet",
+            Files = upgrades.IsEmpty ? [] : [upgrades.ToLaunchFile(Path.GetDirectoryName(Runner)!, Path.GetDirectoryName(assembly)!)],
+        };
         if (start.HasHostIsolation)
         {
-            return Plan(start) with { Environment = ManagerEnvironment(), Entry = assembly, Engine = "dotnet" };
+            return plan with { Environment = ManagerEnvironment() };
         }
 
         var limit = (long)start.Plugin.Limits.MemoryMib * 1024 * 1024 * 9 / 10;
@@ -33,7 +40,7 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
             .Add("DOTNET_gcServer", "0")
             .Add("DOTNET_TieredPGO", "0")
             .Add("DOTNET_NOLOGO", "1");
-        return Plan(start) with { Environment = environment, Entry = assembly, Engine = "dotnet" };
+        return plan with { Environment = environment };
     }
 
     private static ImmutableDictionary<string, string> ManagerEnvironment() => Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()

@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using MgrPlatform.Modules.Basics;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Runtimes.DotNet;
+
+/// <summary>Runs the programs of one build, and collects their errors and warnings.</summary>
+internal sealed class BuildOutput
+{
+    public const string LogSource = "build";
+
+    private const int MaxErrors = 100;
+    private const int MaxWarnings = 20;
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+
+    private readonly List<string> _errors = [];
+    private readonly List<string> _warnings = [];
+    private string _lastLine = "";
+    private int _exitCode;
+
+    public bool HasFailed => _exitCode != 0;
+
+    /// <summary>The code may be right: the compiler has crashed, or has missed a file, as after <c>dotnet clean</c>.</summary>
+    public bool IsInconclusive =>
+        HasFailed && (_errors.Count == 0 || _errors.Exists(static error => error.StartsWith("error ", StringComparison.Ordinal)));
+
+    public async Task RunAsync(ProcessStartInfo info, CancellationToken cancellationToken)
+    {
+        info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
+        using var process = Process.Start(info) ?? throw new RunnerStartException($"{info.FileName} was not started");
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(Timeout);
+        try
+        {
+            process.StandardInput.Close();
+            await Task.WhenAll(ReadAsync(process.StandardOutput, deadline.Token), ReadAsync(process.StandardError, deadline.Token));
+            await process.WaitForExitAsync(deadline.Token);
+            _exitCode = process.ExitCode;
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill(entireProcessTree: true);
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new RunnerStartException($"its build took longer than {Timeout.TotalMinutes:0} minutes");
+        }
+    }
+
+    /// <summary>Writes the messages to the module's log.</summary>
+    /// <exception cref="RunnerStartException">The build has failed.</exception>
+    public void Report(RunnerStart start)
+    {
+        _warnings.ForEach(warning => start.Log.Write(LogLevel.Warning, LogSource, warning));
+        _errors.ForEach(error => start.Log.Write(LogLevel.Error, LogSource, error));
+        if (HasFailed)
+        {
+            var reason = _errors.Count == 0 ? $"dotnet build exited with {_exitCode}: {_lastLine}" : string.Join(" | ", _errors.Take(3));
+            throw new RunnerStartException($"the build failed: {reason}", isPermanent: true);
+        }
+    }
+
+    private static void Collect(List<string> messages, int limit, string category, string line)
+    {
+        // MSBuild repeats each message in its summary.
+        if ($": {line}".Contains($": {category} ", StringComparison.Ordinal) && messages.Count < limit && !messages.Contains(line))
+        {
+            messages.Add(line);
+        }
+    }
+
+    private async Task ReadAsync(StreamReader output, CancellationToken cancellationToken)
+    {
+        while (await output.ReadLineAsync(cancellationToken) is { } line)
+        {
+            // MSBuild appends the project's path.
+            var end = line.EndsWith(']') ? line.LastIndexOf(" [/", StringComparison.Ordinal) : -1;
+            var message = (end < 0 ? line : line[..end]).Trim();
+            lock (_errors)
+            {
+                _lastLine = message.Length > 0 ? message : _lastLine;
+                Collect(_errors, MaxErrors, "error", message);
+                Collect(_warnings, MaxWarnings, "warning", message);
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+
+namespace MgrPlatform.Modules.Runtimes.DotNet;
+
+/// <summary>What <c>RecordBuild.targets</c> has recorded about one project of a build.</summary>
+internal sealed class RecordedProject
+{
+    private const string Reference = "/reference:";
+
+    /// <summary>These write into <c>obj</c>, where a later MSBuild would take the files for its own.</summary>
+    private static readonly string[] OutputOptions = ["/out:", "/refout:", "/pdb:", "/doc:", "/errorlog:"];
+
+    private readonly ILookup<string, string> _record;
+    private readonly ILookup<string, string> _compilation;
+
+    /// <param name="output">The directory with the build's assemblies.</param>
+    public RecordedProject(string file, string output)
+    {
+        _record = ReadPairs(file);
+        _compilation = ReadPairs(Path.Combine(Directory, Value("compilation").Replace('\\', '/')));
+        Sources = [.. _record["source"]];
+
+        var built = Path.Combine(output, Assembly);
+        IsRepeatable = Arguments.Any() && File.Exists(Value("compiler")) && File.Exists(Value("dotnet")) && File.Exists(built)
+            && _compilation["hash"].Contains(Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(built))));
+    }
+
+    public string Directory => Value("directory");
+
+    /// <summary>A file name. It is empty if the project's build has failed.</summary>
+    public string Assembly => Value("assembly");
+
+    public HashSet<string> Sources { get; }
+
+    /// <summary>The files that MSBuild itself reads or copies.</summary>
+    public IEnumerable<string> OtherInputs => _record["input"];
+
+    /// <summary>The compiler alone produces the assembly. No later step rewrites or merges it.</summary>
+    public bool IsRepeatable { get; }
+
+    private IEnumerable<string> Arguments => _compilation["argument"];
+
+    public bool References(RecordedProject other) => Arguments.Any(argument => other.IsReferencedBy(argument));
+
+    /// <summary>The other project is a source generator or a resource of this one.</summary>
+    public bool UsesOtherwise(RecordedProject other) => other != this && Arguments.Any(argument =>
+        !argument.StartsWith(Reference, StringComparison.Ordinal) && argument.Contains($"/{other.Assembly}", StringComparison.Ordinal));
+
+    /// <summary>Writes a response file, and returns the command that compiles the project with it.</summary>
+    /// <param name="recompiled">The projects whose current assemblies are only in <paramref name="output"/>.</param>
+    public ProcessStartInfo PrepareCompiler(string output, IEnumerable<RecordedProject> recompiled, string responseFile)
+    {
+        // Source generators still run. Analyzers would take several times as long as the compilation.
+        List<string> lines = ["/nologo", "/skipanalyzers+", $"/out:\"{Path.Combine(output, Assembly)}\""];
+        foreach (var argument in Arguments.Where(static argument => argument != "/noconfig" && !IsOutput(argument)))
+        {
+            if (recompiled.FirstOrDefault(project => project.IsReferencedBy(argument)) is { } referenced)
+            {
+                var optionAndAlias = argument[..argument.IndexOfAny(['/', '"'], Reference.Length)];
+                lines.Add($"{optionAndAlias}\"{Path.Combine(output, referenced.Assembly)}\"");
+            }
+            else
+            {
+                lines.Add(argument.Contains('"', StringComparison.Ordinal) ? argument : $"\"{argument}\"");
+            }
+        }
+
+        File.WriteAllLines(responseFile, lines);
+        string[] server = Value("server").Equals("false", StringComparison.OrdinalIgnoreCase) ? [] : ["/shared"];
+        return new ProcessStartInfo(Value("dotnet"), ["exec", Value("compiler"), "/noconfig", .. server, $"@{responseFile}"])
+        {
+            WorkingDirectory = Directory,
+            Environment = { ["DOTNET_HOST_PATH"] = Value("dotnet") }, // It starts the compiler server again after an idle time.
+        };
+    }
+
+    private static bool IsOutput(string argument) => OutputOptions.Any(option => argument.StartsWith(option, StringComparison.Ordinal));
+
+    private static ILookup<string, string> ReadPairs(string file) => (File.Exists(file) ? File.ReadAllLines(file) : [])
+        .Select(static line => line.Split('=', 2))
+        .ToLookup(static pair => pair[0], static pair => pair[^1]);
+
+    private bool IsReferencedBy(string argument) =>
+        argument.StartsWith(Reference, StringComparison.Ordinal) && Path.GetFileName(argument.TrimEnd('"')) == Assembly;
+
+    private string Value(string key) => _record[key].FirstOrDefault("");
+}
