@@ -81,6 +81,7 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
     return [
         script('dev-starts', 'dev/starts.sh', 60, []),
         script('openapi', 'manager/openapi.sh', 15, ['dotnet', 'node']),
+        script('nuget-packages', 'manager/nuget-packages.sh', 15, ['dotnet']),
         script('alerts', 'manager/alerts.sh', 30, ['ceph16', 'prometheus'], monitoring / 'etc/prometheus/ceph/ceph_default_alerts.yml'),
         script('dashboards', 'manager/expressions.sh', 30, ['ceph16', 'prometheus'], monitoring),
         script('busy-cpu', 'monitors/patience.sh', 15, ['ceph16']),
