@@ -35,7 +35,7 @@ IBenchmark[] all =
     new CommandRoundTrip(), new AdminSocketRoundTrip(), new DocumentRead(), new ReloadTime(), new StartUp(), new IdleMemory(),
     new ManagerRoundTrip(), new WholeProcess(), new RealStatus(), new OsdMapDump(), new CrushMapping(), new PgReports(),
     new ScaffoldedTest(), new MessengerThroughput(), new ConnectionSetUp(), new PlacementLoad(), new RebalancePlan(),
-    new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(), new StoreWrite(),
+    new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(), new StoreWrite(), new SaveToReply(),
     ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ScaleMemory(), new ReplicaStart(),
     new SingleCommand(), new SidecarLoad(), new AdvisorCost(), new DiagnoseCost(), new SmallManagers(), new SmallSidecar(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
