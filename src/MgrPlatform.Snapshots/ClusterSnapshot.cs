@@ -16,7 +16,7 @@ public sealed record ClusterSnapshot
 
     public bool IsAnonymized { get; init; }
 
-    /// <summary>Whether it came from <c>ceph report</c>. Its PG sizes and OSD usage are estimates, and it has no options.</summary>
+    /// <summary>Whether it came from <c>ceph report</c> without a PG dump, so that its PG sizes and OSD usage are estimates.</summary>
     public bool IsFromReport { get; init; }
 
     /// <summary>The JSON of <c>health detail</c> in a file that was read; empty if unknown. It is written only as a document.</summary>
@@ -30,7 +30,8 @@ public sealed record ClusterSnapshot
 
     /// <summary>False if <see cref="Options"/> is empty because they could not be read.</summary>
     public bool HasOptions =>
-        !IsFromReport && !Omissions.Any(static line => line.StartsWith(MissingOutput("config dump"), StringComparison.Ordinal));
+        (!IsFromReport || Options.Count > 0)
+        && !Omissions.Any(static line => line.StartsWith(MissingOutput("config dump"), StringComparison.Ordinal));
 
     /// <summary>OSDs, pools, upmaps and CRUSH. In a snapshot that was read from a file, the CRUSH map is never null.</summary>
     public required OsdMap OsdMap { get; init; }

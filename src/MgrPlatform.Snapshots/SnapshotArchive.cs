@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json;
+using MgrPlatform.Snapshots.Reports;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Snapshots;
@@ -14,6 +15,7 @@ internal sealed class SnapshotArchive : IDisposable
     /// <summary>No deflate stream expands by a larger factor.</summary>
     private const long MaxCompressionRatio = 1032;
 
+    private const int TarMagicOffset = 257;
     private const string NotASnapshot = "is not a snapshot from 'mgrp snapshot'";
 
     private readonly Stream _file;
@@ -64,11 +66,14 @@ internal sealed class SnapshotArchive : IDisposable
         _gzip.Dispose();
     }
 
-    private static bool IsBadArchive(Exception error) =>
+    public static bool IsBadArchive(Exception error) =>
         error is InvalidDataException or FormatException or OverflowException or ArgumentException or NotSupportedException
             or InvalidOperationException;
 
-    private static string NameOf(TarEntry entry) => entry.Name.StartsWith("./", StringComparison.Ordinal) ? entry.Name[2..] : entry.Name;
+    public static bool IsTar(ReadOnlySpan<byte> start) =>
+        start.Length > TarMagicOffset && start[(TarMagicOffset - 1)..].StartsWith("\0ustar"u8);
+
+    public static string NameOf(TarEntry entry) => entry.Name.StartsWith("./", StringComparison.Ordinal) ? entry.Name[2..] : entry.Name;
 
     private static byte[] ContentOf(TarEntry entry)
     {
@@ -81,21 +86,18 @@ internal sealed class SnapshotArchive : IDisposable
 
     private void CheckSignature()
     {
-        const int tarMagicOffset = 257;
-        var buffer = new byte[512];
+        var buffer = new byte[ReportText.HeadBytes];
         ReadOnlySpan<byte> start = buffer.AsSpan(0, _file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
         _file.Position = 0;
         var problem = start switch
         {
             [0x1f, 0x8b, ..] => null,
             [] => "is empty",
-            _ when start.StartsWith("snapshot.json"u8) && buffer.AsSpan(tarMagicOffset).StartsWith("ustar"u8) =>
-                "has been decompressed; compress it again with gzip",
+            _ when IsTar(start) => "has been decompressed; compress it again with gzip",
             _ when start.StartsWith("version https://git-lfs"u8) => "is a Git LFS pointer; run 'git lfs pull'",
-            [(byte)'P', (byte)'K', 3, 4, ..] => "is a zip archive; extract the snapshot from it first",
-            [0xfd, (byte)'7', ..] or [(byte)'B', (byte)'Z', (byte)'h', ..] or [0x28, 0xb5, 0x2f, 0xfd, ..] =>
-                "is compressed with xz, bzip2 or zstd; decompress it first",
-            _ => $"{NotASnapshot} or the JSON output of 'ceph report'",
+            [(byte)'B', (byte)'Z', (byte)'h', ..] or [0x28, 0xb5, 0x2f, 0xfd, ..] =>
+                "is compressed with bzip2 or zstd; decompress it first",
+            _ => ForeignInput.Describe(start, ReportText.HeadOf(ReportText.ToUtf8(buffer.AsMemory(0, start.Length)).Span)),
         };
         if (problem is not null)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MgrPlatform.Snapshots.Bundles;
 using MgrPlatform.Snapshots.Reports;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Fs;
@@ -10,7 +11,7 @@ using MgrPlatform.Wire.Maps.Pg;
 namespace MgrPlatform.Snapshots;
 
 /// <summary>
-/// Reads a snapshot file or the saved output of <c>ceph report</c>. Callers show the user <see cref="ClusterSnapshot.Omissions"/>.
+/// Reads a snapshot, a support bundle or the output of <c>ceph report</c>. Callers show the user <see cref="ClusterSnapshot.Omissions"/>.
 /// A snapshot's documents are verified by the archive's checksum, but only the health and the manager map are kept in memory.
 /// </summary>
 public static class SnapshotReader
@@ -28,13 +29,18 @@ public static class SnapshotReader
     /// <exception cref="SnapshotException">The file is missing, foreign, truncated, damaged, too large or of a newer format.</exception>
     public static ClusterSnapshot Read(string path)
     {
-        if (!File.Exists(path))
+        if (!Path.Exists(path))
         {
-            throw new SnapshotException(Directory.Exists(path) ? $"{path} is a directory, not a snapshot" : $"snapshot '{path}' not found");
+            throw new SnapshotException($"snapshot '{path}' not found");
         }
 
         try
         {
+            if (Directory.Exists(path))
+            {
+                return BundleReader.Read(BundleFolder.Read(path));
+            }
+
             using var file = File.OpenRead(path);
             return file.CanSeek ? Read(file, path) : throw new SnapshotException($"{path} is a pipe; save its content to a file first");
         }
@@ -47,8 +53,15 @@ public static class SnapshotReader
     /// <param name="file">Must be seekable; stays open.</param>
     /// <param name="name">How error messages refer to the file.</param>
     /// <inheritdoc cref="Read(string)"/>
-    public static ClusterSnapshot Read(Stream file, string name) =>
-        ReportText.IsReport(file) ? ReportReader.Read(file, name) : ReadArchive(file, name);
+    public static ClusterSnapshot Read(Stream file, string name)
+    {
+        if (BundleArchive.TryRead(file, name) is { } bundle)
+        {
+            return BundleReader.Read(bundle);
+        }
+
+        return ReportText.IsReport(file) ? ReportReader.Read(file, name) : ReadArchive(file, name);
+    }
 
     // A document is sent to a module as part of one line.
     private static string Compact(JsonElement json) => json.GetRawText().ReplaceLineEndings("");

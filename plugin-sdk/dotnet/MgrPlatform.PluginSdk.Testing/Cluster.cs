@@ -30,7 +30,7 @@ public sealed class Cluster : IAsyncDisposable
         List<string> arguments = ["module", "test-cluster", Path.GetDirectoryName(TestFiles.Find(Path.Combine(plugin, "plugin.json")))!];
         arguments.AddRange(options?.Osds is { } osds ? ["--osds", osds.ToString(CultureInfo.InvariantCulture)] : []);
         arguments.AddRange(options?.Pgs is { } pgs ? ["--pgs", pgs.ToString(CultureInfo.InvariantCulture)] : []);
-        arguments.AddRange(options?.Snapshot is { } snapshot ? ["--from", TestFiles.Find(snapshot)] : []);
+        arguments.AddRange(options?.Snapshot is { } snapshot ? ["--from", TestFiles.Find(snapshot, allowFolder: true)] : []);
         arguments.AddRange(options?.DbSize is { } dbSize ? ["--db-size", dbSize] : []);
         var cluster = new Cluster(StartProcess(arguments));
         try

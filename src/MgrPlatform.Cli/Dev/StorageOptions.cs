@@ -12,7 +12,7 @@ internal sealed class StorageOptions
 
     private readonly Option<string> _from = new("--from")
     {
-        Description = "Start a replica of the cluster in this file from 'mgrp snapshot' or 'ceph report'", HelpName = "file",
+        Description = "Start a replica of the cluster in this snapshot, support bundle or 'ceph report'", HelpName = "file",
     };
 
     private readonly Option<int?> _osds = new("--osds")

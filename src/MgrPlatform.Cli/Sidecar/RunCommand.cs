@@ -24,7 +24,7 @@ internal static class RunCommand
             {
                 Description = "Set an option of the module for this run; can be repeated", HelpName = "name=value",
             },
-            new Option<string>("--from") { Description = "Use a snapshot, a recording or the output of 'ceph report'", HelpName = "file" },
+            new Option<string>("--from") { Description = "Use a snapshot, recording, support bundle or 'ceph report'", HelpName = "file" },
             Recording.CreateOption(),
             new Option<bool>("--act") { Description = "Send the module's changes to the cluster instead of listing them" },
             new Option<string>("--format", "-f") { Description = "The output format, as in 'mgrp ceph'", HelpName = "format" },

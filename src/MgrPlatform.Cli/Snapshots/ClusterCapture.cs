@@ -59,7 +59,7 @@ internal sealed class ClusterCapture(ClusterClient client, TimeSpan timeout, Act
             MonMap = monitors,
             Metadata = metadata,
             Options = options,
-            Modules = EnabledModules(managers, monitors),
+            Modules = CapturedCluster.EnabledModules(managers, monitors),
             Omissions = _omissions,
         };
         return new CapturedCluster(snapshot, managers, health);
@@ -71,13 +71,6 @@ internal sealed class ClusterCapture(ClusterClient client, TimeSpan timeout, Act
         .Where(static daemon => daemon.Key.StartsWith("mon.", StringComparison.Ordinal))
         .Select(static daemon => daemon.Value.GetValueOrDefault("ceph_version_short", ""))
         .FirstOrDefault(static version => version.Length > 0, "");
-
-    private static string[] EnabledModules(MgrMap managers, MonMap monitors)
-    {
-        var alwaysOn = managers.AlwaysOnModules.Where(release => release.Key <= (uint)monitors.MinMonRelease)
-            .OrderBy(static release => release.Key).Select(static release => release.Value).LastOrDefault([]);
-        return [.. managers.Modules.Union(alwaysOn).Except(managers.ForceDisabledModules).Order(StringComparer.Ordinal)];
-    }
 
     private static T Decode<T>(string command, CommandResult result)
         where T : IWireType<T>

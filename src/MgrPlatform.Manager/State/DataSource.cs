@@ -15,11 +15,10 @@ public sealed record DataSource(string Kind, string Options, bool AreSizesEstima
     public static DataSource Report { get; } = new("report", "none", AreSizesEstimated: true);
 
     /// <summary>Describes to modules which data a snapshot file lacks.</summary>
-    public static DataSource Of(ClusterSnapshot snapshot) => snapshot switch
+    public static DataSource Of(ClusterSnapshot snapshot) => (snapshot.IsFromReport ? Report : Snapshot) with
     {
-        { IsFromReport: true } => Report with { OldestOsdEpoch = snapshot.OldestOsdEpoch },
-        { HasOptions: false } => Snapshot with { Options = "none" },
-        _ => Snapshot,
+        Options = snapshot.HasOptions ? "some" : "none",
+        OldestOsdEpoch = snapshot.OldestOsdEpoch,
     };
 
     /// <summary>The oldest OSD map that the monitors kept, if the file records it.</summary>

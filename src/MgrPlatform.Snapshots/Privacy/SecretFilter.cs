@@ -24,26 +24,30 @@ public static class SecretFilter
     /// <param name="hideCustomNames">Name only Ceph's own options among those that are left out.</param>
     public static CapturedCluster Apply(CapturedCluster cluster, IReadOnlyCollection<string> modules, bool hideCustomNames)
     {
-        var source = cluster.Snapshot;
-        var isAllowed = source.Options.ToLookup(new OptionFilter(cluster, modules).IsAllowed);
+        var result = FilterSettings(cluster, modules, hideCustomNames);
+        var source = result.Snapshot;
         var filtered = source with
         {
             OsdMap = Filter(source.OsdMap),
             Metadata = source.Metadata.Convert(static name => name, MetadataFilter.RemoveUnknown),
-            Options = [.. isAllowed[true]],
         };
-        var result = new CapturedCluster(filtered, Filter(cluster.MgrMap), HealthFilter.RemoveFreeText(cluster.Health));
-        if (isAllowed.Contains(false))
-        {
-            result = result.WithOmission($"Options that could hold a secret were left out: {NamesOf(isAllowed[false], hideCustomNames)}.");
-        }
-
+        result = result with { Snapshot = filtered, Health = HealthFilter.RemoveFreeText(cluster.Health) };
         if (CountFreeValues(source.OsdMap) - CountFreeValues(filtered.OsdMap) is > 0 and var values)
         {
             result = result.WithOmission($"Custom values in pools and erasure code profiles were left out: {values}.");
         }
 
         return result;
+    }
+
+    /// <summary>The part of <see cref="Apply"/> that filters the options and the manager map.</summary>
+    internal static CapturedCluster FilterSettings(CapturedCluster cluster, IReadOnlyCollection<string> modules, bool hideCustomNames)
+    {
+        var isAllowed = cluster.Snapshot.Options.ToLookup(new OptionFilter(cluster, modules).IsAllowed);
+        var result = cluster with { Snapshot = cluster.Snapshot with { Options = [.. isAllowed[true]] }, MgrMap = Filter(cluster.MgrMap) };
+        return isAllowed.Contains(false)
+            ? result.WithOmission($"Options that could hold a secret were left out: {NamesOf(isAllowed[false], hideCustomNames)}.")
+            : result;
     }
 
     /// <summary>Whether a key in a pool's application metadata names the file system that uses the pool.</summary>

@@ -2,12 +2,16 @@ using System.Text.Json;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Snapshots.Reports;
 
 /// <summary>Converts the output of <c>ceph report</c> to a snapshot. Its maps are exact, and its statistics are estimates.</summary>
 internal static class ReportReader
 {
+    private const string NoOptions =
+        "A report has no options, so Ceph's defaults are assumed. 'mgrp snapshot' saves options and exact sizes.";
+
     public static ClusterSnapshot Read(Stream file, string name)
     {
         try
@@ -15,9 +19,12 @@ internal static class ReportReader
             var options = new JsonDocumentOptions { AllowTrailingCommas = true };
             using var document = JsonDocument.Parse(ReportText.ReadJson(file, name), options);
             var report = new ReportValue(document.RootElement);
-            return report["crushmap"].Exists
-                ? Convert(report)
-                : throw new SnapshotException($"{name} is JSON, but not the output of 'ceph report': it has no \"crushmap\"");
+            if (!report["crushmap"].Exists)
+            {
+                throw new SnapshotException($"{name} {ForeignInput.DescribeJson(key => report[key].Exists)}");
+            }
+
+            return EstimateStatistics(report, ReadMaps(report), NoOptions);
         }
         catch (JsonException error)
         {
@@ -33,12 +40,12 @@ internal static class ReportReader
         }
     }
 
-    private static ClusterSnapshot Convert(ReportValue report)
+    /// <summary>Reads everything but the statistics.</summary>
+    public static ClusterSnapshot ReadMaps(ReportValue report)
     {
         var map = OsdMapJson.Read(report["osdmap"].Required, CrushJson.Read(report["crushmap"]));
         var time = report["timestamp"].Time() is { IsZero: false } stamp ? stamp : map.Client.Modified;
-        var metadata = report["osd_metadata"].ById(static osd => osd["id"].Number<int>(), static osd => osd);
-        var snapshot = new ClusterSnapshot
+        return Checked(new ClusterSnapshot
         {
             IsFromReport = true,
             Created = time.ToDateTimeOffset(),
@@ -49,22 +56,31 @@ internal static class ReportReader
             MonMap = MonMapJson.Read(report["monmap"].Required),
             Health = report["health"].Text(""),
             OldestOsdEpoch = report["osdmap_first_committed"] is { Exists: true } oldest ? oldest.Number<uint>() : null,
-            Metadata = metadata.Where(osd => map.Exists(osd.Key))
+            Metadata = MetadataOf(report).Where(osd => map.Exists(osd.Key))
                 .ToDictionary(static osd => $"osd.{osd.Key}", static IReadOnlyDictionary<string, string> (osd) => FieldsOf(osd.Value)),
-        };
+            Omissions = [.. OsdMapJson.UnknownReleases(report["osdmap"])],
+        });
+    }
 
-        // Before memory is allocated for each PG.
-        if (SnapshotCheck.FindProblem(snapshot) is { } problem)
-        {
-            throw new InvalidDataException(problem);
-        }
+    /// <summary>Must be called before memory is allocated for each PG.</summary>
+    public static ClusterSnapshot Checked(ClusterSnapshot maps) =>
+        SnapshotCheck.FindProblem(maps) is { } problem ? throw new InvalidDataException(problem) : maps;
 
+    /// <param name="limits">Further omissions of the source.</param>
+    public static ClusterSnapshot EstimateStatistics(ReportValue report, ClusterSnapshot maps, params string[] limits)
+    {
+        const string estimated =
+            "PG sizes and OSD usage are estimated, because a report has only the totals of each pool and device class.";
+        var map = maps.OsdMap;
         var pgs = EstimatedPg.PlaceAll(map);
         var guessed = PgStateEstimator.Assign(report, map, pgs);
-        var statistics = new UsageEstimator(report, map, metadata).Estimate(pgs, time);
+        var statistics = new UsageEstimator(report, map, MetadataOf(report)).Estimate(pgs, UTime.From(maps.Created));
         var notes = Notes(guessed, CountMismatches(report, map, pgs));
-        return snapshot with { PgMap = statistics, Omissions = [.. OsdMapJson.UnknownReleases(report["osdmap"]), .. notes] };
+        return maps with { PgMap = statistics, Omissions = [.. maps.Omissions, estimated, .. limits, .. notes] };
     }
+
+    private static OrderedDictionary<int, ReportValue> MetadataOf(ReportValue report) =>
+        report["osd_metadata"].ById(static osd => osd["id"].Number<int>(), static osd => osd);
 
     private static OrderedDictionary<string, string> FieldsOf(ReportValue osd) =>
         new(osd.Texts().Where(static field => field.Key != "id"));
@@ -84,8 +100,6 @@ internal static class ReportReader
 
     private static IEnumerable<string> Notes(int guessedPgs, int mismatchedOsds)
     {
-        yield return "PG sizes and OSD usage are estimated, because a report has only the totals of each pool and device class.";
-        yield return "A report has no options, so Ceph's defaults are assumed. 'mgrp snapshot' saves options and exact sizes.";
         if (guessedPgs > 0)
         {
             yield return $"The report does not name {guessedPgs} of its inactive or damaged PGs, so the most likely ones were chosen.";

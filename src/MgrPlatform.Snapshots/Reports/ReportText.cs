@@ -10,7 +10,7 @@ namespace MgrPlatform.Snapshots.Reports;
 internal static partial class ReportText
 {
     /// <summary>The JSON must start within this many bytes.</summary>
-    private const int HeadBytes = 16 * 1024;
+    public const int HeadBytes = 16 * 1024;
 
     private static readonly SearchValues<byte> NonFiniteLetters = SearchValues.Create("nNaAiIfFty"u8);
 
@@ -46,19 +46,15 @@ internal static partial class ReportText
             throw new SnapshotException($"{name} has the checksum line of a report, but no JSON; save it with 'ceph report > FILE'");
         }
 
-        foreach (ref var character in text.Span[..Encoding.UTF8.GetByteCount(head.AsSpan(0, match.Index + match.Length - 1))])
-        {
-            character = character == '\n' ? character : (byte)' ';
-        }
-
-        var end = CleanObject(text.Span) ?? throw new SnapshotException($"{name} is truncated: its JSON does not end; copy it again");
+        var start = Encoding.UTF8.GetByteCount(head.AsSpan(0, match.Index + match.Length - 1));
+        var end = CleanValue(text.Span, start) ?? throw new SnapshotException($"{name} is truncated: its JSON does not end; copy it again");
         var isRepeated = text.Span[..end].IndexOf("\"osdmap\""u8) >= 0 && text.Span[end..].IndexOf("\"osdmap\""u8) >= 0;
         return isRepeated ? throw new SnapshotException($"{name} contains more than one report; keep only one") : text[..end];
     }
 
-    private static string HeadOf(ReadOnlySpan<byte> text) => Encoding.UTF8.GetString(text[..Math.Min(text.Length, HeadBytes)]);
+    public static string HeadOf(ReadOnlySpan<byte> text) => Encoding.UTF8.GetString(text[..Math.Min(text.Length, HeadBytes)]);
 
-    private static GZipStream? OpenGzip(Stream file)
+    public static GZipStream? OpenGzip(Stream file)
     {
         var isGzip = file.ReadByte() == 0x1f && file.ReadByte() == 0x8b;
         file.Position = 0;
@@ -91,7 +87,7 @@ internal static partial class ReportText
         return content.GetBuffer().AsMemory(0, (int)content.Length);
     }
 
-    private static Memory<byte> ToUtf8(Memory<byte> text)
+    public static Memory<byte> ToUtf8(Memory<byte> text)
     {
         var encoding = text.Span switch
         {
@@ -103,9 +99,16 @@ internal static partial class ReportText
         return encoding is null ? text : Encoding.UTF8.GetBytes(encoding.GetString(text.Span));
     }
 
-    /// <summary>Replaces the numbers that JSON does not allow. Returns where the first object ends, or null if it does not.</summary>
-    private static int? CleanObject(Span<byte> text)
+    /// <summary>Blanks the text before an object or list, and replaces the numbers that JSON does not allow.</summary>
+    /// <returns>Where the value ends, or null if it does not.</returns>
+    public static int? CleanValue(Span<byte> text, int start)
     {
+        foreach (ref var character in text[..start])
+        {
+            character = character == '\n' ? character : (byte)' ';
+        }
+
+        var (opening, closing) = text[start] == '[' ? ('[', ']') : ('{', '}');
         var depth = 0;
         var isInString = false;
         for (var at = 0; at < text.Length; at++)
@@ -120,10 +123,10 @@ internal static partial class ReportText
                     break;
                 case ('\n', true):
                     return text.Length; // The parser reports the line.
-                case ('{', false):
+                case (var character, false) when character == opening:
                     depth++;
                     break;
-                case ('}', false) when --depth == 0:
+                case (var character, false) when character == closing && --depth == 0:
                     return at + 1;
                 case ('n' or 'N' or 'i' or 'I', false):
                     at += ReplaceNonFinite(text, at) - 1;

@@ -33,13 +33,27 @@ internal sealed class ReportValue(JsonElement json, ReportValue? parent = null, 
         ? json.EnumerateObject().DistinctBy(static member => member.Name).Select(member => new ReportValue(member.Value, this, member.Name))
         : [];
 
+    /// <summary>Ceph prints some lists as objects that repeat one key.</summary>
+    public IEnumerable<ReportValue> Values => json.ValueKind == JsonValueKind.Object
+        ? json.EnumerateObject().Select(member => new ReportValue(member.Value, this, member.Name))
+        : Items;
+
     private string Path => parent is null ? "" : $"{parent.Path}{(parent.IsList ? "" : ".")}{key}";
 
     public ReportValue this[string name] =>
         new(Is(JsonValueKind.Object, "an object") && json.TryGetProperty(name, out var member) ? member : default, this, name);
 
-    public InvalidDataException Invalid(string expected) =>
-        new(Exists ? $"{Path} must be {expected}, not '{string.Concat(Text().Take(40))}'" : $"{Path} is missing");
+    public InvalidDataException Invalid(string expected) => new(json.ValueKind switch
+    {
+        _ when !Exists => $"{Path} is missing",
+
+        // A file with the wrong name may hold secrets.
+        _ when parent is null => $"its JSON is not {expected}",
+        _ => $"{Path} must be {expected}, not '{string.Concat(Text().Take(40))}'",
+    });
+
+    /// <summary>Returns this object, and requires one of its members.</summary>
+    public ReportValue Having(string name) => this[name].Exists ? this : throw this[name].Invalid("");
 
     public string Text(string? fallback = null) => Exists ? json.ToString() : fallback ?? throw Invalid("");
 
@@ -61,6 +75,12 @@ internal sealed class ReportValue(JsonElement json, ReportValue? parent = null, 
     /// <summary>Converts a decimal weight to units of 1/65536.</summary>
     public uint Weight(double max) => (uint)Math.Round(Between(0, max) * WeightUnit);
 
+    /// <summary>A number, or hexadecimal text.</summary>
+    public ulong SnapId() =>
+        json.ValueKind == JsonValueKind.String && ulong.TryParse(Text(), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id)
+            ? id
+            : Number<ulong>();
+
     public PgId Pg() => PgId.TryParse(Text(), out var id) ? id : throw Invalid("a PG ID");
 
     /// <summary>The member of an enum that has this name in Ceph; null if there is none.</summary>
@@ -69,8 +89,16 @@ internal sealed class ReportValue(JsonElement json, ReportValue? parent = null, 
         .FirstOrDefault();
 
     /// <summary>Zero for "never", which Ceph prints as <c>0.000000</c>.</summary>
-    public UTime Time() =>
-        DateTimeOffset.TryParse(Text(""), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+    public UTime Time() => ParseTime(Text(""));
+
+    public TimeSpan UtcOffset() =>
+        DateTimeOffset.TryParse(Text(), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time.Offset
+            : throw Invalid("a time");
+
+    /// <inheritdoc cref="Time"/>
+    public static UTime ParseTime(string text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
         && time.ToUnixTimeSeconds() is > 0 and <= uint.MaxValue
             ? UTime.From(time)
             : UTime.Zero;

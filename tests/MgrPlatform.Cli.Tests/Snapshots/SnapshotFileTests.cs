@@ -85,8 +85,7 @@ public sealed class SnapshotFileTests
 
     [Theory]
     [InlineData("", "is empty")]
-    [InlineData("[global]\nfsid = 1\n", "is not a snapshot from 'mgrp snapshot' or the JSON output of 'ceph report'")]
-    [InlineData("PK\x03\x04", "is a zip archive; extract the snapshot from it first")]
+    [InlineData("PK\x03\x04", "is damaged or truncated: it cannot be unpacked; copy it again in binary mode")]
     [InlineData("version https://git-lfs.github.com/spec/v1\n", "is a Git LFS pointer; run 'git lfs pull'")]
     public void A_foreign_file_is_refused_with_its_kind(string content, string reason) =>
         Assert.Equal($"prod.snapshot {reason}", Refusal(Encoding.UTF8.GetBytes(content)));
@@ -108,14 +107,14 @@ public sealed class SnapshotFileTests
     [Fact]
     public void Another_archive_and_a_decompressed_snapshot_are_refused_with_the_cause()
     {
-        var other = new UnpackedSnapshot { Entries = { ["plugin.json"] = [] } };
+        var other = new UnpackedSnapshot { Entries = { ["plugin.json"] = [], ["snapshot.json"] = [] } };
         using var decompressed = new MemoryStream();
         using (var gzip = new GZipStream(new MemoryStream(Sample), CompressionMode.Decompress))
         {
             gzip.CopyTo(decompressed);
         }
 
-        Assert.EndsWith("its first entry is not snapshot.json", Refusal(other.Pack()), StringComparison.Ordinal);
+        Assert.EndsWith("whose first entry is snapshot.json", Refusal(other.Pack()), StringComparison.Ordinal);
         Assert.EndsWith("has been decompressed; compress it again with gzip", Refusal(decompressed.ToArray()), StringComparison.Ordinal);
     }
 
