@@ -117,7 +117,10 @@ def verdicts(context: Context, unpack: Step) -> list[Step]:
 
 def incidents(context: Context, unpack: Step) -> list[Step]:
     command = ['tests/thrasher/incidents', '--seed', str(context.seed)]
+    remedies = ['tests/thrasher/remedies', '--seed', str(context.seed), '--incidents', '20']
     return [
+        Step('incidents/remedies-16', [*remedies, '--release', '16'], 45, ['ceph16'], [unpack]),
+        Step('incidents/remedies-20', [*remedies, '--release', '20'], 45, ['ceph16', 'ceph20'], [unpack]),
         Step('incidents/16', [*command, '--release', '16'], 60, ['ceph16', 'cc', 'ip'], [unpack]),
         Step('incidents/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'cc', 'ip'], [unpack]),
     ]

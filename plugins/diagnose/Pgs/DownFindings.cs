@@ -1,3 +1,4 @@
+using MgrPlatform.Plugins.Diagnose.Remedies;
 using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Diagnose.Pgs;
@@ -23,9 +24,13 @@ internal sealed class DownFindings
     /// <summary>Ceph has a health check for each type of bucket.</summary>
     public IReadOnlyList<string> Checks { get; }
 
-    public IEnumerable<Finding> Describe(DownGroup group)
+    /// <summary>Rebuilding more than a host takes so long that only blocked I/O justifies it.</summary>
+    public bool MayMarkOut(DownGroup group) => group.Partition is null && !group.Stranded.Any() && !IsRestart(group)
+        && (group.Bucket is null or { Type: "host" } || group.Impact.Harm == Harm.BlockedIo);
+
+    public IEnumerable<Finding> Describe(DownGroup group, PlacementRemedies remedies)
     {
-        var finding = DescribeCause(group);
+        var finding = DescribeCause(group, remedies);
         if (group.Impact.Harm == Harm.None || _survey.Map.FlagsOn(group.Osds, "noup") is not { Count: > 0 } noup)
         {
             return [finding];
@@ -47,13 +52,11 @@ internal sealed class DownFindings
             Advice = $"{Start(group)} Do not erase a disk before the recovery has finished.",
         };
 
-    private Finding DescribeCause(DownGroup group)
+    private Finding DescribeCause(DownGroup group, PlacementRemedies remedies)
     {
-        var finding = group.Impact.ToFinding(group.Partition?.Id ?? "OSD_DOWN", group.Subject, $"{group.Statement}.", Checks) with
-        {
-            Evidence = group.Partition?.Evidence ?? [.. DescribeFailure(group)],
-        };
-        if (group.Impact.With(Harm.BlockedIo).Where(HasNoOtherCopy).ToList() is { Count: > 0 } stranded)
+        var finding = group.Impact.ToFinding(group.Partition?.Id ?? "OSD_DOWN", group.Subject, $"{group.Statement}.", Checks);
+        finding = finding with { Evidence = group.Partition?.Evidence ?? [.. DescribeFailure(group), .. finding.Evidence] };
+        if (group.Stranded.ToList() is { Count: > 0 } stranded)
         {
             return WithOnlyCopies(finding, group, stranded);
         }
@@ -69,31 +72,41 @@ internal sealed class DownFindings
             return finding with { Affects = "No PG is affected." };
         }
 
-        if (finding.Harm != Harm.BlockedIo && AllWere(group, OsdEventKind.Stopped) && group.Osds.Select(DownSince).All(_survey.IsRecent))
+        if (IsRestart(group))
         {
             var advice = "This may be a restart, and it blocks no I/O. If it lasts, run diagnose again.";
             return finding with { Id = "OSD_RECENTLY_DOWN", Harm = Harm.None, HasTemporaryHarm = true, Advice = advice };
         }
 
-        return WithRebuild(finding, group, _survey.Now - group.Osds.Max(DownSince));
+        return WithRebuild(finding, group, remedies);
     }
 
     private bool AllWere(DownGroup group, OsdEventKind kind) => group.Osds.TrueForAll(osd => FindFailure(osd)?.Kind == kind);
 
-    private static bool HasNoOtherCopy(TroubledPg pg) =>
-        pg.Is(PgStates.Down | PgStates.Unfound) || pg.UnfoundObjects > 0 || pg.Available < pg.Pool.DataShards
-        || pg.BlockedBy.Any() || pg is { States: PgStates.Unknown, Harm: Harm.None };
+    private bool IsDestroyed(int osd) => _survey.Map.HasState(osd, "destroyed");
 
-    private string Start(DownGroup group) => group switch
+    private bool IsRestart(DownGroup group) => group.Impact.Harm != Harm.BlockedIo && AllWere(group, OsdEventKind.Stopped)
+        && group.Osds.TrueForAll(osd => osd.IsIn && _survey.IsRecent(DownSince(osd)) && !IsDestroyed(osd.Id));
+
+    private string Start(DownGroup group)
     {
-        { Partition: { } partition } => partition.Advice,
-        _ when AllWere(group, OsdEventKind.StillRunning) => "Check the network and the disk of each OSD, and start it if it has exited.",
-        { Bucket: { } bucket } => $"Check the power and the network of {bucket.Type} {bucket.Name}, and start its OSDs.",
-        _ => $"Start {Wording.Osds(group.Osds.Select(static osd => osd.Id))}.",
-    };
+        const string Log = "If an OSD stays down, its log shows why, such as a rejected key or I/O errors.";
+        var destroyed = group.Osds.Select(static osd => osd.Id).ToLookup(IsDestroyed);
+        var start = group switch
+        {
+            { Partition: { } partition } => partition.Advice,
+            _ when !destroyed.Contains(false) => "",
+            _ when AllWere(group, OsdEventKind.StillRunning) =>
+                "Check the network, the disk and the log of each OSD, and start it if it has exited.",
+            { Bucket: { } bucket } => $"Check the power and the network of {bucket.Type} {bucket.Name}, and start its OSDs. {Log}",
+            _ => $"Start {Wording.Osds(destroyed[false])}. {Log}",
+        };
+        return destroyed.Contains(true) ? $"Replace the destroyed {Wording.Osds(destroyed[true])}. {start}".TrimEnd() : start;
+    }
 
     private Finding WithOnlyCopies(Finding finding, DownGroup group, List<TroubledPg> stranded)
     {
+        const string Export = "A destroyed OSD cannot start, but ceph-objectstore-tool can export its PGs. Start any other OSD.";
         var unfound = stranded.Sum(static pg => pg.UnfoundObjects);
         var evidence = unfound > 0
             ? $"No OSD that is up has the latest version of {Wording.Count(unfound, "unfound object")}."
@@ -101,7 +114,8 @@ internal sealed class DownFindings
         return finding with
         {
             Evidence = [.. finding.Evidence, evidence],
-            Advice = $"{Start(group)} Do not erase or replace a disk, because it may have the only copy.",
+            Advice = (group.Osds.Exists(osd => IsDestroyed(osd.Id)) ? Export : Start(group))
+                + $" Do not erase or replace a disk, because it may have the only copy.{DescribeReturn(group)}",
             Link = unfound > 0 ? Procedures.Unfound : Procedures.DownPgs,
             Explains = unfound > 0 ? [.. finding.Explains, "OBJECT_UNFOUND", "PG_DAMAGED"] : finding.Explains,
         };
@@ -145,27 +159,43 @@ internal sealed class DownFindings
         string Ago(DateTimeOffset time) => Wording.Ago(time, _survey.Now);
     }
 
-    private Finding WithRebuild(Finding finding, DownGroup group, TimeSpan? age)
+    private Finding WithRebuild(Finding finding, DownGroup group, PlacementRemedies remedies)
     {
         var stillIn = group.Osds.FindAll(static osd => osd.IsIn);
-        if (stillIn.Count == 0 || group.Impact.Pgs.Any(static pg => pg.Pool.Needs is not { CanRebuild: true }))
+        var advice = $"{Start(group)} Replace any disk that has failed.{DescribeReturn(group)}";
+        var remedy = stillIn.Count > 0 ? remedies.Rebuild : remedies.Commands;
+        var pgs = group.Impact.Pgs.Select(static pg => pg.Placement).ToHashSet();
+        var helps = remedy.After.GainsOver(remedy.Before).Any(gain => pgs.Contains(gain.Pg));
+        if (stillIn.Count > 0 && !MayMarkOut(group))
         {
-            return finding with
-            {
-                Evidence = [.. finding.Evidence, "The CRUSH rules leave no other place for some shards, so Ceph cannot rebuild them."],
-                Advice = $"{Start(group)} Replace any disk that has failed.",
-            };
+            finding = finding with { Advice = $"{advice} Before you mark so many OSDs out, check that with 'mgrp preview'." };
+        }
+        else if (helps)
+        {
+            finding = finding with { Advice = $"{advice} If that has to wait, {remedy.Action}. {remedy.Result}", Fix = remedy.Fix };
+        }
+        else
+        {
+            var isStuck = pgs.Any(pg => remedy.After.Pgs.GetValueOrDefault(pg) != default);
+            return finding with { Evidence = [.. finding.Evidence.Union(isStuck ? [remedy.Shortage] : [])], Advice = advice };
         }
 
-        var obstacle = FindObstacle(group, stillIn);
-        var isSmall = group.Bucket is null or { Type: "host" };
-        return finding with
+        if (stillIn.Count > 0 && FindObstacle(group, stillIn) is { } obstacle)
         {
-            Cause = obstacle is null ? finding.Cause : $"{group.Statement}, and Ceph does not rebuild the data because of {obstacle}.",
-            Evidence = obstacle is null && DescribeWait(age) is { } wait ? [.. finding.Evidence, wait] : finding.Evidence,
-            Advice = $"{Start(group)} If that is not possible, have Ceph rebuild the data elsewhere by marking the OSDs out.",
-            Fix = isSmall ? Wording.Ceph("osd out", stillIn.Select(static osd => (object)osd.Id)) : null,
-        };
+            return finding with { Cause = $"{group.Statement}, and Ceph does not rebuild the data because of {obstacle}." };
+        }
+
+        var wait = stillIn.Count > 0 && helps ? DescribeWait(_survey.Now - group.Osds.Max(DownSince)) : null;
+        return wait is null ? finding : finding with { Evidence = [.. finding.Evidence, wait] };
+    }
+
+    /// <summary>What else the OSDs need to get their data back.</summary>
+    private string DescribeReturn(DownGroup group)
+    {
+        var keptOut = group.Osds.Where(osd => !osd.IsIn && !_survey.Map.HasState(osd.Id, "autoout")).Select(static osd => (object)osd.Id);
+        var flags = RecoveryBlocks.Flags.Where(_survey.Map.HasFlag).Select(static flag => $"'ceph osd unset {flag}'");
+        var commands = keptOut.Any() ? flags.Prepend($"'{Wording.Ceph("osd in", keptOut)}'") : flags;
+        return commands.Any() ? $" Once the OSDs are up, run {Wording.List(commands)}." : "";
     }
 
     private double? OutInterval => _survey.Options.Find("mon", OutOption)?.Number;

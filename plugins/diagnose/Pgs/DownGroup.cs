@@ -18,6 +18,11 @@ internal sealed record DownGroup(string Subject, string Statement, List<Placemen
     /// <summary>The network fault for which they are down. Such a group can be empty.</summary>
     public Partition? Partition { get; init; }
 
+    /// <summary>The PGs that cannot recover without these OSDs.</summary>
+    public IEnumerable<TroubledPg> Stranded => Impact.With(Harm.BlockedIo).Where(static pg =>
+        pg.Is(PgStates.Down | PgStates.Unfound) || pg.UnfoundObjects > 0 || pg.Available < pg.Pool.DataShards
+        || pg.BlockedBy.Any() || pg is { States: PgStates.Unknown, Harm: Harm.None });
+
     /// <summary>Groups by the largest bucket that is down as a whole, then by DB device, and then by host.</summary>
     /// <param name="metadata">The document <c>osd_metadata</c>.</param>
     public static List<DownGroup> Of(List<PlacementOsd> down, PlacementModel model, JsonElement metadata)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Diagnose.Network;
+using MgrPlatform.Plugins.Diagnose.Remedies;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
 
@@ -24,6 +25,8 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups, Dictiona
     /// <summary>The OSDs of the hosts that a network fault affects, whether they are up or down.</summary>
     public required IReadOnlySet<int> Disconnected { get; init; }
 
+    public IReadOnlyList<DownGroup> Groups => groups;
+
     public static async Task<DownOsds> LoadAsync(PgSurvey survey)
     {
         var failures = await new FailureHistory(survey).ReadFailuresAsync();
@@ -45,6 +48,8 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups, Dictiona
 
     /// <summary>The impacts of the groups to which these OSDs belong.</summary>
     public IEnumerable<Impact> ImpactsOf(IEnumerable<int> osds) => osds.Select(osd => _groupOf[osd].Impact).Distinct();
+
+    public bool MayMarkOut(DownGroup group) => _findings.MayMarkOut(group);
 
     public async Task AttributeAsync()
     {
@@ -78,10 +83,10 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups, Dictiona
         static Harm Milder(Harm harm) => harm == Harm.BlockedIo ? Harm.LostRedundancy : harm;
     }
 
-    public void Report()
+    public void Report(PlacementRemedies remedies)
     {
         MinSizes.Find(survey, groups.SelectMany(static group => group.Impact.With(Harm.BlockedIo)));
-        foreach (var finding in groups.Where(IsReported).SelectMany(_findings.Describe))
+        foreach (var finding in groups.Where(IsReported).SelectMany(group => _findings.Describe(group, remedies)))
         {
             survey.Add(finding);
         }

@@ -1,9 +1,12 @@
+using MgrPlatform.Plugins.Diagnose.Remedies;
+
 namespace MgrPlatform.Plugins.Diagnose.Pgs;
 
 /// <summary>The PGs that one cause harms.</summary>
 internal sealed class Impact
 {
     private readonly Dictionary<TroubledPg, Harm> _pgs = [];
+    private Remedy? _cure;
 
     public IReadOnlyCollection<TroubledPg> Pgs => _pgs.Keys;
 
@@ -26,6 +29,19 @@ internal sealed class Impact
         Add(pg, pg.Harm == Harm.BlockedIo && !pg.Is(PgStates.Peered) ? Harm.LostRedundancy : pg.Harm);
     }
 
+    /// <summary>Adds the PGs that undoing the cause would help.</summary>
+    public void AddCured(Remedy cure)
+    {
+        _cure = cure;
+        foreach (var (pg, harm) in cure.After.GainsOver(cure.Before))
+        {
+            if (harm == Harm.BlockedIo || cure.Survey.Find(pg).States != PgStates.Active)
+            {
+                Add(cure.Survey.Find(pg), harm);
+            }
+        }
+    }
+
     /// <param name="explains">Health checks other than those of inactive and degraded PGs.</param>
     public Finding ToFinding(string id, string subject, string cause, params IEnumerable<string> explains)
     {
@@ -41,12 +57,16 @@ internal sealed class Impact
         }
 
         var blocks = With(Harm.BlockedIo).SelectMany(static pg => pg.Osds.Select(osd => (osd, pg.Pool.Name)));
+        var space = _cure?.DescribeSpace(_cure.Before);
         return new Finding(id, Harm, subject, cause)
         {
+            Evidence = _cure is null ? [] : [space ?? Remedy.NoPlace, $"The simulated remedy is to {_cure.Action}. {_cure.Result}"],
             Affects = Describe(),
             Explains = codes,
-            Extent = With(Harm).Count(),
             Blocks = blocks.ToHashSet(),
+
+            // It comes before the OSDs that it has filled.
+            Extent = space is null ? With(Harm).Count() : _cure!.Survey.Model.Pgs.Count,
         };
     }
 

@@ -28,6 +28,9 @@ internal sealed class OsdMapFacts(JsonElement map)
 
     public IEnumerable<JsonElement> Pools => map.Items("pools");
 
+    /// <summary>Upmaps need luminous, and the names of releases are in alphabetical order.</summary>
+    public bool AllowsUpmaps => map.Text("require_min_compat_client") is [>= 'l', ..] and not "unknown";
+
     /// <param name="level"><c>nearfull</c>, <c>backfillfull</c> or <c>full</c>.</param>
     public double Ratio(string level) => Math.Round(map.Number($"{level}_ratio"), 4);
 
@@ -38,6 +41,9 @@ internal sealed class OsdMapFacts(JsonElement map)
 
     /// <summary>The OSD's entry in <c>osd_xinfo</c>.</summary>
     public JsonElement HistoryOf(int osd) => _histories.GetValueOrDefault(osd);
+
+    /// <summary>Whether its reweight was below 1 when it was marked out.</summary>
+    public bool HadReweight(int osd) => HistoryOf(osd).Number("old_weight") is > 0 and < 0x10000;
 
     public long UpFrom(int osd) => (long)_osds.GetValueOrDefault(osd).Number("up_from");
 

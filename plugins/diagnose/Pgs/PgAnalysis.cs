@@ -30,17 +30,19 @@ internal sealed class PgAnalysis : IAnalysis
         await WriteBlocks.FindAsync(survey);
         var downOsds = await DownOsds.LoadAsync(survey);
         await downOsds.AttributeAsync();
-        await RuleCauses.FindAsync(survey, downOsds);
-        downOsds.Report();
+        var remedies = await Remedies.PlacementRemedies.FindAsync(survey, downOsds);
+        RuleCauses.Find(survey, downOsds, remedies.Repair.After);
+        downOsds.Report(remedies);
+        FullOsds.FindFull(survey, remedies.Commands);
         await FlappingOsds.FindAsync(survey, downOsds.Disconnected);
-        FullOsds.FindNearlyFull(survey);
+        FullOsds.FindNearlyFull(survey, remedies.Commands.Before);
         if (!survey.HasStatistics)
         {
             return;
         }
 
         PgLimit.Find(survey);
-        FullOsds.FindBackfillTargets(survey);
+        FullOsds.FindBackfillTargets(survey, remedies.Commands);
         RecoveryBlocks.Find(survey);
         await Inconsistencies.FindAsync(survey);
         await SilentOsds.FindAsync(survey);

@@ -12,7 +12,6 @@ internal sealed class PgSurvey
     private const int MaxDetails = 10_000;
 
     private readonly Dictionary<PgStates, int> _counts = [];
-    private Dictionary<string, TroubledPg>? _byId;
 
     private PgSurvey(ClusterData cluster, Diagnosis diagnosis, PlacementModel model, string? statisticsProblem)
     {
@@ -65,6 +64,15 @@ internal sealed class PgSurvey
     /// <summary>How long a PG may peer, or an OSD may be down, before it counts as a fault.</summary>
     public TimeSpan Grace => Options.Grace;
 
+    /// <summary>The OSDs that block the writes to their pools.</summary>
+    public HashSet<int> FullOsds => field ??= [.. Model.Osds.Keys.Where(osd => Model.Osds[osd].IsIn && Map.HasState(osd, "full"))];
+
+    private Dictionary<string, double?> BytesPerWeight => field ??= Model.Osds.Values.Where(static osd => osd.CrushWeight > 0)
+        .GroupBy(static osd => osd.DeviceClass ?? "", static osd => osd.Size / osd.CrushWeight)
+        .ToDictionary(static osds => osds.Key, static osds => osds.Average());
+
+    private Dictionary<string, TroubledPg> ById => field ??= Pgs.ToDictionary(static pg => pg.Id);
+
     public static async Task<PgSurvey> LoadAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         var model = await cluster.GetPlacementAsync();
@@ -83,6 +91,13 @@ internal sealed class PgSurvey
             IsLive = await cluster.IsLiveAsync(),
         };
     }
+
+    /// <summary>Also for a PG that looks healthy, which gets the state <see cref="PgStates.Active"/> alone.</summary>
+    public TroubledPg Find(PlacementPg pg) => ById.GetValueOrDefault(pg.Id) ?? new TroubledPg(pg, PgStates.Active, IsUp);
+
+    /// <summary>Ceph hides the size of an OSD that is out, so that is estimated from its CRUSH weight.</summary>
+    public double? SizeOf(int osd) =>
+        Model.Osds[osd].Size ?? (Model.Osds[osd].CrushWeight * BytesPerWeight.GetValueOrDefault(Model.Osds[osd].DeviceClass ?? ""));
 
     public bool IsUp(int osd) => Model.Osds.TryGetValue(osd, out var found) && found.IsUp;
 
@@ -141,10 +156,9 @@ internal sealed class PgSurvey
             throw new MissingDataException($"'pg ls' failed: {reply.Status}");
         }
 
-        _byId ??= Pgs.ToDictionary(static pg => pg.Id);
         foreach (var entry in JsonElement.Parse(reply.Output).Items("pg_stats"))
         {
-            _byId.GetValueOrDefault(entry.Text("pgid"))?.Details = entry;
+            ById.GetValueOrDefault(entry.Text("pgid"))?.Details = entry;
         }
     }
 }

@@ -6,6 +6,8 @@ internal static class RecoveryBlocks
     private const string MaxBackfills = "osd_max_backfills";
     private const PgStates Backfill = PgStates.Backfilling | PgStates.BackfillWait;
 
+    public static readonly string[] Flags = ["norecover", "nobackfill", "norebalance"];
+
     public static void Find(PgSurvey survey)
     {
         var pending = survey.Pgs.FindAll(static pg => pg.Is(PgStates.Copying | PgStates.Waiting));
@@ -13,10 +15,10 @@ internal static class RecoveryBlocks
         FindZeroSlots(survey, pending);
     }
 
-    private static bool Stops(string flag, TroubledPg pg) => flag switch
+    public static bool Stops(string flag, PgStates states) => flag switch
     {
-        "nobackfill" => pg.Is(Backfill),
-        "norebalance" => pg.Is(Backfill) && !pg.Is(PgStates.Degraded),
+        "nobackfill" => (states & Backfill) != 0,
+        "norebalance" => (states & Backfill) != 0 && !states.HasFlag(PgStates.Degraded),
         _ => true,
     };
 
@@ -24,9 +26,9 @@ internal static class RecoveryBlocks
     {
         var impact = new Impact();
         List<string> flags = [];
-        foreach (var flag in ((string[])["norecover", "nobackfill", "norebalance"]).Where(survey.Map.HasFlag))
+        foreach (var flag in Flags.Where(survey.Map.HasFlag))
         {
-            var stopped = pending.FindAll(pg => Stops(flag, pg));
+            var stopped = pending.FindAll(pg => Stops(flag, pg.States));
             stopped.ForEach(impact.AddStopped);
             if (stopped.Count > 0)
             {

@@ -101,7 +101,8 @@ internal static class RemainingPgs
         var hint = CodeOf(pgs[0]) switch
         {
             _ when silent.Count > 0 => $"The manager has no report from {Wording.Osds(silent)}.",
-            "PG_DAMAGED" => $"'rados list-inconsistent-obj {pgs[0].Id}' shows the damaged copies.",
+            "PG_DAMAGED" => $"The available cluster log does not name the damaged copy of {pgs[0].Id} among {Wording.Osds(pgs[0].Osds)}. "
+                + $"'rados list-inconsistent-obj {pgs[0].Id}' does, and 'ceph pg deep-scrub {pgs[0].Id}' logs it again.",
             "PG_BACKFILL_FULL" or "PG_RECOVERY_FULL" => "The OSDs seem to have room now, and Ceph retries every 30 seconds.",
             _ => $"'ceph pg {pgs[0].Id} query' shows what a PG waits for.",
         };

@@ -89,11 +89,10 @@ internal static class SilentOsds
     private static Finding Describe(PgSurvey survey, List<int> silent, string evidence)
     {
         var ids = silent.ToHashSet();
-        var troubled = survey.Pgs.ToDictionary(static pg => pg.Placement);
         var impact = new Impact();
         foreach (var pg in survey.Model.Pgs.Where(pg => pg.Acting.Concat(pg.Up).Any(ids.Contains)))
         {
-            impact.Add(troubled.GetValueOrDefault(pg) ?? new TroubledPg(pg, PgStates.Active, survey.IsUp), Harm.BlockedIo);
+            impact.Add(survey.Find(pg), Harm.BlockedIo);
         }
 
         var cause = $"{Wording.Osds(ids)} {Wording.Is(ids.Count)} marked up, but {Wording.Has(ids.Count)} stopped reporting.";

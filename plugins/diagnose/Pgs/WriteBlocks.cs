@@ -10,7 +10,6 @@ internal static class WriteBlocks
     public static async Task FindAsync(PgSurvey survey)
     {
         FindPause(survey);
-        FullOsds.FindFull(survey);
         foreach (var pool in survey.Map.Pools.Where(static pool => pool.Text("flags_names").Split(',').Contains("full_quota")))
         {
             var df = survey.HasStatistics ? await survey.Cluster.GetAsync("df") : default;

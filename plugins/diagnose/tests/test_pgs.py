@@ -329,15 +329,15 @@ osd_heartbeat_interval = 1
         osd = self.cluster.pgs()[0]["acting"][0]
         self.resize(osd, 40 * MIB / 0.951)
         finding = self.expect(("OSD_FULL", f"osd.{osd}"))
-        self.assertIn("Other OSDs have room", finding["advice"])
+        self.assertIn("move 1 PG to OSDs that have room", finding["advice"])
         self.fix(finding)
-        self.expect(("OSD_NEARLY_FULL", f"osd.{osd}"))
+        self.expect_no_fault()
 
     def test_backfill_target_that_is_too_small(self):
-        self.cluster.ceph("osd crush reweight osd.2 0", "osd out 3")
+        self.cluster.ceph("osd crush reweight osd.2 0", "osd crush reweight osd.3 0")
         self.cluster.create_pool("p", pgs=1, size=2, objects=40, object_size=MIB)
         self.resize(2, 40 * MIB / 0.92)
-        self.cluster.ceph("osd crush reweight osd.2 0.001", "osd out 1")
+        self.cluster.ceph("osd crush reweight osd.2 0.001", "osd crush reweight osd.1 0")
         self.fix(self.expect(("BACKFILL_TARGET_FULL", "osd.2")))
         self.cluster.wait_until_clean()
         self.expect(("OSD_NEARLY_FULL", "osd.2"))

@@ -1,0 +1,94 @@
+using MgrPlatform.Plugins.Diagnose.Pgs;
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Diagnose.Remedies;
+
+/// <summary>Names the causes of unplaced PGs and full OSDs by what cures them, and finds the commands that help.</summary>
+/// <param name="Repair">What must be undone, in addition to starting the OSDs that are down and in.</param>
+/// <param name="Commands">What helps if the OSDs that are down and out stay down.</param>
+/// <param name="Rebuild">What helps if all OSDs that are down stay down.</param>
+internal sealed record PlacementRemedies(Remedy Repair, Remedy Commands, Remedy Rebuild)
+{
+    public static async Task<PlacementRemedies> FindAsync(PgSurvey survey, DownOsds down)
+    {
+        var stranded = down.Groups.SelectMany(static group => group.Stranded).Select(static pg => pg.Placement);
+        var search = new RemedySearch(survey, [.. stranded]);
+        var general = Change.ListGeneral(survey).ToList();
+        var undoing = await ListUndoingAsync(survey, search);
+        var commands = general.Concat(undoing).Where(static change => change.Kind != ChangeKind.Start).ToList();
+        var stillIn = down.Groups.SelectMany(group => group.Osds.Where(static osd => osd.IsIn).Select(osd => (osd, group)))
+            .ToLookup(entry => down.MayMarkOut(entry.group), static entry => entry.osd);
+        Change expected = new(ChangeKind.Start, [.. stillIn[false]]);
+        Change[] starts = [expected, new(ChangeKind.Start, [.. stillIn[true]])];
+
+        // Flags have their own finding, and would hide what the other changes achieve.
+        var repair = await search.FindAsync(
+            [.. starts, .. general.Where(static change => change.Kind == ChangeKind.UnsetFlag)],
+            undoing.Concat(general.Where(static change => change.Kind == ChangeKind.RestoreRatios)),
+            static forecast => forecast.Unmapped);
+        var withStarts = await search.FindAsync(starts, commands, static forecast => forecast.Overfilled);
+        var outs = Split(survey, ChangeKind.MarkOut, stillIn[true]).Concat(commands.Where(static one => one.Kind != ChangeKind.RaiseRatio));
+        var rebuild = stillIn.Contains(true) ? await search.FindAsync([expected], outs, static one => one.Overfilled) : withStarts;
+        var remedies = new PlacementRemedies(repair, withStarts, rebuild);
+        foreach (var changes in repair.Changes.Where(static change => change.Osds.Count > 0).GroupBy(static change => change.Kind))
+        {
+            var without = await search.ForecastAsync([.. repair.After.Changes.Except(changes)]);
+            remedies.Blame(survey, down, changes, repair with { Before = without });
+        }
+
+        return remedies;
+    }
+
+    /// <summary>Only for the OSDs that would get a PG with damage at their full weight.</summary>
+    private static async Task<List<Change>> ListUndoingAsync(PgSurvey survey, RemedySearch search)
+    {
+        var damaged = (await search.ForecastAsync([])).Pgs.Where(static pg => pg.Value != default).Select(static pg => pg.Key).ToList();
+        var reduced = survey.Model.Osds.Values.Where(osd => damaged.Count > 0 && osd.Reweight < 1).ToList();
+        var restored = await search.ForecastAsync([new Change(ChangeKind.ResetReweight, reduced)]);
+        var useful = damaged.SelectMany(pg => restored.MappingOf(pg).Except(pg.Mapped)).ToHashSet();
+        var hosts = useful.Select(survey.HostOf).ToHashSet();
+        var outside = reduced.Where(osd => !osd.IsIn && hosts.Contains(survey.HostOf(osd.Id))).ToLookup(static osd => osd.IsUp);
+        return
+        [
+            .. Split(survey, ChangeKind.Start, outside[false]),
+            .. Split(survey, ChangeKind.MarkIn, outside[true]),
+            .. Split(survey, ChangeKind.ResetReweight, reduced.Where(osd => osd is { IsIn: true, IsUp: true } && useful.Contains(osd.Id))),
+        ];
+    }
+
+    /// <summary>One change for each host. A forecast takes time in proportion to the PGs, so large clusters get fewer changes.</summary>
+    private static IEnumerable<Change> Split(PgSurvey survey, ChangeKind kind, IEnumerable<PlacementOsd> osds)
+    {
+        var limit = Math.Clamp(70_000 / Math.Max(1, survey.Model.Pgs.Count), 1, 6);
+        return osds.GroupBy(osd => survey.HostOf(osd.Id))
+            .Index()
+            .GroupBy(host => host.Index % limit, static host => host.Item)
+            .Select(hosts => new Change(kind, [.. hosts.SelectMany(static host => host)]));
+    }
+
+    private void Blame(PgSurvey survey, DownOsds down, IGrouping<ChangeKind, Change> changes, Remedy cure)
+    {
+        var osds = changes.SelectMany(static change => change.Osds).ToList();
+        var ids = osds.ConvertAll(static osd => osd.Id);
+        var impacts = changes.Key == ChangeKind.Start ? down.ImpactsOf(ids).ToList() : [new Impact()];
+        impacts.ForEach(impact => impact.AddCured(cure));
+        if (changes.Key == ChangeKind.Start)
+        {
+            return;
+        }
+
+        var noin = survey.Map.FlagsOn(osds, "noin") is [_, ..] flags ? $", and {Wording.List(flags)} keeps Ceph from changing that" : "";
+        var (id, cause) = changes.Key == ChangeKind.MarkIn
+            ? ("OSD_OUT", $"{Wording.Osds(ids)} {Wording.Is(ids.Count)} up but marked out{noin}.")
+            : ("OSD_REWEIGHTED", $"The reweight of {Wording.Osds(ids)} rejects PGs that have no other place.");
+        var isUsable = Commands.Changes.Intersect(changes).Any();
+        survey.Add(impacts[0].ToFinding(id, Wording.OsdSubject(ids), cause) with
+        {
+            Evidence = [cure.DescribeSpace(cure.Before) ?? Remedy.NoPlace],
+            Advice = isUsable
+                ? $"Add other OSDs to take over, or {Commands.Action}. {Commands.Result}"
+                : $"Add or restore other OSDs before you {cure.Action}. {Commands.Shortage}",
+            Fix = isUsable ? Commands.Fix : null,
+        });
+    }
+}

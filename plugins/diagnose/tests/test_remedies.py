@@ -1,0 +1,47 @@
+"""The remedies for recorded placement incidents."""
+
+import json
+import os
+import subprocess
+import unittest
+
+from staging import MGRP, ROOT
+
+
+@unittest.skipUnless(MGRP, "MGRP does not name the executable")
+class RemedyTests(unittest.TestCase):
+    def diagnose(self, name, first_id, first_subject):
+        module = ["--module", os.environ["DIAGNOSE"]] if "DIAGNOSE" in os.environ else []
+        command = [MGRP, "run", *module, "--from", ROOT / f"tests/assets/remedies/{name}.snapshot", "diagnose", "pgs", "-f", "json"]
+        findings = json.loads(subprocess.run(command, capture_output=True, check=True, timeout=120).stdout)["findings"]
+        self.assertEqual((first_id, first_subject), (findings[0]["id"], findings[0]["subject"]))
+        return findings
+
+    def test_a_dead_disk_comes_before_the_neighbor_that_it_fills(self):
+        dead, full, *_ = findings = self.diagnose("dead-disk-fills-neighbor", "OSD_DOWN", "osd.2")
+        self.assertIn("'ceph osd in 2'", dead["advice"])
+        self.assertIn("space is missing in h0", full["advice"])
+        self.assertFalse([finding for finding in findings if finding["fix"] or "rebalance" in finding["advice"]])
+
+    def test_a_destroyed_osd_is_replaced_and_not_started(self):
+        advice = self.diagnose("destroyed-disk", "OSD_DOWN", "osd.0")[0]["advice"]
+        self.assertIn("Replace the destroyed osd.0", advice)
+        self.assertNotIn("Start", advice)
+
+    def test_a_full_osd_gives_a_shard_to_one_that_has_room(self):
+        self.assertEqual("ceph osd pg-upmap-items 4.6 0 1", self.diagnose("full-osd", "OSD_FULL", "osd.0")[0]["fix"])
+
+    def test_the_ratio_is_raised_if_no_shard_can_move(self):
+        self.assertEqual("ceph osd set-full-ratio 0.96", self.diagnose("full-host", "OSD_FULL", "osd.2,osd.3")[0]["fix"])
+
+    def test_a_reweight_is_not_blamed_if_marking_an_osd_in_is_enough(self):
+        self.assertEqual(["ceph osd in 1"], [finding["fix"] for finding in self.diagnose("reweight-and-out", "OSD_OUT", "osd.1")])
+
+    def test_osds_with_the_only_copies_are_not_marked_out(self):
+        findings = self.diagnose("only-copies-down", "OSD_DOWN", "h0")
+        self.assertEqual([None, None], [finding["fix"] for finding in findings])
+        self.assertIn("its log shows why", findings[0]["advice"])
+
+    def test_changes_that_help_only_together_are_one_command(self):
+        fix = self.diagnose("dead-disk-and-norecover", "OSD_DOWN", "osd.5")[0]["fix"]
+        self.assertRegex(fix, r"^(ceph osd pg-upmap-items [^&]+&& ){3}ceph osd unset norecover$")

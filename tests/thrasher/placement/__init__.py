@@ -1,0 +1,1 @@
+"""Applies the remedies that `diagnose` prints for placement incidents."""
