@@ -14,7 +14,7 @@ public static class SiblingProgram
     /// <summary>The executable that runs a command line, as <see cref="ProgramName.AsSubcommand"/> returns it.</summary>
     public static string For(string[] args) => args switch
     {
-        ["module", "new", ..] or [ProgramName.Tool, ..] => Host, // They use Handlebars. The launcher runs other ceph commands itself.
+        [ProgramName.Tool, ..] => Host, // It uses Handlebars. The launcher runs other ceph commands itself.
         ["mon", "run", ..] or [ProgramName.Monitor, ..] => Monitor,
         _ => Native,
     };

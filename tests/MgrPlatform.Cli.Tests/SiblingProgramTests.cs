@@ -16,7 +16,7 @@ public sealed class SiblingProgramTests
     [InlineData("sidecar", "mgrp-native")]
     [InlineData("dev", "mgrp-native")]
     [InlineData("module check hello", "mgrp-native")]
-    [InlineData("module new hello", "mgrp-host")]
+    [InlineData("module new hello", "mgrp-native")]
     [InlineData("ceph -f template={{fsid}} status", "mgrp-host")]
     public void The_launcher_chooses_the_executable(string line, string expected) =>
         Assert.Equal(expected, SiblingProgram.For(line.Split(' ')));

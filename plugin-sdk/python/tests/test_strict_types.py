@@ -20,7 +20,7 @@ def sources() -> Iterator[tuple[str, str]]:
     for page in [ROOT / "README.md", *sorted(ROOT.glob("docs/module-authors/*.md"))]:
         for code in SAVED_FILE.findall(page.read_text(encoding="utf-8")):
             yield page.stem, code
-    for template in sorted(TEMPLATES.glob("*.py.hbs")):
+    for template in sorted(TEMPLATES.glob("*.py.sbn")):
         yield "template", template.read_text(encoding="utf-8").replace("{{name}}", "hello")
 
 

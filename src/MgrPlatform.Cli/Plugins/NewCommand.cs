@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Runtime.CompilerServices;
 using MgrPlatform.Cli.Scaffold;
 using MgrPlatform.Commands;
 
@@ -30,11 +29,6 @@ internal static class NewCommand
 
     private static int Run(string name, string language, string directory, TextWriter output)
     {
-        if (!RuntimeFeature.IsDynamicCodeSupported)
-        {
-            return SiblingProgram.Exec(SiblingProgram.Host, Environment.GetCommandLineArgs()[1..]); // Handlebars needs the JIT.
-        }
-
         if (name.Contains(Path.DirectorySeparatorChar, StringComparison.Ordinal))
         {
             throw new CommandLineException($"'{name}' is a path; give only the module's name, and use --dir for its location");

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using HandlebarsDotNet;
+using Scriban;
+using Scriban.Runtime;
 
 namespace MgrPlatform.Cli.Scaffold;
 
@@ -92,8 +93,8 @@ internal static partial class PluginScaffold
     private static ImmutableArray<string> WriteFiles(string folder, string name, string language, string sdk)
     {
         var className = Pascal(name);
-        var model = new Dictionary<string, object> { ["name"] = name, ["class"] = className };
-        var handlebars = Handlebars.Create(new HandlebarsConfiguration { NoEscape = true });
+        var context = new TemplateContext { StrictVariables = true };
+        context.PushGlobal(new ScriptObject { ["name"] = name, ["class"] = className });
         var written = ImmutableArray.CreateBuilder<string>();
         foreach (var (resource, path) in Templates(language == "csharp" ? "dotnet" : language))
         {
@@ -101,7 +102,7 @@ internal static partial class PluginScaffold
                 .Replace("__class__", className, StringComparison.Ordinal);
             var file = Path.Combine(folder, relative);
             CreateFolder(Path.GetDirectoryName(file)!);
-            File.WriteAllText(file, handlebars.Compile(Read(resource))(model));
+            File.WriteAllText(file, Template.Parse(Read(resource), resource).Render(context));
             File.SetUnixFileMode(file, FileMode); // The host refuses what a group may write, and the umask may allow that.
             written.Add(relative);
         }
@@ -125,7 +126,7 @@ internal static partial class PluginScaffold
         from resource in typeof(PluginScaffold).Assembly.GetManifestResourceNames()
         from root in new[] { $"template/{language}/", "template/every/" }
         where resource.StartsWith(root, StringComparison.Ordinal)
-        select (resource, resource[root.Length..].Replace(".hbs", "", StringComparison.Ordinal));
+        select (resource, resource[root.Length..].Replace(".sbn", "", StringComparison.Ordinal));
 
     private static string Read(string resource)
     {

@@ -75,9 +75,10 @@ public sealed class GeneratedPluginTests
     {
         PluginScaffold.Write(_folder, "dotnet", SdkDirectory.Of("dotnet"));
 
-        var run = await ToolRun.RunAsync(_folder, "dotnet", "build", "tests", "-v", "q", "--nologo");
+        var run = await ToolRun.RunAsync(_folder, "dotnet", "build");
 
         Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains(".Tests.dll", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,10 +87,10 @@ public sealed class GeneratedPluginTests
     {
         PluginScaffold.Write(_folder, "dotnet", SdkDirectory.Of("dotnet"));
 
-        var run = await ToolRun.RunAsync(_folder, "dotnet", "run", "--project", "tests");
+        var run = await ToolRun.RunAsync(_folder, "dotnet", "test");
 
         Assert.True(run.ExitCode == 0, run.Everything);
-        Assert.Contains("Total: 2, Errors: 0, Failed: 0", run.Output, StringComparison.Ordinal);
+        Assert.Matches("Failed: +0, Passed: +2,", run.Output);
     }
 
     private void ChangeGreeting(string file) => File.WriteAllText(
