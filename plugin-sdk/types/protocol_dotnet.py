@@ -76,7 +76,7 @@ def entry(member: Member) -> str:
     elif member.value.get("format") == "base64":
         value = f"Convert.ToBase64String({value}.Span)"
     elif member.value["type"] in ("array", "object"):
-        value = f"Hosting.PlainJson.From({value})"
+        value = f"Hosting.ProtocolJson.From({value})"
     return f'["{member.key}"] = {value},'
 
 

@@ -1,5 +1,8 @@
+using System.ComponentModel.DataAnnotations;
 using MgrPlatform.PluginSdk.Documents;
 using MgrPlatform.PluginSdk.Testing;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -26,9 +29,11 @@ public sealed class GuideTests : IDisposable
 
         Assert.Equal(4096, host.Metric("largest_bytes"));
         Assert.Equal("rbd", (string?)(await host.TableAsync("pool sizes"))[0]["pool"]);
+        Assert.Equal("""{"stored":4096}""", (await host.RequestAsync("GET", "/pools/rbd")).Text);
+        Assert.Equal(404, (await host.RequestAsync("GET", "/pools/other")).Status);
     }
 
-    private sealed class PoolSizes : MgrModule
+    private sealed class PoolSizes(ILogger<PoolSizes> logger) : MgrModule
     {
         private readonly GaugeMetric _largest = new("largest_bytes", "Size of the largest pool");
 
@@ -39,11 +44,20 @@ public sealed class GuideTests : IDisposable
                 .Text("pool", pool => pool.Name)
                 .Bytes("stored", pool => pool.Stats.Stored);
 
+        [ModuleRoute("GET", "/pools/{name}")]
+        public async Task<IResult> FindAsync([MaxLength(128)] string name, CancellationToken ct)
+        {
+            var df = await Host.GetAsync<DfDocument>(ct);
+            var pool = df.Pools.FirstOrDefault(pool => pool.Name == name);
+            return pool is null ? Results.NotFound() : Results.Ok(new { pool.Stats.Stored });
+        }
+
         [Schedule(Every = "5m")]
         public async Task SampleAsync(CancellationToken ct)
         {
             var df = await Host.GetAsync<DfDocument>(ct);
             _largest.Set(df.Pools.Select(pool => pool.Stats.Stored).DefaultIfEmpty().Max());
+            logger.LogDebug("Sampled the pools");
         }
     }
 }

@@ -27,10 +27,10 @@ public sealed class RouteTests
     [InlineData("\uFEFF{\"text\": \"hi\",\r\n\"keep_days\": 3}", 201, "hi for 3")]
     [InlineData("", 400, "not the expected JSON")]
     [InlineData("null", 400, "it is null")]
-    [InlineData("[]", 400, "$ is not a valid Note")]
-    [InlineData("{}", 400, "$.text is missing")]
-    [InlineData("""{"text": null}""", 400, "$.text is missing")]
-    [InlineData("""{"text": "hi", "keep_days": 1e99}""", 400, "$.keep_days is not a valid Int32")]
+    [InlineData("[]", 400, "Note. Path: $ |")]
+    [InlineData("{}", 400, "missing required properties including: 'text'")]
+    [InlineData("""{"text": null}""", 400, "Path: $.text |")]
+    [InlineData("""{"text": "hi", "keep_days": 1e99}""", 400, "Path: $.keep_days |")]
     public async Task A_body_that_does_not_fit_its_type_gets_status_400(string body, int status, string text)
     {
         await using var host = await TestHost.StartAsync<Served>();

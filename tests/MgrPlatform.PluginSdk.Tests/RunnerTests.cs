@@ -37,6 +37,30 @@ public sealed class RunnerTests
     }
 
     [Fact]
+    public async Task A_module_without_services_results_or_validation_does_not_load_their_assemblies()
+    {
+        // Like a built plugin, the folder has no copy of the SDK, whose references the loader would load at once.
+        var folder = Directory.CreateTempSubdirectory("mgrp-plugin-");
+        foreach (var file in new DirectoryInfo(Folder).GetFiles("*.dll").Where(static file => file.Name != "MgrPlatform.PluginSdk.dll"))
+        {
+            file.CopyTo(Path.Combine(folder.FullName, file.Name));
+        }
+
+        await using var child = await ChildRunner.StartAsync(folder.FullName);
+        await child.AskAsync("initialize", Initialize());
+        var dug = await child.AskAsync("command", Command("dig", new() { ["depth"] = "very_deep", ["now"] = true }));
+        folder.Delete(recursive: true);
+        Assert.Equal(0, dug.GetProperty("result").GetProperty("retval").GetInt32());
+
+        var loaded = File.ReadLines($"/proc/{child.Process.Id}/maps").Select(static line => line.Split('/')[^1]).Distinct();
+
+        string[] optional = ["Microsoft.Extensions.", "Microsoft.AspNetCore.", "System.ComponentModel.Annotations"];
+        Assert.Equal(
+            ["Microsoft.Extensions.Logging.Abstractions.dll"],
+            loaded.Where(file => optional.Any(prefix => file.StartsWith(prefix, StringComparison.Ordinal))));
+    }
+
+    [Fact]
     public async Task A_request_that_is_nested_too_deeply_gets_an_error_response()
     {
         await using var child = await StartedAsync();

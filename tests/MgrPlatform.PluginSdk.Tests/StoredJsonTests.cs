@@ -43,10 +43,10 @@ public sealed class StoredJsonTests
 
     [Theory]
     [InlineData("not json", "cannot read the stored key 'state'")]
-    [InlineData("""{"entries": [{"name": 5}]}""", "$.entries[0].name is not a valid String")]
-    [InlineData("""{"entries": null}""", "$.entries is not a valid List")]
-    [InlineData("""{"osds": {"x": []}}""", "$.osds is not a valid")]
-    [InlineData("""{"pause": {}}""", "$.pause is not a valid TimeSpan")]
+    [InlineData("""{"entries": [{"name": 5}]}""", "Path: $.entries[0].name |")]
+    [InlineData("""{"entries": null}""", "Path: $.entries |")]
+    [InlineData("""{"osds": {"x": []}}""", "Path: $.osds.x |")]
+    [InlineData("""{"pause": {}}""", "TimeSpan. Path: $.pause |")]
     public async Task A_stored_value_of_another_shape_is_reported_with_its_place(string stored, string message)
     {
         await using var host = await TestHost.StartAsync<Empty>(setup => setup.Store["state"] = stored);
@@ -54,6 +54,60 @@ public sealed class StoredJsonTests
         var error = Assert.ThrowsAny<JsonException>(() => host.Module.Host.Store.GetJson<State>("state"));
 
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_derived_type_keeps_its_type_and_its_fields()
+    {
+        await using var host = await TestHost.StartAsync<Empty>(setup => setup.Store["unknown"] = """{"$type": "other", "id": 1}""");
+        var store = host.Module.Host.Store;
+        var drain = new Drain(1, "node1", new TimeOnly(1, 2, 3));
+
+        await store.SetJsonAsync("one", drain, TestContext.Current.CancellationToken);
+        await store.SetJsonAsync("plan", new Plan(drain, [new Step(2), drain]), TestContext.Current.CancellationToken);
+
+        Assert.Equal(drain, store.GetJson<Step>("one"));
+        Assert.Equal(drain, store.GetJson<Drain>("one"));
+        Assert.Equal(drain, store.GetJson<Plan>("plan")!.First);
+        Assert.Equal([new Step(2), drain], store.GetJson<Plan>("plan")!.Rest);
+        Assert.Throws<JsonException>(() => store.GetJson<Step>("unknown"));
+    }
+
+    [Theory]
+    [InlineData("{}", """{"name":"none","undo":null}""")]
+    [InlineData("""{"name":null,"note":"a","undo":[1,2],"newKey":[1]}""", """{"note":"a","name":"none","undo":[1,2],"newKey":[1]}""")]
+    public async Task Defaults_and_the_attributes_of_System_Text_Json_apply(string stored, string rewritten)
+    {
+        await using var host = await TestHost.StartAsync<Empty>(setup => setup.Store["key"] = stored);
+        var store = host.Module.Host.Store;
+
+        await store.SetJsonAsync("key", store.GetJson<Annotated>("key"), TestContext.Current.CancellationToken);
+
+        Assert.Equal(rewritten, store.Get("key"));
+    }
+
+    [Fact]
+    public async Task A_value_that_contains_itself_is_refused()
+    {
+        await using var host = await TestHost.StartAsync<Empty>();
+        List<object> list = [];
+        list.Add(list);
+
+        await Assert.ThrowsAsync<JsonException>(() => host.Module.Host.Store.SetJsonAsync("key", list, CancellationToken.None));
+    }
+
+    [JsonDerivedType(typeof(Drain), "drain")]
+    private record Step(int Id);
+
+    private sealed record Drain(int Id, string Host, TimeOnly At) : Step(Id);
+
+    private sealed record Plan(Step First, IReadOnlyList<Step> Rest);
+
+    private sealed record Annotated(
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Note, string Name = "none", Stack<int>? Undo = null)
+    {
+        [JsonExtensionData]
+        public Dictionary<string, JsonElement>? Unknown { get; set; }
     }
 
     private sealed record Entry(string Name, ulong Bytes, Speed Speed, DateTimeOffset Time, int? Limit = 5);

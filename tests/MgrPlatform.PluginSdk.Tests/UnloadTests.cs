@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using System.Runtime.Loader;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Runner;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -35,9 +35,9 @@ public sealed class UnloadTests
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static async Task<WeakReference> UseAsync()
     {
-        var context = new AssemblyLoadContext("module", isCollectible: true);
+        var code = new PluginCode(typeof(Sample).Assembly.Location, isUnloadable: true);
         var channel = new Channel();
-        await using (var instance = ModuleInstance.Create(Load(context), channel))
+        await using (var instance = ModuleInstance.Create(code.Assembly, channel))
         {
             var declared = await AskAsync(instance, "initialize", """{"module": "sample", "mgr_id": "x", "options": {}, "store": {}}""");
             Assert.NotEmpty(declared["commands"]!.AsArray());
@@ -58,14 +58,16 @@ public sealed class UnloadTests
             await AskAsync(instance, "shutdown", """{"deadline_ms": 5000}""");
         }
 
-        context.Unload();
-        return new WeakReference(context);
-    }
+        var withServices = code.Assembly.GetType(typeof(ConventionTests.Shop).FullName!)!;
+        await using (var instance = ModuleInstance.Create(withServices, channel, TimeProvider.System))
+        {
+            await AskAsync(instance, "initialize", """{"module": "shop"}""");
+            var created = await AskAsync(instance, "route", """{"method": "POST", "route": "/orders", "body": "{\"lines\": []}"}""");
+            var listed = await AskAsync(instance, "command", """{"cmd": {"prefix": "lines", "count": 2}}""");
+            Assert.Equal((201, 0), ((int)created["status"]!, (int)listed["retval"]!));
+        }
 
-    private static System.Reflection.Assembly Load(AssemblyLoadContext context)
-    {
-        using var code = new MemoryStream(File.ReadAllBytes(typeof(Sample).Assembly.Location));
-        return context.LoadFromStream(code);
+        return code.Unload();
     }
 
     private static async Task<JsonObject> AskAsync(ModuleInstance instance, string method, string parameters)

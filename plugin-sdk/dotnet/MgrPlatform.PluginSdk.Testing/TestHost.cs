@@ -7,5 +7,5 @@ public static class TestHost
     /// <param name="setup">Describes the cluster and the stored settings that it finds.</param>
     /// <exception cref="ModuleCallException">The module failed to load.</exception>
     public static Task<TestHost<TModule>> StartAsync<TModule>(Action<TestHostSetup>? setup = null)
-        where TModule : MgrModule, new() => TestHost<TModule>.StartAsync(setup);
+        where TModule : MgrModule => TestHost<TModule>.StartAsync(setup);
 }

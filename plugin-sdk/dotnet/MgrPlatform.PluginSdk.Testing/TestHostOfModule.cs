@@ -7,7 +7,7 @@ namespace MgrPlatform.PluginSdk.Testing;
 
 /// <summary>An in-memory manager that runs one module and records what it does.</summary>
 public sealed class TestHost<TModule> : IAsyncDisposable
-    where TModule : MgrModule, new()
+    where TModule : MgrModule
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
@@ -293,6 +293,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
         }
 
         var instance = ModuleInstance.Create(typeof(TModule), host, setup.Time);
+        instance.ServiceOverrides = setup.ConfigureServices;
         host.Push = (method, parameters) => instance.HandleNotification(method, JsonElement.Parse(parameters.ToJsonString()));
         var data = Directory.CreateTempSubdirectory("mgrp-test-");
         host.DataDirectory = data.FullName;

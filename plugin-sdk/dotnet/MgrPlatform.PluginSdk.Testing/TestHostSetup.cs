@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace MgrPlatform.PluginSdk.Testing;
 
@@ -62,4 +63,7 @@ public sealed class TestHostSetup
 
     /// <summary>The clock that the module sees. The default is a <see cref="ManualTimeProvider"/> if the module has a schedule.</summary>
     public TimeProvider Time { get; set; } = TimeProvider.System;
+
+    /// <summary>Replaces services of the module's constructor with fakes. It runs after the module's own registrations.</summary>
+    public Action<IServiceCollection>? ConfigureServices { get; set; }
 }

@@ -55,7 +55,7 @@ internal sealed class TestMetrics
         }
 
         return metric["labels"]!.AsArray().Count == labels.Length
-            ? _series.GetValueOrDefault(Key(name, PlainJson.From(labels)!))
+            ? _series.GetValueOrDefault(Key(name, ProtocolJson.From(labels)!))
             : throw new ArgumentException($"the metric '{name}' has the labels {metric["labels"]!.ToJsonString()}", nameof(labels));
     }
 

@@ -35,7 +35,7 @@ internal sealed class TestRoutes
             null => (null, []),
             byte[] raw => ("application/octet-stream", raw),
             string text => ("text/plain", Encoding.UTF8.GetBytes(text)),
-            _ => ((string?)"application/json", Encoding.UTF8.GetBytes(ResultText.Format(PlainJson.From(body), "json"))),
+            _ => ((string?)"application/json", Encoding.UTF8.GetBytes(ResultText.Format(ModuleJson.From(body), "json"))),
         };
         return new RouteCall(module, method, parts[0])
         {

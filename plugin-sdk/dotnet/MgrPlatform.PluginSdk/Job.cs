@@ -45,6 +45,6 @@ public sealed class Job
     /// <returns>A new copy of the state.</returns>
     /// <exception cref="JsonException">The job has no state, or it does not fit the type.</exception>
     public T GetState<T>() => Replies.Member(_json, "state") is { } state
-        ? PlainJsonReader.Read<T>(state.GetRawText())!
+        ? ModuleJson.ReadStored<T>(state.GetRawText())!
         : throw new JsonException($"the job '{Name}' has no state");
 }

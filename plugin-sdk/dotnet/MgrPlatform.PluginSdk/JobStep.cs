@@ -12,7 +12,7 @@ public sealed class JobStep
     {
         ["result"] = result,
         ["message"] = message,
-        ["state"] = PlainJson.From(state),
+        ["state"] = ModuleJson.From(state),
         ["progress"] = double.IsFinite(progress ?? 0) ? progress : null,
         ["after_s"] = after?.TotalSeconds,
     };

@@ -6,6 +6,8 @@ namespace MgrPlatform.PluginSdk;
 /// <summary>
 /// The base class of a module. Derive one public class from it, and mark its commands with <see cref="ModuleCommandAttribute"/>. The
 /// constructor must not start any work, because the old code is still active during a reload.
+/// <para>The constructor can take <see cref="ModuleHost"/>, <c>ILogger&lt;T&gt;</c>, <c>TimeProvider</c>, and the services that the class
+/// registers in <c>public static void ConfigureServices(IServiceCollection services)</c>. They are disposed when the run ends.</para>
 /// <para>A module can create a named culture such as <c>en-US</c>. The runtime has no ICU data, so every culture formats values like the
 /// invariant culture.</para>
 /// </summary>
@@ -121,5 +123,5 @@ public abstract class MgrModule
     }
 
     private static InvalidOperationException NotYet(string what) =>
-        new($"{what} is not available in the constructor; use it from ServeAsync, a command or any other method that the manager calls");
+        new($"{what} is not available in the constructor; take a ModuleHost or an ILogger as a parameter, or use it from ServeAsync");
 }

@@ -49,6 +49,8 @@ public sealed class ModuleHost
     /// <summary>The module's jobs.</summary>
     public ModuleJobs Jobs { get; }
 
+    internal ReplyLimit ReplyLimit { get; init; } = new();
+
     internal TaggedCommands TaggedCommands { get; } = new();
 
     /// <summary>Reads a document of the cluster, such as <c>osd_map</c>. An unchanged document is returned from a cache.</summary>

@@ -20,7 +20,7 @@ public sealed class ModuleJobs
     /// <exception cref="ModuleCallException">A job with this name and key has not finished (-16).</exception>
     public async Task StartAsync(string name, string? key, string? title, object? state, CancellationToken cancellationToken)
     {
-        var parameters = new JsonObject { ["name"] = name, ["key"] = key, ["title"] = title, ["state"] = PlainJson.From(state) };
+        var parameters = new JsonObject { ["name"] = name, ["key"] = key, ["title"] = title, ["state"] = ModuleJson.From(state) };
         await _channel.CallAsync("start_job", CallTrigger.AddTo(parameters), cancellationToken).ConfigureAwait(false);
     }
 

@@ -6,7 +6,7 @@ namespace MgrPlatform.PluginSdk;
 /// of its snake_case name. A missing or invalid value gives status 400. The method can also take a <see cref="RouteRequest"/> and a
 /// <see cref="CancellationToken"/>.</para>
 /// <para>It returns an object (JSON), a <see cref="ResultTable"/> (a JSON list of rows), a string, a byte array, nothing or null (204),
-/// or a <see cref="RouteResponse"/>.</para>
+/// an <c>IAsyncEnumerable</c> (a JSON list), an <c>IResult</c> of ASP.NET Core, or a <see cref="RouteResponse"/>.</para>
 /// <para>A <see cref="CommandException"/> becomes <c>{"error": MESSAGE}</c>, so one method can be both a command and a route. Its
 /// <see cref="ErrorCode"/> determines the status:</para>
 /// <list type="bullet">

@@ -48,7 +48,7 @@ public sealed class ModuleStore
     {
         try
         {
-            return Get(key) is { } json ? PlainJsonReader.Read<T>(json) : default;
+            return Get(key) is { } json ? ModuleJson.ReadStored<T>(json) : default;
         }
         catch (JsonException error)
         {
@@ -62,7 +62,7 @@ public sealed class ModuleStore
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>A task that completes when it is durable; a read sees it from then on.</returns>
     public Task SetJsonAsync(string key, object? value, CancellationToken cancellationToken) =>
-        WriteAsync(key, ResultText.Format(PlainJson.From(value), "json"), cancellationToken);
+        WriteAsync(key, ResultText.Format(ModuleJson.From(value), "json"), cancellationToken);
 
     /// <summary>All pairs whose keys begin with a prefix.</summary>
     /// <param name="prefix">The prefix.</param>

@@ -44,7 +44,7 @@ public sealed class RouteRequest
     /// <summary><see cref="Body"/> as UTF-8 text, without a byte order mark.</summary>
     public string Text => Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
 
-    /// <summary>Reads the body as JSON with snake_case names.</summary>
+    /// <summary>Reads the body as JSON with snake_case names, and applies its validation attributes.</summary>
     /// <typeparam name="T">A type that <see cref="ModuleStore.GetJson"/> supports.</typeparam>
     /// <returns>The value, which is never null.</returns>
     /// <exception cref="CommandException">The body is not such a value. Unless it is caught, the response has status 400.</exception>
@@ -52,9 +52,11 @@ public sealed class RouteRequest
     {
         try
         {
-            return PlainJsonReader.Read<T>(Text) ?? throw new JsonException("it is null");
+            var body = ModuleJson.Read<T>(Text) ?? throw new JsonException("it is null");
+            InputValidation.CheckBody(body);
+            return body;
         }
-        catch (JsonException error)
+        catch (Exception error) when (error is JsonException or NotSupportedException) // The latter if "$type" is missing.
         {
             throw new CommandException(ErrorCode.Invalid, $"the request's body is not the expected JSON: {error.Message}");
         }

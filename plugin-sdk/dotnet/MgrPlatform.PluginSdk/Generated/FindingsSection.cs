@@ -21,7 +21,7 @@ public sealed class FindingsSection
     internal JsonObject ToJson() => new()
     {
         ["title"] = Title,
-        ["lines"] = Hosting.PlainJson.From(Lines),
+        ["lines"] = Hosting.ProtocolJson.From(Lines),
         ["table"] = Table?.ToJson(),
         ["chart"] = Chart,
     };

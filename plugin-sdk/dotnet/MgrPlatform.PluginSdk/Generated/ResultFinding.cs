@@ -48,13 +48,13 @@ public sealed class ResultFinding
         ["text"] = Text,
         ["title"] = Title,
         ["subject"] = Subject,
-        ["evidence"] = Hosting.PlainJson.From(Evidence),
+        ["evidence"] = Hosting.ProtocolJson.From(Evidence),
         ["affects"] = Affects,
         ["advice"] = Advice,
         ["link"] = Link,
         ["fix"] = Fix,
         ["effect"] = Effect,
         ["more"] = More,
-        ["args"] = Hosting.PlainJson.From(Args),
+        ["args"] = Hosting.ProtocolJson.From(Args),
     };
 }

@@ -51,7 +51,7 @@ internal sealed class CommandTable
         ["desc"] = command.Description,
         ["perm"] = command.Permission,
         ["poll"] = command.Poll,
-        ["secret_args"] = PlainJson.From(command.SecretArguments),
+        ["secret_args"] = ProtocolJson.From(command.SecretArguments),
     };
 
     private void AddCommand(MethodInfo method, ModuleCommandAttribute command)

@@ -18,13 +18,14 @@ internal sealed class LoadedModule
     private readonly CoalescedWork _apply;
     private readonly CoalescedWork _tell;
 
-    public LoadedModule(Type type, ModuleHost host, ILogger log)
+    public LoadedModule(MgrModule module, ModuleHost host, ILogger log)
     {
+        var type = module.GetType();
         Host = host;
         _log = log;
         _apply = new CoalescedWork(TakeOptionsAsync);
         _tell = new CoalescedWork(TellAsync);
-        Module = (MgrModule)type.GetConstructor(Type.EmptyTypes)!.Invoke(BindingFlags.DoNotWrapExceptions, null, null, null);
+        Module = module;
         Module.Attach(host, log);
         _commands = new CommandTable(type);
         _options = new OptionTable(Module);
@@ -47,7 +48,7 @@ internal sealed class LoadedModule
     /// <summary>Completes when the properties have the values that were told of: what the host asks later sees the change.</summary>
     public Task OptionsApplied => _apply.Last;
 
-    public JsonObject Declare(MetricBatch metrics)
+    public JsonObject Declare(MetricBatch metrics, IEnumerable<string> warnings)
     {
         var reason = Module.AskCanRun();
         return new JsonObject
@@ -64,7 +65,7 @@ internal sealed class LoadedModule
             ["serve"] = HasServe,
             ["exports_state"] = Overrides("ExportStateAsync", typeof(CancellationToken)),
             ["imports_state"] = Overrides("ImportStateAsync", typeof(JsonNode), typeof(CancellationToken)),
-            ["warnings"] = new JsonArray(),
+            ["warnings"] = ProtocolJson.From(warnings.Concat(SignatureCheck.Warnings(Module.GetType()))),
         };
     }
 
@@ -137,7 +138,7 @@ internal sealed class LoadedModule
         await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
         var positional = Replies.Member(parameters, "args") is { ValueKind: JsonValueKind.Array } list ? JsonArray.Create(list) : null;
         var named = Replies.Member(parameters, "kwargs") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map) : null;
-        return PlainJson.From(await call.InvokeAsync(Module, positional, named ?? [], null, cancellationToken).ConfigureAwait(false));
+        return ModuleJson.From(await call.InvokeAsync(Module, positional, named ?? [], null, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>

@@ -11,10 +11,12 @@ internal sealed class MethodArgument
     private readonly ParameterInfo _parameter;
     private readonly Type? _itemType;
     private readonly Type _valueType;
+    private readonly bool _hasValidation;
 
     public MethodArgument(ParameterInfo parameter, NullabilityInfoContext nullability, Type context)
     {
         _parameter = parameter;
+        _hasValidation = FrameworkTypes.HasValidation(parameter);
         IsContext = parameter.ParameterType == context;
         Attribute = parameter.GetCustomAttribute<ArgumentAttribute>();
         Name = Attribute?.Name ?? SnakeCase.Of(parameter.Name!);
@@ -95,6 +97,14 @@ internal sealed class MethodArgument
         }
 
         return _itemType is null ? Scalar(given) : List(given, _itemType);
+    }
+
+    public void Validate(object? value, MgrModule module)
+    {
+        if (_hasValidation)
+        {
+            InputValidation.CheckArgument(value, _parameter, Name, module);
+        }
     }
 
     private Array List(JsonNode given, Type itemType)

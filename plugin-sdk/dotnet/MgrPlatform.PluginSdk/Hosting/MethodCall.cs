@@ -54,6 +54,10 @@ internal sealed class MethodCall
                 : next < (positional?.Count ?? 0) ? positional![next++]
                 : named[argument.Name];
             values[i] = argument.Value(given, context, cancellationToken);
+            if (given is not null || values[i] is null) // A default may be out of range, such as 0 for no limit.
+            {
+                argument.Validate(values[i], module);
+            }
         }
 
         if (next < (positional?.Count ?? 0))
@@ -62,7 +66,10 @@ internal sealed class MethodCall
         }
 
         var returned = _method.Invoke(_method.IsStatic ? null : module, BindingFlags.DoNotWrapExceptions, null, values, null);
-        return await UnwrapAsync(returned).ConfigureAwait(false);
+        var result = await UnwrapAsync(returned).ConfigureAwait(false);
+        return result is not null && AsyncSequence.ItemTypeOf(result.GetType()) is { } itemType
+            ? await AsyncSequence.CollectAsync(result, itemType, module.Host.ReplyLimit, cancellationToken).ConfigureAwait(false)
+            : result;
     }
 
     private static async ValueTask<object?> UnwrapAsync(object? returned)

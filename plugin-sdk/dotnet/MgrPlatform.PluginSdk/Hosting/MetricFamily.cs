@@ -43,10 +43,10 @@ internal sealed class MetricFamily
 
     public JsonObject Declaration(MetricUnit unit)
     {
-        var declaration = new JsonObject { ["name"] = Name, ["type"] = _type, ["help"] = _help, ["labels"] = PlainJson.From(_labels) };
+        var declaration = new JsonObject { ["name"] = Name, ["type"] = _type, ["help"] = _help, ["labels"] = ProtocolJson.From(_labels) };
         if (_buckets is not null)
         {
-            declaration["buckets"] = PlainJson.From(_buckets);
+            declaration["buckets"] = ProtocolJson.From(_buckets);
         }
 
         declaration["unit"] = unit == MetricUnit.None ? null : SnakeCase.Of(unit.ToString());
@@ -135,7 +135,7 @@ internal sealed class MetricFamily
                 json[series.Counts is null ? "value" : "sum"] = series.Value;
                 if (series.Counts is not null)
                 {
-                    json["counts"] = PlainJson.From(series.Counts);
+                    json["counts"] = ProtocolJson.From(series.Counts);
                 }
 
                 changed.Add(json);
@@ -145,7 +145,7 @@ internal sealed class MetricFamily
         }
     }
 
-    private JsonObject Identity(string[] labels) => new() { ["name"] = Name, ["labels"] = PlainJson.From(labels) };
+    private JsonObject Identity(string[] labels) => new() { ["name"] = Name, ["labels"] = ProtocolJson.From(labels) };
 
     private Series? Create(string[] labels)
     {

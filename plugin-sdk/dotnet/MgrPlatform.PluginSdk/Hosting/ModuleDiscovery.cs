@@ -25,9 +25,8 @@ internal static class ModuleDiscovery
             .ToList();
         return modules switch
         {
-            [var one] when one.GetConstructor(Type.EmptyTypes) is not null => one,
-            [var one] => throw new ModuleCallException(
-                -ErrorCode.Invalid, $"{one.FullName} needs a public constructor without parameters."),
+            [var one] when one.GetConstructors().Length > 0 => one,
+            [var one] => throw new ModuleCallException(-ErrorCode.Invalid, $"{one.FullName} needs a public constructor."),
             [] when types.Any(DerivesFromAnotherSdk) => throw new ModuleCallException(
                 -ErrorCode.Invalid,
                 $"{name} was loaded with its own copy of MgrPlatform.PluginSdk.dll; "

@@ -2,17 +2,19 @@ using System.ComponentModel;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
 /// <summary>
 /// The whole module side of the runner protocol for one module, over any channel. After <c>shutdown</c> and
-/// <see cref="DisposeAsync"/> nothing of it runs and nothing static knows the plugin's types.
+/// <see cref="DisposeAsync"/> nothing of it runs, and only the caches that the loader clears know the plugin's types.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ModuleInstance : IAsyncDisposable
 {
     private static readonly TimeSpan RestLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DisposalLimit = TimeSpan.FromSeconds(3);
 
     private readonly IHostChannel _channel;
     private readonly Type _type;
@@ -24,6 +26,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private readonly List<Task> _workRuns = []; // At most one for each schedule, and one step of a job.
     private ReplyLimit _replyLimit = new();
     private MetricBatch? _metrics;
+    private ModuleServices? _services;
     private LoadedModule? _loaded;
     private Task _serve = Task.CompletedTask;
     private bool _isStandby;
@@ -53,7 +56,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     }
 
     /// <summary>Creates an instance for a class that is known already.</summary>
-    /// <param name="type">A class that derives from <see cref="MgrModule"/> and has a constructor without parameters.</param>
+    /// <param name="type">A class that derives from <see cref="MgrModule"/> and has a public constructor.</param>
     /// <param name="channel">The way to the host.</param>
     /// <param name="time">The clock that the module sees.</param>
     /// <returns>The instance, waiting for <c>initialize</c>.</returns>
@@ -72,6 +75,9 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     /// <summary>Completes when the options that were told of have reached the module.</summary>
     public Task OptionsApplied => Volatile.Read(ref _loaded)?.ConfigChanges ?? Task.CompletedTask;
+
+    /// <summary>A test's changes to the module's services; see <see cref="ModuleServices"/>.</summary>
+    internal Delegate? ServiceOverrides { get; set; }
 
     /// <summary>Carries out a request of the host (section 3 of the protocol). Requests may overlap.</summary>
     /// <param name="method">Its method, such as <c>initialize</c> or <c>command</c>.</param>
@@ -178,6 +184,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             await rest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        await DisposeServicesAsync().ConfigureAwait(false);
         if (_metrics is { } metrics)
         {
             await metrics.DisposeAsync().ConfigureAwait(false);
@@ -209,11 +216,14 @@ public sealed class ModuleInstance : IAsyncDisposable
             Replies.Text(parameters, "ceph_version") ?? "",
             Replies.Text(parameters, "release") ?? "");
         var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, StoredOption.Read(parameters, "options"));
-        var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Replies.Store(parameters)), _time);
+        var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Replies.Store(parameters)), _time)
+        {
+            ReplyLimit = _replyLimit,
+        };
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
-        var loaded = new LoadedModule(_type, host, _log.Logger(identity.Module));
+        var loaded = new LoadedModule(Construct(host), host, _log.Logger(identity.Module));
         _metrics = new MetricBatch(_channel, _log.Logger(identity.Module), parameters);
-        var declarations = loaded.Declare(_metrics);
+        var declarations = loaded.Declare(_metrics, _services?.Warnings ?? []);
         lock (_gate)
         {
             _whileLoading.ForEach(change => Apply(loaded, change.Method, change.Parameters));
@@ -222,6 +232,41 @@ public sealed class ModuleInstance : IAsyncDisposable
         }
 
         return declarations;
+    }
+
+    private MgrModule Construct(ModuleHost host)
+    {
+        if (_type.GetConstructor(Type.EmptyTypes) is { } constructor)
+        {
+            return (MgrModule)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, null, null);
+        }
+
+        var services = new ModuleServices(_type, host, _log, ServiceOverrides);
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            _services = services;
+        }
+
+        return services.CreateModule();
+    }
+
+    private async Task DisposeServicesAsync()
+    {
+        if (Interlocked.Exchange(ref _services, null) is not { } services)
+        {
+            return;
+        }
+
+        try
+        {
+            // On another thread, because a Dispose method can block.
+            await Task.Run(() => services.DisposeAsync().AsTask()).WaitAsync(DisposalLimit).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            _log.Logger(_type.Name).LogWarning("The module's services were not all disposed: {Error}", Failures.Summarize(error));
+        }
     }
 
     private async ValueTask<JsonObject> ImportStateAsync(JsonElement parameters, CancellationToken cancellationToken)

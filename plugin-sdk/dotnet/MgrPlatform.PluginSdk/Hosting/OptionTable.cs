@@ -57,7 +57,7 @@ internal sealed class OptionTable
             {
                 ["name"] = name,
                 ["type"] = attribute.Type ?? ValueConversion.OptionType(type),
-                ["default"] = PlainJson.From(initial),
+                ["default"] = ModuleJson.From(initial),
                 ["desc"] = attribute.Description,
                 ["long_desc"] = attribute.LongDescription,
                 ["min"] = Bound(attribute.Min, type),

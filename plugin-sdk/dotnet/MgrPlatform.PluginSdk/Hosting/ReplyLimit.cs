@@ -16,6 +16,14 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
     public static ReplyLimit Of(JsonElement initialize) =>
         Replies.Integer(Replies.Member(initialize, "limits") ?? default, "reply_bytes") is > 0 and var bytes ? new(bytes) : new();
 
+    public void Require(long bytes)
+    {
+        if (bytes > Bytes)
+        {
+            throw new ModuleCallException(-ErrorCode.Invalid, TooLarge);
+        }
+    }
+
     public JsonObject ApplyToRoute(JsonObject response) =>
         Fits(response) ? response : throw new ModuleCallException(-ErrorCode.Invalid, TooLarge);
 

@@ -22,7 +22,7 @@ internal static class ResultText
         ResultFindings findings => CommandReply.Success() with { Findings = findings },
         string text => CommandReply.Success(text),
         Action<Utf8JsonWriter> write => CommandReply.Success(Written(write, format)),
-        _ => CommandReply.Success(Format(PlainJson.From(result), format)),
+        _ => CommandReply.Success(Format(ModuleJson.From(result), format)),
     };
 
     private static string Written(Action<Utf8JsonWriter> write, string format)

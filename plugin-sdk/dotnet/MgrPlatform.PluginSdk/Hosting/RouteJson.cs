@@ -11,7 +11,7 @@ internal static class RouteJson
         ["module"] = call.Module,
         ["method"] = call.Method,
         ["path"] = call.Path,
-        ["query"] = new JsonObject(call.Query.Select(static pair => KeyValuePair.Create(pair.Key, PlainJson.From(pair.Value)))),
+        ["query"] = new JsonObject(call.Query.Select(static pair => KeyValuePair.Create(pair.Key, ProtocolJson.From(pair.Value)))),
         ["headers"] = Headers(call.Headers),
         ["body_base64"] = Convert.ToBase64String(call.Body.Span),
         ["caller"] = call.Caller,
@@ -31,7 +31,7 @@ internal static class RouteJson
             string text => ("body", JsonValue.Create(text)),
             byte[] bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes))),
             ReadOnlyMemory<byte> bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes.Span))),
-            var value => ("json", PlainJson.From(value)),
+            var value => ("json", ModuleJson.From(value)),
         };
         var json = new JsonObject { ["status"] = response.Status, ["headers"] = Headers(response.Headers), [member] = body };
         if (response.Body is ResultFindings findings)

@@ -32,6 +32,12 @@ internal sealed class RouteTable
         try
         {
             var returned = await call.InvokeAsync(module, null, Arguments(call, request), request, cancellationToken).ConfigureAwait(false);
+            if (returned is not null && FrameworkTypes.IsHttpResult(returned.GetType()))
+            {
+                returned = await AspNetResult.ExecuteAsync(returned, request, module.Host.ReplyLimit, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
             return RouteJson.Response(returned);
         }
         catch (CommandException refused)
@@ -52,7 +58,7 @@ internal sealed class RouteTable
             }
             else if (request.Query.TryGetValue(argument.Name, out var values) && values.Length > 0)
             {
-                arguments[argument.Name] = argument.IsList ? PlainJson.From(values) : JsonValue.Create(values[0]);
+                arguments[argument.Name] = argument.IsList ? ProtocolJson.From(values) : JsonValue.Create(values[0]);
             }
         }
 

@@ -25,7 +25,7 @@ public sealed class PreviewOsd
     {
         ["size"] = Size,
         ["crush_weight"] = CrushWeight,
-        ["location"] = Hosting.PlainJson.From(Location),
+        ["location"] = Hosting.ProtocolJson.From(Location),
         ["device_class"] = DeviceClass,
         ["fixed"] = Fixed,
     };

@@ -40,7 +40,7 @@ public sealed class PreviewRequest
             ["input"] = Convert.ToBase64String(Input.Span),
             ["new_osds"] = new JsonArray([.. NewOsds.Select(static item => item.ToJson())]),
             ["host"] = Host,
-            ["variables"] = Hosting.PlainJson.From(Variables),
+            ["variables"] = Hosting.ProtocolJson.From(Variables),
             ["prompts"] = Prompts,
         }.WithoutUnset(),
     };

@@ -33,7 +33,7 @@ public sealed class ProposedFix
         ["kind"] = Kind,
         ["moves_data"] = MovesData,
         ["restores_io"] = RestoresIo,
-        ["upmaps"] = Hosting.PlainJson.From(Upmaps),
+        ["upmaps"] = Hosting.ProtocolJson.From(Upmaps),
         ["is_paced"] = IsPaced,
         ["rebuilds"] = Rebuilds,
     };

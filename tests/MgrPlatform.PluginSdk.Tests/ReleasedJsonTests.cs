@@ -1,0 +1,37 @@
+using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Testing;
+
+namespace MgrPlatform.PluginSdk.Tests;
+
+public sealed class ReleasedJsonTests
+{
+    private static readonly Dictionary<string, string> Stored = File
+        .ReadLines(TestFiles.Find("tests/assets/packages/dotnet-values-0.6.0.tsv"))
+        .Select(static line => line.Split('\t'))
+        .ToDictionary(static cells => cells[0], static cells => cells[1]);
+
+    [Fact]
+    public void Values_are_written_as_the_release_wrote_them() => Assert.All(
+        ReleasedValues.Unchanged.Concat(ReleasedValues.Replies), static pair => Assert.Equal(Stored[pair.Key], Write(pair.Value)));
+
+    [Fact]
+    public void Values_that_the_release_stored_are_read_whole() => Assert.All(
+        ReleasedValues.Unchanged.Concat(ReleasedValues.Corrected),
+        static pair => Assert.Equal(Write(pair.Value), Write(ReadLike(pair.Value, Stored[pair.Key]))));
+
+    [Theory]
+    [InlineData("date", """{"item1":"2026-01-02","item2":{"2026-03-04":1}}""")]
+    [InlineData("converters", """{"speed":"VeryFast","name":"a"}""")]
+    public void A_corrected_form_is_written_and_read(string name, string json)
+    {
+        var value = ReleasedValues.Corrected[name];
+
+        Assert.Equal(json, Write(value));
+        Assert.Equal(json, Write(ReadLike(value, json)));
+    }
+
+    private static string Write(object? value) => ResultText.Format(ModuleJson.From(value), "json");
+
+    private static object? ReadLike(object value, string json) =>
+        typeof(ModuleJson).GetMethod(nameof(ModuleJson.ReadStored))!.MakeGenericMethod(value.GetType()).Invoke(null, [json]);
+}
