@@ -4,7 +4,7 @@ import { choicesOf, press, rowsOf, section, see, submit, testPage } from './kit.
 testPage('checkup', { dev: ['--osds', '24', '--pgs', '1024'] }, async (page, dev) => {
   const findings = section(page, 'Findings');
   await see(findings, 'Select the check HDD_NO_FLASH to see 5 more.');
-  await see(page, /^SKIPPED .*MON_COUNT/);
+  await see(page, /^NOT APPLICABLE .*MON_COUNT/);
 
   await see(section(page, 'Cluster health'), 'HEALTH_OK');
   await dev.ceph('osd', 'set', 'noout');

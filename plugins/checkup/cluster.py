@@ -11,7 +11,7 @@ from typing import Any, Callable, Dict, Iterator, List, Tuple, TypeVar
 from mgr_module import CommandResult, HandleCommandResult, HostError, MgrModule
 from mgrp import FixReview, PlacementModel, PlacementOsd, ProposedFix, now, placement_model
 
-from .findings import Skip, SkipForNow, count
+from .findings import NotApplicable, Skip, SkipForNow, count
 from .options import OPTIONS_DOCUMENT, Options
 
 COMMAND_TIMEOUT_S = 10
@@ -133,7 +133,7 @@ class Cluster:
 
     def require_original(self) -> None:
         if self.get("data_source")["replica"]:
-            raise Skip("a replica has its own monitors and managers")
+            raise NotApplicable("a replica has its own monitors and managers")
 
     def once(self, name: str, load: Callable[[], T]) -> T:
         """Also remembers a failure, so that only one check waits for its timeout."""

@@ -39,6 +39,10 @@ class SkipForNow(Skip):
     """The data is expected to arrive, so the module tries again."""
 
 
+class NotApplicable(Exception):
+    """The check has nothing to judge in this cluster. It has not passed, but no data is missing, so the result is complete."""
+
+
 Findings = Iterator[Finding]
 CheckFunction = Callable[["Cluster"], Findings]
 

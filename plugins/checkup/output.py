@@ -20,6 +20,7 @@ def as_json(results: List[Result]) -> Dict[str, Any]:
     return {
         "findings": [_fields(result.id, finding) for result in with_findings(results) for finding in result.findings],
         "skipped": [{"id": result.id, "reason": result.skipped} for result in results if result.skipped],
+        "not_applicable": [{"id": result.id, "reason": result.not_applicable} for result in results if result.not_applicable],
     }
 
 
@@ -37,13 +38,15 @@ def as_findings(report: Report, mutes: AbstractSet[str] = frozenset(), fail_on: 
     """`stdout` is the output in a structured format. With it, only a page shows the findings."""
     results = report.results
     health = health_as_json(report.health) or {"status": "unknown", "checks": []}
-    gaps = _skipped([result for result in results if result.id not in mutes])
+    gaps = _by_reason({result.id: result.skipped for result in results if result.id not in mutes})
+    notes = [f"SKIPPED {line}" for line in _by_reason({result.id: result.skipped for result in results})]
+    notes += [f"NOT APPLICABLE {line}" for line in _by_reason({result.id: result.not_applicable for result in results})]
     return mgrp.Findings(
         [item for result in with_findings(results) for item in _items(result, is_selected=len(results) == 1, is_plain=not stdout)],
         headline=f"Ceph health: {health['status']}",
         severity=HEALTH_SEVERITIES.get(health["status"], WARNING),
         context=[f"  {entry['id']}: {entry['message']}" if entry["message"] else f"  {entry['id']}" for entry in health["checks"]],
-        sections=[mgrp.FindingsSection("Skipped checks", lines=[f"SKIPPED {line}" for line in _skipped(results)])],
+        sections=[mgrp.FindingsSection("Skipped checks", lines=notes)],
         summary=[_summary(results)],
         incomplete=f"Skipped {gaps[0]}" if gaps else None,
         fail_on=fail_on,
@@ -120,18 +123,19 @@ def _select_hint(check_id: str, hidden: int) -> str:
     return f"Select the check {check_id} to see {hidden} more."
 
 
-def _skipped(results: List[Result]) -> List[str]:
+def _by_reason(reasons: Dict[str, Optional[str]]) -> List[str]:
     by_reason = defaultdict(list)
-    for result in results:
-        if result.skipped:
-            by_reason[result.skipped].append(result.id)
+    for check_id, reason in reasons.items():
+        if reason:
+            by_reason[reason].append(check_id)
     return [f"{'all checks' if len(ids) == len(CHECKS) else ', '.join(ids)}: {reason}" for reason, ids in by_reason.items()]
 
 
 def _summary(results: List[Result]) -> str:
     totals = _totals(results)
     findings = ", ".join(f"{totals[key]} {key}" for key in (*SEVERITIES, "muted") if totals[key])
-    checks = f"{totals['passed']} of {count(len(results), 'check')} passed, {totals['skipped']} skipped."
+    applicable = sum(not result.not_applicable for result in results)
+    checks = f"{totals['passed']} of {count(applicable, 'check')} passed, {totals['skipped']} skipped."
     return f"{checks} Findings: {findings}." if findings else checks
 
 

@@ -7,25 +7,26 @@ from mgr_module import HostError
 
 from . import checks  # noqa: F401 (the import registers them)
 from .cluster import Cluster, Json
-from .findings import CHECKS, SEVERITIES, Finding, Skip, SkipForNow
+from .findings import CHECKS, SEVERITIES, Finding, NotApplicable, Skip, SkipForNow
 
 
 class Result(NamedTuple):
-    """The result of one check. `findings` has the most severe first, and `skipped` is the reason."""
+    """The result of one check. `findings` has the most severe first. `skipped` and `not_applicable` are reasons."""
 
     id: str
     findings: List[Finding]
     skipped: Optional[str] = None
     should_retry: bool = False
     muted: int = 0
+    not_applicable: Optional[str] = None
 
     @property
     def is_unknown(self) -> bool:
-        return bool(self.skipped) and not self.findings
+        return bool(self.skipped or self.not_applicable) and not self.findings
 
     @property
     def has_passed(self) -> bool:
-        return not (self.findings or self.skipped or self.muted)
+        return not (self.findings or self.skipped or self.muted or self.not_applicable)
 
     def count_of(self, severity: str) -> int:
         return sum(finding.severity == severity for finding in self.findings)
@@ -66,6 +67,8 @@ def run_check(check_id: str, cluster: Cluster, log: logging.Logger) -> Result:
         cluster.require_monitors()
         for finding in CHECKS[check_id].run(cluster):
             by_subject[finding.subject] = min(by_subject.get(finding.subject, finding), finding, key=_rank)
+    except NotApplicable as reason:
+        return Result(check_id, [], not_applicable=str(reason))
     except (SkipForNow, HostError) as error:
         skipped, should_retry = str(error), True
     except Skip as skip:

@@ -6,7 +6,7 @@ from typing import List, NamedTuple, Optional
 from mgrp import PlacementOsd
 
 from ..cluster import Cluster
-from ..findings import BEFORE_MOVING, INFO, WARNING, Finding, Findings, Skip, SkipForNow, ceph, chain, check, count
+from ..findings import BEFORE_MOVING, INFO, WARNING, Finding, Findings, NotApplicable, SkipForNow, ceph, chain, check, count
 from .pgs import pg_counts
 
 TIB = 1 << 40
@@ -87,7 +87,7 @@ def balancer_off(cluster: Cluster) -> Findings:
     if _is_balancer_on(cluster):
         return
     if "rebalance" in cluster.get("mgr_map")["modules"]:
-        raise Skip("the module 'rebalance' balances only while a job runs; see 'ceph rebalance status'")
+        raise NotApplicable("the module 'rebalance' balances only while a job runs; see 'ceph rebalance status'")
     if _has_balancer(cluster):
         fix = chain(ceph("balancer mode upmap"), ceph("balancer on"))
         advice = "Leave it off if another tool manages the upmaps, or if it was turned off for maintenance."
@@ -124,9 +124,11 @@ def _has_balancer(cluster: Cluster) -> bool:
 
 def _is_balancer_on(cluster: Cluster) -> bool:
     cluster.require_original()
+    if not _has_balancer(cluster):
+        return False
     options = cluster.options
     options.require()
-    return _has_balancer(cluster) and options.is_on("mgr", "mgr/balancer/active") and options.get("mgr", "mgr/balancer/mode") != "none"
+    return options.is_on("mgr", "mgr/balancer/active") and options.get("mgr", "mgr/balancer/mode") != "none"
 
 
 def _size_of(cluster: Cluster, osd: PlacementOsd) -> Optional[DeviceSize]:

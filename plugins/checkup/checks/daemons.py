@@ -71,9 +71,9 @@ def mon_count(cluster: Cluster) -> Findings:
 @check("MGR_STANDBY", "Without a standby on another host, one failure stops the manager.")
 def mgr_standby(cluster: Cluster) -> Findings:
     cluster.require_original()
-    mgr_map = cluster.get("mgr_map")
     if not cluster.has_several_hosts:
         return
+    mgr_map = cluster.get("mgr_map")
     names = [mgr_map["active_name"], *(standby["name"] for standby in mgr_map["standbys"])]
     hosts = {cluster.metadata("mgr", name)["hostname"] for name in names if name}
     if len(hosts) < 2:

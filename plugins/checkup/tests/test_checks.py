@@ -369,8 +369,6 @@ class MissingDataTests(unittest.TestCase):
             (lambda w: w.source.update(kind="snapshot"), "INSECURE_GLOBAL_ID OSD_MAPS_KEPT"),
             (lambda w: w.source.update(known_options="none"),
              "BALANCER_OFF BALANCER_DEVIATION HOST_MEMORY INSECURE_GLOBAL_ID PG_TOO_MANY SCRUB_INTERVAL"),
-            (lambda w: w.source.update(replica=True),
-             "BALANCER_OFF BALANCER_DEVIATION INSECURE_GLOBAL_ID MGR_STANDBY MON_COUNT OSD_MAPS_KEPT"),
             (lambda w: w.osds[0].set(metadata={}, size=None),
              "BAD_RELEASE END_OF_LIFE HDD_NO_FLASH HOST_MEMORY HOST_SWAP MIN_ALLOC_SIZE OSD_WEIGHT SECURITY_ADVISORY UPGRADE_UNFINISHED"),
             (lambda w: w.set_option("mon.b", "mon_min_osdmap_epochs", 9), "OSD_MAPS_KEPT"),
@@ -379,7 +377,8 @@ class MissingDataTests(unittest.TestCase):
             (lambda w: w.ec.update(unsupported="it uses MSR"), "DOMAIN_COUNT DOMAIN_OSD DOMAIN_WEIGHT"),
             (lambda w: w.rbd.update(acting=2), "LOSS_INACTIVE"),
             (lambda w: w.set_version("18.2.99", "reef"), "BAD_RELEASE SECURITY_ADVISORY"),
-            (lambda w: w.mgr_map.update(available_modules=[], modules=["rebalance"]), "BALANCER_OFF"),
+            (lambda w: (w.source.update(known_options="none"), w.mgr_map.update(available_modules=[])),
+             "HOST_MEMORY INSECURE_GLOBAL_ID PG_TOO_MANY SCRUB_INTERVAL"),
         ]
         for change, expected in cases:
             with self.subTest(expected):
@@ -387,6 +386,22 @@ class MissingDataTests(unittest.TestCase):
                 change(world)
                 self.assertCountEqual(expected.split(), [result.id for result in world.run_all() if result.skipped])
                 world.log.exception.assert_not_called()
+
+    def test_a_check_that_does_not_apply_neither_passes_nor_makes_the_result_incomplete(self):
+        cases = [
+            (lambda w: w.mgr_map.update(available_modules=[], modules=["rebalance"]), "BALANCER_OFF"),
+            (lambda w: w.source.update(replica=True),
+             "BALANCER_OFF BALANCER_DEVIATION INSECURE_GLOBAL_ID MGR_STANDBY MON_COUNT OSD_MAPS_KEPT"),
+        ]
+        for change, expected in cases:
+            with self.subTest(expected):
+                world = World()
+                change(world)
+                results = world.run_all()
+                self.assertCountEqual(expected.split(), [result.id for result in results if not result.has_passed])
+                reply = reply_of(results)
+                self.assertNotIn("incomplete", reply)
+                self.assertRegex(reply["sections"][0]["lines"][0], "^NOT APPLICABLE .*BALANCER_OFF")
 
     def test_a_partial_result_keeps_the_last_findings_of_other_subjects(self):
         world = World()

@@ -27,7 +27,7 @@ class FileTests(unittest.TestCase):
 
     def test_a_snapshot_has_options_sizes_and_managers(self):
         report = self.check(SAMPLES / "format-1.snapshot", "--mute", "MON_COUNT:cluster,POOL_SIZE")
-        self.assertEqual(["findings", "skipped", "health"], list(report))
+        self.assertEqual(["findings", "skipped", "not_applicable", "health"], list(report))
         self.assertFalse(ids(report["skipped"]) & {"MGR_STANDBY", "BALANCER_OFF", "SCRUB_INTERVAL", "LOSS_FULL"})
         self.assertFalse(ids(report["findings"]) & {"MON_COUNT", "POOL_SIZE"})
 
@@ -90,7 +90,7 @@ class ManagerTests(unittest.TestCase):
             eventually(self.published, lambda seen: seen == (1, 1))
             eventually(lambda: cluster.metric("skipped", check="LOSS_FULL") == 0)
             self.assertEqual(1, cluster.json("checkup summary")[0]["critical"])
-        self.assertIsNone(cluster.metric("findings", check="MON_COUNT", severity="warning"))  # It is skipped in a replica.
+        self.assertIsNone(cluster.metric("findings", check="MON_COUNT", severity="warning"))  # It does not apply to a replica.
 
         cluster.ceph("checkup unmute POOL_MIN_SIZE rbd")
         for finding in cluster.json("checkup POOL_MIN_SIZE")["findings"]:
