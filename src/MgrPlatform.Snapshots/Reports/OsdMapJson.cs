@@ -5,12 +5,13 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Snapshots.Reports;
 
-/// <summary>The reverse of <see cref="OsdMap.Dump"/>, without the blocklist and the queues of removed snapshots.</summary>
+/// <summary>The reverse of <see cref="OsdMap.Dump"/>, without the queues of removed snapshots.</summary>
 internal sealed class OsdMapJson(ReportValue json, CrushMap crush)
 {
     public const int MaxOsds = 100_000;
 
     private const uint FullAffinity = 0x10000;
+    private const string RangePrefix = "cidr:";
 
     private static readonly Dictionary<string, uint> StateBits = Enum.GetValues<OsdState>().Where(static state => state != OsdState.None)
         .ToDictionary(static state => OsdFlagNames.ToStateNames((uint)state)[0], static state => (uint)state);
@@ -58,6 +59,23 @@ internal sealed class OsdMapJson(ReportValue json, CrushMap crush)
     private static Dictionary<int, uint> FlagsOf(ReportValue flags, IReadOnlyDictionary<int, string> names) =>
         names.Where(name => flags[name.Value].Exists).ToDictionary(static name => name.Key, name => StatesOf(flags[name.Value]));
 
+    /// <summary>Leaves out the addresses that were redacted.</summary>
+    private static OrderedDictionary<EntityAddress, UTime> BlocklistOf(ReportValue entries)
+    {
+        OrderedDictionary<EntityAddress, UTime> blocklist = [];
+        foreach (var entry in entries.Members)
+        {
+            var type = entry.Key.StartsWith(RangePrefix, StringComparison.Ordinal) ? EntityAddressType.Cidr : EntityAddressType.Any;
+            var text = entry.Key.Replace(RangePrefix, "", StringComparison.Ordinal);
+            if (EntityAddressParser.TryParse(text, type, out EntityAddress? address))
+            {
+                blocklist[address] = entry.Time();
+            }
+        }
+
+        return blocklist;
+    }
+
     private OsdMapClientPart ReadClientPart()
     {
         var primaries = ByPg("pg_upmap_primaries", static pg => pg["primary_osd"].Number<int>());
@@ -96,11 +114,15 @@ internal sealed class OsdMapJson(ReportValue json, CrushMap crush)
     private OsdMapDaemonPart ReadDaemonPart()
     {
         var stretch = json["stretch_mode"];
+        var ranges = BlocklistOf(json["range_blocklist"]);
         return new OsdMapDaemonPart
         {
             StructVersion = json["allow_crimson"].IsTrue ? OsdMapDaemonPart.CrimsonVersion
+                : ranges.Count > 0 ? OsdMapDaemonPart.RangeBlocklistVersion
                 : stretch["stretch_mode_enabled"].IsTrue ? OsdMapDaemonPart.StretchVersion
                 : OsdMapDaemonPart.PacificVersion,
+            Blocklist = BlocklistOf(json["blocklist"].Exists ? json["blocklist"] : json["blacklist"]),
+            RangeBlocklist = ranges,
             ClusterAddresses = Addresses("cluster_addrs"),
             HeartbeatBackAddresses = Addresses("heartbeat_back_addrs"),
             HeartbeatFrontAddresses = Addresses("heartbeat_front_addrs"),

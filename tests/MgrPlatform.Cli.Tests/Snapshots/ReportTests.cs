@@ -39,7 +39,6 @@ public sealed class ReportTests
     {
         var snapshot = SnapshotReader.Read(SamplePath);
 
-        _report["osdmap"]!["blocklist"] = new JsonObject();
         AssertSame(_report["osdmap"], Dump(snapshot.OsdMap.Dump));
         AssertSame(_report["crushmap"], Dump(snapshot.OsdMap.Client.Crush!.Dump));
         AssertSame(_report["fsmap"], Dump(snapshot.FsMap.Dump));
@@ -50,6 +49,19 @@ public sealed class ReportTests
         Assert.Equal((double)_report["osd_sum"]!["kb_used"]!, snapshot.PgMap.Osds.Values.Sum(static osd => osd.KbUsed), tolerance: 8);
         AssertStatesAsReported(snapshot);
         Assert.Equal(2, snapshot.Omissions.Count); // Sizes and options, but no difference from num_pg_by_osd.
+    }
+
+    [Theory]
+    [InlineData("blocklist", "10.0.0.1:0/0")]
+    [InlineData("range_blocklist", "cidr:[fd00::]:0/64")]
+    public void A_fence_is_kept_unless_its_address_is_redacted(string list, string address)
+    {
+        const string Until = "2030-01-01T00:00:00.000000+0000";
+        _report["osdmap"]![list] = new JsonObject { [address] = Until, ["x.x.x.x:0/0"] = Until };
+        using var file = new MemoryStream();
+        SnapshotWriter.Write(file, Read(_report.ToString()), []);
+
+        AssertSame(new JsonObject { [address] = Until }, Dump(Read(file.ToArray()).OsdMap.Dump)![list]!.DeepClone());
     }
 
     [Fact]
