@@ -10,8 +10,22 @@ export interface Check {
 
 export const MOODS = { HEALTH_OK: 'good', HEALTH_WARN: 'warn', HEALTH_ERR: 'bad' };
 
-const rankOf = (check: Check) => (check.muted ? 2 : check.severity === 'HEALTH_ERR' ? 0 : 1);
+/** Ceph reports some of these only as warnings. */
+const BLOCKING = ['PG_AVAILABILITY', 'OSD_FULL', 'POOL_FULL', 'OBJECT_UNFOUND', 'MDS_ALL_DOWN', 'FS_DEGRADED', 'MDS_READ_ONLY'];
 
-/** Errors come first and muted checks last. */
+export const blocksIo = (code: string, check: Check): boolean => (
+  BLOCKING.includes(code) || (code === 'OSDMAP_FLAGS' && /pause(rd|wr)/.test(check.summary.message)));
+
+function rankOf([code, check]: [string, Check]): number {
+  if (check.muted) {
+    return 3;
+  }
+  if (blocksIo(code, check)) {
+    return 0;
+  }
+  return check.severity === 'HEALTH_ERR' ? 1 : 2;
+}
+
+/** Blocked I/O comes first, then errors, warnings and muted checks. */
 export const sortedChecks = (checks: Record<string, Check>): [string, Check][] => (
-  Object.entries(checks).sort(([, one], [, other]) => rankOf(one) - rankOf(other)));
+  Object.entries(checks).sort((one, other) => rankOf(one) - rankOf(other)));

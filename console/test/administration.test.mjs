@@ -28,7 +28,7 @@ async function tabTo(place) {
 test('an OSD that stops is told of, with what to do', async () => {
   dev.type('stop osd.2');
   await see(page, '2 of 3 up');
-  await see(page, 'systemctl start ceph-osd@2');
+  await see(page, 'systemctl status ceph-osd@2');
   await go(page, 'osds');
   await page.getByTitle('osd.2: down, in').waitFor();
   dev.type('start osd.2');
@@ -155,7 +155,7 @@ test("a secret is never shown, and a module's check comes first, with its own ad
   await see(page.getByLabel('Output'), '9 letters');
 
   await go(page, 'cluster');
-  await see(page, 'ceph osd unset noout');
+  await see(page, 'ceph osd stat');
   await see(page, 'A guest knocked with the <b>wrong</b> word.');
   const first = await page.locator('.check').first().innerText();
   assert.match(first, /VISITOR[^]*Remedy: Knock again\./);

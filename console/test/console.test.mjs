@@ -42,7 +42,7 @@ test('with a host down, every page shows the health and fits both widths', async
   await see(health(), 'node-001 down');
   await see(health(), 'Degraded data');
   for (const [hash, sign] of Object.entries({
-    cluster: 'Open in Diagnose', osds: 'node-001', pools: 'copies', modules: 'rebalance', 'modules/greeter': 'How often to greet',
+    cluster: 'As of', osds: 'node-001', pools: 'copies', modules: 'rebalance', 'modules/greeter': 'How often to greet',
     'commands/osd+pool+create': 'pg_num', logs: 'OSD_DOWN', 'pages/checkup': 'HDD_NO_FLASH', 'pages/checkup/mutes': 'no rows',
     'pages/diagnose': 'node-001', 'pages/diagnose/scrub-rates': 'LATE', 'pages/preview': 'whole runbook', 'pages/preview/add-hosts': 'like',
     'pages/rebalance': '3 down', 'pages/rebalance/drain': 'Undrain',

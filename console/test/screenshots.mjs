@@ -42,7 +42,7 @@ try {
   await dev.ceph('module', 'job', 'pause', 'planner', 'drain/node-003');
   await see(page, 'paused');
   await see(page, 'ceph-osd@2');
-  await see(page, 'unset noout');
+  await see(page, 'ceph osd stat');
   await shootBoth('cluster');
   for (const [name, hash, buttons, sign] of [
     ['osds', 'osds', ['Latency', '29'], '.osd.bad'], ['pools', 'pools', [], 'canvas'], ['modules', 'modules', [], '[points*=" "]'],

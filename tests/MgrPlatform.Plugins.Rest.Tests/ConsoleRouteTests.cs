@@ -129,7 +129,7 @@ public sealed class ConsoleRouteTests
     [InlineData("pool 'images' has no replicas configured", "images")]
     [InlineData("pool 'a; reboot' has no replicas configured", "NAME")]
     public void Advice_inserts_only_shell_safe_names_into_its_command(string detail, string word) =>
-        Assert.Equal($"ceph osd pool set {word} size 3", HealthAdvice.For("POOL_NO_REDUNDANCY", detail).Command);
+        Assert.Equal($"ceph osd pool get {word} size", HealthAdvice.For("POOL_NO_REDUNDANCY", detail).Command);
 
     private static Task<RestFixture> StartAsync(bool withKey = true) => RestFixture.StartAsync(
         static setup => setup.AnswerCommand = static (target, command) => CommandReply.Success(

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using MgrPlatform.Plugins.Rest.History;
-using MgrPlatform.Plugins.Rest.Overview;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Plugins.Rest.Tests;
@@ -88,15 +87,8 @@ public sealed class ModulePageTests
 
         string[] fields = ["explanation", "remedy", "module", "command"];
         Assert.Equal(["Why", "How", "m", "ceph health detail"], fields.Select(field => $"{checks["FLAPS"]![field]}"));
-        Assert.Equal(["", "", "ceph osd unset noout"], fields[1..].Select(field => $"{checks["OSDMAP_FLAGS"]![field]}"));
+        Assert.Equal(["", "", "ceph osd stat"], fields[1..].Select(field => $"{checks["OSDMAP_FLAGS"]![field]}"));
     }
-
-    [Theory]
-    [InlineData("nodeep-scrub,noout flag(s) set", "nodeep-scrub")]
-    [InlineData("pauserd,pausewr flag(s) set", "pause")]
-    [InlineData("something else", "FLAG")]
-    public void The_advice_for_flags_names_the_first_flag(string summary, string flag) =>
-        Assert.Equal($"ceph osd unset {flag}", HealthAdvice.For("OSDMAP_FLAGS", summary).Command);
 
     [Fact]
     public async Task A_secret_argument_is_marked_and_is_accepted_only_in_a_body()

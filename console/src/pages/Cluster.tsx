@@ -1,11 +1,14 @@
 import type { ComponentChildren } from 'preact';
+import { useContext } from 'preact/hooks';
 import type { History } from '../api';
 import type { ClusterState, Rate, Status } from '../clusterState';
 import { bytes, count, percent } from '../format';
+import { PagesContext } from '../hooks';
 import { Meter, Problem } from '../parts/Notes';
 import { Plot, type Mood } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
 import { ClusterJobs } from './ClusterJobs';
+import { Diagnosis } from './Diagnosis';
 import { HealthChecks } from './HealthChecks';
 
 const THROUGHPUT: [Rate, string][] = [['read_bytes_sec', 'read'], ['write_bytes_sec', 'write'], ['recovering_bytes_per_sec', 'recovery']];
@@ -75,6 +78,7 @@ function PlacementGroups({ pgmap }: Pick<Status, 'pgmap'>) {
 }
 
 export function Cluster({ status, problem }: ClusterState) {
+  const hasDiagnose = Object.hasOwn(useContext(PagesContext), 'diagnose');
   return (
     <>
       <Problem text={problem} />
@@ -87,7 +91,8 @@ export function Cluster({ status, problem }: ClusterState) {
           </div>
           <div class="plots">
             <div class="stack optional">
-              <HealthChecks checks={status.health.checks} />
+              <HealthChecks checks={status.health.checks} isCompact={hasDiagnose} />
+              {hasDiagnose && <Diagnosis checks={status.health.checks} />}
               <ClusterJobs events={status.progress_events ?? {}} />
             </div>
             <div class="stack figures">

@@ -1,4 +1,4 @@
-import { MOODS, sortedChecks, type Check } from '../healthModel';
+import { blocksIo, MOODS, sortedChecks, type Check } from '../healthModel';
 import { ShellLine } from '../parts/Notes';
 import { useHealthLinks, type HealthLink } from './healthLinks';
 
@@ -8,7 +8,7 @@ const OPEN_CHECKS = 3;
 function HealthCheck({ code, check, isOpen, links }: { code: string; check: Check; isOpen: boolean; links: HealthLink[] }) {
   const [first, ...more] = (check.detail ?? []).map((line) => line.message).filter((line) => line !== check.summary.message);
   return (
-    <details class={`card check ${MOODS[check.severity]}`} open={isOpen}>
+    <details class={`card check ${blocksIo(code, check) ? 'bad' : MOODS[check.severity]}`} open={isOpen}>
       <summary><b>{check.summary.message}</b> <small class="faint">{code}{check.muted && ', muted'}</small></summary>
       <div class="advice">
         {more.length === 0 ? first && <p>{first}</p> : (
@@ -23,14 +23,14 @@ function HealthCheck({ code, check, isOpen, links }: { code: string; check: Chec
   );
 }
 
-/** Only the first few are expanded. */
-export function HealthChecks({ checks }: { checks: Record<string, Check> }) {
+/** Only the first few are expanded, or one if a diagnosis must fit below them. */
+export function HealthChecks({ checks, isCompact }: { checks: Record<string, Check>; isCompact: boolean }) {
   const sorted = sortedChecks(checks);
   const linksFor = useHealthLinks();
   return sorted.length === 0 ? null : (
     <section class="checks" aria-label="Health checks">
       {sorted.map(([code, check], index) => (
-        <HealthCheck key={code} code={code} check={check} isOpen={index < OPEN_CHECKS} links={linksFor(code)} />
+        <HealthCheck key={code} code={code} check={check} isOpen={index < (isCompact ? 1 : OPEN_CHECKS)} links={linksFor(code)} />
       ))}
     </section>
   );

@@ -39,8 +39,11 @@ export function callOf(command: Command, available: Values): Call {
   return { prefix: command.prefix, values, line: lineOf(command, values), missing };
 }
 
-/** Repeats each distinct call, one at a time. The interval starts when a call ends, so a slow command cannot occupy its module. */
-export function useOutputs(calls: Call[], seconds: number): Map<string, Output> {
+/**
+ * Repeats each distinct call, one at a time. The interval starts when a call ends, so a slow command cannot occupy its module.
+ * A change of `state` ends the interval.
+ */
+export function useOutputs(calls: Call[], seconds: number, state = ''): Map<string, Output> {
   const [outputs, setOutputs] = useState(new Map<string, Output>());
   const dueTimes = useRef(new Map<string, number>());
   const ending = useMemo(() => new AbortController(), []);
@@ -51,7 +54,7 @@ export function useOutputs(calls: Call[], seconds: number): Map<string, Output> 
   }, []);
   // A page with a long interval must not go on describing a healthy cluster.
   const downCount = useContext(DownContext).osds.size;
-  useLayoutEffect(() => void (dueTimes.current = new Map()), [downCount]);
+  useLayoutEffect(() => void (dueTimes.current = new Map()), [downCount, state]);
   useRepeat(calls.map(({ line }) => line).join('\n'), async () => {
     const [due, start] = [dueTimes.current, performance.now()];
     for (const { prefix, values, line } of calls) {

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Plugins.Rest.Overview;
 
-/// <summary>What a health check means, and the command that fixes it or shows its cause: <c>health-advice.tsv</c>.</summary>
+/// <summary>
+/// What a health check means, and a command that shows more: <c>health-advice.tsv</c>. A fixed text cannot know the cluster's state, so
+/// it must neither offer a change nor promise that data is safe.
+/// </summary>
 internal static partial class HealthAdvice
 {
     private static readonly Dictionary<string, string[]> Rows = Read();
@@ -24,8 +27,6 @@ internal static partial class HealthAdvice
     private static partial Regex Blank();
 
     /// <summary>Matches only names that need no shell quoting, because operators paste the command into a shell.</summary>
-    [GeneratedRegex(
-        @"osd\.(?<osd>\d+)|mon\.(?<mon>[\w.-]+)|pg (?<pg>\d+\.[0-9a-f]+)|'(?<name>[\w.][\w.-]*)'"
-        + @"|^(?<flag>pause|[a-z][a-z_-]*)[a-z_,-]* flag\(s\) set")]
+    [GeneratedRegex(@"osd\.(?<osd>\d+)|mon\.(?<mon>[\w.-]+)|pg (?<pg>\d+\.[0-9a-f]+)|'(?<name>[\w.][\w.-]*)'")]
     private static partial Regex Subject();
 }
