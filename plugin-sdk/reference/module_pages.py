@@ -54,8 +54,9 @@ def checkup() -> str:
 
 
 def diagnose() -> str:
-    # An ID is the first argument of a call that creates a finding, or the value of a member named Id or Code.
-    expressions = re.findall(r"(?:Finding\(|\bReport\(|=>\s*new\(|\b(?:Id|Code) =>? )([^,;]*)", source("plugins/diagnose", "*.cs"))
+    # An ID is the first argument of a call that creates a finding, the first item of a chosen tuple, or a member named Id or Code.
+    pattern = r"(?:Finding\(|\bReport\(|=>\s*new\(|\n +[?:] \(|\b(?:Id|Code) =>? )([^,;]*)"
+    expressions = re.findall(pattern, source("plugins/diagnose", "*.cs"))
     ids = set(re.findall(r'"([A-Z]+_[A-Z_]+)"', " ".join(expressions)))
     blocks: list[str] = []
     for analysis, rows in groupby(described("diagnose", "ID", ids), key=lambda row: row["Analysis"]):
