@@ -34,6 +34,9 @@ public sealed class ConventionTests
     public Task A_missing_service_is_named() => Loading.FailsAsync<Failing>("needs the service Ledger; register it in");
 
     [Fact]
+    public Task A_forgotten_static_is_named() => Loading.FailsAsync<NotStatic>("make ConfigureServices static");
+
+    [Fact]
     public async Task Services_are_disposed_if_the_constructor_fails()
     {
         var ledger = new Ledger(null!, TimeProvider.System);
@@ -179,5 +182,10 @@ public sealed class ConventionTests
     private sealed class Failing : MgrModule
     {
         public Failing(Ledger ledger) => throw new InvalidOperationException($"no stock in {ledger}");
+    }
+
+    private sealed class NotStatic(Ledger ledger) : MgrModule
+    {
+        public void ConfigureServices(IServiceCollection services) => services.AddSingleton(ledger);
     }
 }

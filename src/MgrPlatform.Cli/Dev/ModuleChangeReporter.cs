@@ -22,7 +22,8 @@ internal sealed class ModuleChangeReporter
             return status.State is ModuleState.Discovered or ModuleState.Disabled ? null : ModuleLine.Of(status);
         }
 
-        var isSame = before.State == status.State && before.Reason == status.Reason && before.ReloadProblem == status.ReloadProblem;
+        var isSame = before.State == status.State && before.Reason == status.Reason && before.ReloadProblem == status.ReloadProblem
+            && before.FailedReloads >= status.FailedReloads;
         if (isSame && (status.State != ModuleState.Running || before.CurrentRun == status.CurrentRun || before.CurrentRun is null))
         {
             return null;

@@ -9,7 +9,8 @@ internal sealed record ModuleLine(string Name, string Kind, string State, string
 {
     public static ModuleLine Of(ModuleStatus status) => status.ReloadProblem.Length > 0
         ? new ModuleLine(
-            status.Name, status.Kind, "not reloaded", $"{status.ReloadProblem}; the old code is still running", ModuleSeverity.Bad)
+            status.Name, status.Kind, "not reloaded", $"{status.ReloadProblem.TrimEnd('.')}; the old code is still running",
+            ModuleSeverity.Bad)
         : new ModuleLine(
             status.Name, status.Kind, Word(status.State),
             SeverityOf(status.State) is ModuleSeverity.Good or ModuleSeverity.Busy ? "" : status.Reason,

@@ -29,7 +29,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private int _restarts;
     private string? _switchedVersion;
     private DateTimeOffset _since;
-    private (ModuleState, string, string, int, int?) _shown;
+    private (ModuleState, string, string, int, int?, int) _shown;
+    private int _failedReloads;
 
     public ModuleAgent(string name, AgentFactory shared)
     {
@@ -159,7 +160,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             run?.Declarations.NotifyTypes ?? [])
         {
             Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, 
-            DataBytes = Account.DataBytes, Declarations = Declarations,
+            DataBytes = Account.DataBytes, Declarations = Declarations, FailedReloads = _failedReloads,
         };
     }
 
@@ -270,7 +271,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
 
         Volatile.Write(ref _restarts, _machine.Restarts);
-        var shown = (State, _machine.Reason, _machine.ReloadProblem, _machine.LastRun, _machine.CurrentRun);
+        var shown = (State, _machine.Reason, _machine.ReloadProblem, _machine.LastRun, _machine.CurrentRun, _failedReloads);
         if (shown != _shown)
         {
             _shown = shown;
@@ -323,6 +324,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Runs.Arm(backoff);
                 break;
             case ModuleEffect.LoadFailed failed when _machine.CurrentRun is not null:
+                _failedReloads++;
                 Account.SetLastError($"not reloaded: {failed.Reason}", _env.Time.GetUtcNow());
                 Log.Write(LogLevel.Error, ModuleLog.ReloadSource, $"the new code failed to load; the old code still runs: {failed.Reason}");
                 break;

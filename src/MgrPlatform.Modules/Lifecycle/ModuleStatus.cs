@@ -56,6 +56,9 @@ public sealed record ModuleStatus(
     /// <summary>Whether the loaded code runs in mgrp-shared.</summary>
     public bool IsShared { get; init; }
 
+    /// <summary>It also grows when a reload fails with the same <see cref="ReloadProblem"/> as the previous one.</summary>
+    public int FailedReloads { get; init; }
+
     /// <inheritdoc cref="ModuleAccount.DataBytes"/>
     public long? DataBytes { get; init; }
 

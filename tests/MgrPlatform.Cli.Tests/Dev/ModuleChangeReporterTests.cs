@@ -17,6 +17,17 @@ public sealed class ModuleChangeReporterTests
         Assert.Equal("reloaded", news.Next(Running(run: 2, nextProcess))?.State);
     }
 
+    [Fact]
+    public void A_reload_that_fails_like_the_previous_one_is_reported_again()
+    {
+        var news = new ModuleChangeReporter();
+        var failed = Running(run: 1, 4711) with { ReloadProblem = "no service", FailedReloads = 1 };
+        news.Next(failed);
+
+        Assert.Null(news.Next(failed));
+        Assert.Equal("not reloaded", news.Next(failed with { FailedReloads = 2 })?.State);
+    }
+
     private static ModuleStatus Running(int run, int? process) => new(
         "hello", "/plugins/hello", "1", "dotnet", IsCephPlugin: false, ModuleState.Running,
         Reason: "", ReloadProblem: "", Since: default, process,

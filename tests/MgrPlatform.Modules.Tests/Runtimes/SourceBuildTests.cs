@@ -58,6 +58,15 @@ public sealed partial class SourceBuildTests
         Assert.Null(await test.Host.ReloadAsync("probe", Token));
         test.WriteFile("probe", "The module.cs", Module("three"));
         await ExpectAsync(test, "three a", builds: 3);
+
+        // A restored backup is older than MSBuild's last output.
+        var words = Path.Combine(test.Plugins, Library, "Words.cs");
+        test.WriteFile(Library, "Words.cs.bak", Words("old"));
+        File.SetLastWriteTimeUtc($"{words}.bak", DateTime.UnixEpoch);
+        File.Move($"{words}.bak", words, overwrite: true);
+        await ExpectAsync(test, "three old", builds: 3);
+        Assert.Null(await test.Host.ReloadAsync("probe", Token));
+        await ExpectAsync(test, "three old", builds: 4);
     }
 
     [Fact]

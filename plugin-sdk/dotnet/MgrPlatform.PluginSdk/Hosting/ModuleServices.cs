@@ -47,10 +47,13 @@ internal sealed class ModuleServices : IAsyncDisposable
         var parameters = _type.GetConstructors() is [var only] ? only.GetParameters() : [];
         var missing = parameters.FirstOrDefault(parameter => !parameter.HasDefaultValue
             && !parameter.IsDefined(typeof(FromKeyedServicesAttribute)) && !registered.IsService(parameter.ParameterType));
+        var isInstanceMethod = _type.GetMember(ConfigureMethod, MethodCall.AllMethods & ~BindingFlags.Static).Length > 0;
+        var remedy = isInstanceMethod
+            ? $"make {ConfigureMethod} static"
+            : $"register it in 'public static void {ConfigureMethod}(IServiceCollection services)'";
         return missing is null ? (MgrModule)_provider.GetRequiredService(_type) : throw new ModuleCallException(
             -ErrorCode.Invalid,
-            $"the constructor of {_type.Name} needs the service {missing.ParameterType.Name}; "
-                + $"register it in 'public static void {ConfigureMethod}(IServiceCollection services)'.");
+            $"the constructor of {_type.Name} needs the service {missing.ParameterType.Name}; {remedy}.");
     }
 
     public ValueTask DisposeAsync() => _provider.DisposeAsync();

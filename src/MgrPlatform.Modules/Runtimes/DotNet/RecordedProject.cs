@@ -47,6 +47,17 @@ internal sealed class RecordedProject
     public bool UsesOtherwise(RecordedProject other) => other != this && Arguments.Any(argument =>
         !argument.StartsWith(Reference, StringComparison.Ordinal) && argument.Contains($"/{other.Assembly}", StringComparison.Ordinal));
 
+    /// <summary>Makes the next MSBuild compile. It would skip a source that was replaced with an older file, such as a backup.</summary>
+    public void MarkOutdated()
+    {
+        const string Output = "/out:";
+        var option = Arguments.FirstOrDefault(static argument => argument.StartsWith(Output, StringComparison.Ordinal));
+        if (option is not null && Path.Combine(Directory, option[Output.Length..].Trim('"')) is var compiled && File.Exists(compiled))
+        {
+            File.Delete(compiled);
+        }
+    }
+
     /// <summary>Writes a response file, and returns the command that compiles the project with it.</summary>
     /// <param name="recompiled">The projects whose current assemblies are only in <paramref name="output"/>.</param>
     public ProcessStartInfo PrepareCompiler(string output, IEnumerable<RecordedProject> recompiled, string responseFile)

@@ -30,7 +30,13 @@ internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs,
 
         // Before the build, so that a file that is saved meanwhile is built again.
         var versions = inputs.ReadVersions(_folder);
-        var outdated = inputs.TakeRebuildRequest(_folder) ? null : FindOutdated(versions);
+        var changed = versions.ChangedSince(_versions ?? new FileVersions([])).ToList();
+        foreach (var edited in _projects.Where(recorded => recorded.Sources.Overlaps(changed)))
+        {
+            edited.MarkOutdated();
+        }
+
+        var outdated = inputs.TakeRebuildRequest(_folder) ? null : FindOutdated(versions, changed);
         if (outdated is null || !await TryCompileAsync(start, outdated, target, cancellationToken))
         {
             start.Log.Write(LogLevel.Information, BuildOutput.LogSource, $"building {project}");
@@ -47,14 +53,13 @@ internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs,
     }
 
     /// <returns>The projects to compile, each after those that it references; null if MSBuild must run.</returns>
-    private List<RecordedProject>? FindOutdated(FileVersions versions)
+    private List<RecordedProject>? FindOutdated(FileVersions versions, List<string> changed)
     {
         if (_versions is null || _projects.Length == 0 || !versions.HasSameFiles(_versions) || !Needed.All(Directory.Exists))
         {
             return null;
         }
 
-        var changed = versions.ChangedSince(_versions).ToList();
         if (changed.Exists(MayAffectMsBuild))
         {
             return null;
