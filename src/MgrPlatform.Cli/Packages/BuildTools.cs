@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Cli.Packages;

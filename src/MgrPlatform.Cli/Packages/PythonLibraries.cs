@@ -1,4 +1,3 @@
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Cli.Packages;

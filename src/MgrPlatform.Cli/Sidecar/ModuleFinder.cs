@@ -1,5 +1,4 @@
 using MgrPlatform.CephTool.Words;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Hosting;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Client;
 using MgrPlatform.Commands;

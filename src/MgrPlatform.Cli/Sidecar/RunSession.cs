@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Words;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Client;
 using MgrPlatform.DevHost.Replay;

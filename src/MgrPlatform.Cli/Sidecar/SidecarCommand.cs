@@ -1,7 +1,6 @@
 using System.CommandLine;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;

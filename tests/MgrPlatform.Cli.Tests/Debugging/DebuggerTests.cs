@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Scaffold;
 using MgrPlatform.Cli.Tests.Manual;
 using MgrPlatform.TestKit;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Scaffold;
 
 namespace MgrPlatform.Cli.Tests.Plugins;

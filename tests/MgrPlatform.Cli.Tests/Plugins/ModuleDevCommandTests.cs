@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Scaffold;
 
 namespace MgrPlatform.Cli.Tests.Plugins;

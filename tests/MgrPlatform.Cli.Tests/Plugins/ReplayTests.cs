@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;

@@ -1,4 +1,3 @@
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Scaffold;
 
 namespace MgrPlatform.Cli.Tests.Scaffold;

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Cli.Plugins;
+namespace MgrPlatform.Cli;
 
 /// <summary>The directory next to <c>mgrp</c> that contains the SDKs.</summary>
 internal static class SdkDirectory

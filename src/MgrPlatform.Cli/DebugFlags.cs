@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using MgrPlatform.Modules.Settings;
 
-namespace MgrPlatform.Cli.Plugins;
+namespace MgrPlatform.Cli;
 
 /// <summary><c>--debug</c> and <c>--debug-port</c> of <c>mgrp module dev</c> and <c>mgrp run</c>.</summary>
 internal sealed class DebugFlags
