@@ -42,6 +42,7 @@ internal sealed class DownFindings
             Advice = "If the maintenance is over, let the OSDs join.",
             Fix = Wording.Chain(noup.Select(static flag => flag.Unset)),
         };
+        finding = finding with { Advice = $"While noup is set, even a running OSD stays down. {finding.Advice}" };
         return group.Partition is null && AllWere(group, OsdEventKind.StillRunning) ? [flag, finding with { Fix = null }] : [finding, flag];
     }
 
@@ -78,7 +79,7 @@ internal sealed class DownFindings
             return finding with { Id = "OSD_RECENTLY_DOWN", Harm = Harm.None, HasTemporaryHarm = true, Advice = advice };
         }
 
-        return WithRebuild(finding, group, remedies);
+        return WithNoout(WithRebuild(finding, group, remedies), remedies);
     }
 
     private bool AllWere(DownGroup group, OsdEventKind kind) => group.Osds.TrueForAll(osd => FindFailure(osd)?.Kind == kind);
@@ -98,7 +99,8 @@ internal sealed class DownFindings
             _ when !destroyed.Contains(false) => "",
             _ when AllWere(group, OsdEventKind.StillRunning) =>
                 "Check the network, the disk and the log of each OSD, and start it if it has exited.",
-            { Bucket: { } bucket } => $"Check the power and the network of {bucket.Type} {bucket.Name}, and start its OSDs. {Log}",
+            { Bucket: { } bucket } when !AllWere(group, OsdEventKind.Crashed) =>
+                $"Check the power and the network of {bucket.Type} {bucket.Name}, and start its OSDs. {Log}",
             _ => $"Start {Wording.Osds(destroyed[false])}. {Log}",
         };
         return destroyed.Contains(true) ? $"Replace the destroyed {Wording.Osds(destroyed[true])}. {start}".TrimEnd() : start;
@@ -172,21 +174,45 @@ internal sealed class DownFindings
         }
         else if (helps)
         {
-            finding = finding with { Advice = $"{advice} If that has to wait, {remedy.Action}. {remedy.Result}", Fix = remedy.Fix };
+            var later = remedy.After.OsdsOf(ChangeKind.MarkOut).Any() ? " An OSD that returns stays out until you mark it in." : "";
+            finding = finding with { Advice = $"{advice} If that has to wait, {remedy.Action}. {remedy.Result}{later}", Fix = remedy.Fix };
         }
         else
         {
             var isStuck = pgs.Any(pg => remedy.After.Pgs.GetValueOrDefault(pg) != default);
-            return finding with { Evidence = [.. finding.Evidence.Union(isStuck ? [remedy.Shortage] : [])], Advice = advice };
+            finding = finding with { Evidence = [.. finding.Evidence.Union(isStuck ? [remedy.Shortage] : [])], Advice = advice };
         }
 
-        if (stillIn.Count > 0 && FindObstacle(group, stillIn) is { } obstacle)
+        if (stillIn.Count == 0)
         {
-            return finding with { Cause = $"{group.Statement}, and Ceph does not rebuild the data because of {obstacle}." };
+            return finding;
         }
 
-        var wait = stillIn.Count > 0 && helps ? DescribeWait(_survey.Now - group.Osds.Max(DownSince)) : null;
-        return wait is null ? finding : finding with { Evidence = [.. finding.Evidence, wait] };
+        if (FindObstacle(group, stillIn) is not { } obstacle)
+        {
+            var wait = DescribeWait(_survey.Now - group.Osds.Max(DownSince));
+            return wait is null ? finding : finding with { Evidence = [.. finding.Evidence, wait] };
+        }
+
+        var checks = _survey.Map.FlagsOn(stillIn, "noout").Select(static flag => flag.Where is null ? "OSDMAP_FLAGS" : "OSD_FLAGS");
+        return !helps && MayMarkOut(group) ? finding : finding with
+        {
+            Cause = $"{group.Statement}, and Ceph does not rebuild the data because of {obstacle}.",
+            Explains = [.. finding.Explains.Union(checks)],
+        };
+    }
+
+    /// <summary>Only the flag is reliable. Marking another OSD in can lift the obstacle of <c>mon_osd_min_in_ratio</c>.</summary>
+    private Finding WithNoout(Finding finding, PlacementRemedies remedies)
+    {
+        var osds = remedies.MustStayIn.Where(osd => !_survey.Map.FlagsOn(_survey.Model.Osds[osd], "noout").Any()).ToList();
+        var noout = Wording.Ceph("osd add-noout", osds.Cast<object>());
+        return osds.Count == 0 ? finding : finding with
+        {
+            Advice = $"Set noout on {Wording.Osds(osds)} until the repair is done, because the rebuild does not fit and can block "
+                + $"all writes. {finding.Advice}",
+            Fix = finding.Fix is null ? noout : Wording.Chain([noout, finding.Fix]),
+        };
     }
 
     /// <summary>What else the OSDs need to get their data back.</summary>
@@ -205,11 +231,11 @@ internal sealed class DownFindings
         if (OutInterval is not { } interval)
         {
             var reason = _survey.Options.Differs("mon", OutOption) ? "differs between the monitors" : "is not known";
-            return $"When Ceph rebuilds the data depends on {OutOption}, which {reason}.";
+            return $"The automatic mark-out depends on {OutOption}, which {reason}.";
         }
 
         var wait = TimeSpan.FromSeconds(interval) - age;
-        return wait > TimeSpan.Zero ? $"Ceph will start to rebuild the data in {Wording.Duration(wait.Value)}." : null;
+        return wait > TimeSpan.Zero ? $"The automatic mark-out is due in {Wording.Duration(wait.Value)}." : null;
     }
 
     /// <summary>What keeps the monitors from marking the OSDs out.</summary>

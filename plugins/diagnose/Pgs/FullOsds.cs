@@ -6,8 +6,10 @@ namespace MgrPlatform.Plugins.Diagnose.Pgs;
 /// <summary>OSDs that are too full for writes or for backfill.</summary>
 internal static class FullOsds
 {
+    public const double DefaultNearFull = 0.85;
+
     private const double Margin = 0.01;
-    private const string AddSpace = "Add OSDs or delete data.";
+    private const string AddSpace = "Add OSDs or delete data. In a pool that is full, 'rados rm' needs --force-full.";
     private const string Rebalance = "Other OSDs have room, so move data to them; 'mgrp run rebalance plan' shows how much.";
 
     public static void FindFull(PgSurvey survey, Remedy remedy)
@@ -85,7 +87,12 @@ internal static class FullOsds
         {
             Evidence = [.. DescribeUsage(survey, osds)],
             Affects = $"Backfill stops at {Percent(survey.Map.Ratio("backfillfull"))}, and writes at {Percent(survey.Map.Ratio("full"))}.",
-            Advice = ShardMoves.Plan(survey.Model, unchanged, ids, survey.Map.Ratio("nearfull")).Count > 0 ? Rebalance : AddSpace,
+            Advice = survey.Map.Ratio("nearfull") switch
+            {
+                < DefaultNearFull when osds.Max(LevelOf) < DefaultNearFull =>
+                    $"The usage is below Ceph's default ratio of {Percent(DefaultNearFull)}. Check whether the lower one is intended.",
+                var ratio => ShardMoves.Plan(survey.Model, unchanged, ids, ratio).Count > 0 ? Rebalance : AddSpace,
+            },
             Explains = ["OSD_NEARFULL", "OSD_BACKFILLFULL", "POOL_NEARFULL", "POOL_BACKFILLFULL"],
         });
     }
@@ -100,6 +107,8 @@ internal static class FullOsds
             _ when osds.Any(osd => before.LevelOf(osd) is null) => $"The usage is not known, so no remedy was simulated. {AddSpace}",
             _ when !before.TooFull.Overlaps(osds) => "The data fits once all OSDs run and other PGs have moved away. Let that finish.",
             _ when ShardMoves.Plan(survey.Model, before, osds, before.BackfillRatio).Count > 0 => Rebalance,
+            _ when remedy.All.OsdsOf(ChangeKind.MarkIn).ToList() is [_, ..] unused && remedy.DescribeSpace(remedy.All) is { } rest =>
+                $"Marking {Wording.Osds(unused)} in is not enough. {rest} {AddSpace}",
             var space => $"{space} {AddSpace}".TrimStart(),
         };
         var evidence = DescribeUsage(survey, osds.Select(osd => survey.Model.Osds[osd]));

@@ -32,7 +32,7 @@ internal sealed record Change(ChangeKind Kind, params IReadOnlyList<PlacementOsd
     /// <summary>The changes that concern no particular OSD.</summary>
     public static IEnumerable<Change> ListGeneral(PgSurvey survey)
     {
-        (string Level, double Ratio)[] defaults = [("full", 0.95), ("backfillfull", 0.90), ("nearfull", 0.85)];
+        (string Level, double Ratio)[] defaults = [("full", 0.95), ("backfillfull", 0.90), ("nearfull", FullOsds.DefaultNearFull)];
         var lowered = Array.FindAll(defaults, IsHigher);
 
         // An OSD refuses all writes at osd_failsafe_full_ratio, which is 0.97.

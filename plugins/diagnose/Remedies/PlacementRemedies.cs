@@ -7,8 +7,13 @@ namespace MgrPlatform.Plugins.Diagnose.Remedies;
 /// <param name="Repair">What must be undone, in addition to starting the OSDs that are down and in.</param>
 /// <param name="Commands">What helps if the OSDs that are down and out stay down.</param>
 /// <param name="Rebuild">What helps if all OSDs that are down stay down.</param>
-internal sealed record PlacementRemedies(Remedy Repair, Remedy Commands, Remedy Rebuild)
+/// <param name="AllOut">What follows <paramref name="Rebuild"/> when the monitors mark the remaining OSDs out by themselves.</param>
+internal sealed record PlacementRemedies(Remedy Repair, Remedy Commands, Remedy Rebuild, Forecast AllOut)
 {
+    /// <summary>The OSDs that are down, and whose data would overfill others.</summary>
+    public IEnumerable<int> MustStayIn =>
+        AllOut.Overfilled > 0 ? AllOut.OsdsOf(ChangeKind.MarkOut).Except(Rebuild.After.OsdsOf(ChangeKind.MarkOut)) : [];
+
     public static async Task<PlacementRemedies> FindAsync(PgSurvey survey, DownOsds down)
     {
         var stranded = down.Groups.SelectMany(static group => group.Stranded).Select(static pg => pg.Placement);
@@ -29,7 +34,9 @@ internal sealed record PlacementRemedies(Remedy Repair, Remedy Commands, Remedy 
         var withStarts = await search.FindAsync(starts, commands, static forecast => forecast.Overfilled);
         var outs = Split(survey, ChangeKind.MarkOut, stillIn[true]).Concat(commands.Where(static one => one.Kind != ChangeKind.RaiseRatio));
         var rebuild = stillIn.Contains(true) ? await search.FindAsync([expected], outs, static one => one.Overfilled) : withStarts;
-        var remedies = new PlacementRemedies(repair, withStarts, rebuild);
+        var automatic = rebuild.All.Changes.Where(static change => change.Kind == ChangeKind.MarkOut).Except(rebuild.Changes).ToList();
+        var allOut = automatic.Count > 0 ? await search.ForecastAsync([.. rebuild.After.Changes, .. automatic]) : rebuild.After;
+        var remedies = new PlacementRemedies(repair, withStarts, rebuild, allOut);
         foreach (var changes in repair.Changes.Where(static change => change.Osds.Count > 0).GroupBy(static change => change.Kind))
         {
             var without = await search.ForecastAsync([.. repair.After.Changes.Except(changes)]);

@@ -45,3 +45,12 @@ class RemedyTests(unittest.TestCase):
     def test_changes_that_help_only_together_are_one_command(self):
         fix = self.diagnose("dead-disk-and-norecover", "OSD_DOWN", "osd.5")[0]["fix"]
         self.assertRegex(fix, r"^(ceph osd pg-upmap-items [^&]+&& ){3}ceph osd unset norecover$")
+
+    def test_dead_osds_are_kept_in_if_their_data_does_not_fit_elsewhere(self):
+        finding = self.diagnose("rebuild-does-not-fit", "OSD_DOWN", "h1")[0]
+        self.assertEqual("ceph osd add-noout 2 3 && ceph osd in 0", finding["fix"])
+        self.assertNotIn("Ceph then marks", finding["effect"])
+
+    def test_a_change_that_is_not_enough_is_named_with_what_remains_missing(self):
+        advice = self.diagnose("two-hosts-full", "OSD_FULL", "osd.1,osd.4")[0]["advice"]
+        self.assertRegex(advice, "^Marking osd.0 in is not enough.* missing in h2,")

@@ -70,6 +70,7 @@ class Site:
             *(f"osd rm-pg-upmap-items {entry['pgid']}" for entry in osd_map["pg_upmap_items"]),
             *(f"osd reweight {osd['osd']} {osd['up']}" for osd in osd_map["osds"] if osd["weight"] != osd["up"]),
             *(f"osd set-{name}-ratio {ratio}" for name, ratio in DEFAULT_RATIOS.items() if round(osd_map[f"{name}_ratio"], 4) != ratio),
+            *(f"osd rm-noout {osd['osd']}" for osd in osd_map["osds"] if "noout" in osd["state"]),
             *(f"osd unset {flag}" for flag in osd_map["flags_set"] if flag.startswith("no")),
         ]
         for command in commands:
