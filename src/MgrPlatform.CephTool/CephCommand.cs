@@ -54,12 +54,13 @@ public static class CephCommand
 
         arguments = arguments.WithFormatFor(isTerminal: !Console.IsOutputRedirected);
         _ = ReplyFormat.Parse(arguments.Format, arguments.Templates); // Report an invalid format before connecting to the cluster.
-        if (ClusterChoice.Find(arguments) is { } connection)
+        var choice = ClusterChoice.Make(arguments, Console.Error);
+        if (choice.Connection is { } connection)
         {
             return await ClusterCommand.RunAsync(arguments with { Connection = connection }, piped, cancellationToken);
         }
 
-        var socket = ClusterConnection.Open(arguments);
+        var socket = ClusterConnection.Open(arguments, choice.Directory);
         return piped is null
             ? await AskSocketAsync(arguments, socket, cancellationToken)
             : await piped.RunAsync(arguments, line => AskSocketAsync(line, socket, cancellationToken), Console.Error, cancellationToken);

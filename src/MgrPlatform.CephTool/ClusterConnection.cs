@@ -19,7 +19,7 @@ internal sealed class ClusterConnection : ICommandEndpoint
     }
 
     /// <exception cref="CommandLineException">No cluster is running in the directory, or it belongs to another user.</exception>
-    public static ClusterConnection Open(CephArguments arguments)
+    public static ClusterConnection Open(CephArguments arguments, ClusterDirectory? directory)
     {
         if (arguments.AdminSocket is { } socket)
         {
@@ -27,9 +27,7 @@ internal sealed class ClusterConnection : ICommandEndpoint
         }
 
         var here = Environment.CurrentDirectory;
-        var directory = arguments.Directory is { } named
-            ? new ClusterDirectory(Path.GetFullPath(named))
-            : ClusterDirectory.Find(here) ?? new ClusterDirectory(Path.Combine(here, ClusterDirectory.DefaultName));
+        directory ??= new ClusterDirectory(Path.Combine(here, ClusterDirectory.DefaultName));
         var path = directory.FindAdminSocket();
         var shown = directory.Shown(here);
         var file = path.StartsWith(directory.FullPath, StringComparison.Ordinal) ? Path.Combine(shown, Path.GetFileName(path)) : path;
@@ -41,7 +39,7 @@ internal sealed class ClusterConnection : ICommandEndpoint
             throw new CommandLineException($"the cluster in {shown} belongs to another user; run mgrp as that user", ExitCode.Failure);
         }
 
-        if (path == directory.SidecarSocket)
+        if (directory.IsSidecar)
         {
             var stopped = $"the sidecar in {shown} is not running; start it with 'mgrp sidecar --dir {ShellWords.Quote(shown)}'";
             return File.Exists(path) ? new ClusterConnection(path, stopped) : throw new CommandLineException(stopped, ExitCode.Failure);

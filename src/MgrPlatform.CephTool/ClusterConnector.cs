@@ -3,6 +3,7 @@ using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -15,21 +16,28 @@ public static class ClusterConnector
     /// <exception cref="ClientException">There is no usable ceph.conf.</exception>
     public static CephConfiguration FindConfiguration(CephArguments arguments)
     {
-        var connection = ClusterChoice.Find(arguments);
-        return connection is null && (arguments.Directory ?? arguments.AdminSocket) is { } path
-            ? throw new CommandLineException($"{path} is not a running dev cluster; name a cluster's configuration file with -c")
-            : CephConfiguration.Load(ClusterConfiguration.Source(connection ?? arguments.Connection));
+        var (connection, directory) = ClusterChoice.Make(arguments, Console.Error, needsMonitors: true);
+        var named = arguments.Directory ?? arguments.AdminSocket;
+        if (connection is not null || (named is null && directory is not { HasSocket: true }))
+        {
+            // Without any configuration, DNS may still have the monitors.
+            return CephConfiguration.Load(ClusterConfiguration.Source(connection ?? arguments.Connection));
+        }
+
+        var path = named ?? directory!.Shown(Environment.CurrentDirectory);
+        var message = directory is { IsSidecar: true }
+            ? $"{path} belongs to a sidecar; send it commands with 'mgrp ceph --dir {ShellWords.Quote(path)}'"
+            : $"{path} is not a running dev cluster; name a cluster's configuration file with -c";
+        throw new CommandLineException(message, named is null ? ExitCode.Failure : ExitCode.Usage);
     }
 
     /// <param name="options">Connection options of <c>mgrp ceph</c>, such as <c>--conf FILE</c>.</param>
-    /// <exception cref="CommandLineException">An option is invalid, or no cluster is configured.</exception>
+    /// <exception cref="CommandLineException">An option is invalid, or the dev cluster is not running.</exception>
     /// <exception cref="ClientException">The configuration is incomplete, or the monitors refuse the key or do not respond.</exception>
     public static async Task<ClusterClient> ConnectAsync(string[] options, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var arguments = CephArguments.Parse(options, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
-        var connection = ClusterChoice.Find(arguments)
-            ?? throw new CommandLineException("no cluster found; name its configuration file with -c", ExitCode.Failure);
-        var configuration = CephConfiguration.Load(ClusterConfiguration.Source(connection));
+        var configuration = FindConfiguration(arguments);
         var client = await ConnectAsync(
             configuration, timeout, failsFast: false, Console.Error, NullLoggerFactory.Instance, cancellationToken);
         PrintWarnings(client.Warnings, Console.Error);

@@ -14,6 +14,11 @@ public sealed record ClusterDirectory(string FullPath)
 
     public string ClusterFile => Path.Combine(FullPath, "cluster.json");
 
+    public bool IsSidecar => FindAdminSocket() == SidecarSocket;
+
+    /// <summary>Its process is running, or was killed.</summary>
+    public bool HasSocket => File.Exists(FindAdminSocket());
+
     /// <summary>Returns the path of the admin socket. The socket may not exist.</summary>
     public string FindAdminSocket() =>
         File.Exists(AdminSocket) ? AdminSocket
@@ -41,14 +46,18 @@ public sealed record ClusterDirectory(string FullPath)
     }
 
     /// <summary>
-    /// Returns the nearest <c>.mgrp</c> directory. If its cluster is not running, a <c>module dev</c> cluster that was started in
-    /// this directory takes precedence.
+    /// Returns the nearest <c>.mgrp</c> directory and the <c>module dev</c> clusters that were started in this directory. The former
+    /// comes first, unless it is stopped.
     /// </summary>
-    public static ClusterDirectory? Find(string workingDirectory)
+    public static List<ClusterDirectory> FindAll(string workingDirectory)
     {
-        var nearest = FindNearest(workingDirectory);
-        var isRunning = nearest is not null && File.Exists(nearest.FindAdminSocket());
-        return !isRunning && DevClusterPointer.Follow(workingDirectory) is { } temporary ? new ClusterDirectory(temporary) : nearest;
+        var found = DirectoryPointers.ModuleDev.Follow(workingDirectory).ConvertAll(static path => new ClusterDirectory(path));
+        if (FindNearest(workingDirectory) is { } nearest)
+        {
+            found.Insert(nearest.HasSocket ? 0 : found.Count, nearest);
+        }
+
+        return found;
     }
 
     private static ClusterDirectory? FindNearest(string workingDirectory)

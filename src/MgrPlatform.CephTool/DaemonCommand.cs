@@ -26,9 +26,9 @@ internal static class DaemonCommand
 
         var socket = name.Contains('/', StringComparison.Ordinal)
             ? name
-            : FindSocket(name, ClusterChoice.Find(arguments) ?? arguments.Connection);
+            : FindSocket(name, ClusterChoice.Make(arguments, Console.Error, needsMonitors: true).Connection ?? arguments.Connection);
         var rest = arguments with { Words = arguments.Words[2..], AdminSocket = socket };
-        return CephCommand.AskSocketAsync(rest, ClusterConnection.Open(rest), cancellationToken);
+        return CephCommand.AskSocketAsync(rest, ClusterConnection.Open(rest, directory: null), cancellationToken);
     }
 
     private static string FindSocket(string name, ConnectionArguments arguments)

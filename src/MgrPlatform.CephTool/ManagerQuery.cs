@@ -20,9 +20,10 @@ public static class ManagerQuery
         var arguments = CephArguments.Parse(options, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
         try
         {
-            if (ClusterChoice.Find(arguments) is not { } connection)
+            var choice = ClusterChoice.Make(arguments, Console.Error);
+            if (choice.Connection is not { } connection)
             {
-                var socket = ClusterConnection.Open(arguments);
+                var socket = ClusterConnection.Open(arguments, choice.Directory);
                 return await SendEachAsync(commands, command => socket.SendAsync(command, default, limit.Token));
             }
 

@@ -78,9 +78,10 @@ public static class CephCompletion
 
     private static async Task<CommandTable> DescribeAsync(CephArguments arguments, CancellationToken cancellationToken)
     {
-        if (ClusterChoice.Find(arguments) is not { } connection)
+        var choice = ClusterChoice.Make(arguments, TextWriter.Null);
+        if (choice.Connection is not { } connection)
         {
-            return await ClusterConnection.Open(arguments).DescribeAsync(cancellationToken);
+            return await ClusterConnection.Open(arguments, choice.Directory).DescribeAsync(cancellationToken);
         }
 
         await using var cluster = await ConnectedCluster.ConnectAsync(connection, CompletionTimeout, TextWriter.Null, cancellationToken);

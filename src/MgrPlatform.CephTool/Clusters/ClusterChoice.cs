@@ -1,55 +1,105 @@
 using MgrPlatform.CephTool.Words;
+using MgrPlatform.Client;
+using MgrPlatform.Client.Configuration;
 
 namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>
-/// Selects the cluster that a command goes to. An option such as <c>-c</c> comes first, then the dev cluster of the working
-/// directory, then <c>CEPH_CONF</c> and Ceph's default paths. When the program is started as <c>ceph</c>, it ignores the working
-/// directory.
+/// The cluster that a subcommand uses. An option such as <c>-c</c> comes first, then the dev cluster of the working directory, then
+/// <c>CEPH_CONF</c> and Ceph's default paths. When the program is started as <c>ceph</c>, it ignores the working directory.
 /// </summary>
-internal static class ClusterChoice
+/// <param name="Connection">Null unless the cluster is reached through its monitors, as a running dev cluster with a ceph.conf is.</param>
+/// <param name="Directory">That of the dev cluster or sidecar, if one was chosen. It may not be running.</param>
+internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDirectory? Directory = null)
 {
-    private const string SystemConf = "/etc/ceph/ceph.conf";
-
-    /// <returns>
-    /// The connection options if the cluster is reached through its monitors, which includes a running dev cluster with a
-    /// ceph.conf. Null if the command goes to an admin socket.
-    /// </returns>
-    public static ConnectionArguments? Find(CephArguments arguments)
+    /// <param name="notes">Receives a line that names the choice, if there was another candidate.</param>
+    /// <param name="needsMonitors">A sidecar in the working directory is not a candidate.</param>
+    public static ClusterChoice Make(CephArguments arguments, TextWriter notes, bool needsMonitors = false)
     {
+        var connection = arguments.Connection;
         if (arguments.AdminSocket is not null)
         {
-            return null;
+            return new ClusterChoice(Connection: null);
         }
 
-        var connection = arguments.Connection;
-        if (arguments.Directory is null && (connection.NamesMonitors || ProgramName.IsCephs))
+        if (arguments.Directory is { } named)
         {
-            return connection;
+            return Of(new ClusterDirectory(Path.GetFullPath(named)), connection);
         }
 
-        if (FindDirectory(arguments) is { } directory && ClusterFile.TryRead(directory) is { Conf: { } conf } file && file.IsRunning())
+        if (connection.NamesMonitors || ProgramName.IsCephs)
         {
-            return connection.ForDevCluster(conf);
+            return new ClusterChoice(connection);
         }
 
-        if (arguments.Directory is not null)
-        {
-            return null;
-        }
-
-        return connection.NamesCluster || (!HasDevCluster(Environment.CurrentDirectory) && HasConfiguration()) ? connection : null;
+        var directories = ClusterDirectory.FindAll(Environment.CurrentDirectory);
+        directories.RemoveAll(directory => needsMonitors && directory.IsSidecar);
+        var configured = FindConfigured(connection);
+        var choice = Choose(directories.FirstOrDefault(), connection, configured is not null);
+        choice.Announce(directories, configured, notes);
+        return choice;
     }
 
-    private static ClusterDirectory? FindDirectory(CephArguments arguments) => arguments.Directory is { } named
-        ? new ClusterDirectory(Path.GetFullPath(named))
-        : ClusterDirectory.Find(Environment.CurrentDirectory);
+    private static ClusterChoice Of(ClusterDirectory directory, ConnectionArguments connection) =>
+        ClusterFile.TryRead(directory) is { Conf: { } conf } file && file.IsRunning()
+            ? new ClusterChoice(connection.ForDevCluster(conf), directory)
+            : new ClusterChoice(Connection: null, directory);
 
-    private static bool HasDevCluster(string workingDirectory) =>
-        ClusterDirectory.Find(workingDirectory) is { } directory && File.Exists(directory.FindAdminSocket());
+    private static ClusterChoice Choose(ClusterDirectory? directory, ConnectionArguments connection, bool isConfigured)
+    {
+        var dev = directory is null ? new ClusterChoice(Connection: null) : Of(directory, connection);
 
-    private static bool HasConfiguration() =>
-        Environment.GetEnvironmentVariable("CEPH_CONF") is { Length: > 0 }
-        || Environment.GetEnvironmentVariable("CEPH_ARGS") is { Length: > 0 }
-        || File.Exists(SystemConf);
+        // A killed dev cluster leaves its socket behind. Its user may not know that it is gone, so no other cluster takes its place.
+        if (dev.Connection is not null || (directory is { HasSocket: true } && !connection.NamesCluster))
+        {
+            return dev;
+        }
+
+        var hasArguments = Environment.GetEnvironmentVariable("CEPH_ARGS") is { Length: > 0 };
+        return isConfigured || hasArguments || connection.NamesCluster ? new ClusterChoice(connection) : dev;
+    }
+
+    /// <returns>The file or the variable from which Ceph's own tools would take the monitors, or null.</returns>
+    private static string? FindConfigured(ConnectionArguments connection)
+    {
+        if (connection.Overrides.ContainsKey("mon_host"))
+        {
+            return "CEPH_ARGS";
+        }
+
+        if ((connection.Conf ?? Environment.GetEnvironmentVariable("CEPH_CONF")) is { Length: > 0 } named)
+        {
+            return named;
+        }
+
+        try
+        {
+            return CephConfiguration.Load(ClusterConfiguration.Source(connection)).Path is { Length: > 0 } found ? found : null;
+        }
+        catch (ClientException)
+        {
+            return "the default ceph.conf"; // It exists. Its error is reported if it is chosen.
+        }
+    }
+
+    private static string Describe(ClusterDirectory directory)
+    {
+        var isRunning = ClusterFile.TryRead(directory)?.IsRunning() ?? directory.HasSocket;
+        var kind = directory.IsSidecar ? "sidecar" : "dev cluster";
+        return $"the {(isRunning ? "" : "stopped ")}{kind} in {directory.Shown(Environment.CurrentDirectory)}";
+    }
+
+    private void Announce(List<ClusterDirectory> directories, string? configured, TextWriter notes)
+    {
+        // CEPH_CONF often names the dev cluster itself, for Ceph's own tools.
+        var configuredFolder = configured is null ? null : Path.GetDirectoryName(Path.GetFullPath(configured));
+        var configuredDev = directories.Find(directory => directory.FullPath == configuredFolder);
+        var ofConfiguration = configuredDev is null ? $"the cluster of {configured ?? "Ceph's defaults"}" : Describe(configuredDev);
+        var chosen = Directory is null ? ofConfiguration : Describe(Directory);
+        var candidates = directories.Select(Describe).Concat(configured is null ? [] : [ofConfiguration]);
+        if (candidates.Except([chosen]).ToList() is { Count: > 0 } others)
+        {
+            notes.WriteLine($"mgrp: using {chosen}, not {string.Join(" or ", others)}; choose with -c or --dir");
+        }
+    }
 }

@@ -11,6 +11,8 @@ internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments)
     {
         if (!result.IsSuccess)
         {
+            // A host reports an interrupted command as ECANCELED, which is also the exit code for findings.
+            cancellationToken.ThrowIfCancellationRequested();
             await WriteAsync(result.Output, cancellationToken);
             await Console.Error.WriteLineAsync($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
             return Math.Abs(result.Code) & 0xff; // An exit code has 8 bits, which is enough for every errno.

@@ -40,7 +40,7 @@ public sealed record CephArguments
 
     public ImmutableArray<string> Words { get; init; } = [];
 
-    /// <summary>The dev cluster's directory; recognised only before the command.</summary>
+    /// <summary>The dev cluster's directory. <c>mgrp ceph</c> recognises it only before the command.</summary>
     public string? Directory { get; private init; }
 
     /// <summary>The admin socket that receives the command instead of the cluster.</summary>

@@ -16,7 +16,10 @@ internal sealed class GuardArguments
 
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
     private static readonly CommandLineFlag[] Flags =
-        [CommandLineFlag.WithValue("timeout"), CommandLineFlag.WithValue("host"), CommandLineFlag.WithValue("set")];
+    [
+        CommandLineFlag.WithValue("timeout"), CommandLineFlag.WithValue("host"), CommandLineFlag.WithValue("set"),
+        CommandLineFlag.WithValue("dir"),
+    ];
 
     /// <param name="args">The arguments after <c>guard</c>.</param>
     public GuardArguments(string[] args)

@@ -13,14 +13,14 @@ internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(stri
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <exception cref="CommandLineException">The cluster is unreachable, or a query fails.</exception>
-    public static async Task<InstalledModule> ReadAsync(string module, string? conf, CancellationToken cancellationToken)
+    public static async Task<InstalledModule> ReadAsync(string module, string[] connection, CancellationToken cancellationToken)
     {
         JsonObject[] commands =
         [
             new() { ["prefix"] = "module trust ls", ["format"] = "json" },
             new() { ["prefix"] = "module info", ["module"] = module, ["format"] = "json" },
         ];
-        var results = await ManagerQuery.SendAsync(conf is null ? [] : ["--conf", conf], commands, Timeout, cancellationToken);
+        var results = await ManagerQuery.SendAsync(connection, commands, Timeout, cancellationToken);
         var keys = ReadKeys(Parse("module trust ls", results[0]));
         if (results[1].Code == -Errno.NotFound)
         {

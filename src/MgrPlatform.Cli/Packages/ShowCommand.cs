@@ -21,10 +21,7 @@ internal sealed class ShowCommand
         Description = "Compare with this package instead of the version in the cluster", HelpName = "package",
     };
 
-    private readonly Option<string> _conf = new("--conf", "-c")
-    {
-        Description = "The cluster's ceph.conf; by default the cluster is found as by 'mgrp ceph'", HelpName = "file",
-    };
+    private readonly ConnectionOptions _connection = new();
 
     private readonly Option<bool> _offline = new("--offline") { Description = "Do not contact a cluster" };
 
@@ -38,8 +35,9 @@ internal sealed class ShowCommand
         var subcommand = new ShowCommand();
         var command = new Command("show", "Show a package's signer, capabilities and sandbox, and how they differ from the installed ones")
         {
-            subcommand._package, subcommand._keys, subcommand._against, subcommand._conf, subcommand._offline, subcommand._format,
+            subcommand._package, subcommand._keys, subcommand._against, subcommand._offline, subcommand._format,
         };
+        subcommand._connection.AddTo(command);
         return PackageSubcommands.Subcommand(command, subcommand.RunAsync);
     }
 
@@ -87,12 +85,12 @@ internal sealed class ShowCommand
     /// <returns>Null when there is no cluster to ask. That is an error only if the operator named one.</returns>
     private async Task<InstalledModule?> AskClusterAsync(ParseResult parsed, string module, CancellationToken cancellationToken)
     {
-        var conf = parsed.GetValue(_conf);
+        var connection = _connection.ToArguments(parsed);
         try
         {
-            return parsed.GetValue(_offline) ? null : await InstalledModule.ReadAsync(module, conf, cancellationToken);
+            return parsed.GetValue(_offline) ? null : await InstalledModule.ReadAsync(module, connection, cancellationToken);
         }
-        catch (CommandLineException error) when (conf is null)
+        catch (CommandLineException error) when (connection is [])
         {
             await parsed.InvocationConfiguration.Error.WriteLineAsync(
                 ControlCharacters.Replace($"mgrp: not compared with an installed version: {error.Message}"));

@@ -10,7 +10,11 @@ internal sealed class LiveDevOptions
 {
     private static readonly string[] DevClusterOptions = ["--dir", "--from", "--osds", "--pgs", "--db-size", "--backfill-speed", "--hold"];
 
-    private readonly ConnectionOptions _connection = new("Use the cluster of this ceph.conf, in observe mode, instead of a dev cluster");
+    private readonly ConnectionOptions _connection = new("Use the cluster of this ceph.conf, in observe mode, instead of a dev cluster")
+    {
+        HasOwnDirectory = true,
+    };
+
     private readonly Option<bool> _act = new("--act") { Description = "With --conf, send the module's changes to the cluster" };
     private readonly Option<string> _record = Recording.CreateOption();
 
@@ -27,7 +31,7 @@ internal sealed class LiveDevOptions
     {
         string? FindGiven(params string[] names) =>
             Array.Find(names, name => parsed.GetResult(name) is System.CommandLine.Parsing.OptionResult { Implicit: false });
-        if (FindGiven("--conf", "--mon-host") is not { } selector)
+        if (FindGiven("--conf", "--cluster", "--mon-host") is not { } selector)
         {
             return FindGiven("--act", "--record", "--id", "--name", "--keyring") is { } given
                 ? throw new CommandLineException($"{given} needs an existing cluster; add -c with the path of its ceph.conf")

@@ -90,7 +90,7 @@ internal static class ModuleDevCommand
                 $"mgr.{cluster.Admin.MgrMap?.ActiveName}", await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
-            using var pointer = DevClusterPointer.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
+            using var pointer = DirectoryPointers.ModuleDev.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
             if (await DevRest.ReportAsync(cluster, terminal, cancellationToken) is { } rest)
             {
                 ReportUrls(cluster, plugin, rest, terminal);

@@ -12,6 +12,7 @@ internal sealed class RunArguments
 {
     public static readonly CommandLineFlag[] Flags =
     [
+        CommandLineFlag.WithValue("dir"),
         new("act"), CommandLineFlag.WithValue("module"), CommandLineFlag.WithValue("from"), CommandLineFlag.WithValue("record"),
         CommandLineFlag.WithValue("python"), CommandLineFlag.WithValue("node"), CommandLineFlag.WithValue("option"),
         new("debug"), CommandLineFlag.WithValue("debug-port"),
@@ -51,8 +52,16 @@ internal sealed class RunArguments
 
     private bool HasLeadingModule => _leading.ValuesOf("module").Any();
 
-    /// <summary>The options with which another command reaches the same module and cluster. A key is left out.</summary>
-    public static IEnumerable<string> SelectingOptions(CephArguments arguments)
+    /// <summary>The options with which another command reaches the same module and cluster.</summary>
+    public static IEnumerable<string> SelectingOptions(CephArguments arguments) =>
+    [
+        .. ClusterOptions(arguments),
+        .. arguments.ValuesOf("from").TakeLast(1).SelectMany(static file => new[] { "--from", file }),
+        .. arguments.ValuesOf("module").SelectMany(static path => new[] { "--module", path }),
+    ];
+
+    /// <summary>The options with which another command reaches the same cluster. A key is left out.</summary>
+    public static IEnumerable<string> ClusterOptions(CephArguments arguments)
     {
         var connection = arguments.Connection;
         (string Name, string? Value)[] options =
@@ -63,8 +72,6 @@ internal sealed class RunArguments
             ("name", connection.Name),
             ("mon-host", connection.Overrides.GetValueOrDefault("mon_host")),
             ("keyring", connection.Overrides.GetValueOrDefault("keyring")),
-            ("from", arguments.ValuesOf("from").LastOrDefault()),
-            .. arguments.ValuesOf("module").Select(static path => ("module", (string?)path)),
         ];
         return options.Where(static option => option.Value is not null)
             .SelectMany(static option => new[] { $"--{option.Name}", option.Value! });

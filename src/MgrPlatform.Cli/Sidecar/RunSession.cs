@@ -48,8 +48,7 @@ internal sealed class RunSession(
         var explainsOutage = plugin.Capabilities.Documents.Contains(DocumentNames.MonitorProbe);
         try
         {
-            // Such a module runs without a quorum too, so by default it does not wait for one.
-            return await RunOnClusterAsync(options, failsFast: explainsOutage && arguments.Connection.Timeout is null, cancellationToken);
+            return await RunOnClusterAsync(options, explainsOutage, cancellationToken);
         }
         catch (ClientException error) when (explainsOutage && error.Probe is { } probe)
         {
@@ -74,8 +73,10 @@ internal sealed class RunSession(
         return await CephCommand.AskSocketAsync(arguments, module, cancellationToken);
     }
 
-    private async Task<int> RunOnClusterAsync(SidecarOptions options, bool failsFast, CancellationToken cancellationToken)
+    private async Task<int> RunOnClusterAsync(SidecarOptions options, bool explainsOutage, CancellationToken cancellationToken)
     {
+        // Such a module runs without a quorum too, so by default it does not wait for one.
+        var failsFast = explainsOutage && arguments.Connection.Timeout is null;
         var configuration = ClusterConnector.FindConfiguration(arguments);
         var timeout = arguments.Connection.Timeout ?? ConnectTimeout;
         Task<ClusterClient> ConnectAsync() => waits.ForAsync("the monitors", () =>
@@ -91,7 +92,15 @@ internal sealed class RunSession(
         });
         var module = await StartModuleAsync(sidecar, cancellationToken);
         ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
-        var code = await CephCommand.AskSocketAsync(arguments, module, cancellationToken);
+        if (!Console.IsErrorRedirected)
+        {
+            // A script gets no such line, because cron mails whatever a job prints.
+            Console.Error.WriteLine($"Cluster {sidecar.Identity.Fsid}{(configuration.Path is "" ? "" : $" ({configuration.Path})")}");
+        }
+
+        var running = module.KeepsState ? await new RunningModuleFinder(client, arguments, module.Name).FindAsync(cancellationToken) : [];
+        var instance = new InstanceChoice(module, running, arguments) { ExplainsOutage = explainsOutage };
+        var code = await CephCommand.AskSocketAsync(arguments, instance, cancellationToken);
         recording?.Save();
         return code;
     }

@@ -40,7 +40,7 @@ internal sealed class SidecarCommand(
             Description = "A plugin, or a directory of plugins, searched before the bundled ones; can be repeated", HelpName = "path",
         };
         var command = new Command("sidecar", "Run modules next to the cluster's manager, as an ordinary client") { path, act, plugins };
-        var (connection, run) = (new ConnectionOptions(), new RunOptions());
+        var (connection, run) = (new ConnectionOptions { HasOwnDirectory = true }, new RunOptions());
         connection.AddTo(command);
         run.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
@@ -108,6 +108,9 @@ internal sealed class SidecarCommand(
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(StartTimeout);
         await sidecar.Modules.WhenSettledAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // Until then, a client would call the command of a disabled module unknown.
+        await sidecar.Modules.WhenDescribedAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (!limit.IsCancellationRequested && !sidecar.Services.ContainsKey("rest")
             && sidecar.Modules.Modules.Any(static module => module is { Name: "rest", State: ModuleState.Running }))
         {
@@ -128,6 +131,7 @@ internal sealed class SidecarCommand(
         await using var sidecar = await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
         await using var socket = CreateSocket(sidecar, directory, loggers);
         socket.Start();
+        using var pointer = DirectoryPointers.Sidecars.Raise($"{sidecar.Identity.Fsid}", directory.FullPath);
         await WaitForModulesAsync(sidecar, cancellationToken);
         PrintReady(sidecar);
         notices.ReportReady(_ => Task.FromResult(sidecar.StaleReason ?? "following the cluster"));

@@ -9,6 +9,15 @@ internal sealed class SingleModule(SidecarHost sidecar, string module, WaitIndic
 {
     private const int MaxActions = 500;
 
+    public string Name => module;
+
+    public bool KeepsState => sidecar.Modules.KeepsState(module);
+
+    public void FilterCalls(Func<string, string?> findRefusal) => sidecar.Modules.FilterCalls(findRefusal);
+
+    /// <summary>Whether it has tried to change the cluster.</summary>
+    public async Task<bool> HasActionsAsync(CancellationToken cancellationToken) => (await ListActionsAsync(cancellationToken)).Count > 0;
+
     public Task<CommandTable> DescribeAsync(CancellationToken cancellationToken) =>
         Task.FromResult(new CommandTable(sidecar.Modules.Commands.Entries.Where(entry => entry.Owner == module)));
 
@@ -22,10 +31,15 @@ internal sealed class SingleModule(SidecarHost sidecar, string module, WaitIndic
             return result;
         }
 
-        var list = new JsonObject { ["prefix"] = "module actions", ["module"] = module, ["count"] = MaxActions, ["format"] = "json" };
-        var actions = await sidecar.ExecuteAsync(new CommandRequest(list, default, CommandCaller.Local), cancellationToken);
-        var held = JsonNode.Parse(actions.Output.Span)!.AsArray().Where(static action => $"{action!["result"]}" == "observed");
+        var held = (await ListActionsAsync(cancellationToken)).Where(static action => $"{action!["result"]}" == "observed");
         var lines = string.Concat(held.Select(static action => $"\n  {action!["command"]}"));
         return result with { Status = result.Status.Replace(pointer, $"'mgrp run --act' sends them:{lines}", StringComparison.Ordinal) };
+    }
+
+    private async Task<JsonArray> ListActionsAsync(CancellationToken cancellationToken)
+    {
+        var list = new JsonObject { ["prefix"] = "module actions", ["module"] = module, ["count"] = MaxActions, ["format"] = "json" };
+        var actions = await sidecar.ExecuteAsync(new CommandRequest(list, default, CommandCaller.Local), cancellationToken);
+        return JsonNode.Parse(actions.Output.Span)!.AsArray();
     }
 }

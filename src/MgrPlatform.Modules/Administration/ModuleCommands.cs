@@ -11,6 +11,7 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.Modules.Supervision;
 using MgrPlatform.Modules.Tables;
 
@@ -151,6 +152,7 @@ internal sealed class ModuleCommands(
         ["rss_bytes"] = status.ResidentBytes,
         ["pss_bytes"] = status.ProportionalBytes,
         ["data_bytes"] = status.DataBytes,
+        ["store_keys"] = env.Backend.Store.Below(StoreKey.PrefixOf(status.Name)).Count(),
         ["calls"] = status.Calls,
         ["failures"] = status.Failures,
         ["timeouts"] = status.Timeouts,

@@ -48,6 +48,9 @@ internal sealed class FeatureRegistry
     /// <summary>Each wraps the commands that modules handle.</summary>
     public List<Func<ModuleAgent, Func<Task<CommandResult>>, Task<CommandResult>>> CommandFilters { get; } = [];
 
+    /// <summary>The filter gets the method of each call of a runner, and returns why it is refused, or null.</summary>
+    public Func<string, string?>? CallFilter { get; set; }
+
     public Dictionary<string, (CallHandler Handler, bool OnStandby)> Calls { get; } = [];
 
     /// <summary>By method: called after the response to a runner's call was queued.</summary>

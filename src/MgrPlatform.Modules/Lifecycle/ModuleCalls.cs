@@ -39,6 +39,11 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
                 -Errno.TryAgain, $"'{method}' is not allowed on a standby manager or before the module is enabled");
         }
 
+        if (features.CallFilter?.Invoke(method) is { } refusal)
+        {
+            throw new ModuleCallException(-Errno.NotSupported, refusal);
+        }
+
         agent.Log.UnknownMembers.CheckParameters(method, parameters);
         return await call.Handler(this, parameters, cancellationToken);
     }

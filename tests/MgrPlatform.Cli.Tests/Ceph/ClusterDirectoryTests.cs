@@ -13,12 +13,12 @@ public sealed class ClusterDirectoryTests : IDisposable
     {
         var dev = new ClusterDirectory(_folder.CreateSubdirectory(ClusterDirectory.DefaultName).FullName);
         var temporary = new ClusterDirectory(_folder.CreateSubdirectory("temporary").FullName);
-        Assert.Equal(dev, ClusterDirectory.Find(_folder.FullName));
+        Assert.Equal([dev], ClusterDirectory.FindAll(_folder.FullName));
 
-        using var pointer = DevClusterPointer.Raise(_folder.FullName, temporary.FullPath);
-        Assert.Equal(temporary, ClusterDirectory.Find(_folder.FullName));
+        using var pointer = DirectoryPointers.ModuleDev.Raise(_folder.FullName, temporary.FullPath);
+        Assert.Equal([temporary, dev], ClusterDirectory.FindAll(_folder.FullName));
 
         File.WriteAllText(dev.AdminSocket, "");
-        Assert.Equal(dev, ClusterDirectory.Find(_folder.FullName));
+        Assert.Equal([dev, temporary], ClusterDirectory.FindAll(_folder.FullName));
     }
 }

@@ -16,6 +16,7 @@ public sealed class RunArgumentsTests
     [InlineData("run --from f scan", "scan", "from=f")]
     [InlineData("--from f scan", "scan", "from=f")]
     [InlineData("scan --from f rbd --option=a=b", "scan rbd", "from=f option=a=b")]
+    [InlineData("scan --dir d", "scan", "dir=d")]
     [InlineData("scan -- --from f", "scan --from f", "")]
     [InlineData("run --module m scan --act", "scan", "act= module=m")]
     [InlineData("run --module m scan --pool --act", "scan --pool --act", "module=m")]

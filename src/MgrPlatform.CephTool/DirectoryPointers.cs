@@ -1,14 +1,19 @@
 namespace MgrPlatform.CephTool;
 
 /// <summary>
-/// Records which cluster belongs to the directory in which <c>module dev</c> was started. The record is in the user's cache,
-/// because that directory may be the plugin's own. It is valid only while its process runs, so a killed process leaves no
-/// misleading record.
+/// Records the directories of running processes in the user's cache, so that other commands find them. A record is valid only while
+/// its process runs, so a killed process leaves no misleading record.
 /// </summary>
-public static class DevClusterPointer
+public sealed class DirectoryPointers(string kind)
 {
+    /// <summary>The clusters of <c>module dev</c>, by the directory in which it was started, which may be the plugin's own.</summary>
+    public static DirectoryPointers ModuleDev { get; } = new("module-dev");
+
+    /// <summary>The sidecars, by the fsid of their cluster.</summary>
+    public static DirectoryPointers Sidecars { get; } = new("sidecars");
+
     /// <returns>An object that deletes the record when it is disposed; null if the record cannot be written.</returns>
-    public static IDisposable? Raise(string workingDirectory, string cluster)
+    public IDisposable? Raise(string key, string directory)
     {
         try
         {
@@ -18,7 +23,7 @@ public static class DevClusterPointer
             }
 
             var path = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"{Environment.ProcessId}");
-            File.WriteAllText(path, $"{workingDirectory}\0{cluster}");
+            File.WriteAllText(path, $"{key}\0{directory}");
             return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 0, FileOptions.DeleteOnClose);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -27,20 +32,22 @@ public static class DevClusterPointer
         }
     }
 
-    public static string? Follow(string workingDirectory)
+    public List<string> Follow(string key)
     {
         try
         {
             return (Directory.Exists(Folder) ? Directory.GetFiles(Folder) : [])
                 .Where(static path => Directory.Exists($"/proc/{Path.GetFileName(path)}"))
                 .Select(static path => File.ReadAllText(path).Split('\0'))
-                .FirstOrDefault(sign => sign is [var from, var to] && from == workingDirectory && Directory.Exists(to))?[1];
+                .Where(record => record is [var from, var to] && from == key && Directory.Exists(to))
+                .Select(static record => record[1])
+                .ToList();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return null;
+            return [];
         }
     }
 
-    private static string? Folder => UserCache.Folder is { } cache ? Path.Combine(cache, "module-dev") : null;
+    private string? Folder => UserCache.Folder is { } cache ? Path.Combine(cache, kind) : null;
 }

@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Words;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Cli.Sidecar;
+
+/// <summary>
+/// Keeps the temporary copy of a module, which has no jobs and an empty store, from replying in place of the running module. A changing
+/// command is never forwarded, because the running module has its own key and mode, on which <c>--id</c> and <c>--act</c> have no effect.
+/// </summary>
+internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running, CephArguments arguments) : ICommandEndpoint
+{
+    /// <summary>These options apply only to the copy.</summary>
+    private static readonly string[] CopyOptions = ["module", "option", "record", "debug", "python", "node"];
+    private static readonly string[] JobCalls = ["list_jobs", "start_job"];
+    private static readonly string[] StoreCalls = ["set_store", "set_module_option"];
+
+    private readonly RunningModule[] _withState = [.. running.Where(static module => module.HasState != false)];
+
+    /// <summary>The module's commands must not depend on a manager or a sidecar, which may be part of the outage.</summary>
+    public bool ExplainsOutage { get; init; }
+
+    private bool MayForward => !ExplainsOutage && !CopyOptions.SelectMany(arguments.ValuesOf).Any();
+
+    public Task<CommandTable> DescribeAsync(CancellationToken cancellationToken) => copy.DescribeAsync(cancellationToken);
+
+    public async Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    {
+        var entry = (await DescribeAsync(cancellationToken)).Find($"{command["prefix"]}")!;
+        var isRead = entry.Declaration.Permission == "r";
+        if (isRead && MayForward && _withState is [{ HasState: true, IsResponsive: true } only])
+        {
+            Console.Error.WriteLine($"mgrp: asking {only.Host}, which has the state of module {copy.Name}");
+            return await only.SendAsync(command, input, cancellationToken);
+        }
+
+        // A change can also depend on a finished job, as an undo does.
+        var changes = !isRead && arguments.ValuesOf("act").Any();
+        var jobOwners = Array.FindAll(_withState, module => changes || module.MayHaveUnfinishedJobs);
+        ConcurrentDictionary<string, bool> calls = [];
+        copy.FilterCalls(method =>
+        {
+            calls[method] = true;
+            return jobOwners.Length > 0 && JobCalls.Contains(method) ? "the module's jobs are in another process" : null;
+        });
+        var result = await copy.SendAsync(command, input, cancellationToken);
+        var usedJobs = JobCalls.Any(calls.ContainsKey);
+        if (usedJobs && jobOwners.Length > 0)
+        {
+            return Refuse(entry, "jobs", jobOwners);
+        }
+
+        var stored = !isRead && result.IsSuccess && StoreCalls.Any(calls.ContainsKey);
+        if (stored && running.Length > 0 && !await copy.HasActionsAsync(cancellationToken))
+        {
+            return Refuse(entry, "store", running); // Its only effect is about to be discarded.
+        }
+
+        Warn(entry, usedJobs, stored);
+        return result;
+    }
+
+    private CommandResult Refuse(CommandEntry entry, string what, RunningModule[] owners) =>
+        CommandResult.Failure(Errno.NotSupported, $"'{entry.Prefix}' needs the {what} of module {copy.Name} {Refer(entry, owners)}");
+
+    /// <summary>This is printed before the reply, whose advice may assume that the module keeps running.</summary>
+    private void Warn(CommandEntry entry, bool usedJobs, bool stored)
+    {
+        if (_withState.Length > 0)
+        {
+            Console.Error.WriteLine($"mgrp: warning: this reply ignores the state of module {copy.Name} {Refer(entry, _withState)}");
+        }
+        else if (usedJobs)
+        {
+            var advice = running is [var first, ..] ? $"'{first.Program}'" : "'mgrp sidecar' or the mgrp manager";
+            Console.Error.WriteLine($"mgrp: 'mgrp run' cannot run jobs or see a remote sidecar's; for jobs, use {advice}");
+        }
+
+        if (stored)
+        {
+            Console.Error.WriteLine($"mgrp: warning: 'mgrp run' discards what module {copy.Name} has stored");
+        }
+    }
+
+    /// <summary>The arguments may be secret, and are not repeated.</summary>
+    private string Refer(CommandEntry entry, RunningModule[] owners)
+    {
+        var rest = arguments.Words.Length > entry.Signature.Words.Length ? " ..." : "";
+        var places = owners.Select(static owner => $"in {owner.Host}");
+        var lines = owners.Select(owner => $"\n  {owner.Program} {entry.Prefix}{rest}");
+        return $"{string.Join(" and ", places)}; run:{string.Concat(lines)}";
+    }
+}

@@ -1,0 +1,54 @@
+namespace MgrPlatform.Cli.Tests.Ceph;
+
+/// <summary>No configuration file exists, so the error shows which one was chosen.</summary>
+public sealed class ClusterChoiceTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-");
+    private readonly ClusterDirectory _dev;
+
+    public ClusterChoiceTests() => _dev = new ClusterDirectory(_folder.CreateSubdirectory(ClusterDirectory.DefaultName).FullName);
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [Trait("tier", "slow")]
+    [InlineData("ceph{0} status")]
+    [InlineData("fs status{0}")]
+    [InlineData("snapshot -o saved{0}")]
+    [InlineData("guard osd out 1{0}")]
+    public async Task Subcommands_choose_alike_and_name_their_choice(string template)
+    {
+        var line = template.Replace("{0}", "", StringComparison.Ordinal);
+        Assert.Matches(
+            "^mgrp: using the cluster of other.conf, not the stopped dev cluster in .mgrp;.*\n.*found: other.conf", await RunAsync(line));
+
+        await File.WriteAllTextAsync(_dev.AdminSocket, "", TestContext.Current.CancellationToken); // It was killed.
+        Assert.Matches("\n.*.mgrp is (no longer|not a) running", await RunAsync(line));
+
+        PublishDevCluster();
+        Assert.Matches(
+            "^mgrp: using the dev cluster in .mgrp, not the cluster of other.conf;.*\n.*found: .mgrp/ceph.conf", await RunAsync(line));
+        Assert.Matches("^.*found: .mgrp/ceph.conf", await RunAsync(template.Replace("{0}", " --dir .mgrp", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_variable_that_names_the_dev_cluster_is_not_a_second_candidate()
+    {
+        PublishDevCluster();
+
+        Assert.Equal("mgrp: ceph: configuration file not found: .mgrp/ceph.conf\n", await RunAsync("ceph status", ".mgrp/ceph.conf"));
+    }
+
+    private void PublishDevCluster() => new ClusterFile(_dev.AdminSocket, Environment.ProcessId, "1", ".mgrp/ceph.conf").Write(_dev);
+
+    private async Task<string> RunAsync(string line, string conf = "other.conf")
+    {
+        var info = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), line.Split(' '));
+        info.WorkingDirectory = _folder.FullName;
+        info.Environment["CEPH_CONF"] = conf;
+        info.Environment.Remove("CEPH_ARGS");
+        var run = await TestKit.Processes.ToolRun.RunAsync(info, TestContext.Current.CancellationToken);
+        Assert.True(run.ExitCode == ExitCode.Failure, run.Everything);
+        return run.Error;
+    }
+}
