@@ -7,11 +7,13 @@ internal static class BundleReader
 {
     private const string NoHistory = "Logs, crash reports and older OSD maps are not read, so recent changes and crashes are unknown.";
 
+    private static readonly string[] ReportSubstitutes = [BundleLayout.CrushDump, BundleLayout.PgDump];
+
     /// <exception cref="SnapshotException">The bundle does not describe exactly one cluster.</exception>
     public static ClusterSnapshot Read(BundleContent bundle)
     {
         var maps = bundle.Files.Select(FindOsdMap).OfType<SavedMap>()
-            .OrderByDescending(static map => (map.File.Command == BundleLayout.Report, map.Epoch, map.Time)).ToList();
+            .OrderByDescending(static map => (map.Epoch, map.File.Command == BundleLayout.Report, map.Time)).ToList();
         if (maps is not [var newest, ..])
         {
             throw new SnapshotException($"{bundle.Name} {DescribeWithoutMap(bundle)}");
@@ -24,9 +26,21 @@ internal static class BundleReader
                 + $"and {other.File.Path} is from {other.Fsid}; use a folder with only one of them");
         }
 
-        var run = new CollectorRun(bundle.Files.Where(file => file.Run == newest.File.Run).OrderBy(file => file != newest.File));
+        var files = maps.Select(static map => map.File).Union(bundle.Files).Where(file => file.Run == newest.File.Run).ToList();
+        var outdated = maps.FindAll(map => files.Contains(map.File) && map.OsdStates != newest.OsdStates);
+        if (ReportSubstitutes.All(command => files.Exists(file => file.Command == command && file.Problem is null)))
+        {
+            outdated.ForEach(map => map.File.Problem = $"was not used, because {newest.File.Path} has newer OSD states");
+        }
+
+        var run = new CollectorRun(files);
         var snapshot = new SnapshotAssembler(run, bundle.Name).Assemble();
         List<string> notes = [$"Files used: {string.Join(", ", run.UsedNames)}.", NoHistory];
+        if (outdated.Exists(map => map.Epoch == snapshot.OsdMap.Epoch))
+        {
+            notes.Add($"The result is out of date: {newest.File.Path} has newer OSD states, but lacks the other dumps.");
+        }
+
         if (maps.Exists(map => map.File.Run != newest.File.Run))
         {
             notes.Add($"The cluster was collected several times. Only {newest.File.Path} and the files collected with it were used.");
@@ -44,8 +58,12 @@ internal static class BundleReader
             _ => null,
         };
 
-        SavedMap Identify(ReportValue map, ReportValue time) =>
-            new(file, SnapshotFormat.Printable(map["fsid"].Text("")), map["epoch"].Number<uint>(), time.Time().ToDateTimeOffset());
+        SavedMap Identify(ReportValue map, ReportValue time) => new(
+            file,
+            SnapshotFormat.Printable(map["fsid"].Text("")),
+            map["epoch"].Number<uint>(),
+            time.Time().ToDateTimeOffset(),
+            string.Concat(map["osds"].Items.Select(static osd => (osd["up"].Number<int>(), osd["in"].Number<int>()))));
     }
 
     private static string DescribeWithoutMap(BundleContent bundle)
@@ -66,5 +84,5 @@ internal static class BundleReader
             : $"has no file such as ceph_report or report.json; use the bundle of a monitor's host, or {ForeignInput.Remedy}";
     }
 
-    private sealed record SavedMap(BundleFile File, string Fsid, uint Epoch, DateTimeOffset Time);
+    private sealed record SavedMap(BundleFile File, string Fsid, uint Epoch, DateTimeOffset Time, string OsdStates);
 }

@@ -173,6 +173,23 @@ public sealed class BundleTests
         Assert.StartsWith("bundle has files of several clusters", Refusal(_bundle.Pack("tar")), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(Report)]
+    [InlineData("monday/report.json")]
+    public void An_older_healthy_report_does_not_hide_newer_dumps(string path)
+    {
+        var epoch = _bundle.Read().OsdMap.Epoch;
+        _bundle.Files.Remove(Report, out var text);
+        _bundle.Files[path] = text!;
+        _bundle.Edit(path, report =>
+        {
+            report["osdmap"]!["epoch"] = epoch - 1;
+            report["osdmap"]!["osds"]!.AsArray().ToList().ForEach(static osd => osd!["up"] = 1);
+        });
+
+        Assert.Equal(epoch, _bundle.Read().OsdMap.Epoch);
+    }
+
     [Fact]
     public void Of_two_collections_only_the_newer_one_is_used()
     {
