@@ -140,7 +140,7 @@ class BaseMgrModule(_Base):
             return ""  # there is no cluster, or the manifest does not allow a client of it
 
     def _ceph_have_mon_connection(self) -> bool:
-        return True  # the host ends its runners when it is no longer in charge, so who runs this has a quorum
+        return current().has_mon_connection()
 
     # -- state
 

@@ -317,7 +317,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         return self._ceph_get_context()
 
     def have_mon_connection(self) -> bool:
-        """Always True."""
+        """Whether the manager or sidecar has a session with a monitor."""
         return self._ceph_have_mon_connection()
 
     def get_osdmap(self) -> OSDMap:

@@ -194,6 +194,8 @@ class FakeCluster:
         return handler(**{name: value for name, value in params.items() if name not in for_action_log})
 
     def _do_get(self, name: str, have: int = 0, changes: bool = False) -> Any:
+        if name == "mon_connection":
+            return {"version": 0, "value": True}
         self.documents_read.append(name)
         version, value = (self._documents[name][0], self.document(name)) if name in self._documents else (0, None)
         return {"version": version, "unchanged": True} if version and have == version else {"version": version, "value": value}

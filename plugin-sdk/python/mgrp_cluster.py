@@ -9,6 +9,7 @@ import errno
 import json
 import os
 import subprocess
+import sys
 from typing import Any, NamedTuple, Optional, Union
 
 __all__ = ["Cluster", "ClusterError", "ClusterResponse"]
@@ -37,7 +38,7 @@ class Cluster:
 
     def __init__(self, plugin: _Path, *, osds: Optional[int] = None, pgs: Optional[int] = None, snapshot: Optional[_Path] = None,
                  db_size: Optional[str] = None) -> None:
-        command = [os.environ.get("MGRP") or "mgrp", "module", "test-cluster", os.path.abspath(plugin)]
+        command = [os.environ.get("MGRP") or "mgrp", "module", "test-cluster", os.path.abspath(plugin), "--python", sys.executable]
         for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot), ("--db-size", db_size)):
             if value is not None:
                 command += [flag, str(value)]

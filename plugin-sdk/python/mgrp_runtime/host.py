@@ -161,6 +161,9 @@ class Host:
         return self._channel.request("get_upmaps", {"pools": list(pools), "max_deviation": max_deviation, "max_moves": max_moves,
                                                     "draft": draft})
 
+    def has_mon_connection(self) -> bool:
+        return bool(self._channel.request("get", {"name": "mon_connection"})["value"])
+
     # -- options and store
 
     def ceph_option(self, name: str) -> "Any":

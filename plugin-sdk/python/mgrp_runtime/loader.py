@@ -10,6 +10,7 @@ import sys
 from .databases import MARK
 from .errors import HostError, ProtocolFailure, describe
 from .import_paths import find_ceph_modules, keep_forking, read_pth_files
+from .own_files import OwnFiles
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -72,9 +73,11 @@ class Plugin:
                                   % (self._main, self.path), errno=-2)
 
     def put_on_path(self, sdk: str) -> None:
-        """The plugin's parent folder (for packages) and the plugin come first, our own modules last."""
-        front = [os.path.dirname(self.path), self.path] if self.is_package else [self.path]
-        back = [sdk, os.path.join(sdk, "standins")]
+        """A package's parent folder comes first, as in ceph-mgr. The SDK and the plugin's own folder come last."""
+        front = [os.path.dirname(self.path)] if self.is_package else []
+        back = [sdk, os.path.join(sdk, "standins"), self.path]
+        self.own_files = OwnFiles(self.path, self.name)
+        self.own_files.install(front)
 
         def arrange() -> None:
             sys.path[:] = front + [p for p in sys.path if p not in front and p not in back] + back
@@ -92,7 +95,7 @@ class Plugin:
             sys.modules.pop("mgr_module", None)
         keep_forking()
         sys.path_hooks.insert(0, self._finder)
-        for folder in front:
+        for folder in [*front, self.path]:
             sys.path_importer_cache.pop(folder, None)
 
     def _finder(self, path: str) -> "Any":
@@ -109,6 +112,7 @@ class Plugin:
         name = self.name
         if name in sys.modules or importlib.util.find_spec(name) is not None:
             name = "plugin_" + name  # the standard library or an installed package has that name
+        self.own_files.package = name
         spec = importlib.machinery.ModuleSpec(name, None, is_package=True)
         spec.submodule_search_locations = [self.path]
         package = importlib.util.module_from_spec(spec)

@@ -20,6 +20,7 @@ from .breakpoints import refuse_breakpoint
 from .import_paths import pth_directories
 from .loader import Plugin
 from .logs import HostLogHandler
+from .own_files import OwnFiles
 from .runner import Runner
 from .stacks import threads_in_package
 
@@ -42,12 +43,13 @@ class _PrivatePlugin(Plugin):
         self.folders += [path for libraries in self.folders[1:] for path in pth_directories(libraries)]
         self.names = {file.partition(".")[0] for folder in self.folders for file in os.listdir(folder)
                       if file.endswith((".py", ".so")) or os.path.isdir(os.path.join(folder, file))}
+        self.own_files = OwnFiles(self.path, self.name)
         sys.path_hooks.insert(0, self._finder)
         importlib.invalidate_caches()
 
     def private_name(self, name: str) -> Optional[str]:
         top, dot, rest = name.partition(".")
-        if top in self.names:
+        if top in self.names and not self.own_files.yields_to_library(top):
             sys.modules[self.name].__path__ = self.folders
             return f"{self.name}.{name}"
         return self.name + dot + rest if top == os.path.basename(self.path) else None

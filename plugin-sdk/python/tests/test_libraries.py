@@ -34,6 +34,26 @@ class Libraries(unittest.TestCase):
             reply = runner.command("show")
             return reply["stdout"] or reply["stderr"]
 
+    def test_an_own_file_does_not_hide_a_library(self):
+        self.plugins.write("sample", {"email.py": "from email.mime.text import MIMEText\nTEXT = MIMEText('a').get_payload()"})
+        imports = "import smtplib\nimport email\nfrom .email import TEXT"
+        expression = "TEXT + email.message_from_string('b').get_payload()"
+        self.assertEqual("ab", self.show(imports, expression))
+        self.plugins.write("sample", {"__init__.py": "from .module import Module"})
+        self.assertEqual("ab", self.show(imports, expression))
+
+    def test_a_file_that_is_imported_only_by_its_bare_name_comes_before_a_library(self):
+        self.plugins.write("sample", {"statistics.py": "TEXT = 'own'", "email.py": "raise ValueError('unused')"})
+        self.assertEqual("own", self.show("import smtplib, statistics", "statistics.TEXT"))
+        self.plugins.write("sample", {"__init__.py": "from .module import Module"})
+        self.assertEqual("own", self.show("from statistics import TEXT", "TEXT"))
+
+    def test_each_file_loads_once(self):
+        self.plugins.write("sample/lib", {"__init__.py": "", "part.py": "import module\nSTATE = object()"})
+        imports = ["from lib.part import STATE as bare", "from .lib.part import STATE, module"]
+        for order in (imports, imports[::-1]):
+            self.assertEqual("True", self.show("\n".join(order), "bare is STATE and module.square is square"))
+
     def test_pth_files_add_directories_and_run_their_imports(self):
         self.plugins.write("sample/site-packages", {"a.pth": "# note\r\ninner\r\nimport hook\r\n", "hook.py": "import os; os.hooked = 2"})
         self.plugins.write("sample/site-packages/inner", {"word.py": "TEXT = 'ahoy'"})

@@ -75,6 +75,9 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     public ClusterMaps Maps => _listeners.Maps;
 
+    /// <inheritdoc cref="MonitorListeners.HasSession"/>
+    public bool HasSession() => _listeners.HasSession;
+
     /// <summary>The global ID, or zero before the first authentication.</summary>
     public ulong GlobalId => Credentials.GlobalId;
 

@@ -8,6 +8,10 @@ internal sealed class MonitorListeners
     private readonly Lock _gate = new();
     private ImmutableArray<Listener> _listeners = [];
     private ClusterMaps _maps = new();
+    private volatile bool _hasSession;
+
+    /// <summary>A planned change to another monitor does not count as a loss.</summary>
+    public bool HasSession => _hasSession;
 
     public ClusterMaps Maps => Volatile.Read(ref _maps);
 
@@ -24,6 +28,11 @@ internal sealed class MonitorListeners
 
     public void Post(MonitorEvent what)
     {
+        if (what is MonitorEvent.SessionOpened or MonitorEvent.SessionLost { IsPlanned: false })
+        {
+            _hasSession = what is MonitorEvent.SessionOpened;
+        }
+
         Volatile.Write(ref _maps, Maps.With(what));
         ImmutableArray<Listener> listeners;
         lock (_gate)

@@ -41,6 +41,11 @@ public sealed class ManagerBackend(
     /// <summary>Implements <see cref="PrepareAsync"/>. A manager has all data already.</summary>
     public Func<string, CancellationToken, Task> Preparation { get; init; } = static (_, _) => Task.CompletedTask;
 
+    /// <summary>Implements <see cref="HasMonitorSession"/>.</summary>
+    public Func<bool> SessionCheck { get; init; } = static () => false;
+
+    public bool HasMonitorSession => SessionCheck();
+
     /// <summary>Stores keys and options in place of the monitors.</summary>
     public ICommandSender? KeySender { get; init; }
 

@@ -62,6 +62,7 @@ internal static class SidecarServices
             ActiveCheck = _ => options.StoreDirectory is null
                 ? throw new CommandException(Errno.NotSupported, "'mgrp run' exits after one command; use 'mgrp sidecar' or the manager")
                 : Task.FromResult<uint?>(settings.Value.Term),
+            SessionCheck = () => source.Value.HasMonitorSession,
             KeySender = new DeferredSender<LocalSettings>(settings),
             Preparation = (name, cancellationToken) => PrepareAsync(source.Value, options, name, cancellationToken),
             PerfQueries = null,

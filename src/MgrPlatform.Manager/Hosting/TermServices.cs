@@ -67,6 +67,7 @@ internal static class TermServices
             s.Get<TimeProvider>())
         {
             ActiveCheck = s.Get<TermFence>().ConfirmActiveAsync,
+            SessionCheck = s.Get<MonitorClient>().HasSession,
             Preparation = new MonitorProbeDocument(s.Get<ClusterState>(), s.Get<MonitorClient>().ProbeAsync).PrepareAsync,
         })
         .AddScoped<IModuleBackend>(static s => s.Get<ManagerBackend>());

@@ -68,6 +68,8 @@ internal sealed class ClientSource : IClusterSource
 
     public Task Running { get; private set; } = Task.CompletedTask;
 
+    public bool HasMonitorSession => !_areMonitorsLost;
+
     public string? StaleReason
     {
         get

@@ -10,6 +10,9 @@ internal interface IClusterSource : IAsyncDisposable
     /// <summary>Why the data is out of date; null when it is current.</summary>
     string? StaleReason { get; }
 
+    /// <inheritdoc cref="IModuleBackend.HasMonitorSession"/>
+    bool HasMonitorSession => true;
+
     /// <summary>Faults when the source no longer follows the cluster.</summary>
     Task Running { get; }
 

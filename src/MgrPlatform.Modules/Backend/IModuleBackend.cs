@@ -14,6 +14,9 @@ public interface IModuleBackend : IClusterStore
 {
     ClusterIdentity Identity { get; }
 
+    /// <summary>False while the session with the monitors is lost. A file has none to lose.</summary>
+    bool HasMonitorSession => true;
+
     /// <summary>Await it before reading data for a module. A sidecar fetches statistics and metadata only on demand.</summary>
     /// <param name="name">A document, or <c>counters</c>, <c>metadata</c>, <c>servers</c> or <c>daemon_status</c>.</param>
     /// <exception cref="PluginSdk.ModuleCallException">This backend cannot get the data.</exception>

@@ -60,6 +60,15 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     private async Task<Action<Utf8JsonWriter>?> GetAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var name = Text(parameters, "name");
+        if (name == "mon_connection")
+        {
+            return writer =>
+            {
+                writer.WriteNumber("version", 0); // It is never cached.
+                writer.WriteBoolean("value", Backend.HasMonitorSession);
+            };
+        }
+
         caller.RequireDocument(name);
         if (OptionQueryParser.Parse(name) is { } query)
         {
