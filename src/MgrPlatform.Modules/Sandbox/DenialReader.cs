@@ -224,6 +224,8 @@ internal static partial class DenialReader
         \[Errno\ 13\]\ Permission\ denied:\ b?'(?<path>[^'\n]{1,1000})' (\ ->\ b?'(?<target>[^'\n]{1,1000})')?
         | EACCES:\ permission\ denied,\ (?<call>\w+)\ '(?<path>[^'\n]{1,1000})' (\ ->\ '(?<target>[^'\n]{1,1000})')?
         | Access\ to\ the\ path\ '(?<path>[^'\n]{1,1000})'\ is\ denied
+        | '(?<path>/[^'\n]{1,1000})':\ Permission\ denied
+        | (^|\n|:\ )(?<path>/[^\n:']{1,1000}):\ Permission\ denied
         | (^|[\s'])(?<path>/[^\s:']{1,1000})'?:\ Permission\ denied
         | spawn\w{0,10}\ (?<path>/\S{1,1000})\ EACCES
         """,

@@ -22,7 +22,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     {
         var mgrp = Path.Combine(AppContext.BaseDirectory, "mgrp.dll");
 
-        var run = await ToolRun.RunAsync(_cluster.Folder, "bash", "-c", $"dotnet {mgrp} ceph -s > /dev/full");
+        var run = await ToolRun.RunAsync(_cluster.Folder, "bash", "-c", $"dotnet \"{mgrp}\" ceph -s > /dev/full");
 
         Assert.Equal(new ToolRun(1, "", "mgrp: ceph: No space left on device\n"), run);
     }
@@ -41,7 +41,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
         var mgrp = Path.Combine(AppContext.BaseDirectory, "mgrp.dll");
 
         var run = await ToolRun.RunAsync(
-            _cluster.Folder, "bash", "-c", $"script -qc 'dotnet {mgrp} ceph module info x' /dev/null < /dev/null");
+            _cluster.Folder, "bash", "-c", $"script -qc 'dotnet \"{mgrp}\" ceph module info x' /dev/null < /dev/null");
 
         Assert.Contains("format=plain ?]0;title?", run.Output, StringComparison.Ordinal);
     }

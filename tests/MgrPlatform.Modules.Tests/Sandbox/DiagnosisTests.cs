@@ -52,7 +52,9 @@ public sealed class DiagnosisTests
     [Fact]
     public async Task A_program_that_exits_with_a_denial_names_the_grant()
     {
-        var file = RepositoryFolder.File("LICENSE");
+        using var folder = new Catalog.PluginFolder();
+        folder.Write("a name with spaces", "");
+        var file = folder.At("a name with spaces");
         await using var probe = await ProbeHost.CreateAsync("python", change: manifest =>
         {
             manifest.Remove("language");
