@@ -11,9 +11,9 @@ internal sealed class SingleModule(SidecarHost sidecar, string module, WaitIndic
 
     public string Name => module;
 
-    public bool KeepsState => sidecar.Modules.KeepsState(module);
+    public bool KeepsState => sidecar.StateAccess.KeepsState(module);
 
-    public void FilterCalls(Func<string, string?> findRefusal) => sidecar.Modules.FilterCalls(findRefusal);
+    public void FilterCalls(Func<string, string?> findRefusal) => sidecar.StateAccess.FilterCalls(findRefusal);
 
     /// <summary>Whether it has tried to change the cluster.</summary>
     public async Task<bool> HasActionsAsync(CancellationToken cancellationToken) => (await ListActionsAsync(cancellationToken)).Count > 0;

@@ -38,6 +38,8 @@ public sealed class SidecarHost : IAsyncDisposable
 
     public ModuleHost Modules { get; }
 
+    public StateAccess StateAccess => _services.Get<StateAccess>();
+
     public ClusterIdentity Identity => _backend.Identity;
 
     public CommandTable Commands => _commands.Table;

@@ -81,6 +81,7 @@ public static class HostServices
             s.Get<HostSignals>(), s.Get<RunFolder>(), s.Get<ModuleClients>()));
 
     private static IServiceCollection AddCalls(this IServiceCollection services) => services
+        .AddScoped(static s => new StateAccess(s.Get<ModuleDirectory>(), s.Get<FeatureRegistry>()))
         .AddScoped(static s => new RunReports(s.Get<IModuleBackend>()))
         .AddFeature(static s => new ReportCalls(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()))
         .AddFeature(static s => new ReadCalls(s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<DocumentFiles>()))

@@ -55,7 +55,7 @@ public sealed class ShortFormTests : IDisposable
 
         await Cli.Completion.CompletionCommand.CompleteAsync(["--", "run", "--module", _module, "tally", "up", "--d"], output, Token);
 
-        Assert.Equal("--debug\n--debug-port\n--dry-run\n", output.ToString());
+        Assert.Equal("--debug\n--debug-port\n--dir\n--dry-run\n", output.ToString());
     }
 
     [Fact]
