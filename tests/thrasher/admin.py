@@ -10,6 +10,9 @@ import rados
 
 from .waiting import Failure, bounded
 
+# mypy finds the SDK's stand-in for this module, which has no parser.
+_parser: Any = ceph_argparse
+
 
 class Refused(Failure):
     """A command returned an error."""
@@ -38,16 +41,16 @@ class Admin:
     def parse(self, command: str) -> dict[str, Any]:
         if not self._signatures:
             descriptions = self.send({"prefix": "get_command_descriptions"})
-            self._signatures = ceph_argparse.parse_json_funcsigs(descriptions.decode(), "cli")
+            self._signatures = _parser.parse_json_funcsigs(descriptions.decode(), "cli")
         if command not in self._parsed:
             words = shlex.split(command)
             # Ceph's parser is slow, so it gets only the commands that can match.
             candidates = {key: entry for key, entry in self._signatures.items() if _can_match(entry["sig"], words)}
-            if not (arguments := ceph_argparse.validate_command(candidates, words)):
+            if not (arguments := _parser.validate_command(candidates, words)):
                 raise Failure(f"'{command}' is not a valid command")
             self._parsed[command] = arguments
         return self._parsed[command]
 
 
 def _can_match(signature: list[Any], words: list[str]) -> bool:
-    return all(part.t is not ceph_argparse.CephPrefix or part.instance.prefix == word for part, word in zip(signature, words))
+    return all(part.t is not _parser.CephPrefix or part.instance.prefix == word for part, word in zip(signature, words))

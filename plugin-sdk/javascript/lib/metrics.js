@@ -84,7 +84,7 @@ class MetricRegistry {
   }
 
   flush() {
-    clearTimeout(this.#timer);
+    clearTimeout(this.#timer ?? undefined);
     this.#timer = null;
     if (!this.#isStarted || (this.#changed.size === 0 && this.#removed.length === 0)) {
       return;
@@ -178,7 +178,7 @@ class Counter extends Metric {
     if (value < 0) {
       throw new RangeError(`metric ${this.name}: a counter cannot be increased by ${value}; use a gauge for a value that can fall`);
     }
-    this.update(labels, (series) => { series.value = finite(this.name, series.value + value); });
+    this.update(labels, (series) => { series.value = finite(this.name, /** @type {number} */ (series.value) + value); });
   }
 }
 
@@ -192,7 +192,7 @@ class Gauge extends Metric {
   /** @param {Labels | number} [first] @param {number} [second] */
   inc(first, second) {
     const { labels, value } = readUpdate(this.name, first, second, 1);
-    this.update(labels, (series) => { series.value = finite(this.name, series.value + value); });
+    this.update(labels, (series) => { series.value = finite(this.name, /** @type {number} */ (series.value) + value); });
   }
 
   /** @param {Labels | number} [first] @param {number} [second] */
@@ -208,7 +208,7 @@ class Histogram extends Metric {
   /** @param {MetricDeclaration} declaration @param {MetricRegistry} registry */
   constructor(declaration, registry) {
     super(declaration, registry);
-    this.#buckets = declaration.buckets;
+    this.#buckets = /** @type {number[]} */ (declaration.buckets);
   }
 
   /** @param {Labels | number} first @param {number} [second] */
@@ -216,12 +216,14 @@ class Histogram extends Metric {
     const { labels, value } = readUpdate(this.name, first, second);
     const index = this.#buckets.findIndex((bound) => value <= bound);
     this.update(labels, (series) => {
-      series.sum = finite(this.name, series.sum + value);
-      series.counts[index === -1 ? this.#buckets.length : index] += 1;
+      const histogram = /** @type {{counts: number[], sum: number}} */ (series);
+      histogram.sum = finite(this.name, histogram.sum + value);
+      histogram.counts[index === -1 ? this.#buckets.length : index] += 1;
     });
   }
 }
 
+/** @type {Record<string, typeof Metric>} */
 const TYPES = { counter: Counter, gauge: Gauge, histogram: Histogram };
 
 /** @param {string} name @param {Record<string, any>} metric @returns {MetricDeclaration} */

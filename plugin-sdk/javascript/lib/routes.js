@@ -68,7 +68,7 @@ function declareRoutes(routes, handlerOf) {
 /** @param {Record<string, any>} sent The parameters of the host's request. @param {AbortSignal} signal */
 function requestOf(sent, signal) {
   const body = typeof sent.body_base64 === 'string' ? Buffer.from(sent.body_base64, 'base64') : Buffer.from(sent.body ?? '', 'utf8');
-  const query = Object.entries(sent.query ?? {}).flatMap(([name, values]) => values.map((value) => [name, value]));
+  const query = Object.entries(sent.query ?? {}).flatMap(([name, values]) => values.map((/** @type {string} */ value) => [name, value]));
   const text = () => body.toString('utf8').replace(/^\uFEFF/, '');
   return {
     method: sent.method,
@@ -90,7 +90,7 @@ function parseBody(text) {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new RouteError(400, `the request body is not valid JSON: ${error.message}`);
+    throw new RouteError(400, `the request body is not valid JSON: ${/** @type {Error} */ (error).message}`);
   }
 }
 
@@ -104,7 +104,8 @@ function responseOf(result) {
     return { status, headers, body_base64: Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('base64') };
   }
   // A Response of the Fetch API would be serialized as {} without any error.
-  if (typeof body === 'function' || typeof body === 'symbol' || body?.[Symbol.toStringTag] === 'Response') {
+  const tag = /** @type {{[Symbol.toStringTag]?: string} | null} */ (body)?.[Symbol.toStringTag];
+  if (typeof body === 'function' || typeof body === 'symbol' || tag === 'Response') {
     throw new TypeError('a route must return a JSON value, a string, a Buffer or a RouteResponse');
   }
   return { status, headers, json: body, ...(body instanceof Findings && { findings: findingsReply(body).findings }) };

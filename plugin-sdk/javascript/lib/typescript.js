@@ -50,11 +50,12 @@ function transform(text, file, withMap) {
   try {
     return sucrase.transform(text, { transforms: ['typescript'], disableESTransforms: true, ...mapping });
   } catch (error) {
-    if (error.loc === undefined) {
+    const failure = /** @type {Error & {loc?: {line: number, column: number}}} */ (error);
+    if (failure.loc === undefined) {
       throw error;
     }
-    const message = error.message.replace(`Error transforming ${file}: `, '').replace(/ \(\d+:\d+\)$/, '');
-    throw syntaxError(message, text, file, error.loc);
+    const message = failure.message.replace(`Error transforming ${file}: `, '').replace(/ \(\d+:\d+\)$/, '');
+    throw syntaxError(message, text, file, failure.loc);
   }
 }
 
@@ -64,7 +65,7 @@ function loadSucrase() {
   try {
     return require(bundle);
   } catch (error) {
-    if (error.code !== 'MODULE_NOT_FOUND') {
+    if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'MODULE_NOT_FOUND') {
       throw error;
     }
     throw new Error('this build of mgrp cannot run TypeScript: install npm and build mgrp again, or use compiled files', { cause: error });

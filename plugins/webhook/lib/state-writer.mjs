@@ -46,7 +46,7 @@ export class StateWriter {
       try {
         await this.#mgr.store.setJson(key, value);
       } catch (error) {
-        this.#mgr.log.warning('cannot store %s, will retry: %s', key, error.message);
+        this.#mgr.log.warning('cannot store %s, will retry: %s', key, /** @type {Error} */ (error).message);
         break;
       }
       if (this.#pending.get(key) === value) {

@@ -18,9 +18,9 @@ function clone(value, seen) {
   const copy = Array.isArray(value) ? [] : value instanceof Map ? new Map() : value instanceof Set ? new Set() : {};
   seen.set(value, copy);
   if (copy instanceof Map) {
-    value.forEach((item, key) => copy.set(clone(key, seen), clone(item, seen)));
+    /** @type {Map<unknown, unknown>} */ (value).forEach((item, key) => copy.set(clone(key, seen), clone(item, seen)));
   } else if (copy instanceof Set) {
-    value.forEach((item) => copy.add(clone(item, seen)));
+    /** @type {Set<unknown>} */ (value).forEach((item) => copy.add(clone(item, seen)));
   } else {
     for (const key of Object.keys(value)) {
       Object.defineProperty(copy, key, { value: clone(value[key], seen), enumerable: true, writable: true, configurable: true });
@@ -29,4 +29,5 @@ function clone(value, seen) {
   return copy;
 }
 
+/** @template T @param {T} value @returns {T} */
 exports.structuredClone = (value) => clone(value, new Map());

@@ -2,11 +2,16 @@
 
 const { format } = require('./util.js');
 
+/** @typedef {{write(text: string): unknown}} Output */
+
+/** @param {Output} output @returns {(...values: unknown[]) => void} */
+const printerOf = (output) => (...values) => void output.write(`${format(...values)}\n`);
+
 class Console {
-  /** @param {{stdout: {write(text: string): unknown}, stderr?: {write(text: string): unknown}}} streams */
+  /** @param {{stdout: Output, stderr?: Output}} streams */
   constructor({ stdout, stderr = stdout }) {
-    this.log = this.info = this.debug = this.dir = this.table = (...values) => void stdout.write(`${format(...values)}\n`);
-    this.error = this.warn = this.trace = (...values) => void stderr.write(`${format(...values)}\n`);
+    this.log = this.info = this.debug = this.dir = this.table = printerOf(stdout);
+    this.error = this.warn = this.trace = printerOf(stderr);
   }
 }
 

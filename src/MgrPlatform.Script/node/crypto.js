@@ -5,12 +5,15 @@ const { bytesOf } = require('./buffer.js');
 
 /** @param {string} algorithm @param {Uint8Array} [key] */
 function hasher(algorithm, key) {
+  /** @type {Uint8Array[]} */
   const parts = [];
   return {
+    /** @param {string | ArrayBufferView} data @param {string} [encoding] */
     update(data, encoding) {
       parts.push(Buffer.from(bytesOf(data, encoding)));
       return this;
     },
+    /** @param {string} [encoding] */
     digest(encoding) {
       const digest = bytesOf(native.hash(algorithm, Buffer.concat(parts), key));
       return encoding ? digest.toString(encoding) : digest;
@@ -25,9 +28,12 @@ function getRandomValues(bytes) {
 }
 
 module.exports = {
+  /** @param {string} algorithm */
   createHash: (algorithm) => hasher(algorithm),
+  /** @param {string} algorithm @param {string | ArrayBufferView} key */
   createHmac: (algorithm, key) => hasher(algorithm, bytesOf(key)),
   getRandomValues,
+  /** @param {number} size */
   randomBytes: (size) => getRandomValues(Buffer.alloc(size)),
   randomUUID() {
     const bytes = getRandomValues(Buffer.alloc(16));

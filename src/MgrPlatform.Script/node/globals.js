@@ -13,6 +13,7 @@ const FILES = {
 
 /** @param {string} name @param {() => unknown} load */
 function lazy(name, load) {
+  /** @param {unknown} value @returns {Record<string, unknown>} */
   const set = (value) => Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
   Object.defineProperty(globalThis, name, { configurable: true, set, get: () => set(load())[name] });
 }
@@ -24,7 +25,7 @@ for (const [file, names] of Object.entries(FILES)) {
 lazy('global', () => globalThis);
 
 // Whoever prints a stack expects the error's own line above the frames.
-const frames = Object.getOwnPropertyDescriptor(Error.prototype, 'stack');
+const frames = /** @type {{get(): string | undefined}} */ (Object.getOwnPropertyDescriptor(Error.prototype, 'stack'));
 Object.defineProperty(Error.prototype, 'stack', {
   ...frames,
   get() {

@@ -10,18 +10,20 @@ class ClientRequest extends Incoming {
   #url;
   #options;
   #headers = new Map();
+  /** @type {Uint8Array[]} */
   #body = [];
 
   /** @param {URL} url @param {import('node:https').RequestOptions & {follows?: boolean, proxy?: string}} options */
   constructor(url, options) {
     super();
-    [this.#url, this.#options] = [url, options];
+    this.#url = url;
+    this.#options = options;
     const { signal, timeout, auth = (url.username || url.password) && decodeURIComponent(`${url.username}:${url.password}`) } = options;
     if (auth) {
       this.setHeader('authorization', `Basic ${Buffer.from(auth).toString('base64')}`);
     }
     Object.entries(options.headers ?? {}).forEach(([name, value]) => this.setHeader(name, value));
-    const abort = () => this.destroy(abortError(signal));
+    const abort = () => this.destroy(abortError(/** @type {AbortSignal} */ (signal)));
     const timer = timeout && setTimeout(() => this.emit('timeout'), timeout);
     signal?.addEventListener('abort', abort);
     this.once('close', () => {
@@ -33,7 +35,9 @@ class ClientRequest extends Incoming {
     }
   }
 
+  /** @param {string} name @param {unknown} value */
   setHeader(name, value) { this.#headers.set(name.toLowerCase(), String(value)); }
+  /** @param {string | ArrayBufferView} data */
   write(data) { return this.#body.push(bytesOf(data)) > 0; }
 
   end(data = '') {
@@ -45,7 +49,9 @@ class ClientRequest extends Incoming {
   }
 
   #send() {
+    /** @type {Incoming | undefined} */
     let response;
+    /** @param {number} statusCode @param {string} statusMessage @param {string[]} list */
     const head = (statusCode, statusMessage, list) => {
       const headers = Object.fromEntries(list.flatMap((name, at) => (at % 2 === 0 ? [[name.toLowerCase(), list[at + 1]]] : [])));
       response = Object.assign(new Incoming(), { statusCode, statusMessage, headers }).once('close', () => this.destroy());
@@ -65,6 +71,7 @@ class ClientRequest extends Incoming {
 
 /** @param {string} usual the protocol unless the options name one */
 function clientOf(usual) {
+  /** @param {any[]} args A URL, options or both, and then an optional callback. */
   function request(...args) {
     const answered = typeof args.at(-1) === 'function' ? args.pop() : () => {};
     const hasUrl = typeof args[0] === 'string' || args[0] instanceof URL;
@@ -77,7 +84,7 @@ function clientOf(usual) {
     const url = new URL(hasUrl ? args[0] : `${protocol}//${hostname}${port && `:${port}`}${path}`);
     return new ClientRequest(url, options).once('response', answered);
   }
-  return { request, get: (...args) => request(...args).end(), createServer: require('./net.js').createServer };
+  return { request, get: (/** @type {unknown[]} */ ...args) => request(...args).end(), createServer: require('./net.js').createServer };
 }
 
 module.exports = { ...clientOf('http:'), clientOf };

@@ -5,6 +5,7 @@ const EventEmitter = require('./events.js');
 /** The reading half of a socket or a response. It flows from the start: what nobody listens to is dropped. */
 class Incoming extends EventEmitter {
   destroyed = false;
+  /** @type {InstanceType<typeof TextDecoder> | undefined} */
   #decoder;
 
   /** @param {string} encoding */
@@ -15,7 +16,7 @@ class Incoming extends EventEmitter {
 
   resume() { return this; }
 
-  /** @param {Error} [error] */
+  /** @param {Error | null} [error] */
   destroy(error) {
     if (!this.destroyed) {
       this.destroyed = true;

@@ -15,11 +15,13 @@ class Socket extends Incoming {
 
   get writableLength() { return this.#socket.waiting(); }
 
+  /** @param {string | ArrayBufferView} data @param {string | (() => void)} [done] An encoding in its place is ignored. */
   write(data, done) {
     this.#socket.write(data, typeof done === 'function' ? done : undefined);
     return true;
   }
 
+  /** @param {any[]} args Data and a callback, both optional. */
   end(...args) {
     const done = typeof args.at(-1) === 'function' ? args.pop() : () => {};
     args.slice(0, 1).forEach((data) => this.write(data));
@@ -28,6 +30,7 @@ class Socket extends Incoming {
   }
 }
 
+/** @param {any[]} args Options, a path, or a port and a host, and then an optional callback. */
 exports.connect = exports.createConnection = (...args) => {
   const connected = typeof args.at(-1) === 'function' ? args.pop() : () => {};
   const [place, host] = args;

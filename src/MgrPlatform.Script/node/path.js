@@ -2,7 +2,9 @@
 
 const { facts } = require('./native');
 
+/** @param {string} path */
 const isAbsolute = (path) => path.startsWith('/');
+/** @param {string} path */
 const partsOf = (path) => path.split('/').filter(Boolean);
 
 /** @param {string} path */
@@ -40,7 +42,10 @@ function basename(path, suffix = '') {
 
 module.exports = {
   sep: '/', delimiter: ':', isAbsolute, normalize, resolve, relative, basename,
+  /** @param {string[]} paths */
   join: (...paths) => normalize(paths.filter(Boolean).join('/')),
+  /** @param {string} path */
   dirname: (path) => (isAbsolute(path) ? '/' : '') + partsOf(path).slice(0, -1).join('/') || '.',
+  /** @param {string} path */
   extname: (path) => /(?<=.)\.[^.]*$/.exec(basename(path))?.[0] ?? '',
 };

@@ -10,6 +10,7 @@ const ABORTED = 134;
 const output = (fd) => ({
   fd,
   isTTY: false,
+  /** @param {string | ArrayBufferView} data */
   write(data) {
     native.print(fd, typeof data === 'string' ? data : native.decode(data, 'utf8'));
     return true;
@@ -26,7 +27,9 @@ module.exports = Object.assign(new EventEmitter(), {
   cwd: () => folder,
   uptime: () => native.now() / 1000,
   hrtime: { bigint: () => BigInt(Math.round(native.now() * 1e6)) },
+  /** @param {(...args: unknown[]) => void} callback @param {unknown[]} args */
   nextTick: (callback, ...args) => queueMicrotask(() => callback(...args)),
+  /** @param {string | Error} warning */
   emitWarning: (warning) => native.print(2, `Warning: ${warning}\n`),
   exit: (code = 0) => native.exit(code),
   reallyExit: native.exit,

@@ -2,6 +2,8 @@
 
 const native = require('./native');
 
+/** @typedef {(...args: unknown[]) => void} Callback */
+
 // A runner lives as long as its connection, so that no timer keeps it alive or lets it go.
 class Timeout {
   #id = 0;
@@ -29,13 +31,19 @@ class Timeout {
   unref() { return this; }
 }
 
+/** @param {number} ms */
 const delay = (ms) => (ms >= 1 && ms < 2 ** 31 ? Number(ms) : 1);
+/** @param {Timeout} [timer] */
 const clear = (timer) => timer?.close?.();
 
 module.exports = {
+  /** @param {Callback} callback @param {number} ms @param {unknown[]} args */
   setTimeout: (callback, ms, ...args) => new Timeout(() => callback(...args), delay(ms), false),
+  /** @param {Callback} callback @param {number} ms @param {unknown[]} args */
   setInterval: (callback, ms, ...args) => new Timeout(() => callback(...args), delay(ms), true),
+  /** @param {Callback} callback @param {unknown[]} args */
   setImmediate: (callback, ...args) => new Timeout(() => callback(...args), 0, false),
+  /** @param {() => void} callback */
   queueMicrotask: (callback) => void Promise.resolve().then(() => callback()),
   clearTimeout: clear,
   clearInterval: clear,

@@ -2,14 +2,14 @@
 
 const { abortError } = require('./abort.js');
 
-/** @template T @param {number} ms @param {T} [value] @param {{signal?: AbortSignal}} [options] @returns {Promise<T>} */
+/** @template T @param {number} ms @param {T} [value] @param {{signal?: AbortSignal}} [options] @returns {Promise<T | undefined>} */
 const sleep = (ms, value, { signal } = {}) => new Promise((resolve, reject) => {
   if (signal?.aborted) {
     throw abortError(signal);
   }
   const abort = () => {
     clearTimeout(timer);
-    reject(abortError(signal));
+    reject(abortError(/** @type {AbortSignal} */ (signal)));
   };
   const timer = setTimeout(() => {
     signal?.removeEventListener('abort', abort);
@@ -20,7 +20,9 @@ const sleep = (ms, value, { signal } = {}) => new Promise((resolve, reject) => {
 
 module.exports = {
   setTimeout: sleep,
+  /** @param {unknown} [value] */
   setImmediate: (value) => new Promise((resolve) => setImmediate(resolve, value)),
+  /** @template T @param {number} ms @param {T} [value] @param {{signal?: AbortSignal}} [options] */
   async* setInterval(ms, value, options) {
     for (let next = performance.now() + ms; ; next = Math.max(next + ms, performance.now())) {
       yield await sleep(next - performance.now(), value, options);

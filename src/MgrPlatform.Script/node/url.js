@@ -2,13 +2,16 @@
 
 const native = require('./native');
 
+/** @param {string} text */
 const encode = (text) => encodeURIComponent(text).replaceAll('%20', '+');
 const decode = (text = '') =>
   text.replaceAll('+', ' ').replace(/(%[\da-f]{2})+/gi, (run) => Buffer.from(run.replaceAll('%', ''), 'hex').toString());
+/** @param {string} mark @param {string} text */
 const marked = (mark, text) => (text === '' || text.startsWith(mark) ? text : mark + text);
 
 /** A view of its owner's `search`. */
 class Parameters {
+  /** @type {{search: string}} */
   #owner;
 
   /** @param {any} given text, pairs or an object @param {{search: string}} [owner] */
@@ -19,6 +22,7 @@ class Parameters {
     }
   }
 
+  /** @param {string} name @param {string} value */
   set(name, value) {
     const first = [...this].findIndex(([key]) => key === name);
     this.delete(name);
@@ -31,12 +35,18 @@ class Parameters {
   }
 
   [Symbol.iterator]() { return this.entries(); }
+  /** @param {string} name */
   getAll(name) { return [...this].filter(([key]) => key === name).map(([, value]) => value); }
+  /** @param {string} name */
   get(name) { return this.getAll(name)[0] ?? null; }
+  /** @param {string} name */
   has(name) { return this.get(name) !== null; }
+  /** @param {string} name @param {string} value */
   append(name, value) { this.#keep([...this, [name, value]]); }
+  /** @param {string} name */
   delete(name) { this.#keep([...this].filter(([key]) => key !== name)); }
   toString() { return this.#owner.search.replace(/^\?/, ''); }
+  /** @param {string[][]} pairs */
   #keep(pairs) { this.#owner.search = marked('?', pairs.map((pair) => pair.map(encode).join('=')).join('&')); }
 }
 
@@ -75,6 +85,8 @@ class Url {
 module.exports = {
   URL: Url,
   URLSearchParams: Parameters,
+  /** @param {string | Url} url */
   fileURLToPath: (url) => decodeURIComponent(new Url(url).pathname),
+  /** @param {string} file */
   pathToFileURL: (file) => new Url(`file://${require('./path.js').resolve(file).split('/').map(encodeURIComponent).join('/')}`),
 };

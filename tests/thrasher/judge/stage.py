@@ -53,7 +53,8 @@ class Stage:
         self._create_pools(needs_pair="full" in name)
         self._write(trim=name == "backfill" or (name != "recovery" and self._chance.random() < 0.5))
         self._admin.run(f"config set osd osd_async_recovery_min_cost {self._chance.choice([0, 100, 100])}")
-        for flag in ["norecover", "nobackfill", *self._chance.choice([[], ["noout"]])]:
+        extra_flags: list[list[str]] = [[], ["noout"]]
+        for flag in ["norecover", "nobackfill", *self._chance.choice(extra_flags)]:
             self._admin.run(f"osd set {flag}")
         damage()
         return name

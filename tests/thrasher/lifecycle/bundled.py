@@ -163,8 +163,7 @@ class Rebalance(Bundled):
 class Webhook(Bundled):
     def _own_settings(self) -> list[Setting]:
         run = self._hosts.run
-        receiver = ThreadingHTTPServer(("127.0.0.1", 0), _Echo)
-        receiver.handle_error = lambda *_: None  # A killed module resets its connections.
+        receiver = _QuietServer(("127.0.0.1", 0), _Echo)
         in_background(receiver.serve_forever)
         add = partial(run, "webhook add", url=f"http://127.0.0.1:{receiver.server_port}/", kind="plain", events="health")
         certificate = self._create_certificate()[0].encode()
@@ -188,6 +187,11 @@ class Webhook(Bundled):
 
     def _presence(self, name: str) -> str:
         return "present" if self._find(name) else "absent"
+
+
+class _QuietServer(ThreadingHTTPServer):
+    def handle_error(self, request: object, client_address: object) -> None:
+        """A killed module resets its connections."""
 
 
 class _Echo(BaseHTTPRequestHandler):

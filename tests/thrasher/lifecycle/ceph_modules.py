@@ -150,7 +150,8 @@ class Volumes(CephModule):
 
     def _list(self, path: str) -> list[str]:
         with self._files.opendir(path) as folder:
-            names = [entry.d_name.decode() for entry in iter(folder.readdir, None)]
+            entries: Iterator[Any] = iter(folder.readdir, None)
+            names = [entry.d_name.decode() for entry in entries]
         return [name for name in names if name not in (".", "..")]
 
 

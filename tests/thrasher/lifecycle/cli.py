@@ -3,6 +3,7 @@
 import argparse
 import os
 from pathlib import Path
+from typing import Callable
 
 from .. import program, release
 from ..waiting import Failure
@@ -13,7 +14,7 @@ from .hosts import CephManagers, Hosts, Managers, Sidecar
 from .model import Subject
 from .runner import Runner, log
 
-_HOSTS = {"manager": Managers, "sidecar": Sidecar, "ceph-mgr": CephManagers}
+_HOSTS: dict[str, Callable[[AnyCluster, Path], Hosts]] = {"manager": Managers, "sidecar": Sidecar, "ceph-mgr": CephManagers}
 
 
 def _parse_arguments() -> argparse.Namespace:
@@ -93,7 +94,7 @@ def main() -> int:
     processes.adopt_orphans()
     os.umask(0o022)
     log(f"seed {arguments.seed}: {', '.join(arguments.modules)}")
-    cluster = RealCluster() if arguments.release else DevCluster(arguments.mgrp, keeps_manager=arguments.host == "sidecar")
+    cluster: AnyCluster = RealCluster() if arguments.release else DevCluster(arguments.mgrp, keeps_manager=arguments.host == "sidecar")
     try:
         with cluster:
             _run(cluster, arguments)

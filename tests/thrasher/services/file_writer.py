@@ -3,7 +3,7 @@
 import itertools
 import random
 from collections import Counter
-from typing import Optional
+from typing import Callable, Iterator, Optional
 
 import cephfs
 
@@ -46,14 +46,19 @@ class FileWriter:
 
     def step(self) -> None:
         if self._client:
-            changes = {self._create: 8, self._rename: 6, self._link: 2, self._migrate: 1, self._replace_snapshot: 0.5}
+            changes: dict[Callable[[], object], float] = {
+                self._create: 8, self._rename: 6, self._link: 2, self._migrate: 1, self._replace_snapshot: 0.5,
+            }
             self._random.choices(list(changes), list(changes.values()))[0]()
             self._trim()
 
     def exercise(self) -> None:
         """Makes every kind of change, to lead the MDSs past their kill points."""
         if self._client:
-            for change in (self._migrate, self._create, self._rename, self._link, self._replace_snapshot, self._trim):
+            changes: list[Callable[[], object]] = [
+                self._migrate, self._create, self._rename, self._link, self._replace_snapshot, self._trim,
+            ]
+            for change in changes:
                 change()
 
     def leave_unsafe_requests(self) -> None:
@@ -139,5 +144,6 @@ class FileWriter:
 
 def _list(client: cephfs.LibCephFS, folder: str) -> list[str]:
     with client.opendir(folder) as handle:
-        names = [entry.d_name.decode() for entry in iter(handle.readdir, None)]
+        entries: Iterator[cephfs.DirEntry] = iter(handle.readdir, None)
+        names = [entry.d_name.decode() for entry in entries]
     return [f"{folder}/{name}" for name in names if name not in (".", "..")]

@@ -100,7 +100,7 @@ class MdsFaults:
             if not found or found.state != state:
                 return None
             self._daemons.freeze(found.name)
-            return found
+        return found
 
     def _restart(self, mds: Mds) -> None:
         self._daemons.kill(mds.name)

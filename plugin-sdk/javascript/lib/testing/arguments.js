@@ -3,6 +3,7 @@
 /** Members of a command that every client may send. */
 const COMMON = ['prefix', 'format', 'target', 'width'];
 
+/** @type {Record<string, [pattern: RegExp, expected: string] | undefined>} */
 const PATTERNS = {
   CephUUID: [/^(urn:)?(uuid:)?\{?(-*[\da-f]){32}\}?$/i, 'a UUID'],
   CephPgid: [/^\d+\.[\da-f]+$/i, 'a PG ID such as 2.1f'],

@@ -111,7 +111,8 @@ class Cron {
 
   /** @param {number} instant */
   #offsetAt(instant) {
-    const [, sign = '+', hours = '0', minutes = '0'] = /GMT(?:([+-])(\d+):(\d+))?/.exec(this.#zone.format(instant));
+    const offset = /** @type {RegExpExecArray} */ (/GMT(?:([+-])(\d+):(\d+))?/.exec(this.#zone.format(instant)));
+    const [, sign = '+', hours = '0', minutes = '0'] = offset;
     return (sign === '+' ? 1 : -1) * (Number(hours) * HOUR + Number(minutes) * MINUTE);
   }
 }

@@ -6,13 +6,14 @@ const { fileURLToPath } = require('node:url');
 
 const FILE = 'plugin.json';
 
-/** The entry of `capabilities.documents` that each reading call other than `get` needs. */
+/** The entry of `capabilities.documents` that each reading call other than `get` needs. @type {Record<string, string>} */
 const DOCUMENT_OF_CALL = {
   get_counters: 'counters', get_counter_table: 'counters', get_counter: 'counters', get_perf_schema: 'counters',
   get_server: 'servers', get_metadata: 'metadata', get_daemon_status: 'metadata',
   get_placement: 'osd_map', get_upmaps: 'osd_map', perf_query_add: 'perf_queries',
 };
 
+/** @type {Record<string, [flag: string, what: string]>} */
 const FLAG_OF_CALL = {
   set_health_checks: ['health', 'raise health checks'],
   progress_update: ['progress', 'report progress'],
@@ -46,7 +47,7 @@ function readManifest(given, folder) {
     }
     return { manifest, folder: path.dirname(file) };
   } catch (error) {
-    throw new Error(`cannot read the manifest ${file}: ${error.message}`, { cause: error });
+    throw new Error(`cannot read the manifest ${file}: ${/** @type {Error} */ (error).message}`, { cause: error });
   }
 }
 

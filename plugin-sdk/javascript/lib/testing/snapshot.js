@@ -88,9 +88,10 @@ async function readSnapshot(file) {
   try {
     return await readArchive(reader);
   } catch (error) {
-    const isForeign = /incorrect header|unknown compression/.test(error.message) || source.bytesRead < GZIP_HEADER;
+    const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
+    const isForeign = /incorrect header|unknown compression/.test(message) || source.bytesRead < GZIP_HEADER;
     const foreign = MISTAKES.find(([bytes]) => start.startsWith(bytes))?.[1] ?? FOREIGN;
-    const reason = !error.code?.startsWith('Z_') ? error.message : isForeign ? foreign : TRUNCATED;
+    const reason = !code?.startsWith('Z_') ? message : isForeign ? foreign : TRUNCATED;
     throw new Error(`cannot load the snapshot ${file}: ${reason}`, { cause: error });
   } finally {
     stream.destroy();

@@ -2,10 +2,12 @@
 
 const { Cron } = require('./cron.js');
 
+/** @type {Record<string, number>} */
 const UNITS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
 const PART = /(\d+(?:\.\d+)?)\s*(ms|[smhdw])\s*/g;
 
 /** @typedef {import('../schedules.js').ScheduleDeclaration} ScheduleDeclaration */
+/** @typedef {{type: string, value: string | number | null}} Option */
 /** @typedef {{name: string, due: number, previous: number | null, trigger: 'timer' | 'manual', deadline_ms: number}} RunRequest */
 
 /** The milliseconds of `'1h30m'`, or of a number of seconds. @param {string | number} duration */
@@ -36,7 +38,7 @@ class Timetable {
   /**
    * @param {ScheduleDeclaration} declaration
    * @param {number} start
-   * @param {(name: string) => {type: string, value: string | number | null} | undefined} findOption
+   * @param {(name: string) => Option | undefined} findOption
    */
   constructor(declaration, start, findOption) {
     this.name = declaration.name;
@@ -46,7 +48,7 @@ class Timetable {
       this.#cron = declaration.cron === undefined ? undefined : new Cron(declaration.cron, declaration.timezone);
       this.#interval = this.#cron ? () => 0 : intervalOf(declaration, findOption);
     } catch (error) {
-      throw new TypeError(`schedule "${this.name}": ${error.message}`, { cause: error });
+      throw new TypeError(`schedule "${this.name}": ${/** @type {Error} */ (error).message}`, { cause: error });
     }
   }
 
@@ -77,7 +79,7 @@ class Timetable {
 
 /**
  * @param {ScheduleDeclaration} declaration
- * @param {(name: string) => {type: string, value: string | number | null} | undefined} findOption
+ * @param {(name: string) => Option | undefined} findOption
  * @returns {() => number} The current interval; 0 if the schedule is disabled.
  */
 function intervalOf({ every, every_option: option, timezone }, findOption) {
@@ -91,11 +93,11 @@ function intervalOf({ every, every_option: option, timezone }, findOption) {
     }
     return () => interval;
   }
-  if (findOption(option) === undefined) {
+  if (option === undefined || findOption(option) === undefined) {
     throw new TypeError(`the module declares no option "${option}"`);
   }
   return () => {
-    const { type, value } = findOption(option);
+    const { type, value } = /** @type {Option} */ (findOption(option));
     const interval = typeof value === 'number' ? value * (type === 'millisecs' ? 1 : 1000) : parseDuration(value || 0);
     return interval <= 0 ? 0 : Math.max(1000, interval);
   };

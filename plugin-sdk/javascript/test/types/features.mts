@@ -27,7 +27,7 @@ export default defineModule({
         // @ts-expect-error this gauge has no labels
         level.set({ osd: 3 }, 1);
         // @ts-expect-error there is no such metric
-        mgr.metrics.flaps;
+        void mgr.metrics.flaps;
       },
     },
     nightly: { cron: '0 2 * * *', timezone: 'Europe/Berlin', handler: (mgr) => mgr.sendCommand('osd set noscrub') },
@@ -40,7 +40,7 @@ export default defineModule({
     'PUT /pools/{pool}/images/{image}': {
       handler({ params, query }) {
         // @ts-expect-error there is no such parameter
-        params.id;
+        void params.id;
         return new RouteResponse({ name: params.pool + params.image, size: query.get('size') }, { status: 201 });
       },
     },
@@ -68,13 +68,15 @@ export async function readDocuments(mgr: Mgr) {
   const map: OsdMap = await mgr.get('osd_map');
   const bytes: number = (await mgr.getVersioned('df')).value.stats.total_bytes;
   // @ts-expect-error the field is misspelled
-  (await mgr.get('osd_map')).osd;
+  void (await mgr.get('osd_map')).osd;
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- A module may opt out of a document's type.
   return [map, bytes, (await mgr.get('mon_map')).mons, (await mgr.get<any>('df')).other, (await mgr.get<{ own: 1 }>('df')).own];
 }
 
 // @ts-expect-error a histogram needs buckets
 defineModule({ metrics: { wait_seconds: { type: 'histogram' } } });
 
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- Authors write this for a module without options.
 export class Counting extends MgrModule<{}, typeof Counting.metrics> {
   static override metrics = { runs_total: { type: 'counter' } } as const;
   static override schedules = { count: { every: '1m', handler: 'count' } };

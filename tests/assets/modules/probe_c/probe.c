@@ -26,14 +26,14 @@ static json_t *exchange(json_t *message) {
 }
 
 static int connect_unix(const char *path) {
-    struct sockaddr_un address = {AF_UNIX};
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
     int fd = socket(AF_UNIX, SOCK_STREAM, 0);
     strncpy(address.sun_path, path, sizeof address.sun_path - 1);
     return fd < 0 || connect(fd, (struct sockaddr *)&address, sizeof address) ? -1 : fd;
 }
 
 static int use_port(const char *operation, int port) {
-    struct sockaddr_in loopback = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}};
+    struct sockaddr_in loopback = {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr ={htonl(INADDR_LOOPBACK)}};
     struct sockaddr *address = (struct sockaddr *)&loopback;
     int fd = socket(AF_INET, strcmp(operation, "udp") ? SOCK_STREAM : SOCK_DGRAM, 0);
     if (fd < 0)

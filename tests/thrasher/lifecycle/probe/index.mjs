@@ -4,12 +4,18 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { JobStep, defineModule } from 'mgrp';
 
+/** @typedef {import('mgrp').Mgr} Mgr */
+
 const probe = JSON.parse(readFileSync(new URL('probe.json', import.meta.url), 'utf8'));
 const run = randomUUID();
+/** @type {{version: string, store?: string, started?: number}} */
 const state = { version: probe.version };
 
+/** @param {Mgr} mgr @param {string} event */
 const record = (mgr, event) => appendFileSync(`${probe.traces}/${probe.name}.${mgr.id}.${run}`, `${Date.now()} ${event}\n`);
+/** @param {Mgr} mgr */
 const readOptions = ({ options }) => ({ option: options.option, secret: options.secret });
+/** @param {AbortSignal} signal */
 const pause = (signal) => setTimeout(probe.interval_ms, null, { signal }).catch(() => {});
 
 export default defineModule({
@@ -25,6 +31,7 @@ export default defineModule({
 
   commands: {
     [`${probe.name} name=action,type=CephString name=value,type=CephString,req=false`]: {
+      /** @param {Record<string, any>} args @param {Mgr} mgr */
       async handler({ action, value }, mgr) {
         if (action === 'store') {
           await mgr.store.set('value', value);
