@@ -17,7 +17,9 @@ export default [
   // Either kind of module, as its package.json says: read as an ES module, with what a CommonJS module finds in place.
   { files: ['**/*.js'], languageOptions: { globals: globals.node } },
   { files: ['**/*.cjs'], languageOptions: { sourceType: 'commonjs', globals: globals.node } },
-  ...typescript.configs.recommended.map((config) => ({ ...config, files: ['**/*.ts', '**/*.tsx'] })),
+  ...typescript.configs.recommended.map((config) => ({ ...config, files: ['**/*.{ts,tsx,mts,cts}'] })),
+  // Their `any` is released: a narrower type would break modules that compile today.
+  { files: ['plugin-sdk/javascript/types/{jobs,metrics}.d.ts'], rules: { '@typescript-eslint/no-explicit-any': 'off' } },
   // The console's layers: pages use parts, and both use the data types and helpers above their folders.
   forbidImports(['console/src/*.ts'], ['**/pages/*', '**/parts/*']),
   forbidImports(['console/src/parts/*'], ['**/pages/*']),
