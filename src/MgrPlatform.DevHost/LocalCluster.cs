@@ -78,7 +78,8 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
         var request = ReplicaFiles.ReadRequest(options);
         Keep(ClusterLock.Take(options.Directory));
         Replica = new ReplicaFiles(Directory).Open(request, options);
-        Replay = new CommandReplay(Replica?.Snapshot.Replies, isSimulated: true);
+        Replay = new CommandReplay(
+            request?.Source ?? Replica?.Snapshot, options.AlwaysReplays ? ReplayHost.TestCluster : ReplayHost.DevCluster);
         (_monitorNames, var isKept) = Directory.Prepare(options.Monitors, Replica?.Snapshot);
         return isKept;
     }

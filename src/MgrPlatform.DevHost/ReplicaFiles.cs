@@ -35,7 +35,7 @@ public sealed class ReplicaFiles(DevDirectory directory)
             var kind = source.IsFromReport ? "report" : "snapshot";
             var origin = string.Create(
                 CultureInfo.InvariantCulture, $"the {kind} of {source.Created.UtcDateTime:u} at OSD map epoch {source.OsdMap.Epoch}");
-            return new ReplicaRequest(origin, () => Convert(source, file));
+            return new ReplicaRequest(origin, () => Convert(source, file)) { Source = source };
         }
 
         if (options.Osds is not { } osds || (osds <= DevOptions.MaxRecordedOsds && options.Pgs is null && options.DbSize is null))

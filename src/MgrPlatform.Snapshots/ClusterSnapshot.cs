@@ -56,6 +56,9 @@ public sealed record ClusterSnapshot
     /// <summary>The replies that a module got, in order; null unless the file was written by <c>--record</c>.</summary>
     public IReadOnlyList<RecordedReply>? Replies { get; init; }
 
+    /// <summary>The documents that the module read, in order.</summary>
+    public IReadOnlyList<RecordedDocument> RecordedDocuments { get; init; } = [];
+
     /// <summary>What the source cluster has and the snapshot lacks, one sentence each, to be shown to the user.</summary>
     public IReadOnlyList<string> Omissions { get; init; } = [];
 

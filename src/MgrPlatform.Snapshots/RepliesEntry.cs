@@ -1,13 +1,15 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
 namespace MgrPlatform.Snapshots;
 
 /// <summary>The content of <c>replies.json</c>. It has a format number of its own, because older readers skip the entry.</summary>
-internal sealed record RepliesEntry(int Format, IReadOnlyList<RecordedReply> Replies)
+/// <param name="Documents">Since format 2.</param>
+internal sealed record RepliesEntry(int Format, IReadOnlyList<RecordedReply> Replies, IReadOnlyList<RecordedDocument>? Documents = null)
 {
-    public const int Version = 1;
+    public const int Version = 2;
 
     private const int MaxErrno = 4095;
 
@@ -23,8 +25,27 @@ internal sealed record RepliesEntry(int Format, IReadOnlyList<RecordedReply> Rep
     /// <summary>Returns why the replies cannot be replayed, or null if they can.</summary>
     public string? FindProblem()
     {
-        var invalid = Replies.Index().Where(static pair => !IsValid(pair.Item));
-        return invalid.Select(static pair => $"reply {pair.Index + 1} has no valid command or code").FirstOrDefault();
+        var replies = Replies.Index().Where(static pair => !IsValid(pair.Item));
+        var documents = (Documents ?? []).Index().Where(static pair => !IsValid(pair.Item));
+        return replies.Select(static pair => $"reply {pair.Index + 1} has no valid command or code")
+            .Concat(documents.Select(static pair => $"document {pair.Index + 1} has no valid output, code or number of reads"))
+            .FirstOrDefault();
+    }
+
+    private static bool IsValid(RecordedDocument? document)
+    {
+        try
+        {
+            // A document is sent to a module as part of one line.
+            return document is { Code: >= -MaxErrno and <= 0, Reads: > 0 }
+                && (document.Code < 0
+                    || (!document.Output.AsSpan().ContainsAny('\n', '\r')
+                        && SnapshotFormat.CountTokens(Encoding.UTF8.GetBytes(document.Output)) > 0));
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
     }
 
     private static bool IsValid(RecordedReply? reply)

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace MgrPlatform.Snapshots;
 
 /// <summary>The names and limits of the file format, which docs/operators/snapshots.md describes.</summary>
@@ -27,6 +29,23 @@ public static class SnapshotFormat
     /// <summary>A pool's PG count takes four bytes in the file, but a reader allocates memory for each PG.</summary>
     public const int MaxPgs = 1024 * 1024;
 
+    /// <summary>A token of a JSON entry can take two bytes in the file, and a hundred in a reader's memory.</summary>
+    public const int MaxJsonTokens = 5_000_000;
+
+    /// <summary>Validates JSON without allocating memory for it.</summary>
+    /// <exception cref="JsonException">It is invalid.</exception>
+    internal static int CountTokens(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json);
+        var count = 0;
+        while (reader.Read())
+        {
+            count++;
+        }
+
+        return count;
+    }
+
     /// <summary>Returns why entries of these sizes cannot be in a snapshot, or null if they can.</summary>
     internal static string? FindOversized(IReadOnlyDictionary<string, long> entries)
     {
@@ -37,7 +56,8 @@ public static class SnapshotFormat
 
         foreach (var (name, size) in entries)
         {
-            var limit = name.StartsWith(DocumentFolder, StringComparison.Ordinal) ? MaxDocumentBytes : MaxEntryBytes;
+            var hasDocuments = name == RepliesEntry || name.StartsWith(DocumentFolder, StringComparison.Ordinal);
+            var limit = hasDocuments ? MaxDocumentBytes : MaxEntryBytes;
             if (size < 0 || size > limit)
             {
                 return $"{Printable(name)} has {size} bytes, and the limit is {limit / Mebibyte} MiB";

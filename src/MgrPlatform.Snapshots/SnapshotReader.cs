@@ -75,6 +75,7 @@ public static class SnapshotReader
             throw new SnapshotException($"{name} is incomplete: it lacks {missing}");
         }
 
+        var recorded = entries.ContainsKey(SnapshotFormat.RepliesEntry) ? ReadReplies() : null;
         var snapshot = new ClusterSnapshot
         {
             Created = manifest.Created,
@@ -89,7 +90,8 @@ public static class SnapshotReader
             MonMap = Decode<MonMap>(SnapshotFormat.MonMapEntry),
             Metadata = Parse(SnapshotFormat.MetadataEntry, SnapshotJson.Default.DaemonMetadata),
             Options = Parse(SnapshotFormat.OptionsEntry, SnapshotJson.Default.OptionList),
-            Replies = entries.ContainsKey(SnapshotFormat.RepliesEntry) ? ReadReplies() : null,
+            Replies = recorded?.Replies,
+            RecordedDocuments = recorded?.Documents ?? [],
             Modules = [.. manifest.Modules.OfType<string>().Select(SnapshotFormat.Printable)],
             Omissions = [.. manifest.Omissions.OfType<string>().Select(static line => SnapshotFormat.OneLine(line, MaxOmissionLength))],
         };
@@ -98,7 +100,7 @@ public static class SnapshotReader
         SnapshotException Invalid(string entry, Exception error) =>
             new($"{name} is damaged: {entry} is invalid: {SnapshotFormat.Printable(error.Message)}", error);
 
-        IReadOnlyList<RecordedReply> ReadReplies()
+        RepliesEntry ReadReplies()
         {
             if (Parse(SnapshotFormat.RepliesEntry, SnapshotJson.Default.JsonElement) is { ValueKind: JsonValueKind.Object } root
                 && root.TryGetProperty("format", out var format) && format.ValueKind == JsonValueKind.Number
@@ -108,7 +110,7 @@ public static class SnapshotReader
             }
 
             var entry = Parse(SnapshotFormat.RepliesEntry, SnapshotJson.Default.RepliesEntry);
-            return entry.FindProblem() is { } fault ? throw Invalid(SnapshotFormat.RepliesEntry, new JsonException(fault)) : entry.Replies;
+            return entry.FindProblem() is { } fault ? throw Invalid(SnapshotFormat.RepliesEntry, new JsonException(fault)) : entry;
         }
 
         T Decode<T>(string entry)
@@ -128,8 +130,10 @@ public static class SnapshotReader
         {
             try
             {
-                return JsonSerializer.Deserialize(SnapshotArchive.WithoutByteOrderMark(entries[entry]), type)
-                    ?? throw new JsonException("it is null");
+                var json = SnapshotArchive.WithoutByteOrderMark(entries[entry]);
+                return SnapshotFormat.CountTokens(json) > SnapshotFormat.MaxJsonTokens
+                    ? throw new SnapshotException($"{name} is too large: {entry} has more than {SnapshotFormat.MaxJsonTokens} JSON tokens")
+                    : JsonSerializer.Deserialize(json, type) ?? throw new JsonException("it is null");
             }
             catch (JsonException error)
             {

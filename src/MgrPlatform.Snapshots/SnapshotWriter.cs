@@ -28,7 +28,8 @@ public static class SnapshotWriter
         };
         if (snapshot.Replies is { } replies)
         {
-            entries.Add(SnapshotFormat.RepliesEntry, new RepliesEntry(RepliesEntry.Version, replies).Serialize());
+            var entry = new RepliesEntry(RepliesEntry.Version, replies, snapshot.RecordedDocuments);
+            entries.Add(SnapshotFormat.RepliesEntry, entry.Serialize());
         }
 
         foreach (var (name, json) in documents)

@@ -39,6 +39,7 @@ internal static class DevDocuments
     {
         var manager = ManagerOf(cluster);
         var backend = manager.Backend ?? throw NoManager();
+        cluster.Replay.MarkSupplied(name);
         backend.PinDocument(name, json, manager.FindDocument(name)?.Version ?? 0);
     }
 

@@ -17,12 +17,14 @@ internal sealed class LiveDevOptions
 
     private readonly Option<bool> _act = new("--act") { Description = "With --conf, send the module's changes to the cluster" };
     private readonly Option<string> _record = Recording.CreateOption();
+    private readonly Option<string[]> _keep = Recording.CreateKeepOption();
 
     public void AddTo(Command command)
     {
         _connection.AddTo(command);
         command.Options.Add(_act);
         command.Options.Add(_record);
+        command.Options.Add(_keep);
     }
 
     /// <returns>Null if the command line names no cluster.</returns>
@@ -33,7 +35,7 @@ internal sealed class LiveDevOptions
             Array.Find(names, name => parsed.GetResult(name) is System.CommandLine.Parsing.OptionResult { Implicit: false });
         if (FindGiven("--conf", "--cluster", "--mon-host") is not { } selector)
         {
-            return FindGiven("--act", "--record", "--id", "--name", "--keyring") is { } given
+            return FindGiven("--act", "--record", "--keep-reply", "--id", "--name", "--keyring") is { } given
                 ? throw new CommandLineException($"{given} needs an existing cluster; add -c with the path of its ceph.conf")
                 : null;
         }
@@ -46,6 +48,9 @@ internal sealed class LiveDevOptions
 
         return FindGiven(DevClusterOptions) is { } other
             ? throw new CommandLineException($"{other} is for a dev cluster, so it cannot be combined with {selector}")
-            : new LiveDevSession(plugin, options, _connection.ToArguments(parsed), parsed.GetValue(_act), parsed.GetValue(_record));
+            : new LiveDevSession(plugin, options, _connection.ToArguments(parsed), parsed.GetValue(_act), parsed.GetValue(_record))
+            {
+                KeptReplies = parsed.GetValue(_keep) ?? [],
+            };
     }
 }

@@ -22,6 +22,9 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>The values of <c>--keep-reply</c>.</summary>
+    public string[] KeptReplies { get; init; } = [];
+
     /// <summary>Runs until it is cancelled, or until the sidecar fails.</summary>
     public async Task RunAsync(DevTerminal terminal, CancellationToken cancellationToken)
     {
@@ -52,7 +55,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         var configuration = ClusterConnector.FindConfiguration(arguments);
         Task<ClusterClient> ConnectAsync() => ClusterClient.ConnectAsync(configuration, ConnectTimeout, loggers, cancellationToken);
 
-        var recording = await Recording.StartAsync(recordPath, ConnectAsync, plugin.Name, cancellationToken);
+        var recording = await Recording.StartAsync(recordPath, KeptReplies, ConnectAsync, plugin.Name, cancellationToken);
         await using var client = await ConnectAsync();
         ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
         var sidecarOptions = OptionsFor(directory, recording);

@@ -15,7 +15,7 @@ internal sealed class RunArguments
         CommandLineFlag.WithValue("dir"),
         new("act"), CommandLineFlag.WithValue("module"), CommandLineFlag.WithValue("from"), CommandLineFlag.WithValue("record"),
         CommandLineFlag.WithValue("python"), CommandLineFlag.WithValue("node"), CommandLineFlag.WithValue("option"),
-        new("debug"), CommandLineFlag.WithValue("debug-port"),
+        new("debug"), CommandLineFlag.WithValue("debug-port"), CommandLineFlag.WithValue("keep-reply"),
     ];
 
     private readonly string[] _args;

@@ -25,6 +25,7 @@ internal static class RunCommand
             },
             new Option<string>("--from") { Description = "Use a snapshot, recording, support bundle or 'ceph report'", HelpName = "file" },
             Recording.CreateOption(),
+            Recording.CreateKeepOption(),
             new Option<bool>("--act") { Description = "Send the module's changes to the cluster instead of listing them" },
             new Option<string>("--format", "-f") { Description = "The output format, as in 'mgrp ceph'", HelpName = "format" },
             new Option<bool>("--verbose") { Description = "Print the log to stderr" },

@@ -62,7 +62,7 @@ internal sealed class RunSession(
     private async Task<int> RunOnFileAsync(string file, SidecarOptions options, CancellationToken cancellationToken)
     {
         var snapshot = await waits.ForAsync("the file to load", () => Task.FromResult(SnapshotReader.Read(file)));
-        options = options with { Host = options.Host with { Interceptor = new CommandReplay(snapshot.Replies, isSimulated: false) } };
+        options = options with { Host = options.Host with { Interceptor = new CommandReplay(snapshot, ReplayHost.File) } };
         await using var sidecar = await SidecarHost.StartAsync(ToCluster(snapshot), options, loggers, cancellationToken);
         var module = await StartModuleAsync(sidecar, cancellationToken);
         foreach (var omission in snapshot.Omissions)
@@ -82,7 +82,8 @@ internal sealed class RunSession(
         Task<ClusterClient> ConnectAsync() => waits.ForAsync("the monitors", () =>
             ClusterConnector.ConnectAsync(configuration, timeout, failsFast, Console.Error, loggers, cancellationToken));
         var recordPath = arguments.ValuesOf("record").LastOrDefault();
-        var recording = await Recording.StartAsync(recordPath, ConnectAsync, module: null, cancellationToken);
+        var recording = await Recording.StartAsync(
+            recordPath, [.. arguments.ValuesOf("keep-reply")], ConnectAsync, module: null, cancellationToken);
         options = options with { Host = options.Host with { Interceptor = recording?.Recorder } };
         await using var client = await ConnectAsync();
         await using var sidecar = await waits.ForAsync("the monitors to send their maps", async () =>

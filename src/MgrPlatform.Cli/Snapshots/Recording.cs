@@ -16,15 +16,21 @@ internal sealed class Recording(string path, SnapshotContent content, ReplyRecor
         Description = "Save a snapshot with the replies that the module gets, without secrets, for tests and --from", HelpName = "file",
     };
 
+    public static Option<string[]> CreateKeepOption() => new("--keep-reply")
+    {
+        Description = "With --record, keep this command's reply or this document even if it could hold a secret", HelpName = "name",
+    };
+
+    /// <param name="chosen">The values of <c>--keep-reply</c>.</param>
     /// <param name="connect">The snapshot needs its own connection, because its subscriptions would take maps from the host.</param>
     /// <param name="module">Null for all modules.</param>
     /// <returns>Null without a path.</returns>
     public static async Task<Recording?> StartAsync(
-        string? path, Func<Task<ClusterClient>> connect, string? module, CancellationToken cancellationToken)
+        string? path, string[] chosen, Func<Task<ClusterClient>> connect, string? module, CancellationToken cancellationToken)
     {
         if (path is null)
         {
-            return null;
+            return chosen.Length == 0 ? null : throw new CommandLineException("--keep-reply needs --record");
         }
 
         if (path == SnapshotOutput.StandardOutput)
@@ -36,7 +42,7 @@ internal sealed class Recording(string path, SnapshotContent content, ReplyRecor
         await using var client = await connect();
         var capture = new ClusterCapture(client, ReplyTimeout, static line => Console.Error.WriteLine($"mgrp: {line}"));
         var cluster = await capture.ReadAsync(cancellationToken);
-        return new Recording(path, SnapshotContent.Of(cluster, anonymize: false), new ReplyRecorder(cluster, module));
+        return new Recording(path, SnapshotContent.Of(cluster, anonymize: false), new ReplyRecorder(cluster, module, chosen));
     }
 
     /// <summary>Writes the file. This needs no connection to the cluster.</summary>

@@ -87,7 +87,8 @@ internal static class SnapshotCommand
     public static void PrintSummary(string name, long bytes, ClusterSnapshot snapshot, TextWriter log)
     {
         var replies = snapshot.Replies?.Count(static reply => !reply.Withheld) is { } count ? $", {Count(count, "recorded command")}" : "";
-        log.WriteLine($"Wrote {name} ({(bytes + 1023) / 1024} KiB): {Describe(snapshot)}{replies}");
+        var documents = snapshot.RecordedDocuments.Count is > 0 and var versions ? $", {Count(versions, "recorded document")}" : "";
+        log.WriteLine($"Wrote {name} ({(bytes + 1023) / 1024} KiB): {Describe(snapshot)}{replies}{documents}");
         foreach (var omission in snapshot.Omissions)
         {
             log.WriteLine($"  {omission}");

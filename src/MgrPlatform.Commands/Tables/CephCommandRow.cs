@@ -12,6 +12,9 @@ public sealed class CephCommandRow(string prefix, string effect, string recordin
 
     public bool AlwaysReads => effect == "read";
 
+    /// <summary>Whether the reply is an encoded map, which a recording keeps as it is.</summary>
+    public bool IsRecordedAsBinary => recording == "binary";
+
     public bool OnlyReads(JsonObject command) => effect.Split(' ') switch
     {
         ["change"] => false,
@@ -23,9 +26,9 @@ public sealed class CephCommandRow(string prefix, string effect, string recordin
     /// <summary>Whether a recording may hold the reply. Free text can be removed only from JSON.</summary>
     public bool IsRecordable(bool isJson) => recording switch
     {
-        "any" => true,
+        "any" or "binary" => true,
         "json" => isJson,
-        "-" => false,
+        "secret" or "text" or "-" => false,
         _ => throw new FormatException($"Tables/ceph.tsv: '{recording}' is not valid in the column 'recording'"),
     };
 

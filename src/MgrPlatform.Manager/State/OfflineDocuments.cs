@@ -31,10 +31,13 @@ public sealed class OfflineDocuments
             _state.Apply(map, ignored);
         }
 
-        _state.SetDaemons([.. metadata.Select(static daemon => ToDaemon(daemon.Key, daemon.Value))], []);
+        Daemons = [.. metadata.Select(static daemon => ToDaemon(daemon.Key, daemon.Value))];
+        _state.SetDaemons([.. Daemons], []);
         var pgDocuments = new PgDocumentSource(() => _state.Version, TimeProvider.System) { Map = PgMap.Restore(osdMap, statistics) };
         _state.AddSource(pgDocuments.Find);
     }
+
+    public IReadOnlyCollection<DaemonState> Daemons { get; }
 
     /// <summary>Null if there is no such document.</summary>
     public Document? Find(string name) => _state.FindDocument(name);

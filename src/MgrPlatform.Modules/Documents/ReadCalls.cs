@@ -28,6 +28,8 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
 
     private IModuleBackend Backend => env.Backend;
 
+    private IDocumentInterceptor? Interceptor => env.Options.Interceptor?.Documents;
+
     public void Register(FeatureRegistry registry)
     {
         registry.AddCall("get", GetAsync, onStandby: true);
@@ -52,6 +54,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             {
                 caller.RequireDocument(capability);
                 await Backend.PrepareAsync(data ?? capability, cancellationToken);
+                _ = FindRecordedDaemons(data ?? capability); // Fails if a recording lacks the data.
                 return read(parameters);
             }
         }
@@ -70,23 +73,73 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         }
 
         caller.RequireDocument(name);
-        if (OptionQueryParser.Parse(name) is { } query)
-        {
-            return await Backend.ReadDaemonOptionsAsync(query, cancellationToken) is { } json
-                ? WriteDocument(new Document(OptionQueryParser.Document, Interlocked.Increment(ref _lastVersion), () => json), 0, false)
-                : WriteNothing;
-        }
-
-        await Backend.PrepareAsync(name, cancellationToken);
-        var (have, changes) = (Number(parameters, "have"), Flag(parameters, "changes"));
+        var query = OptionQueryParser.Parse(name);
+        var (have, changes) = query is null ? (Number(parameters, "have"), Flag(parameters, "changes")) : (0, false);
 
         // These take seconds in a large cluster. The connection must keep reading meanwhile, or the module seems to ignore pings.
         var isSlow = name is "pg_stats" or "pg_dump" or "pg_progress" or "active_clean_pgs" or "osd_stats";
-        return isSlow ? await Task.Run(Get, cancellationToken) : Get();
+        return await (isSlow ? Task.Run(ReadAsync, cancellationToken) : ReadAsync());
 
-        Action<Utf8JsonWriter> Get() => features.FindDocument(Backend, name) is { } document
-            ? WriteDocument(document, have, changes)
-            : WriteNothing;
+        async Task<Action<Utf8JsonWriter>> ReadAsync() =>
+            await InterceptAsync(caller, name, () => FindAsync(name, query, cancellationToken)) is { } document
+                ? WriteDocument(document, have, changes)
+                : WriteNothing;
+    }
+
+    private async Task<Document?> FindAsync(string name, OptionQuery? query, CancellationToken cancellationToken)
+    {
+        if (query is not null)
+        {
+            return await Backend.ReadDaemonOptionsAsync(query, cancellationToken) is { } json
+                ? new Document(OptionQueryParser.Document, Interlocked.Increment(ref _lastVersion), () => json)
+                : null;
+        }
+
+        await Backend.PrepareAsync(name, cancellationToken);
+        return features.FindDocument(Backend, name);
+    }
+
+    private async Task<Document?> InterceptAsync(ModuleCalls caller, string name, Func<Task<Document?>> find)
+    {
+        // The host's own documents describe the modules that run now, and not the cluster.
+        if (Interceptor is not { } interceptor || features.Documents.ContainsKey(name))
+        {
+            return await find();
+        }
+
+        try
+        {
+            return await interceptor.InterceptAsync(new(caller.Agent.Name, name, caller.Agent.Secrets.Apply), FindForInterceptorAsync);
+        }
+        catch (Commands.CommandException error)
+        {
+            throw new ModuleCallException(-error.Errno, error.Message);
+        }
+
+        // The interceptors' projects do not reference the SDK.
+        async Task<Document?> FindForInterceptorAsync()
+        {
+            try
+            {
+                return await find();
+            }
+            catch (ModuleCallException error)
+            {
+                throw new Commands.CommandException(-error.Errno, error.Message);
+            }
+        }
+    }
+
+    private IReadOnlyCollection<DaemonState>? FindRecordedDaemons(string data)
+    {
+        try
+        {
+            return Interceptor?.FindDaemons(data);
+        }
+        catch (Commands.CommandException error)
+        {
+            throw new ModuleCallException(-error.Errno, error.Message);
+        }
     }
 
     private Action<Utf8JsonWriter> GetCounters(JsonElement parameters)
@@ -164,7 +217,8 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     private RpcReply GetServer(JsonElement parameters)
     {
         var hostname = OptionalText(parameters, "hostname");
-        var hosts = Backend.Daemons.Where(daemon => hostname is null || daemon.Hostname == hostname)
+        var hosts = (FindRecordedDaemons("servers") ?? Backend.Daemons)
+            .Where(daemon => hostname is null || daemon.Hostname == hostname)
             .GroupBy(daemon => daemon.Hostname, StringComparer.Ordinal)
             .OrderBy(host => host.Key, StringComparer.Ordinal);
         if (hostname is not null)
@@ -192,12 +246,14 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
 
     private Action<Utf8JsonWriter> GetMetadata(JsonElement parameters)
     {
+        var recorded = FindRecordedDaemons("metadata");
         if (Flag(parameters, "all"))
         {
-            return WriteBatch(DaemonBatches.Texts(OfType(parameters), static daemon => daemon.Metadata));
+            return WriteBatch(DaemonBatches.Texts(OfType(parameters, recorded), static daemon => daemon.Metadata));
         }
 
-        var daemon = Backend.FindDaemon(Key(parameters));
+        var key = Key(parameters);
+        var daemon = recorded is null ? Backend.FindDaemon(key) : recorded.FirstOrDefault(known => known.Key == key);
         return writer => WriteTexts(writer, "metadata", daemon?.Metadata);
     }
 
@@ -212,10 +268,10 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         return writer => WriteTexts(writer, "status", daemon?.Status);
     }
 
-    private IEnumerable<DaemonState> OfType(JsonElement parameters)
+    private IEnumerable<DaemonState> OfType(JsonElement parameters, IReadOnlyCollection<DaemonState>? daemons = null)
     {
         var type = Text(parameters, "type");
-        return Backend.Daemons.Where(daemon => daemon.Key.Type == type);
+        return (daemons ?? Backend.Daemons).Where(daemon => daemon.Key.Type == type);
     }
 
     private Action<Utf8JsonWriter> WriteBatch(ReadOnlyMemory<byte> json)

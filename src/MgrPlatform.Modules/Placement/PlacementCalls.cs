@@ -40,7 +40,7 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         var placement = RequirePlacement(caller);
         var pool = Number(parameters, "pool");
         var seed = PgNumber(parameters, "seed");
-        var draft = ChangeReader.Draft(parameters) with { Epoch = Number(parameters, "epoch") };
+        var draft = ChangeReader.Draft(parameters) with { Epoch = EpochOf(parameters) };
         if (PgNumber(parameters, "first") is { } first)
         {
             var page = await ComputeAsync(() => placement.FindPage(pool, first, draft), cancellationToken) ?? throw NoPool(pool);
@@ -153,7 +153,7 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
     {
         var placement = RequirePlacement(caller, ModelCapability);
         var change = ChangeReader.Change(parameters);
-        var epoch = Number(parameters, "epoch");
+        var epoch = EpochOf(parameters);
         await env.Backend.PrepareAsync("pg_stats", cancellationToken);
         return await WriteAsync(json => placement.Open(epoch).WriteWhatIf(json, change), cancellationToken);
     }
@@ -259,5 +259,11 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         }
 
         writer.WriteEndArray();
+    }
+
+    private long EpochOf(JsonElement parameters)
+    {
+        var epoch = Number(parameters, "epoch");
+        return env.Options.Interceptor?.Documents?.TranslateEpoch(epoch) ?? epoch;
     }
 }

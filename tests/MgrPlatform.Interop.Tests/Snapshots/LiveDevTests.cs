@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MgrPlatform.Interop.Tests.Clusters;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.TestKit.Hosting;
@@ -76,6 +77,34 @@ public sealed class LiveDevTests
         Assert.Empty(texts.SelectMany(text => saved.EntriesWith(text)));
         Assert.Equal(live, await RunAsync("run", "--from", file, "--module", plugin, "probe", "daemons"));
         Assert.Equal("found 0000000", await RunAsync("run", "--from", file, "--module", plugin, "probe", "secrets"));
+    }
+
+    [Theory]
+    [InlineData(CephRelease.Pacific)]
+    [InlineData(CephRelease.Tentacle)]
+    public async Task Every_read_of_an_unhealthy_cluster_is_replayed_except_for_listed_secrets(CephRelease release)
+    {
+        ClusterFixture.Need(release);
+        var plan = new ClusterPlan(release) { HasAllModules = false, Options = $"rgw_ldap_binddn = {Secret}" };
+        await using var cluster = await RealCluster.StartAsync(plan, Token);
+        await PlantAsync(cluster);
+        await cluster.AskAsync($"config set global rgw_ldap_searchdn {Secret}", Token);
+        await cluster.AskAsync($"osd erasure-code-profile set planted k=2 m=1 note={Secret}", Token);
+        await cluster.AskAsync($"log {Secret}", Token);
+        await cluster.KillAsync("osd.1", Token);
+        await cluster.AskAsync("osd down 1", Token);
+        await cluster.UntilOutputAsync("health detail", "OSD_DOWN", Token);
+        var script = RepositoryFolder.File("tests/assets/recording/compare.py");
+        var compare = new ProcessStartInfo("python3", ["-B", script, cluster.Conf, Secret, .. DocumentNames.Documents])
+        {
+            WorkingDirectory = cluster.Folder,
+        };
+        compare.Environment.TryAdd("MGRP", Path.ChangeExtension(Tool.Mgrp.Assembly, null));
+
+        var run = await ToolRun.RunAsync(compare, TimeSpan.FromMinutes(10), Token);
+
+        TestContext.Current.TestOutputHelper!.WriteLine(run.Output);
+        Assert.True(run.ExitCode == 0, run.Everything);
     }
 
     private static async Task PlantAsync(RealCluster cluster)

@@ -15,6 +15,7 @@ internal sealed class StorageControl(LocalCluster cluster, ClusterSync sync)
             throw new CommandLineException($"{name} does not exist; this cluster has {storage.Summary}");
         }
 
+        cluster.Replay.Changes.MarkChanged();
         await (isUp ? storage.StartAsync(name, cancellationToken) : storage.StopAsync(name, cancellationToken));
         await WhenShownAsync([name], cancellationToken);
     }
@@ -28,6 +29,7 @@ internal sealed class StorageControl(LocalCluster cluster, ClusterSync sync)
     {
         var fleet = (cluster.Storage as ReplicaStorage)?.Fleet
             ?? throw new CommandLineException("the recorded OSDs do not backfill; start the cluster with osds, or with a snapshot");
+        cluster.Replay.Changes.MarkChanged();
         await fleet.FinishBackfillAsync();
         await sync.CollectReportsAsync(cancellationToken);
     }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
@@ -131,6 +132,16 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
             throw new CommandLineException($"'{string.Join(' ', words)}' needs a monitor; run 'start mon.a' first");
         }
 
+        if (words is ["stop" or "start" or "fill" or "backfill" or "deletion" or "latency", _, ..] or ["play"])
+        {
+            cluster.Replay.Changes.MarkChanged();
+        }
+
+        if (words is ["counter" or "play", ..])
+        {
+            cluster.Replay.MarkSupplied("counters");
+        }
+
         var switched = storage.Names.Where(storage.IsRunning).ToHashSet();
         var output = await new DevPrompt(cluster).RunAsync(words, cancellationToken)
             ?? throw new CommandLineException($"'{string.Join(' ', words)}' is not a command of the prompt; see 'help', or call ceph");
@@ -159,7 +170,8 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
             throw new CommandLineException("call failover instead of 'mgr fail'; it waits for the new manager");
         }
 
-        var result = await _ceph.RunAsync(words, Encoding.UTF8.GetBytes(input), cancellationToken);
+        var result = await cluster.Replay.Changes.TrackAsync(
+            CephArguments.Parse(words).Words, () => _ceph.RunAsync(words, Encoding.UTF8.GetBytes(input), cancellationToken));
         if (words is ["config", not ("get" or "dump"), ..] && cluster.Storage is ReplicaStorage)
         {
             await _sync.CollectReportsAsync(cancellationToken); // The PG limit may have changed.
