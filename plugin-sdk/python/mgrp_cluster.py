@@ -10,6 +10,7 @@ import json
 import os
 import subprocess
 import sys
+from collections.abc import Mapping
 from typing import Any, NamedTuple, Optional, Union
 
 __all__ = ["Cluster", "ClusterError", "ClusterResponse"]
@@ -37,11 +38,13 @@ class Cluster:
     """A temporary cluster with the plugin enabled. Each call returns when the manager and the module have reacted to it."""
 
     def __init__(self, plugin: _Path, *, osds: Optional[int] = None, pgs: Optional[int] = None, snapshot: Optional[_Path] = None,
-                 db_size: Optional[str] = None) -> None:
+                 db_size: Optional[str] = None, options: Optional[Mapping[str, Union[str, int, float, bool]]] = None) -> None:
         command = [os.environ.get("MGRP") or "mgrp", "module", "test-cluster", os.path.abspath(plugin), "--python", sys.executable]
         for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot), ("--db-size", db_size)):
             if value is not None:
                 command += [flag, str(value)]
+        for name, setting in (options or {}).items():
+            command += ["--option", f"{name}={setting if isinstance(setting, str) else json.dumps(setting)}"]
         try:
             self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8")
         except OSError as error:

@@ -47,6 +47,23 @@ public sealed class LayerTests
         Assert.Empty(services.SelectMany(service => UsersOf("Monitor", $"Services/{service}", files[""])));
     }
 
+    /// <summary>The files in the project's root are shared by all folders, or register their subcommands.</summary>
+    [Fact]
+    public void The_folders_of_the_command_line_form_no_cycle()
+    {
+        var remaining = Files("Cli", "").Select(path => path.Split('/')).Where(parts => parts.Length > 3).Select(parts => parts[2])
+            .ToHashSet();
+        Assert.Contains("Plugins", remaining);
+        bool IsUnused(string folder) => !UsersOf("Cli", folder, remaining.Except([folder]).SelectMany(other => Files("Cli", other))).Any();
+
+        while (remaining.FirstOrDefault(IsUnused) is { } top)
+        {
+            remaining.Remove(top);
+        }
+
+        Assert.Empty(remaining);
+    }
+
     [Fact]
     public void The_module_host_names_no_feature()
     {

@@ -1,6 +1,6 @@
 namespace MgrPlatform.PluginSdk.Testing;
 
-/// <summary>The OSDs and the data of a <see cref="Cluster"/>.</summary>
+/// <summary>The OSDs, the data and the module options of a <see cref="Cluster"/>.</summary>
 public sealed class ClusterOptions
 {
     /// <summary>Generates a cluster with this many OSDs.</summary>
@@ -14,4 +14,7 @@ public sealed class ClusterOptions
 
     /// <summary>A file that <c>mgrp dev --from</c> accepts.</summary>
     public string? Snapshot { get; init; }
+
+    /// <summary>The module's options, which are set before it starts.</summary>
+    public IDictionary<string, string> Options { get; } = new Dictionary<string, string>();
 }

@@ -21,6 +21,7 @@ class Declarations:
     def __init__(self, cls: "Any", name: str):
         self._cls = cls
         self.warnings: "List[str]" = []
+        self.notes: "List[str]" = []
         for register in ("_register_options", "_register_commands"):
             method = getattr(cls, register, None)
             if method is not None:
@@ -54,6 +55,7 @@ class Declarations:
             "exports_state": self._overrides("export_state"),
             "imports_state": self._overrides("import_state"),
             "warnings": self.warnings,
+            **({"notes": self.notes} if self.notes else {}),
         }
 
     def _commands(self) -> "List[Dict[str, Any]]":
@@ -90,8 +92,8 @@ class Declarations:
         if declared:
             return [str(kind.value) if isinstance(kind, enum.Enum) else str(kind) for kind in declared]
         if self._overrides("notify"):
-            self.warnings.append("%s has notify() but no NOTIFY_TYPES: it is notified of everything. "
-                                 "List the types that it needs, for example NOTIFY_TYPES = [NotifyType.osd_map]." % self._cls.__name__)
+            self.notes.append("%s has notify() but no NOTIFY_TYPES: it is notified of everything. "
+                              "List the types that it needs, for example NOTIFY_TYPES = [NotifyType.osd_map]." % self._cls.__name__)
             return list(_ALL_NOTIFY_TYPES)
         return []
 

@@ -163,7 +163,7 @@ class Module(MgrModule):
         self.assertEqual(loaded.command("k"), (0, "1", '{"a": 1}'))
         declared = loaded.declarations
         self.assertIn("clog", declared["notify_types"])
-        self.assertIn("NOTIFY_TYPES", declared["warnings"][0])
+        self.assertIn("NOTIFY_TYPES", declared["notes"][0])
 
     def test_input_files_are_passed_and_checked(self):
         loaded = self.load('''

@@ -1,6 +1,4 @@
 using System.CommandLine;
-using MgrPlatform.DevHost;
-using MgrPlatform.Modules.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
@@ -31,8 +29,10 @@ internal sealed class RunOptions
     public void AddTo(Command command)
     {
         AddInterpreters(command);
-        command.Options.Add(_logLevel);
+        AddLogLevel(command);
     }
+
+    public void AddLogLevel(Command command) => command.Options.Add(_logLevel);
 
     /// <summary>For subcommands whose cluster has recorded daemons.</summary>
     public void AddHold(Command command) => command.Options.Add(_hold);
@@ -50,8 +50,4 @@ internal sealed class RunOptions
     public string NodeOf(ParseResult parsed) => parsed.GetRequiredValue(_node);
 
     public bool IsHeld(ParseResult parsed) => parsed.GetValue(_hold);
-
-    /// <summary>Options for a dev cluster that runs only this plugin. The caller supplies the directory.</summary>
-    public DevOptions ClusterFor(ParseResult parsed, Plugin plugin) =>
-        new("", 1, 1, null, [plugin.Folder], PythonOf(parsed), NodeOf(parsed), LogLevel.Information) { HasBundledModules = false };
 }

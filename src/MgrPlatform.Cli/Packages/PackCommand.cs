@@ -1,7 +1,6 @@
 using System.CommandLine;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Plugins;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Packages;
@@ -37,7 +36,7 @@ internal sealed class PackCommand
         Description = "Do not load the package or check the names in its manifest, for example when it is for another platform",
     };
 
-    private readonly RunOptions _interpreters = new();
+    private readonly StartOptions _start = new();
 
     public Command Create()
     {
@@ -45,18 +44,8 @@ internal sealed class PackCommand
         {
             _path, _folder, _version, _allowed, _noBuild, _noCheck,
         };
-        _interpreters.AddInterpreters(command);
+        _start.AddTo(command);
         return PackageSubcommands.Subcommand(command, PackAsync);
-    }
-
-    private static async Task CheckNamesAsync(Plugin plugin)
-    {
-        var names = ManifestNames.Of(plugin);
-        await names.WarnAsync();
-        if (names.Errors.Count > 0)
-        {
-            throw new CommandLineException($"cannot pack {plugin.Name}:\n  {string.Join("\n  ", names.Errors)}", ExitCode.Failure);
-        }
     }
 
     /// <summary>Groups by two levels of the path, which is one library or one platform.</summary>
@@ -76,19 +65,22 @@ internal sealed class PackCommand
         var plugin = SinglePlugin.Read(parsed.GetRequiredValue(_path));
         using var files = new PluginFiles(plugin) { Builds = !parsed.GetValue(_noBuild), Version = parsed.GetValue(_version) };
         var isChecked = !parsed.GetValue(_noCheck);
+        var given = _start.GivenIn(parsed);
+        var inspected = LoadResult.Inspect(plugin);
+        LoadReport.Require(plugin.Name, inspected);
         if (isChecked)
         {
-            await CheckNamesAsync(plugin);
+            PackageLoadCheck.RefuseErrors(plugin, inspected); // Before the build, which may take minutes.
         }
 
-        var found = await files.CollectAsync(_interpreters.PythonOf(parsed), cancellationToken);
+        var found = await files.CollectAsync(_start.Run.PythonOf(parsed), cancellationToken);
         files.RefuseSecrets(parsed.GetValue(_allowed) ?? []);
 
         // An earlier package of this version is replaced only by one that loads.
         var package = PackageWriter.Write(files.Packed, found, files.Scratch);
         if (isChecked)
         {
-            await PackageLoadCheck.RunAsync(package, _interpreters.ClusterFor(parsed, plugin), cancellationToken);
+            await PackageLoadCheck.RunAsync(package, _start.ClusterFor(parsed, plugin), given, cancellationToken);
         }
 
         var folder = parsed.GetRequiredValue(_folder);

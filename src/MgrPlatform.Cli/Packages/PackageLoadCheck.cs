@@ -1,8 +1,8 @@
 using MgrPlatform.Cli.Plugins;
 using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Runtimes.DotNet;
 
 namespace MgrPlatform.Cli.Packages;
 
@@ -10,7 +10,7 @@ namespace MgrPlatform.Cli.Packages;
 internal static class PackageLoadCheck
 {
     /// <exception cref="CommandLineException">The package does not load.</exception>
-    public static async Task RunAsync(string package, DevOptions options, CancellationToken cancellationToken)
+    public static async Task RunAsync(string package, DevOptions options, GivenOption[] given, CancellationToken cancellationToken)
     {
         var scratch = TemporaryDirectory.Create("mgrp-trial-");
         try
@@ -19,23 +19,25 @@ internal static class PackageLoadCheck
             var folder = Path.Combine(scratch.FullName, reader.Contents.Name);
             reader.Unpack(folder, cancellationToken);
             var plugin = PluginCatalog.Read(folder);
-            if (FrameworkUpgrades.FindConflict(plugin) is { } conflict)
+            var inspected = LoadResult.Inspect(plugin);
+            LoadReport.Require(plugin.Name, inspected);
+            options = options with
             {
-                throw new CommandLineException($"cannot pack {plugin.Name}: {conflict}", ExitCode.Failure);
-            }
+                PluginPaths = [folder],
+                AdjustManager = static manager => manager with { AdjustHost = static host => host with { DescribesDisabled = false } },
+            };
+            await SinglePlugin.WithClusterAsync(plugin, options, static (_, _) => { }, LoadAsync, cancellationToken);
 
-            var result = new LoadResult(plugin.Problem, IsHostAtFault: false);
-            if (plugin.Problem is null)
+            async Task LoadAsync(LocalCluster cluster)
             {
-                await SinglePlugin.WithClusterAsync(
-                    plugin,
-                    options with { PluginPaths = [] },
-                    static (_, _) => { },
-                    async cluster => result = await cluster.Managers.Active!.TryLoadAsync(plugin, cancellationToken),
-                    cancellationToken);
-            }
+                var host = SinglePlugin.HostOf(cluster);
+                await GivenOption.ApplyAllAsync(given, host, plugin.Name, cancellationToken);
+                var result = await host.DescribeAsync(plugin.Name, cancellationToken);
 
-            await ReportAsync(plugin, result);
+                // The manifest's notes were printed before the build.
+                RefuseErrors(plugin, result with { Notes = result.Notes.RemoveRange(inspected.Notes) });
+                await ReportProblemAsync(plugin, result);
+            }
         }
         finally
         {
@@ -43,15 +45,19 @@ internal static class PackageLoadCheck
         }
     }
 
-    private static async Task ReportAsync(Plugin plugin, LoadResult result)
+    /// <summary>Prints the notes and the errors.</summary>
+    /// <exception cref="CommandLineException">There are errors.</exception>
+    public static void RefuseErrors(Plugin plugin, LoadResult result)
     {
-        if (result.Misspellings.Count > 0)
+        LoadReport.Print(plugin.Name, result);
+        if (!result.Errors.IsEmpty)
         {
-            throw new CommandLineException(
-                $"{plugin.Name} has misspelled properties, so its package was not written:\n{string.Join('\n', result.Misspellings)}",
-                ExitCode.Failure);
+            throw new CommandLineException($"cannot pack {plugin.Name}; fix its errors, or pass --no-check", ExitCode.Failure);
         }
+    }
 
+    private static async Task ReportProblemAsync(Plugin plugin, LoadResult result)
+    {
         var problem = result.Problem?.Replace(plugin.Folder, plugin.Name, StringComparison.Ordinal);
         if (problem is null)
         {

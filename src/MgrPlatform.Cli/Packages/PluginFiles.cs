@@ -83,21 +83,11 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
     /// <returns>The path of the plugin's manifest, or of one that is generated for a ceph-mgr module.</returns>
     private string FindManifest()
     {
-        if (plugin.Problem is { } problem)
-        {
-            throw Failure(problem);
-        }
-
         if (plugin.Manifest is not null)
         {
             return Version is null || Version == plugin.Version
                 ? In(PluginManifest.FileName)
                 : throw Failure($"--version is only for a module without a {PluginManifest.FileName}; change the version in that file");
-        }
-
-        if (!File.Exists(In("module.py")) && !File.Exists(In("__init__.py")))
-        {
-            throw Failure($"a package needs a {PluginManifest.FileName} with name, version, language and capabilities");
         }
 
         var json = new JsonObject

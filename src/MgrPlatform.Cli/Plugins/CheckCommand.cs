@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Catalog;
@@ -28,11 +27,11 @@ internal static class CheckCommand
     {
         var path = new Argument<string>("path") { Description = "The plugin's folder" };
         var skip = new Option<bool>("--skip-handlers") { Description = "Do not run the module's schedules, routes, pages and commands" };
-        var options = new RunOptions();
+        var options = new StartOptions();
         var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path, skip };
         var from = new Option<string>("--from") { Description = "Use the cluster and the replies in this recording", HelpName = "file" };
         command.Options.Add(from);
-        options.AddInterpreters(command);
+        options.AddTo(command);
         command.SetAction((parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
@@ -44,32 +43,33 @@ internal static class CheckCommand
                 Snapshot = parsed.GetValue(from),
                 AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
             };
-            return RunAsync(plugin, cluster, parsed.InvocationConfiguration.Output, cancellationToken);
+            return RunAsync(plugin, cluster, options.GivenIn(parsed), parsed.InvocationConfiguration.Output, cancellationToken);
         });
         return command;
     }
 
-    private static async Task<int> RunAsync(Plugin plugin, DevOptions options, TextWriter output, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Plugin plugin, DevOptions options, GivenOption[] given, TextWriter output, CancellationToken cancellationToken)
     {
-        var names = ManifestNames.Of(plugin);
-        await names.WarnAsync();
-        var problems = plugin.Problem is null ? names.Errors : FindProblems(plugin, plugin.Problem);
-        if (problems.Count == 0)
+        var result = LoadResult.Inspect(plugin);
+        var problems = result.Problem is null ? [] : FindProblems(plugin, result.Problem);
+        if (result is { Problem: null, Errors.IsEmpty: true })
         {
             await SinglePlugin.WithClusterAsync(
                 plugin,
                 options,
                 static (_, line) => Console.Error.WriteLine($"mgrp: {line}"),
-                async cluster => problems = await TryAsync(cluster, plugin, output, cancellationToken),
+                async cluster => (result, problems) = await TryAsync(cluster, plugin, given, output, cancellationToken),
                 cancellationToken);
         }
 
+        LoadReport.Print(plugin.Name, result);
         foreach (var problem in problems)
         {
             await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: {problem}");
         }
 
-        return problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;
+        return problems.Count == 0 && result.Errors.IsEmpty ? ExitCode.Success : ExitCode.Failure;
     }
 
     /// <summary>The problems that can be found without running the module, one entry each.</summary>
@@ -86,9 +86,9 @@ internal static class CheckCommand
     }
 
     /// <summary>Runs it for a moment, and prints what it declares.</summary>
-    /// <returns>Why the module does not run, or the host's warnings, such as rejected commands and inconsistent options.</returns>
-    private static async Task<List<string>> TryAsync(
-        LocalCluster cluster, Plugin plugin, TextWriter output, CancellationToken cancellationToken)
+    /// <returns>The result of loading it, and what went wrong while it ran, such as an exception or a denied call.</returns>
+    private static async Task<(LoadResult Result, List<string> Problems)> TryAsync(
+        LocalCluster cluster, Plugin plugin, GivenOption[] given, TextWriter output, CancellationToken cancellationToken)
     {
         ConcurrentQueue<string> remarks = new();
         var remark = ModuleLog.PrefixOf(plugin.Name, ModuleLog.HostSource);
@@ -106,7 +106,7 @@ internal static class CheckCommand
             }
         };
         var watch = Stopwatch.StartNew();
-        var status = await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken);
+        var status = await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken);
         if (status.State == ModuleState.Running)
         {
             var moments = watch.Elapsed < MinObservationTime ? MinObservationTime : watch.Elapsed;
@@ -115,21 +115,24 @@ internal static class CheckCommand
             status = cluster.Managers.Modules.Single(module => module.Name == plugin.Name);
         }
 
+        var host = SinglePlugin.HostOf(cluster);
+        var result = host.GetStartResult(plugin.Name);
+
         // A module that failed may already have been restarted.
-        if (status.State != ModuleState.Running || status.RestartReason.Length > 0)
+        if (result.Problem is not null || status.RestartReason.Length > 0)
         {
-            return [status.Reason.Length > 0 ? status.Reason : status.RestartReason];
+            return (result, [result.Problem ?? status.RestartReason]);
         }
 
         var commands = cluster.Managers.Active!.Commands.Entries.Where(entry => entry.Owner == plugin.Name);
+        var verdict = result.Errors.IsEmpty ? "runs" : "starts, but has errors";
+        output.WriteLine($"{plugin.Name} {plugin.Version} ({plugin.Kind}) {verdict}.".Replace("  ", " ", StringComparison.Ordinal));
         Print(plugin, status with { Commands = [.. commands.Select(static entry => entry.Declaration)] }, output);
-        foreach (var warning in JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent))
-        {
-            await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: {ControlCharacters.Replace(warning)}");
-        }
+        var advice = JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent).Append(host.FindSandboxWarning(plugin.Name));
+        result = result with { Notes = [.. result.Notes, .. advice.OfType<string>()] };
 
-        List<string> problems = [.. remarks];
-        if (cluster.Managers.Active!.Probe!.Host is { Options.Offline: { } offline } host && problems.Count == 0)
+        List<string> problems = [.. remarks.Except(result.Errors).Except(result.Notes)];
+        if (host.Options.Offline is { } offline && problems.Count == 0 && result.Errors.IsEmpty)
         {
             var trial = new HandlerCheck(host, plugin, offline, cluster.Replay, remarks);
             await trial.RunAsync(token => WhenIdleAsync(cluster, plugin, token), cancellationToken);
@@ -149,7 +152,7 @@ internal static class CheckCommand
             }
         }
 
-        return problems;
+        return (result, problems);
     }
 
     /// <summary>On a busy machine, serve may still be waiting for a CPU. A module that keeps computing is not waited for long.</summary>
@@ -159,7 +162,7 @@ internal static class CheckCommand
         limit.CancelAfter(MaxObservationTime);
         try
         {
-            await cluster.Managers.Active!.Probe!.Host.WhenIdleAsync(plugin.Name, limit.Token);
+            await SinglePlugin.HostOf(cluster).WhenIdleAsync(plugin.Name, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -169,7 +172,6 @@ internal static class CheckCommand
 
     private static void Print(Plugin plugin, ModuleStatus status, TextWriter output)
     {
-        output.WriteLine($"{plugin.Name} {plugin.Version} ({plugin.Kind}) runs.".Replace("  ", " ", StringComparison.Ordinal));
         foreach (var command in status.Commands)
         {
             output.WriteLine($"  command  {command.Signature}  [{command.Permission}]  {command.Description}");

@@ -1,8 +1,10 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Sidecar;
 using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Client;
+using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.DevHost;
 using MgrPlatform.Logging;
@@ -26,14 +28,14 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
     public string[] KeptReplies { get; init; } = [];
 
     /// <summary>Runs until it is cancelled, or until the sidecar fails.</summary>
-    public async Task RunAsync(DevTerminal terminal, CancellationToken cancellationToken)
+    public async Task RunAsync(GivenOption[] given, DevTerminal terminal, CancellationToken cancellationToken)
     {
         ThreadPool.SetMinThreads(SidecarCommand.Threads, SidecarCommand.Threads);
         DirectoryInfo? scratch = null;
         try
         {
             scratch = TemporaryDirectory.Create("mgrp-plugin-");
-            await RunAsync(new ClusterDirectory(scratch.FullName), terminal, cancellationToken);
+            await RunAsync(new ClusterDirectory(scratch.FullName), given, terminal, cancellationToken);
         }
         catch (Exception error) when (SidecarCommand.IsExpected(error))
         {
@@ -45,7 +47,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         }
     }
 
-    private async Task RunAsync(ClusterDirectory directory, DevTerminal terminal, CancellationToken cancellationToken)
+    private async Task RunAsync(ClusterDirectory directory, GivenOption[] given, DevTerminal terminal, CancellationToken cancellationToken)
     {
         await using var log = new LogFile(Path.Combine(directory.FullPath, "sidecar.log"));
         using var provider = new DevLogProvider(
@@ -63,7 +65,16 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         await using var socket = SidecarCommand.CreateSocket(sidecar, directory, loggers);
         socket.Start();
         terminal.Print($"Connected to cluster {sidecar.Identity.Fsid} as {configuration.Name}.");
+        await GivenOption.ApplyAllAsync(given, sidecar.Modules, plugin.Name, cancellationToken);
+        var enable = new JsonObject { ["prefix"] = "mgr module enable", ["module"] = plugin.Name, ["force"] = "--force" };
+        var enabled = await sidecar.ExecuteAsync(new CommandRequest(enable, default, CommandCaller.Local), cancellationToken);
+        if (!enabled.IsSuccess)
+        {
+            throw LoadReport.Failure(plugin.Name, enabled.Status);
+        }
+
         await WaitForStartAsync(sidecar, terminal, cancellationToken);
+        ModuleDevCommand.ReportForcedStart(sidecar.Modules, plugin, terminal);
         try
         {
             ReportReady(sidecar, directory, terminal);
@@ -94,7 +105,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
             Debug = options.Debug,
             Interceptor = recording?.Recorder,
         };
-        return new SidecarOptions(host, directory.SidecarStore) { Acts = acts, InitialModules = [plugin.Name, "rest"] };
+        return new SidecarOptions(host, directory.SidecarStore) { Acts = acts, InitialModules = ["rest"] };
     }
 
     private static Task WaitForStartAsync(SidecarHost sidecar, DevTerminal terminal, CancellationToken cancellationToken)

@@ -1,11 +1,11 @@
 using System.CommandLine;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
 using MgrPlatform.Linux;
 using MgrPlatform.Logging;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
 
@@ -24,7 +24,7 @@ internal static class ModuleDevCommand
         {
             Description = "Keep the cluster in this directory, and resume it from there [default: a temporary directory]", HelpName = "dir",
         };
-        var options = new RunOptions();
+        var options = new StartOptions();
         var command = new Command("dev", "Run a plugin on a dev cluster or next to your own, and reload it whenever a file is saved")
         {
             path, directory,
@@ -32,7 +32,8 @@ internal static class ModuleDevCommand
         var storage = new StorageOptions();
         storage.AddTo(command);
         options.AddTo(command);
-        options.AddHold(command);
+        options.Run.AddLogLevel(command);
+        options.Run.AddHold(command);
         var live = new LiveDevOptions();
         live.AddTo(command);
         var debugFlags = new DebugFlags();
@@ -49,10 +50,11 @@ internal static class ModuleDevCommand
                 Debug = debug,
                 HasBundledModules = true,
                 BundledModules = ["rest"],
-                LogLevel = options.LogLevelOf(parsed),
-                IsHeld = options.IsHeld(parsed),
+                LogLevel = options.Run.LogLevelOf(parsed),
+                IsHeld = options.Run.IsHeld(parsed),
             };
-            return RunAsync(plugin, storage.Apply(parsed, cluster), live.CreateSession(parsed, plugin, cluster), cancellationToken);
+            var session = live.CreateSession(parsed, plugin, cluster);
+            return RunAsync(plugin, storage.Apply(parsed, cluster), options.GivenIn(parsed), session, cancellationToken);
         });
         return command;
     }
@@ -62,15 +64,17 @@ internal static class ModuleDevCommand
         ? throw new CommandLineException($"--dir {directory} is inside the plugin; choose a directory outside {plugin.Folder}")
         : Path.GetFullPath(directory);
 
-    private static async Task<int> RunAsync(Plugin plugin, DevOptions options, LiveDevSession? live, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Plugin plugin, DevOptions options, GivenOption[] given, LiveDevSession? live, CancellationToken cancellationToken)
     {
+        SinglePlugin.Inspect(live is null ? plugin : PluginCatalog.Read(plugin.Folder, PluginOrigin.Explicit));
         var terminal = new DevTerminal(TimeProvider.System);
         using var stopping = cancellationToken.Register(() => terminal.Print("Stopping. Press Ctrl-C again to exit without waiting."));
         try
         {
             await using var builds = new BuildOnSave(plugin.Folder, terminal.Print);
             await builds.StartAsync(cancellationToken);
-            await (live?.RunAsync(terminal, cancellationToken)
+            await (live?.RunAsync(given, terminal, cancellationToken)
                 ?? SinglePlugin.WithClusterAsync(plugin, options, terminal.Print, ServeAsync, cancellationToken));
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -87,7 +91,7 @@ internal static class ModuleDevCommand
             cluster.Managers.Echo = (level, category, line) => Echo(terminal, plugin.Name, level, category, line);
             cluster.Managers.ModuleChanged += news.Show;
             await news.RunAsync(async () => news.Show(
-                $"mgr.{cluster.Admin.MgrMap?.ActiveName}", await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
+                $"mgr.{cluster.Admin.MgrMap?.ActiveName}", await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken)));
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             using var pointer = DirectoryPointers.ModuleDev.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
@@ -96,6 +100,7 @@ internal static class ModuleDevCommand
                 ReportUrls(cluster, plugin, rest, terminal);
             }
 
+            ReportForcedStart(cluster.Managers.Active?.Probe?.Host, plugin, terminal);
             ReportReady(cluster.Managers.Active?.Commands, cluster.Directory.FullPath, DevPrompt.HelpFor(cluster), plugin, terminal);
             await new DevConsole(cluster, terminal) { Module = plugin.Name }.RunAsync(cancellationToken);
         }
@@ -123,6 +128,15 @@ internal static class ModuleDevCommand
         {
             var url = $"{rest.Address}api/v2/module/{plugin.Name}/routes{route.Path}";
             terminal.Print($"route: curl -k -u {rest.Key ?? "NAME:KEY"} -X {route.Method} {url}");
+        }
+    }
+
+    /// <summary>The state of a module that runs only by force does not show its problem.</summary>
+    public static void ReportForcedStart(ModuleHost? host, Plugin plugin, DevTerminal terminal)
+    {
+        if (host?.GetStartResult(plugin.Name) is { Declarations.RunsAnyway: true, Problem: { } problem })
+        {
+            terminal.Print(LogLevel.Error, $"module {plugin.Name} was started by force, and a cluster would refuse it: {problem}");
         }
     }
 

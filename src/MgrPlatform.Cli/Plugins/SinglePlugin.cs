@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.DevHost;
+using MgrPlatform.Manager.Settings;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes;
 using Microsoft.Extensions.Logging;
@@ -16,8 +18,20 @@ internal static class SinglePlugin
 
     /// <exception cref="CommandLineException">The path is no folder.</exception>
     public static Plugin Read(string path) => Directory.Exists(path)
-        ? PluginCatalog.Read(path)
+        ? PluginCatalog.Read(path, PluginOrigin.WorkingCopy)
         : throw new CommandLineException($"directory {path} does not exist; give the directory with the {PluginManifest.FileName}");
+
+    /// <summary>For the tools that show the module's log, which has the rest of the <see cref="LoadResult"/>.</summary>
+    /// <exception cref="CommandLineException">The plugin cannot load.</exception>
+    public static void Inspect(Plugin plugin)
+    {
+        var inspected = LoadResult.Inspect(plugin);
+        LoadReport.Require(plugin.Name, inspected);
+        LoadReport.Print(plugin.Name, inspected);
+    }
+
+    public static ModuleHost HostOf(LocalCluster cluster) =>
+        cluster.Managers.Active?.Probe?.Host ?? throw new CommandLineException("no manager is active", ExitCode.Failure);
 
     /// <summary>Starts a cluster and works with it. Unless the options name a directory, it is deleted afterwards.</summary>
     /// <exception cref="CommandLineException">It does not start; the message says why.</exception>
@@ -27,6 +41,8 @@ internal static class SinglePlugin
     {
         using var profile = JitProfile.Start();
         _ = InterpreterLookup.AskAheadAsync(plugin, options.Python, options.Node);
+        var adjust = options.AdjustManager;
+        options = options with { AdjustManager = manager => WithWorkingCopies(adjust(manager)) };
         var temporary = options.Directory.Length == 0 ? TemporaryDirectory.Create("mgrp-plugin-") : null;
         var folder = temporary?.FullName ?? options.Directory;
         try
@@ -47,10 +63,16 @@ internal static class SinglePlugin
         }
     }
 
-    /// <summary>Enables the plugin and returns its status once it has started or failed.</summary>
+    /// <summary>Sets the options, enables the plugin, and returns its status once it has started or failed.</summary>
     /// <exception cref="CommandLineException">It neither started nor failed before the timeout.</exception>
-    public static async Task<ModuleStatus> EnableAsync(LocalCluster cluster, Plugin plugin, CancellationToken cancellationToken)
+    public static async Task<ModuleStatus> EnableAsync(
+        LocalCluster cluster, Plugin plugin, GivenOption[] given, CancellationToken cancellationToken)
     {
+        if (given.Length > 0)
+        {
+            await GivenOption.ApplyAllAsync(given, HostOf(cluster), plugin.Name, cancellationToken);
+        }
+
         var settled = new TaskCompletionSource<ModuleStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
         void OnChanged(string manager, ModuleStatus status)
         {
@@ -86,4 +108,7 @@ internal static class SinglePlugin
             cluster.Managers.ModuleChanged -= OnChanged;
         }
     }
+
+    private static ManagerOptions WithWorkingCopies(ManagerOptions manager) =>
+        manager with { AdjustHost = host => manager.AdjustHost(host) with { HasWorkingCopies = true } };
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Plugins.Testing;
 using MgrPlatform.Commands;
@@ -24,9 +23,9 @@ internal static class TestClusterCommand
     {
         var path = new Argument<string>("path") { Description = "The plugin's directory" };
         var command = new Command("test-cluster", "Run a plugin on a temporary cluster that a test controls through stdin") { path };
-        var (run, storage) = (new RunOptions(), new StorageOptions());
+        var (run, storage) = (new StartOptions(), new StorageOptions());
         storage.AddTo(command);
-        run.AddInterpreters(command);
+        run.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             await using var output = new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true };
@@ -34,6 +33,8 @@ internal static class TestClusterCommand
             try
             {
                 var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
+                var given = run.GivenIn(parsed);
+                SinglePlugin.Inspect(plugin);
                 var clock = new TestClock();
                 var scrubs = new ScrubOrders();
                 var options = ForTests(storage.Apply(parsed, run.ClusterFor(parsed, plugin)), clock, scrubs);
@@ -43,9 +44,11 @@ internal static class TestClusterCommand
                 async Task StartAsync(LocalCluster cluster)
                 {
                     cluster.Managers.Echo = (level, category, line) => PrintWarning(category == plugin.Name ? level : LogLevel.Debug, line);
-                    if (await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken) is { State: not ModuleState.Running } status)
+                    var status = await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken);
+                    var result = SinglePlugin.HostOf(cluster).GetStartResult(plugin.Name);
+                    if ((status.State == ModuleState.Running ? result.Problem : status.Reason) is { } problem)
                     {
-                        throw new CommandLineException($"module '{plugin.Name}' does not start: {status.Reason}");
+                        throw new CommandLineException($"module '{plugin.Name}' does not start: {problem}");
                     }
 
                     await ServeAsync(new TestSession(cluster, plugin.Name, clock, scrubs), output, cancellationToken);

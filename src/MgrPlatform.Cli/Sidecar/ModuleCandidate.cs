@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Sidecar;
@@ -19,7 +20,7 @@ internal sealed class ModuleCandidate(string folder, string? package, bool isGiv
 
     public static string BundledPath => Path.Combine(AppContext.BaseDirectory, "plugins");
 
-    public string Name => Path.GetFileName(folder);
+    public string Name { get; private init; } = Path.GetFileName(folder);
 
     public string Folder => folder;
 
@@ -42,9 +43,11 @@ internal sealed class ModuleCandidate(string folder, string? package, bool isGiv
 
     public static ModuleCandidate Given(string path, string scratch)
     {
-        if (File.Exists(Path.Combine(path, PluginManifest.FileName)) || File.Exists(Path.Combine(path, "module.py")))
+        if (PluginCatalog.HasPluginFiles(path))
         {
-            return new ModuleCandidate(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)), package: null, isGiven: true);
+            var plugin = PluginCatalog.Read(path, PluginOrigin.WorkingCopy); // The host is stricter if it has a cluster.
+            LoadReport.Require(plugin.Name, LoadResult.Inspect(plugin));
+            return new ModuleCandidate(plugin.Folder, package: null, isGiven: true) { Name = plugin.Name };
         }
 
         using var reader = File.Exists(path)

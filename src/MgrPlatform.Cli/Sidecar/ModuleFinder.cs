@@ -46,6 +46,7 @@ internal sealed class ModuleFinder
     public ModuleHostOptions CreateHostOptions(CephArguments arguments) => new()
     {
         PluginPaths = [.. _candidates.Select(static module => module.Folder)],
+        HasWorkingCopies = arguments.ValuesOf("from").Any(),
         StateDirectory = Path.Combine(_scratch, "state"),
         SdkDirectory = SdkDirectory.FullPath,
         Python = arguments.ValuesOf("python").LastOrDefault("python3"),
@@ -81,7 +82,7 @@ internal sealed class ModuleFinder
 
     /// <returns>Null unless loading the module has failed.</returns>
     public CommandLineException? FindLoadError(ModuleCandidate module) => _problems.TryGetValue(module, out var problem)
-        ? new CommandLineException($"module {module.Name} does not load: {problem}", ExitCode.Failure)
+        ? LoadReport.Failure(module.Name, problem)
         : null;
 
     private bool HasCommand(ModuleCandidate module) => module.Commands.FindLongestPrefix(Words) is not null;
@@ -151,14 +152,14 @@ internal sealed class ModuleFinder
     private async Task LoadAsync(ModuleCandidate module, ModuleHost host, CancellationToken cancellationToken)
     {
         module.Unpack(cancellationToken);
-        var (declarations, problem) = await host.DescribeAsync(module.Name, cancellationToken);
-        if (problem is null)
+        var loaded = await host.DescribeAsync(module.Name, cancellationToken);
+        if (loaded.Problem is null || (module.IsGiven && GivenOption.MayFix(loaded)))
         {
-            module.Remember(declarations);
+            module.Remember(loaded.Declarations);
         }
         else
         {
-            _problems[module] = problem;
+            _problems[module] = loaded.Problem;
         }
     }
 }

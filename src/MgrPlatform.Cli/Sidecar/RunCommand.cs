@@ -19,10 +19,7 @@ internal static class RunCommand
         {
             new Argument<string[]>("command") { Description = "A module's command and its arguments", Arity = ArgumentArity.OneOrMore },
             new Option<string[]>("--module") { Description = "A plugin directory or a package; can be repeated", HelpName = "path" },
-            new Option<string[]>("--option")
-            {
-                Description = "Set an option of the module for this run; can be repeated", HelpName = "name=value",
-            },
+            GivenOption.CreateFlag(),
             new Option<string>("--from") { Description = "Use a snapshot, recording, support bundle or 'ceph report'", HelpName = "file" },
             Recording.CreateOption(),
             Recording.CreateKeepOption(),

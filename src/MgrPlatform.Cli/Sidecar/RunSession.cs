@@ -27,7 +27,7 @@ internal sealed class RunSession(
     {
         if (likely.Declarations is not null)
         {
-            Array.ForEach(_given, option => option.Validate(likely));
+            Array.ForEach(_given, option => option.Validate(likely.Name, likely.Declarations));
         }
 
         var port = arguments.ValuesOf("debug-port").LastOrDefault();
@@ -38,7 +38,7 @@ internal sealed class RunSession(
             ReportWait = waits.BeginNested,
         };
         likely.Unpack(cancellationToken);
-        var plugin = PluginCatalog.Read(likely.Folder);
+        var plugin = PluginCatalog.Read(likely.Folder, PluginOrigin.WorkingCopy);
         _ = InterpreterLookup.AskAheadAsync(plugin, options.Host.Python, options.Host.Node);
         if (arguments.ValuesOf("from").LastOrDefault() is { } file)
         {
@@ -124,17 +124,22 @@ internal sealed class RunSession(
         sidecar.Modules.Recall(module.Name, module.Declarations!);
         foreach (var option in _given)
         {
-            await option.ApplyAsync(sidecar, module, cancellationToken);
+            await option.ApplyAsync(sidecar.Modules, module.Name, module.Declarations!, cancellationToken);
         }
 
         var status = await RunOnlyAsync(sidecar, module.Name, cancellationToken);
-        if (status?.State != ModuleState.Running)
+        var result = sidecar.Modules.GetStartResult(module.Name);
+        if (result.Problem is { } problem)
         {
             // With cached declarations, this was the first attempt to load it.
-            var problem = status?.State == ModuleState.Unsupported
-                ? $"does not load: {status.Reason}"
-                : $"did not start: {status?.Reason}; --verbose prints its log";
-            throw new CommandLineException($"module {module.Name} {problem}", ExitCode.Failure);
+            throw status?.State is ModuleState.Unsupported or ModuleState.Running
+                ? LoadReport.Failure(module.Name, problem)
+                : new CommandLineException($"module {module.Name} did not start: {problem}; --verbose prints its log", ExitCode.Failure);
+        }
+
+        if (module.IsGiven)
+        {
+            LoadReport.Print(module.Name, result);
         }
 
         if (sidecar.Modules.FindSandboxWarning(module.Name) is { } warning)

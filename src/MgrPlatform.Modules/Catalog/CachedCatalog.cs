@@ -26,7 +26,13 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     /// <summary>An unwatched folder is read again after this long, in case its file system's times are unreliable.</summary>
     private static readonly TimeSpan ReadInterval = TimeSpan.FromMinutes(1);
 
-    private Dictionary<string, Folder> _folders = new(StringComparer.Ordinal);
+    /// <summary>The names that manifests have given to explicit paths. A module keeps its name while its manifest is invalid.</summary>
+    private readonly Dictionary<string, string> _names = new(StringComparer.Ordinal);
+
+    private Dictionary<(string Path, PluginOrigin Origin), Folder> _folders = [];
+
+    /// <summary>Explicit paths are read as <see cref="PluginOrigin.WorkingCopy"/>.</summary>
+    public bool HasWorkingCopies { get; init; }
 
     /// <summary>How many times a folder was read instead of checked.</summary>
     public long Reads { get; private set; }
@@ -52,16 +58,18 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         }
 
         var eventVersion = events.ReadVersion();
-        var seen = new Dictionary<string, Folder>(_folders.Count, StringComparer.Ordinal);
-        var found = PluginCatalog.Scan(paths, path =>
+        var seen = new Dictionary<(string Path, PluginOrigin Origin), Folder>(_folders.Count);
+        var found = PluginCatalog.Scan(paths, (path, origin) =>
         {
-            var folder = _folders.TryGetValue(path, out var known) && IsUnchanged(known, eventVersion) ? known : Read(path);
-            seen[path] = folder;
+            var key = (path, origin);
+            var folder = _folders.TryGetValue(key, out var known) && IsUnchanged(known, eventVersion) ? known : Read(path, origin);
+            seen[key] = folder;
             return folder.Plugin;
         });
         _folders = seen;
         IsSettling = seen.Values.Any(folder => folder.IsWatched is not { } watched || (watched && folder.EventVersion != eventVersion));
-        Unwatched = [.. from pair in seen where pair.Value.IsWatched == false select Path.GetFileName(pair.Key)];
+        Unwatched =
+            [.. from pair in seen where pair.Value.IsWatched == false select pair.Value.Plugin?.Name ?? Path.GetFileName(pair.Key.Path)];
         return found;
     }
 
@@ -97,11 +105,18 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
         return Posix.VersionOf(entry.Path) == entry.Version;
     }
 
-    private Folder Read(string path)
+    private Folder Read(string path, PluginOrigin origin)
     {
         Reads++;
         var settled = time.GetUtcNow().ToUnixTimeSeconds() - SettleSeconds;
-        var plugin = PluginCatalog.ReadIfPlugin(path);
+        var isExplicit = origin == PluginOrigin.Explicit;
+        origin = isExplicit && HasWorkingCopies ? PluginOrigin.WorkingCopy : origin;
+        var plugin = PluginCatalog.ReadIfPlugin(path, origin, isExplicit ? _names.GetValueOrDefault(path) : null);
+        if (isExplicit && plugin?.Manifest is not null)
+        {
+            _names[path] = plugin.Name;
+        }
+
         if (plugin?.Problem is not null)
         {
             return new Folder(plugin, null) { IsWatched = false }; // It may not be fully readable.

@@ -14,7 +14,8 @@ public static class FolderTrust
 
     /// <summary>Why a folder is not to be trusted, with what to do; null when it is.</summary>
     /// <param name="installation">The executable's directory. Its owner could replace the executable, and so may own its plugins.</param>
-    internal static string? FindProblem(string folder, int maxFiles = FolderFiles.LimitOfAll, string? installation = null)
+    internal static string? FindProblem(
+        string folder, int maxFiles = FolderFiles.LimitOfAll, string? installation = null, bool trustsGroup = false)
     {
         if (Posix.TryStat(folder) is { IsLink: true })
         {
@@ -34,7 +35,7 @@ public static class FolderTrust
                 return $"{folder} has more than {maxFiles} files, too many for a plugin; keep data in the module's data directory";
             }
 
-            if (FindWriter(path, isParent: path == parent, trustedOwner ?? 0) is { } writer)
+            if (FindWriter(path, isParent: path == parent, trustedOwner ?? 0, trustsGroup) is { } writer)
             {
                 return $"{writer.Description}, who could change what the manager runs; {writer.Remedy}";
             }
@@ -43,7 +44,7 @@ public static class FolderTrust
         return null;
     }
 
-    private static Writer? FindWriter(string path, bool isParent, uint trustedOwner)
+    private static Writer? FindWriter(string path, bool isParent, uint trustedOwner, bool trustsGroup = false)
     {
         if (Posix.TryStat(path) is not { } stat)
         {
@@ -71,7 +72,7 @@ public static class FolderTrust
             return null; // In a folder such as /tmp only owners may replace their files.
         }
 
-        if (stat.OthersMayWrite || (stat.GroupMayWrite && stat.Group != stat.Owner))
+        if (stat.OthersMayWrite || (stat.GroupMayWrite && stat.Group != stat.Owner && !trustsGroup))
         {
             if (IsKubernetesVolume(path))
             {

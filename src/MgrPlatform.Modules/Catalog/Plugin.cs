@@ -1,7 +1,7 @@
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>A plugin folder as it was found, fit to run or not.</summary>
-/// <param name="Name">The module's name; the folder's.</param>
+/// <param name="Name">The module's name; see <see cref="PluginOrigin"/>.</param>
 /// <param name="Folder">Absolute path.</param>
 /// <param name="Manifest">Null for a plugin of ceph-mgr, and for one whose manifest is wrong.</param>
 /// <param name="Problem">The error that prevents loading; null when there is none.</param>
@@ -22,6 +22,8 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     public PluginLimits Limits => Manifest is { Capabilities.IsUnrestricted: false } ? Manifest.Limits : CephLimits;
 
     public PluginCapabilities Capabilities => Manifest?.Capabilities ?? PluginCapabilities.Unrestricted;
+
+    public PluginOrigin Origin { get; init; }
 
     /// <summary>It also runs on a standby manager.</summary>
     public bool ServesStandby { get; init; }

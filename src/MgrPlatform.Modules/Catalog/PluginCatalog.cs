@@ -10,25 +10,27 @@ public static class PluginCatalog
     /// <summary>
     /// Every plugin below the paths; of two with one name the first path's wins. A path may also be a plugin folder itself.
     /// </summary>
-    public static ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths) => Scan(paths, ReadIfPlugin);
+    public static ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths) =>
+        Scan(paths, static (folder, origin) => ReadIfPlugin(folder, origin));
 
     /// <summary>Null for a folder that is no plugin.</summary>
-    internal static Plugin? ReadIfPlugin(string folder) => LooksLikePlugin(folder) ? Read(folder) : null;
+    internal static Plugin? ReadIfPlugin(string folder, PluginOrigin origin, string? name = null) =>
+        LooksLikePlugin(folder, origin) && Read(folder, origin, name) is var plugin && IsValidName(plugin.Name) ? plugin : null;
 
     /// <param name="read">Returns the same as <see cref="ReadIfPlugin"/>.</param>
-    internal static ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths, Func<string, Plugin?> read)
+    internal static ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths, Func<string, PluginOrigin, Plugin?> read)
     {
         var found = ImmutableSortedDictionary.CreateBuilder<string, Plugin>(StringComparer.Ordinal);
         foreach (var path in paths.Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))).Where(Directory.Exists))
         {
-            IEnumerable<string> folders = LooksLikePlugin(path) ? [path] : Directory.EnumerateDirectories(path);
-            foreach (var folder in folders)
+            var plugins = LooksLikePlugin(path, PluginOrigin.Explicit)
+                ? [read(path, PluginOrigin.Explicit)]
+                : Directory.EnumerateDirectories(path)
+                    .Where(folder => !found.ContainsKey(Path.GetFileName(folder)))
+                    .Select(folder => read(folder, PluginOrigin.Discovered));
+            foreach (var plugin in plugins.OfType<Plugin>())
             {
-                var name = Path.GetFileName(folder);
-                if (!found.ContainsKey(name) && read(folder) is { } plugin)
-                {
-                    found[name] = plugin;
-                }
+                found.TryAdd(plugin.Name, plugin);
             }
         }
 
@@ -36,28 +38,37 @@ public static class PluginCatalog
     }
 
     /// <summary>Reads one plugin folder, whatever is wrong with it.</summary>
-    public static Plugin Read(string folder)
+    /// <param name="name">The name that the module already has, which an edit of its manifest does not change.</param>
+    public static Plugin Read(string folder, PluginOrigin origin = PluginOrigin.Discovered, string? name = null)
     {
         folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
-        var name = Path.GetFileName(folder);
         try
         {
-            return ReadUnsafe(folder, name);
+            name ??= origin == PluginOrigin.Discovered ? null : FindDeclaredName(folder);
+            return ReadUnsafe(folder, name ?? Path.GetFileName(folder), origin) with { Origin = origin };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return new Plugin(name, folder, null, ModuleText.OneLine($"{folder} cannot be read: {error.Message}"), 0);
+            var problem = ModuleText.OneLine($"{folder} cannot be read: {error.Message}");
+            return new Plugin(name ?? Path.GetFileName(folder), folder, null, problem, 0) { Origin = origin };
         }
     }
 
-    private static bool LooksLikePlugin(string folder)
-    {
-        var name = Path.GetFileName(folder);
-        return ManifestReader.NamePattern().IsMatch(name)
-            && (File.Exists(Path.Combine(folder, PluginManifest.FileName))
-                || (File.Exists(Path.Combine(folder, "__init__.py")) && HasPythonModule(folder))
-                || File.Exists(Path.Combine(folder, "module.py")));
-    }
+    public static bool HasPluginFiles(string folder) => HasManifest(folder)
+        || (File.Exists(Path.Combine(folder, "__init__.py")) && HasPythonModule(folder))
+        || File.Exists(Path.Combine(folder, "module.py"));
+
+    internal static Plugin ReadAgain(Plugin plugin) => Read(plugin.Folder, plugin.Origin, plugin.Name);
+
+    internal static bool IsValidName(string name) => ManifestReader.NamePattern().IsMatch(name);
+
+    private static bool HasManifest(string folder) => File.Exists(Path.Combine(folder, PluginManifest.FileName));
+
+    private static string? FindDeclaredName(string folder) =>
+        HasManifest(folder) ? ManifestReader.ReadFile(Path.Combine(folder, PluginManifest.FileName)).Manifest?.Name : null;
+
+    private static bool LooksLikePlugin(string folder, PluginOrigin origin) =>
+        IsValidName(Path.GetFileName(folder)) ? HasPluginFiles(folder) : origin != PluginOrigin.Discovered && HasManifest(folder);
 
     /// <summary>
     /// Ceph's modules import their Module class in __init__.py. A plain Python package in the same directory is not a plugin.
@@ -85,10 +96,10 @@ public static class PluginCatalog
         }
     }
 
-    private static Plugin ReadUnsafe(string folder, string name)
+    private static Plugin ReadUnsafe(string folder, string name, PluginOrigin origin)
     {
         var stamp = FolderStamp.Of(folder);
-        if (FolderTrust.FindProblem(folder) is { } distrust)
+        if (FolderTrust.FindProblem(folder, trustsGroup: origin == PluginOrigin.WorkingCopy) is { } distrust)
         {
             return new Plugin(name, folder, null, ModuleText.OneLine(distrust), stamp);
         }
@@ -111,7 +122,8 @@ public static class PluginCatalog
 
         if (manifest.Name != name)
         {
-            return new Plugin(name, folder, null, $"{file}: name: '{manifest.Name}' must be the folder's name, '{name}'", stamp);
+            var rule = origin == PluginOrigin.Discovered ? $"be the folder's name, '{name}'" : $"stay '{name}' until mgrp is restarted";
+            return new Plugin(name, folder, null, $"{file}: name: '{manifest.Name}' must {rule}", stamp);
         }
 
         return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby };

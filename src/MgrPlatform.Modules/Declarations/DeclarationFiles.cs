@@ -15,7 +15,7 @@ internal sealed class DeclarationFiles(string stateDirectory)
     private const int MaxFileBytes = 16 * 1024 * 1024;
 
     // Whether a module can run depends on what the host has installed now, and the reason may quote a secret.
-    private static readonly string[] Omitted = ["can_run", "can_run_reason", "warnings"];
+    private static readonly string[] Omitted = ["can_run", "can_run_reason", "warnings", "notes"];
 
     private readonly string _folder = Path.Combine(stateDirectory, StateFolder.Declarations);
 

@@ -63,6 +63,7 @@ internal static class DeclarationReader
             ImportsState = Flag(json, "imports_state", "", false),
             Json = [.. JsonMarshal.GetRawUtf8Value(json)],
             Items = items,
+            Notes = Texts(json, "notes", "", MaximumWarnings),
             Misspellings = misspellings.Messages,
             IgnoredProperties = [.. misspellings.Ignored],
         };

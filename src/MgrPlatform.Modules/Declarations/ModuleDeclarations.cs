@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Declarations;
 /// <summary>What a module declares when it is loaded: section 3.2 of the runner protocol.</summary>
 /// <param name="Reason">Why it cannot run; empty when it can.</param>
 /// <param name="Serves">It has a <c>serve</c> of its own to run.</param>
-/// <param name="Warnings">Warnings for the author. The module still works.</param>
+/// <param name="Warnings">The author's mistakes. The module still loads.</param>
 public sealed record ModuleDeclarations(
     ImmutableArray<CommandDeclaration> Commands,
     ImmutableArray<OptionDeclaration> Options,
@@ -32,6 +32,11 @@ public sealed record ModuleDeclarations(
 
     /// <summary>The runner's message; empty if these declarations are not to be stored.</summary>
     internal ImmutableArray<byte> Json { get; init; } = [];
+
+    /// <summary>The runner's advice about code that works.</summary>
+    internal ImmutableArray<string> Notes { get; init; } = [];
+
+    internal ImmutableArray<string> CompilerWarnings { get; init; } = [];
 
     /// <summary>Those of the warnings that report a misspelled property.</summary>
     internal ImmutableArray<string> Misspellings { get; init; } = [];

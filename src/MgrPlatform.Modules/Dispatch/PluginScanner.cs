@@ -19,7 +19,11 @@ internal sealed partial class PluginScanner(
     private readonly Dictionary<string, ulong> _inputRevisions = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
-    private readonly CachedCatalog _folders = new(TimeProvider.System, DirectoryEvents.Shared); // Files have the real time.
+    private readonly CachedCatalog _folders = new(TimeProvider.System, DirectoryEvents.Shared) // Files have the real time.
+    {
+        HasWorkingCopies = env.Options.HasWorkingCopies,
+    };
+
     private volatile bool _isChanging;
     private ImmutableDictionary<string, string> _packages = [];
     private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
@@ -147,7 +151,7 @@ internal sealed partial class PluginScanner(
         // Without its manifest the folder may look like no plugin, or yield to one of the same name in a later path.
         var hasLostManifest = !running.IsCephPlugin && found?.Folder != known.Folder && Directory.Exists(known.Folder)
             && !File.Exists(Path.Combine(known.Folder, PluginManifest.FileName));
-        return hasLostManifest && PluginCatalog.Read(known.Folder) is { Stamp: not FolderStamp.Empty } rest ? rest : null;
+        return hasLostManifest && PluginCatalog.ReadAgain(known) is { Stamp: not FolderStamp.Empty } rest ? rest : null;
     }
 
     private void Withdraw(Plugin plugin)

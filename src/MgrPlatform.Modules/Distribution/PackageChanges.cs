@@ -26,11 +26,12 @@ internal sealed partial class PackageChanges(
     }
 
     /// <summary>Loads the package once, without starting it, and checks that it has the code of the module's unfinished jobs.</summary>
-    public async Task TryAsync(string module, string sha256, CancellationToken cancellationToken)
+    public async Task<LoadResult> TryAsync(string module, string sha256, CancellationToken cancellationToken)
     {
         var plugin = PluginCatalog.Read(cache.FolderOf(sha256, module));
         await using var trial = agents.Create(module, plugin);
-        if (await trial.Runs.DescribeAsync(isUrgent: true, cancellationToken) is { } problem)
+        var result = await LoadResult.LoadAsync(trial, commands, cancellationToken);
+        if (result.Problem is { } problem)
         {
             throw NotLoaded(module, plugin.Version, problem.Replace(plugin.Folder, module, StringComparison.Ordinal));
         }
@@ -44,6 +45,8 @@ internal sealed partial class PackageChanges(
                 $"{module} {plugin.Version} has no code for {UnfinishedJobs.Describe(missing)}, so nothing was changed; "
                     + $"wait for the end, or run 'ceph module job cancel {module} {ShellWords.Quote(first.Id)}'");
         }
+
+        return result;
     }
 
     /// <summary>Commits the new record and reloads the module. If the old code keeps running, the old record is restored.</summary>
@@ -126,8 +129,10 @@ internal sealed partial class PackageChanges(
         }
 
         var status = await new ModuleArrival(env, modules, commands).WaitAsync(module, cancellationToken);
+        var isPartial = modules.Find(module) is { } agent && LoadResult.OfStart(agent, commands).HasRefusedCommands;
+        var running = isPartial ? $"has started{mode}, but it has commands that cannot be called" : $"runs{mode}";
         var state = status?.State == ModuleState.Running
-            ? $" and runs{mode}{NoteOnJobsWithoutCode(module)}"
+            ? $" and {running}{NoteOnJobsWithoutCode(module)}"
             : $"{mode} but is not running yet{ModuleAgent.Because(status?.Reason ?? "")}; see 'ceph module logs {module}'";
         return env.Options.Hints.Adapt(state);
     }

@@ -295,7 +295,7 @@ internal sealed class PackageInstaller(
         var isSame = old?.Current.Sha256 == sha256;
         var review = Review(order, contents, sha256, records);
         review.Enforce(order.Grants);
-        await changes.TryAsync(module, sha256, client.Token);
+        var loaded = await changes.TryAsync(module, sha256, client.Token);
         client.ThrowIfGone();
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
@@ -328,7 +328,7 @@ internal sealed class PackageInstaller(
             effect = "is installed";
         }
 
-        return (new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference), wanted);
+        return (new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference) { Errors = loaded.Errors }, wanted);
     }
 
     private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>

@@ -9,9 +9,16 @@ internal sealed record PackageOutcome(string Summary, AccessDifference? Differen
 {
     private const int MaxAuditLineLength = 4000;
 
+    /// <inheritdoc cref="Lifecycle.LoadResult.Errors"/>
+    public IReadOnlyList<string> Errors { get; init; } = [];
+
     private string Line => ModuleText.OneLine(Summary);
 
-    public string ToText() => Difference is { IsEmpty: false } ? $"{Line}\n{Difference.ToText()}\n" : $"{Line}\n";
+    public string ToText()
+    {
+        var errors = string.Concat(Errors.Select(static error => $"error: {ModuleText.OneLine(error)}\n"));
+        return Difference is { IsEmpty: false } ? $"{Line}\n{errors}{Difference.ToText()}\n" : $"{Line}\n{errors}";
+    }
 
     public string ToAuditLine()
     {

@@ -9,6 +9,8 @@ namespace MgrPlatform.Modules.Hosting;
 /// <content>Getting to know the modules that are not enabled.</content>
 public sealed partial class ModuleHost
 {
+    private static readonly LoadResult NotFound = new("it is not in the plugin paths");
+
     private Task _describing = Task.CompletedTask;
     private Task _verifying = Task.CompletedTask; // No command waits for it, because the stored declarations are in use meanwhile.
 
@@ -35,17 +37,8 @@ public sealed partial class ModuleHost
         cancellationToken);
 
     /// <summary>Loads a module without starting it.</summary>
-    /// <returns>Its declarations, and why it would not run.</returns>
-    public async Task<(ModuleDeclarations Declarations, string? Problem)> DescribeAsync(string module, CancellationToken cancellationToken)
-    {
-        if (Discover(module) is not { Plugin: { } plugin } agent)
-        {
-            return (ModuleDeclarations.None, "its directory does not have a valid module name");
-        }
-
-        var problem = plugin.Problem ?? await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken);
-        return (agent.Declarations, problem);
-    }
+    public async Task<LoadResult> DescribeAsync(string module, CancellationToken cancellationToken) =>
+        Discover(module) is { } agent ? await LoadResult.LoadAsync(agent, _commands, cancellationToken) : NotFound;
 
     /// <summary>Takes what a module declared to another host, so that setting its secrets does not load it again.</summary>
     public void Recall(string module, ModuleDeclarations declarations) =>

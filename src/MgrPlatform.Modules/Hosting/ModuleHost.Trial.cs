@@ -1,30 +1,28 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Hosting;
 
 /// <content>Trying a plugin for its author.</content>
 public sealed partial class ModuleHost
 {
-    /// <summary>Loads the plugin as an installation does, and unloads it.</summary>
-    public async Task<LoadResult> TryLoadAsync(Plugin plugin, CancellationToken cancellationToken)
-    {
-        await using var trial = _factory.Create(plugin.Name, plugin);
-        if (trial.Runs.FindObstacle(plugin) is { } obstacle)
-        {
-            return new LoadResult(ModuleText.OneLine(obstacle), IsHostAtFault: true);
-        }
+    /// <inheritdoc cref="LoadResult.OfStart"/>
+    public LoadResult GetStartResult(string module) => FindAgent(module) is { } agent ? LoadResult.OfStart(agent, _commands) : NotFound;
 
-        var problem = await trial.Runs.DescribeAsync(isUrgent: true, cancellationToken);
-        var hasLoaded = !trial.Declarations.Commands.IsEmpty || !trial.Declarations.Options.IsEmpty;
-        return new LoadResult(problem, IsHostAtFault: hasLoaded && !trial.Declarations.CanRun)
+    /// <summary>Stores a value that the caller has validated. The monitors need not know the option yet.</summary>
+    /// <exception cref="CommandException">The value was not stored.</exception>
+    public async Task SetOptionAsync(string module, string name, string value, CancellationToken cancellationToken)
+    {
+        try
         {
-            Misspellings = trial.Declarations.Misspellings,
-        };
+            await _env.Backend.SetOptionAsync(StoreKey.Of(module, name), value, cancellationToken);
+        }
+        catch (PluginSdk.ModuleCallException error)
+        {
+            throw new CommandException(-error.Errno, error.Message);
+        }
     }
 
     /// <summary>Starts the work that is due at <see cref="Settings.ModuleHostOptions.WorkClock"/>.</summary>

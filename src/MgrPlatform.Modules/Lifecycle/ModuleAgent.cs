@@ -350,7 +350,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         if (Plugin is { } plugin && Directory.Exists(plugin.Folder))
         {
-            var current = RequireManifest(PluginCatalog.Read(plugin.Folder));
+            var current = RequireManifest(PluginCatalog.ReadAgain(plugin));
             Interlocked.CompareExchange(ref _plugin, current, plugin); // Unless it has moved meanwhile.
         }
     }

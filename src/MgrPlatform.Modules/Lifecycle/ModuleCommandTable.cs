@@ -94,21 +94,28 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
 
     public void SwitchCommands(ModuleAgent agent, ModuleDeclarations declarations)
     {
-        CommandTableChange change;
-        ImmutableArray<string> hidden;
+        string[] refusals;
         lock (_tableLock)
         {
             _declared[agent.Name] = declarations.Commands;
-            change = _replied.With(agent.Name, declarations.Commands);
+            var change = _replied.With(agent.Name, declarations.Commands);
             _replied = change.Table;
             HandOver();
             _offered = _offered.Without(agent.Name);
-            hidden =
-                [.. _replied.Entries.Where(entry => entry.Owner == agent.Name && IsHidden(entry)).Select(static entry => entry.Prefix)];
+            refusals = ListRefusals(agent.Name, change);
             Join();
         }
 
-        Refuse(agent, [.. change.Refusals.Select(static refusal => refusal.Reason), .. hidden.Select(TakenByCluster)]);
+        Refuse(agent, refusals);
+    }
+
+    /// <summary>The reason for each of these commands that the module cannot provide at present.</summary>
+    public string[] FindRefusals(string module, ImmutableArray<CommandDeclaration> commands)
+    {
+        lock (_tableLock)
+        {
+            return ListRefusals(module, _replied.With(module, commands));
+        }
     }
 
     public void WithdrawCommands(ModuleAgent agent)
@@ -150,6 +157,13 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
 
     private static string TakenByCluster(string prefix) =>
         $"'{prefix}' is a built-in cluster command, so a module cannot provide it; choose another name";
+
+    private string[] ListRefusals(string module, CommandTableChange change) =>
+    [
+        .. change.Refusals.Select(static refusal => refusal.Reason),
+        .. change.Table.Entries.Where(entry => entry.Owner == module && IsHidden(entry))
+            .Select(static entry => TakenByCluster(entry.Prefix)),
+    ];
 
     private bool IsHidden(CommandEntry entry) => entry.Owner != CommandTable.HostOwner
         && (_monitors.Contains(entry.Prefix) || CommandCatalog.Manager.Table.Find(entry.Prefix) is not null);

@@ -281,7 +281,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                     return;
                 }
 
-                foreach (var warning in declarations.Warnings)
+                foreach (var warning in declarations.Warnings.Concat(declarations.Notes))
                 {
                     agent.Log.Write(LogLevel.Warning, "host", warning);
                 }
@@ -392,7 +392,14 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             }
 
             var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
-            return declarations with { Reason = agent.Secrets.Apply(declarations.Reason), Json = isPartial ? [] : declarations.Json };
+            return declarations with
+            {
+                Reason = agent.Secrets.Apply(declarations.Reason),
+                Json = isPartial ? [] : declarations.Json,
+                Warnings = [.. start.Warnings, .. declarations.Warnings.Select(warning => agent.Secrets.Apply(warning))],
+                Notes = [.. declarations.Notes.Select(note => agent.Secrets.Apply(note))],
+                CompilerWarnings = [.. start.CompilerWarnings],
+            };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -410,7 +417,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                 }
             }
 
-            throw new RunnerStartException(agent.Secrets.Apply(error.Message), isPermanent: true);
+            var causes = string.Join("; ", start.Warnings.Prepend(error.Message));
+            throw new RunnerStartException(agent.Secrets.Apply(causes), isPermanent: true);
         }
         catch (FormatException error)
         {

@@ -28,6 +28,11 @@ public sealed record RunnerStart(
     /// <summary>Null for an unconfined run.</summary>
     public Confinement? Confinement { get; init; }
 
+    /// <summary>The runtime adds the mistakes that it finds while it prepares the run. They do not prevent the start.</summary>
+    internal List<string> Warnings { get; } = [];
+
+    internal List<string> CompilerWarnings { get; } = [];
+
     /// <summary>Whether the run is trusted like the manager's own code. A module that is not enabled is never trusted.</summary>
     internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null && !UsesDebugger;
 

@@ -12,6 +12,9 @@ public sealed record ModuleHostOptions
     /// <summary>Folders of plugins, or plugin folders; of two with one name the first wins.</summary>
     public ImmutableArray<string> PluginPaths { get; init; } = [];
 
+    /// <summary>A path that is itself a plugin folder is read as <see cref="Catalog.PluginOrigin.WorkingCopy"/>.</summary>
+    public bool HasWorkingCopies { get; init; }
+
     /// <summary>What must outlive a restart: the modules' private data, shadow copies of built plugins. Created 0700.</summary>
     public required string StateDirectory { get; init; }
 

@@ -36,6 +36,22 @@ public sealed class CachedCatalogTests : IDisposable
         Assert.Equal(2, _catalog.Reads);
     }
 
+    [Theory]
+    [InlineData("{")]
+    [InlineData("""{"name": "other", "language": "python"}""")]
+    public void An_explicit_path_takes_the_name_in_its_manifest_and_keeps_it(string edited)
+    {
+        _folder.Write("plugins/tape-main/plugin.json", """{"name": "tape", "language": "python"}""");
+        string[] paths = [_folder.At("plugins/tape-main")];
+        Assert.DoesNotContain("tape", _catalog.Scan([_folder.At("plugins")]).Keys);
+        Assert.Null(_catalog.Scan(paths)["tape"].Problem);
+
+        _folder.Write("plugins/tape-main/plugin.json", edited);
+        _catalog.Clear();
+
+        Assert.NotNull(_catalog.Scan(paths)["tape"].Problem);
+    }
+
     [Fact]
     public void A_folder_that_has_just_changed_is_read_in_every_scan()
     {

@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Tests.Catalog;
 
@@ -64,6 +65,20 @@ public sealed class FolderTrustTests : IDisposable
         Chown("0:1", path);
         Assert.Equal(
             $"{path} can be written by group 1, who could change what the manager runs; 'chmod go-w' it", FolderTrust.FindProblem(_plugin));
+    }
+
+    [Fact]
+    public void A_group_writable_parent_is_only_a_note_for_a_working_copy()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs chown, so root");
+        File.SetUnixFileMode(_folder.Path, Private | UnixFileMode.GroupWrite);
+        Chown("0:1", _folder.Path);
+
+        var result = LoadResult.Inspect(PluginCatalog.Read(_plugin, PluginOrigin.WorkingCopy));
+
+        Assert.Null(result.Problem);
+        Assert.Contains("can be written by group 1", Assert.Single(result.Notes), StringComparison.Ordinal);
+        Assert.NotNull(PluginCatalog.Scan([_plugin])["hello"].Problem);
     }
 
     [Fact]

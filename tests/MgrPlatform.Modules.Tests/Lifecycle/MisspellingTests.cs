@@ -1,6 +1,5 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit.Hosting;
@@ -48,8 +47,7 @@ public sealed class MisspellingTests
         Assert.Equal(3 + routes, declared.Warnings.Length);
         Assert.Contains("'secrets'; did you mean 'secret'?", host.Logs("probe"), StringComparison.Ordinal);
         Assert.Contains("'note', which is ignored", host.Logs("probe"), StringComparison.Ordinal);
-        var plugin = PluginCatalog.Read(Path.Combine(host.Plugins, "probe"));
-        Assert.Equal<string>(declared.Warnings, (await host.Host.TryLoadAsync(plugin, TestContext.Current.CancellationToken)).Misspellings);
+        Assert.Equal<string>(declared.Warnings, host.Host.GetStartResult("probe").Errors);
     }
 
     [Theory]

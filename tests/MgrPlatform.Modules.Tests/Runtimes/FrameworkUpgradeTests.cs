@@ -21,7 +21,7 @@ public sealed class FrameworkUpgradeTests : IDisposable
         Write("child", name, version);
 
         Assert.Equal(replaces, !FrameworkUpgrades.Of(_folder.At("m/m.dll")).IsEmpty);
-        Assert.Null(FrameworkUpgrades.FindConflict(PluginCatalog.Read(_folder.At("m"))));
+        Assert.Null(FrameworkUpgrades.FindConflict(PluginCatalog.Read(_folder.At("m")), _folder.At("m/m.dll")));
     }
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class FrameworkUpgradeTests : IDisposable
     {
         Write(isolation, "System.Text.Json", "11.0.0.0");
 
-        var conflict = FrameworkUpgrades.FindConflict(PluginCatalog.Read(_folder.At("m")));
+        var conflict = FrameworkUpgrades.FindConflict(PluginCatalog.Read(_folder.At("m")), _folder.At("m/m.dll"));
 
         Assert.Matches($"{isolation}. does not allow Client 3.0.0, because System.Text.Json 11.0 .* Use version 10.0.x ", conflict);
     }

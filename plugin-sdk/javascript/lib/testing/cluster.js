@@ -38,13 +38,19 @@ class Cluster {
     this.#exited = new Promise((done) => { child.on('exit', done).on('error', done); });
   }
 
-  /** @param {string | URL} plugin @param {{ osds?: number, pgs?: number, snapshot?: string | URL, dbSize?: string }} [options] */
-  static async start(plugin, { osds, pgs, snapshot, dbSize, ...others } = {}) {
+  /**
+   * @param {string | URL} plugin
+   * @param {{ osds?: number, pgs?: number, snapshot?: string | URL, dbSize?: string, options?: object }} [settings]
+   */
+  static async start(plugin, { osds, pgs, snapshot, dbSize, options = {}, ...others } = {}) {
     const [unknown] = Object.keys(others);
     if (unknown) {
-      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot and dbSize`);
+      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot, dbSize and options`);
     }
     const flags = Object.entries({ '--osds': osds, '--pgs': pgs, '--from': snapshot && pathOf(snapshot), '--db-size': dbSize });
+    for (const [name, value] of Object.entries(options)) {
+      flags.push(['--option', `${name}=${value}`]);
+    }
     const cluster = new Cluster([pathOf(plugin), ...flags.filter(([, value]) => value !== undefined).flat().map(String)]);
     if (cluster.#child.pid === undefined) {
       throw new ClusterError(`cannot start ${cluster.#child.spawnfile}; add mgrp to PATH, or set MGRP to its path`, ENOENT);

@@ -50,6 +50,7 @@ internal sealed class BuildOutput
     public void Report(RunnerStart start)
     {
         _warnings.ForEach(warning => start.Log.Write(LogLevel.Warning, LogSource, warning));
+        start.CompilerWarnings.AddRange(_warnings);
         _errors.ForEach(error => start.Log.Write(LogLevel.Error, LogSource, error));
         if (HasFailed)
         {

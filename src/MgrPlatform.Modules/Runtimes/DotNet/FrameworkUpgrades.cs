@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 /// The assemblies of a built plugin that are newer than their copies in the shared framework. As in an application, they must replace
 /// those copies in the whole process, or the SDK and the module would have two different <c>ILogger</c> types.
 /// </summary>
-public sealed class FrameworkUpgrades
+internal sealed class FrameworkUpgrades
 {
     private const int MaxDepsBytes = 8 << 20;
     private const int MaxNamed = 5;
@@ -32,10 +32,6 @@ public sealed class FrameworkUpgrades
     internal string Identity => string.Join(' ', _assemblies);
 
     /// <summary>Why the isolation of a built plugin does not allow its packages; null if it does.</summary>
-    public static string? FindConflict(Plugin plugin) => plugin.Language == PluginLanguage.DotNet
-        ? FindConflict(plugin, Path.Combine(plugin.Folder, PluginBuilds.AssemblyOf(plugin)))
-        : null;
-
     internal static string? FindConflict(Plugin plugin, string assembly)
     {
         if (plugin.Manifest is not ({ IsShared: true } or { IsInHost: true }) || Of(assembly) is not { IsEmpty: false } upgrades)

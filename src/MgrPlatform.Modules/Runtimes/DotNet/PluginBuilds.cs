@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Settings;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
@@ -28,7 +26,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, cancellationToken);
         if (FrameworkUpgrades.FindConflict(plugin, assembly) is { } conflict)
         {
-            start.Log.Write(LogLevel.Warning, ModuleLog.HostSource, conflict);
+            start.Warnings.Add(conflict);
         }
 
         return assembly;
@@ -37,7 +35,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
     /// <summary>The project file of a .NET plugin that is source code; null for any other plugin.</summary>
     public static string? FindUnbuiltProject(Plugin plugin) =>
         plugin.Language == PluginLanguage.DotNet && !File.Exists(Path.Combine(plugin.Folder, AssemblyOf(plugin)))
-            ? FindProject(plugin.Folder)
+            ? FindProject(plugin)
             : null;
 
     public void Dispose() => _oneBuild.Dispose();
@@ -56,14 +54,14 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
                 isPermanent: true);
     }
 
-    private static string? FindProject(string folder)
+    private static string? FindProject(Plugin plugin)
     {
-        var projects = Directory.GetFiles(folder, "*.csproj");
+        var projects = Directory.GetFiles(plugin.Folder, "*.csproj");
         return projects.Length switch
         {
             0 => null,
             1 => projects[0],
-            _ => projects.FirstOrDefault(path => Path.GetFileNameWithoutExtension(path) == Path.GetFileName(folder)) ?? projects[0],
+            _ => projects.FirstOrDefault(path => Path.GetFileNameWithoutExtension(path) == plugin.Name) ?? projects[0],
         };
     }
 

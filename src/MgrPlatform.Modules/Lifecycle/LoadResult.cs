@@ -1,0 +1,115 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>The verdict on a plugin, which all tools that load one share.</summary>
+/// <param name="Problem">Why the module does not run; null if it does.</param>
+public sealed record LoadResult(string? Problem)
+{
+    /// <summary>The interpreter is missing, or the module loaded and reported that it cannot run on this host.</summary>
+    public bool IsHostAtFault { get; init; }
+
+    /// <summary>Mistakes that keep a part of the module from working. A manager still runs the rest.</summary>
+    public ImmutableArray<string> Errors { get; init; } = [];
+
+    /// <summary>Advice, which fails nothing.</summary>
+    public ImmutableArray<string> Notes { get; init; } = [];
+
+    /// <summary>Some of the errors are commands that cannot be called.</summary>
+    public bool HasRefusedCommands { get; init; }
+
+    public ModuleDeclarations Declarations { get; init; } = ModuleDeclarations.None;
+
+    /// <summary>What can be found without running any of the plugin's code.</summary>
+    public static LoadResult Inspect(Plugin plugin)
+    {
+        if (FindProblem(plugin) is { } problem)
+        {
+            return new LoadResult(problem);
+        }
+
+        // An unknown name grants nothing. If the module requires other modules, a command may belong to one of them.
+        var commands = plugin.Capabilities.Commands.Select(CommandNames.FindUnknown).OfType<UnknownCommand>().ToLookup(
+            unknown => unknown.IsMisspelled && plugin.Manifest?.Requires.Modules is not [_, ..], static unknown => unknown.Message);
+        ImmutableArray<string> notes = [.. commands[false].Select(InManifest)];
+        if (plugin.Origin == PluginOrigin.WorkingCopy && FolderTrust.FindProblem(plugin.Folder) is { } distrust)
+        {
+            notes = notes.Add($"a real cluster would refuse this directory: {distrust}");
+        }
+
+        return new LoadResult(Problem: null)
+        {
+            Errors = [.. DocumentNames.FindUnknown(plugin.Capabilities).Concat(commands[true]).Select(InManifest)],
+            Notes = notes,
+        };
+    }
+
+    /// <summary>Loads the agent's plugin without starting it.</summary>
+    internal static async Task<LoadResult> LoadAsync(ModuleAgent agent, ModuleCommandTable commands, CancellationToken cancellationToken)
+    {
+        if (agent.Plugin is not { Problem: null } plugin)
+        {
+            return new LoadResult(agent.Plugin?.Problem ?? "its folder no longer exists");
+        }
+
+        var problem = await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken);
+        var declarations = agent.Declarations;
+        var hasDeclined = declarations is { CanRun: false, Json.IsEmpty: false };
+        return Combine(plugin, declarations, problem, commands) with
+        {
+            IsHostAtFault = problem is not null && (hasDeclined || agent.Runs.FindObstacle(plugin) is not null),
+        };
+    }
+
+    /// <summary>The result of an enabled module's start.</summary>
+    internal static LoadResult OfStart(ModuleAgent agent, ModuleCommandTable commands)
+    {
+        var status = agent.Status();
+        if (status.State != ModuleState.Running || agent.Current is not { } run)
+        {
+            string[] reasons = [status.Reason, status.RestartReason, "it is not running"];
+            return new LoadResult(reasons.First(static reason => reason.Length > 0));
+        }
+
+        // A ceph-mgr module that was enabled by force runs although it has reported that it cannot.
+        return Combine(run.Plugin, run.Declarations, run.Declarations.CanRun ? null : run.Declarations.Reason, commands);
+    }
+
+    private static LoadResult Combine(Plugin plugin, ModuleDeclarations declarations, string? problem, ModuleCommandTable commands)
+    {
+        var inspected = Inspect(plugin);
+        var refusals = commands.FindRefusals(plugin.Name, declarations.Commands);
+
+        // ceph-mgr tolerates inconsistent options, and Ceph's own modules have some.
+        var errors = plugin.IsCephPlugin ? declarations.Misspellings : declarations.Warnings;
+        return new LoadResult(problem is "" ? "it reports that it cannot run, and gives no reason" : problem)
+        {
+            Errors = [.. inspected.Errors, .. errors, .. refusals],
+            Notes = [.. inspected.Notes, .. declarations.Warnings.Except(errors), .. declarations.Notes, .. declarations.CompilerWarnings],
+            HasRefusedCommands = refusals.Length > 0,
+            Declarations = declarations,
+        };
+    }
+
+    private static string? FindProblem(Plugin plugin)
+    {
+        if (plugin.Problem is not null)
+        {
+            return plugin.Problem;
+        }
+
+        if (!PluginCatalog.HasPluginFiles(plugin.Folder))
+        {
+            return $"{plugin.Folder} is not a plugin, because it has no {PluginManifest.FileName} and no module.py";
+        }
+
+        return PluginCatalog.IsValidName(plugin.Name)
+            ? null
+            : $"'{plugin.Name}' is not a valid module name; rename the directory with lowercase letters, digits and underscores, "
+                + $"or name the module in a {PluginManifest.FileName}";
+    }
+
+    private static string InManifest(string problem) => $"{PluginManifest.FileName}: {problem}";
+}
