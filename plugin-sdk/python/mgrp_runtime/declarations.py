@@ -83,7 +83,8 @@ class Declarations:
             for field in _OPTION_FIELDS:
                 if entry.get(field) is not None:
                     option[field] = _plain(entry[field])
-            option.update(_unknown_properties(entry, ("name", "type", "default", "level") + _OPTION_FIELDS))
+            # Ceph's Option class copies vars(), which includes __class__.
+            option.update(_unknown_properties(entry, ("name", "type", "default", "level", "__class__") + _OPTION_FIELDS))
             options.append(option)
         return options
 

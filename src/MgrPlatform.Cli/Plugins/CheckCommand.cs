@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
+using MgrPlatform.Cli.Dev;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Catalog;
@@ -18,6 +19,8 @@ namespace MgrPlatform.Cli.Plugins;
 internal static class CheckCommand
 {
     private const double HighCpuPercent = 25;
+    private const string NoObjects = "the simulated OSDs store no objects, so a read through librados never returns. "
+        + "If the module reads from each file system as it starts, pass '--osds 8 --pgs 128' for a cluster that has none";
 
     /// <summary>A failing serve usually fails at once. On a busy machine, the module is observed for as long as it took to start.</summary>
     private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
@@ -29,8 +32,8 @@ internal static class CheckCommand
         var skip = new Option<bool>("--skip-handlers") { Description = "Do not run the module's schedules, routes, pages and commands" };
         var options = new StartOptions();
         var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path, skip };
-        var from = new Option<string>("--from") { Description = "Use the cluster and the replies in this recording", HelpName = "file" };
-        command.Options.Add(from);
+        var storage = new StorageOptions();
+        storage.AddTo(command);
         options.AddTo(command);
         command.SetAction((parsed, cancellationToken) =>
         {
@@ -38,9 +41,8 @@ internal static class CheckCommand
             var (offline, now) = (parsed.GetValue(skip) ? null : new OfflineMode(), DateTimeOffset.UtcNow);
 
             // The clock stands still, so that no schedule becomes due while the module has the network.
-            var cluster = options.ClusterFor(parsed, plugin) with
+            var cluster = storage.Apply(parsed, options.ClusterFor(parsed, plugin)) with
             {
-                Snapshot = parsed.GetValue(from),
                 AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
             };
             return RunAsync(plugin, cluster, options.GivenIn(parsed), parsed.InvocationConfiguration.Output, cancellationToken);
@@ -121,6 +123,11 @@ internal static class CheckCommand
         // A module that failed may already have been restarted.
         if (result.Problem is not null || status.RestartReason.Length > 0)
         {
+            if (plugin.Capabilities.Rados && watch.Elapsed >= plugin.Limits.StartTimeout)
+            {
+                result = result with { Notes = result.Notes.Add(NoObjects) };
+            }
+
             return (result, [result.Problem ?? status.RestartReason]);
         }
 
