@@ -76,7 +76,7 @@ public sealed class ShortFormTests : IDisposable
     [InlineData("preview osd out 3 --help", 0, "add-hosts")]
     [InlineData("help rebalance", 0, "rebalance plan")]
     [InlineData("fly", ExitCode.Usage, "mgrp: unknown command 'fly'; see 'mgrp --help'\n")]
-    [InlineData("run chekup", Errno.Invalid, "did you mean 'mgrp run checkup'?")]
+    [InlineData("run chekup", Errno.Invalid, "did you mean 'mgrp run --conf CONF checkup'?")]
     [InlineData("rebalance plna", ExitCode.Usage, "did you mean 'mgrp rebalance plan'?")]
     [InlineData("checkup --form x", Errno.Invalid, "did you mean --from?")]
     [InlineData("checkup --mutr x", Errno.Invalid, "did you mean --mute?")]
@@ -87,7 +87,7 @@ public sealed class ShortFormTests : IDisposable
         var first = await RunAsync(args);
         var cached = await RunAsync([.. args, "--python", Path.Combine(_folder.FullName, "no-python")]);
 
-        Assert.Contains(text, first.Output + first.Error, StringComparison.Ordinal);
+        Assert.Contains(text.Replace("CONF", args[^1], StringComparison.Ordinal), first.Output + first.Error, StringComparison.Ordinal);
         Assert.Equal(code, first.ExitCode);
         Assert.Equal((code, first.Output, first.Error), (cached.ExitCode, cached.Output, cached.Error));
     }
