@@ -226,22 +226,29 @@ public sealed class DevDirectory(string path)
         }
     }
 
+    /// <summary>Debian's Ceph 16.2 aborts at a non-ASCII character outside quotes. # and ; start a comment even inside them.</summary>
+    private static string Quote(string value)
+    {
+        var escaped = string.Concat(value.Select(static letter => letter is '#' or ';' or '"' or '\\' ? $"\\{letter}" : $"{letter}"));
+        return escaped == value && Ascii.IsValid(value) ? value : $"\"{escaped}\"";
+    }
+
     private string ConfText(Guid fsid, int firstPort, int count) => string.Create(CultureInfo.InvariantCulture, $"""
         [global]
         fsid = {fsid}
         mon_host = {string.Join(' ', Enumerable.Range(firstPort, count).Select(static port => $"v2:127.0.0.1:{port}"))}
-        keyring = {AdminKeyring}
+        keyring = {Quote(AdminKeyring)}
         auth_cluster_required = cephx
         auth_service_required = cephx
         auth_client_required = cephx
         public_addr = 127.0.0.1
-        admin_socket = {path}/$name.asok
+        admin_socket = {Quote($"{path}/$name.asok")}
         [mgr]
-        keyring = {path}/$name/keyring
+        keyring = {Quote($"{path}/$name/keyring")}
         [osd]
-        keyring = {path}/$name/keyring
+        keyring = {Quote($"{path}/$name/keyring")}
         [mds]
-        keyring = {path}/$name/keyring
+        keyring = {Quote($"{path}/$name/keyring")}
 
         """);
 }

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
@@ -73,13 +74,14 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         limit.CancelAfter(_options.ConnectTime);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), limit.Token);
+            using var address = new SocketPath(path);
+            await socket.ConnectAsync(address.ToEndPoint(), limit.Token);
             return socket;
         }
         catch (ArgumentException error)
         {
             socket.Dispose();
-            throw new IOException($"the path {path} is too long for a socket; Linux allows {AdminSocketPath.MaximumBytes} bytes", error);
+            throw new IOException($"the path {path} is too long for a socket; Linux allows {SocketPath.MaximumBytes} bytes", error);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

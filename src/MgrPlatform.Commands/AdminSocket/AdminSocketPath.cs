@@ -1,27 +1,26 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using MgrPlatform.Linux;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
 /// <summary>Creates a listening socket that only its owner can connect to, from the first moment on.</summary>
 internal static class AdminSocketPath
 {
-    /// <summary>The longest socket path that Linux allows.</summary>
-    internal const int MaximumBytes = 107;
-
     /// <exception cref="IOException">The path is too long, another daemon listens there, or it exists and is not a socket.</exception>
     internal static Socket Listen(string path, int backlog)
     {
         var full = Path.GetFullPath(path);
         var bytes = Encoding.UTF8.GetByteCount(full);
-        if (bytes > MaximumBytes)
+        using var address = new SocketPath(full);
+        if (!address.Fits)
         {
             throw new IOException(
-                $"the admin socket's path {full} is {bytes} bytes long and Linux allows {MaximumBytes}; choose a shorter path");
+                $"the admin socket's path {full} is {bytes} bytes long and Linux allows {SocketPath.MaximumBytes}; choose a shorter path");
         }
 
-        RefuseIfTaken(full);
+        RefuseIfTaken(full, address);
 
         // Bind the socket in a private directory, restrict its mode, and only then move it into place. Other users can thus never
         // connect.
@@ -30,8 +29,10 @@ internal static class AdminSocketPath
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            var inside = Path.Combine(folder, "s");
-            socket.Bind(new UnixDomainSocketEndPoint(inside));
+            // .NET deletes the bound path when the socket closes. The name is random, because its directory may be another by then.
+            var inside = Path.Combine(folder, Path.GetRandomFileName());
+            using var bound = new SocketPath(inside);
+            socket.Bind(bound.ToEndPoint());
             File.SetUnixFileMode(inside, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             socket.Listen(backlog);
             File.Move(inside, full, overwrite: true); // Atomically replaces a stale socket.
@@ -48,7 +49,7 @@ internal static class AdminSocketPath
         }
     }
 
-    private static void RefuseIfTaken(string path)
+    private static void RefuseIfTaken(string path, SocketPath address)
     {
         if (!File.Exists(path) && !Directory.Exists(path))
         {
@@ -58,7 +59,7 @@ internal static class AdminSocketPath
         using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
         try
         {
-            probe.Connect(new UnixDomainSocketEndPoint(path));
+            probe.Connect(address.ToEndPoint());
         }
         catch (SocketException error) when (error.SocketErrorCode == SocketError.ConnectionRefused && !IsRegularFile(path))
         {
