@@ -42,6 +42,10 @@ export function consequenceOf(prefix: string, values: Values, help = ''): { text
   if (prefix === 'module mode') {
     return { text: consequenceOfMode(values), destroys: false };
   }
+  if (prefix === 'mgr module disable' && values.module === 'rest') {
+    const text = "This console and the REST API will stop. To start them again, run 'ceph mgr module enable rest' in a shell.";
+    return { text, destroys: false };
+  }
   const quoted = (value: Values[string]) => `“${[value].flat().join(', ')}”`;
   const known = [...LOSSES, ...CHANGES].find(([words]) => words.test(prefix));
   if (known) {

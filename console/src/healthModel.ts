@@ -26,6 +26,10 @@ function rankOf([code, check]: [string, Check]): number {
   return check.severity === 'HEALTH_ERR' ? 1 : 2;
 }
 
+/** A direction override in a summary would also reverse the text that the console shows after it. */
+const withoutOverrides = ([code, check]: [string, Check]): [string, Check] => (
+  [code, { ...check, summary: { message: check.summary.message.replace(/[\u202a-\u202e\u2066-\u2069]/g, '\ufffd') } }]);
+
 /** Blocked I/O comes first, then errors, warnings and muted checks. */
 export const sortedChecks = (checks: Record<string, Check>): [string, Check][] => (
-  Object.entries(checks).sort((one, other) => rankOf(one) - rankOf(other)));
+  Object.entries(checks).map(withoutOverrides).sort((one, other) => rankOf(one) - rankOf(other)));

@@ -26,6 +26,7 @@ after(() => Promise.all([browser?.close(), dev?.stop()]));
 test('only the key that was printed lets in, and a reload keeps it', async () => {
   await logIn(page, 'console:wrong');
   await see(page, 'This key is not valid.');
+  await checkLayout(page, 'login');
   await logIn(page, ` ${dev.key} `);
   await see(page, '21 of 24 up');
   await page.reload();
@@ -198,6 +199,25 @@ test('a deletion names the loss, Enter is no yes, and the override runs it', asy
   await runButton().click();
   await see(page.getByRole('status'), "pool 'rbd'");
   assert.doesNotMatch(await dev.ceph('osd', 'pool', 'ls'), /^rbd$/m);
+});
+
+test('a command that needs a shell cannot be run, and disabling rest warns that the console stops', async () => {
+  await go(page, 'commands/module+install');
+  await see(page, 'Run it with the ceph CLI');
+  await see(page, 'The checksum that the package must have');
+  assert.ok(await page.getByRole('button', { name: 'Run', exact: true }).isDisabled());
+  await fillCommand(page, 'mgr module disable', { module: 'rest' });
+  await see(dialog(), 'This console and the REST API will stop');
+  await page.keyboard.press('Escape');
+});
+
+test('a health summary cannot reverse the text after it', async () => {
+  await page.route('**/api/v2/cluster/status', async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: (await response.text()).replaceAll('Degraded data', '\u202eDegraded data') });
+  });
+  await see(health(), '\ufffdDegraded data');
+  await page.unrouteAll({ behavior: 'wait' });
 });
 
 test('what users write stays text, in the page and in the line for the shell', async () => {

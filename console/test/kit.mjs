@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
 const MGRP = resolve(process.env.MGRP ?? join(import.meta.dirname, '../../artifacts/bin/MgrPlatform.Cli/debug/mgrp'));
@@ -282,7 +283,16 @@ async function lastingOverflow(page) {
   return overflow;
 }
 
-/** Runs a check at both widths, and asserts that nothing overflows. SCREENSHOTS names a directory for pictures. */
+/** Asserts that axe-core finds no accessibility problem of any impact. */
+async function checkAccessibility(page, name) {
+  // The console's content security policy forbids an inline script element.
+  if (!await page.evaluate(() => 'axe' in globalThis)) await page.evaluate(axe.source);
+  const { violations } = await page.evaluate(() => globalThis.axe.run({ preload: false, resultTypes: ['violations'] }));
+  const problems = violations.map(({ id, impact, nodes: [node] }) => `${id} (${impact}): ${node.html} ${node.failureSummary}`);
+  assert.deepEqual({ name, problems }, { name, problems: [] });
+}
+
+/** Runs a check at both widths, and asserts that the page fits and is accessible. SCREENSHOTS names a directory for pictures. */
 export async function checkLayout(page, name, check) {
   try {
     for (const size of [DESKTOP, PHONE]) {
@@ -290,6 +300,7 @@ export async function checkLayout(page, name, check) {
       await check?.(size === PHONE);
       if (process.env.SCREENSHOTS) await shoot(page, join(process.env.SCREENSHOTS, `${name}-${size.width}.png`));
       assert.deepEqual({ name, size, overflow: await lastingOverflow(page) }, { name, size, overflow: [] });
+      if (size === DESKTOP || process.env.MGRP_TESTS === 'full') await checkAccessibility(page, `${name}-${size.width}`);
     }
   } finally {
     await page.setViewportSize(DESKTOP);

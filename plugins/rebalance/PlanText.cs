@@ -5,10 +5,11 @@ namespace MgrPlatform.Plugins.Rebalance;
 /// <summary>Formats a plan for a terminal.</summary>
 internal static class PlanText
 {
-    private static readonly string[] Header = ["CLASS", "OSDS", "FULLEST OSD", "USABLE NOW", "AFTERWARDS", "AT BEST", "GAIN", "POOLS"];
+    private static readonly string[] Header = ["CLASS", "OSDS", "FULLEST OSD", "USABLE NOW", "AFTERWARDS", "AT BEST", "GAIN"];
 
     public static string Format(PlanReport report) => TextLayout.Paragraphs(
         TextLayout.Table(Header, report.Space.Select(Row)),
+        string.Join('\n', report.Space.Select(static space => $"Pools on {space.DeviceClasses}: {Wording.List(space.Pools)}")),
         Summary(report),
         Backfill(report.Summary),
         PoolSpace.Table(report.Pools),
@@ -42,7 +43,6 @@ internal static class PlanText
         Usable(space.After),
         Usable(space.Best),
         Wording.Percent(((double?)space.After?.UsableBytes / space.Now?.UsableBytes) - 1),
-        Wording.List(space.Pools),
     ];
 
     private static string Usable(SpaceLevel? level) => ByteSize.Format(level?.UsableBytes);

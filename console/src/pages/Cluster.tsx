@@ -17,7 +17,9 @@ const moodOf = (state: string): Mood => (state.includes('clean') ? 'good' : stat
 
 function Tile({ title, figure, isShort, children }: { title: string; figure: string; isShort?: boolean; children: ComponentChildren }) {
   return (
-    <section class="card tile"><h3>{title}</h3><b class={isShort ? 'warn' : ''}>{figure}</b><div class="faint">{children}</div></section>
+    <section class="card tile">
+      <h2 class="minor">{title}</h2><b class={isShort ? 'warn' : ''}>{figure}</b><div class="faint">{children}</div>
+    </section>
   );
 }
 

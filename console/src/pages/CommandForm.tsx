@@ -105,7 +105,7 @@ export function lineOf(command: Command, values: Values): string {
 
 function obstacleOf(command: Command, values: Values, isReadOnly: boolean): string {
   if (command.shell_only) {
-    return 'This command gives access to cephx keys or stored secrets. Run it with the ceph CLI.';
+    return 'This command needs rights that the console does not have, such as to read keys or install code. Run it with the ceph CLI.';
   }
   if (isReadOnly && command.needs_full_key) {
     return 'This command requires a full API key.';

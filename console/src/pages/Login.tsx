@@ -15,14 +15,16 @@ export function Login({ onEnter }: { onEnter: (session: Session) => void }) {
     get<Session>('session').then(onEnter, (error) => setProblem(sentence(error)));
   }
   return (
-    <form class="card login" onSubmit={submit}>
-      <h1 class="brand"><img src="icon.svg" alt="" />MgrPlatform</h1>
-      <label>Key<input name="key" type="password" placeholder="NAME:KEY" autocomplete="current-password" autofocus required /></label>
-      <Problem text={problem} />
-      <button class="main">Log in</button>
-      <p class="faint">
-        <code>mgrp dev</code> prints a key at startup. To create one, run <code>ceph auth_key_create NAME</code>.
-      </p>
-    </form>
+    <main class="entrance">
+      <form class="card login" onSubmit={submit}>
+        <h1 class="brand"><img src="icon.svg" alt="" />MgrPlatform</h1>
+        <label>Key<input name="key" type="password" placeholder="NAME:KEY" autocomplete="current-password" autofocus required /></label>
+        <Problem text={problem} />
+        <button class="main">Log in</button>
+        <p class="faint">
+          <code>mgrp dev</code> prints a key at startup. To create one, run <code>ceph auth_key_create NAME</code>.
+        </p>
+      </form>
+    </main>
   );
 }

@@ -67,7 +67,7 @@ export function Module({ name }: { name: string }) {
       <div class="tiles five">
         {FIGURES.map(([figure, title, format, floor]) => (
           <section class="card tile">
-            <h3>{title}</h3><b>{format(valueOf(module, figure, history))}</b>
+            <h2 class="minor">{title}</h2><b>{format(valueOf(module, figure, history))}</b>
             <Spark time={history?.time} values={history?.series[figure]} range={range} floor={floor} format={format} />
           </section>
         ))}

@@ -98,7 +98,9 @@ export function Osds() {
       <div class="card" ref={box}>
         {lines.length === 0 && <p class="faint">{hosts ? 'No matching OSDs.' : 'Loading…'}</p>}
         <LongList label="OSDs by rack and host" items={lines} rowHeight={36} row={({ title, osds }, index) => (
-          osds ? <div key={index} class="host"><span title={title}>{title}</span>{osds.map(cell)}</div> : <h3 key={index}>{title}</h3>
+          osds
+            ? <div key={index} class="host"><span title={title}>{title}</span>{osds.map(cell)}</div>
+            : <h2 key={index} class="minor">{title}</h2>
         )} />
       </div>
     </div>

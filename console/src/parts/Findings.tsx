@@ -43,6 +43,9 @@ export function WrappedTable({ label, table }: ViewProps) {
     const isShort = rows.every((row) => String(row[index]).length <= SHORT_TEXT);
     return isNumeric(column) ? 'short right' : `${isShort ? 'short' : ''} ${column.key === 'command' ? 'command' : ''}`;
   });
+  const heads = columns.map((column) => (
+    <th class={isNumeric(column) ? 'right' : ''}>{titleOf(column).trim() || <span class="unseen">{column.key}</span>}</th>
+  ));
   function cell(row: Cell[], index: number) {
     const column = columns[index];
     const text = <CellText cell={row[index]} column={column} />;
@@ -52,7 +55,7 @@ export function WrappedTable({ label, table }: ViewProps) {
   return (
     <>
       <table aria-label={label} class={columns.length > PHONE_COLUMNS ? 'wrapped blocks' : 'wrapped'}>
-        <thead><tr>{columns.map((column) => <th class={isNumeric(column) ? 'right' : ''}>{titleOf(column)}</th>)}</tr></thead>
+        <thead><tr>{heads}</tr></thead>
         <tbody class="rows">{rows.map((row) => <tr>{columns.map((_column, index) => cell(row, index))}</tr>)}</tbody>
       </table>
       {more}

@@ -7,6 +7,8 @@ import type { Cell, Column, Table } from '../outputModel';
 import { DownMark } from './Health';
 import { LongList } from './LongList';
 
+const ACTIONS_HEAD = <span class="unseen">Actions</span>;
+
 export interface ViewProps { label: string; table: Table; buttons?: (row: Cell[]) => ComponentChildren }
 
 const FORMATS: Record<string, Format | undefined> = {
@@ -99,7 +101,7 @@ export function HintedTable({ label, table: { columns, rows }, buttons }: ViewPr
   ));
   return (
     <div style={{ '--columns': [...widths, buttons ? 'minmax(max-content, 1fr)' : ''].join(' ') }}>
-      <LongList label={label} heads={buttons ? [...heads, ''] : heads} items={sorted} rowHeight={34} row={(row, index) => (
+      <LongList label={label} heads={buttons ? [...heads, ACTIONS_HEAD] : heads} items={sorted} rowHeight={34} row={(row, index) => (
         <div key={index} class="row" role="row">
           {columns.map((column, at) => (
             <span role="cell" class={alignment(column)} title={String(row[at] ?? '')}><CellText cell={row[at]} column={column} /></span>

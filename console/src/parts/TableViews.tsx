@@ -37,7 +37,7 @@ function Tile({ cell, column }: { cell: Cell; column: Column }) {
   const limit = reachedBy(cell, column.limits);
   return (
     <div class={limit ? `card tile reached ${LEVEL_MOODS[limit.level]}` : 'card tile'}>
-      <h3>{titleOf(column)}</h3>
+      <h2 class="minor">{titleOf(column)}</h2>
       <b class={isNumeric(column) ? '' : 'prose'}><CellText cell={cell} column={column} /></b>
       {limit && limit.name !== limit.level && <small class="faint">{limit.name} is {textOf(limit.value, column)}</small>}
     </div>

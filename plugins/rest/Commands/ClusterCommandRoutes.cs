@@ -55,7 +55,7 @@ internal static class ClusterCommandRoutes
     {
         var described = CommandRoutes.ToJson(command);
         described.Remove("path");
-        described["shell_only"] = command.ReachesKeys;
+        described["shell_only"] = command.ReachesKeys || command.IsAdminOnly;
         return described;
     }
 }

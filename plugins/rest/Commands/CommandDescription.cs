@@ -22,6 +22,9 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
     /// </summary>
     public bool ReachesKeys => Service is "auth" or "config-key" || Prefix is "osd new" or "fs authorize";
 
+    /// <summary>The manager refuses it from this module, because it needs <c>allow *</c>.</summary>
+    public bool IsAdminOnly { get; private init; }
+
     /// <summary>It belongs to a module with a manifest. Only the manager reports this, not the monitors.</summary>
     public bool HasManifest { get; private init; }
 
@@ -59,6 +62,7 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
             IsForManager = (flags & 8) != 0,
             Tag = description.TryGetProperty(TagMember, out var tag) ? tag.GetString() : null,
             Service = description.TryGetProperty("module", out var service) ? service.GetString() : null,
+            IsAdminOnly = description.TryGetProperty("admin_only", out var admin) && admin.ValueKind == JsonValueKind.True,
             HasManifest = description.TryGetProperty("manifest", out var manifest) && manifest.ValueKind == JsonValueKind.True,
         };
     }

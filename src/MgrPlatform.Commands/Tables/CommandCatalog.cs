@@ -64,7 +64,27 @@ public sealed class CommandCatalog
             rows.Add(words, Cell(marks).Split(',', StringSplitOptions.RemoveEmptyEntries).Aggregate(row, Marked));
         }
 
+        AddArgumentHelp(rows);
         return rows;
+    }
+
+    private void AddArgumentHelp(OrderedDictionary<string, CommandDeclaration> rows)
+    {
+        var file = $"{_name}-arguments.tsv";
+        using var reader = new StreamReader(typeof(CommandCatalog).Assembly.GetManifestResourceStream(file) ?? Stream.Null);
+        reader.ReadLine(); // Skip the header row.
+        while (reader.ReadLine() is { } line)
+        {
+            if (line.Split('\t') is not [var commands, var argument, var help])
+            {
+                throw new FormatException($"Tables/{file}: '{line}' does not have three cells");
+            }
+
+            foreach (var words in commands.Split(','))
+            {
+                rows[words] = rows[words] with { ArgumentHelp = rows[words].ArgumentHelp.Add(new ArgumentHelp(argument, help, "")) };
+            }
+        }
     }
 
     private static string Cell(string text) => text == "-" ? "" : text;

@@ -22,6 +22,11 @@ internal sealed class ModuleCommands(
     HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands,
     SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages) : IHostFeature
 {
+    private static readonly string[] Columns =
+        ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "VERSION", "LAST ERROR"];
+
+    private static readonly string[] OptionalColumns = ["SINCE", "P99", "PID", "CALLS", "CPU", "DENIED", "LANGUAGE"];
+
     public void Register(FeatureRegistry registry)
     {
         registry.AddCommand("module ls", ListModules);
@@ -30,7 +35,7 @@ internal sealed class ModuleCommands(
             : Info(modules.NamedBy(request), request.Format));
         registry.AddCommand("module logs", request => Logs(modules.NamedBy(request), request));
         registry.AddCommands("module reload", (request, token) => ReloadAsync(modules.NamedBy(request).Name, token));
-        registry.AddCommand(CommandDescriptions.Prefix, _ => DescribeForModules());
+        registry.AddCommand(CommandDescriptions.Prefix, request => DescribeForModules(request.Caller));
     }
 
     private CommandResult ListModules(CommandRequest request)
@@ -38,14 +43,14 @@ internal sealed class ModuleCommands(
         var statuses = modules.All.Select(static agent => agent.Status()).ToList();
         return CommandOutput.WantsJson(request)
             ? CommandOutput.Json(new JsonArray([.. statuses.Select(Describe)]), request.Format)
-            : CommandResult.Success(Table(statuses));
+            : CommandOutput.FittedTable(request, [Columns, .. statuses.Select(Row)], OptionalColumns);
     }
 
     /// <summary>
     /// Every command that a module can send to the manager. Beyond Ceph's fields, <c>manifest</c> is true for the commands of a module
     /// that has a manifest. Ceph's own modules have none, and declare as <c>r</c> some commands that make changes or print secrets.
     /// </summary>
-    private CommandResult DescribeForModules()
+    private CommandResult DescribeForModules(CommandCaller caller)
     {
         var table = CommandCatalog.Manager.Table.Or(commands.Table);
         var described = CommandDescriptions.ToJson(table);
@@ -56,6 +61,12 @@ internal sealed class ModuleCommands(
             fields["manifest"] = hasManifest;
             fields["secret_args"] = new JsonArray([.. entry.Declaration.SecretNames.Select(static name => (JsonNode)name)]);
             fields[DeclarationTag.Member] = DeclarationTag.Of(entry, hasManifest);
+            var permission = new CommandPermission(
+                entry.Module, entry.Prefix, ImmutableDictionary<string, string>.Empty, CommandPermission.Everything);
+            if (entry.Declaration.Traits.HasFlag(CommandTraits.Admin) && !caller.IsAllowed(permission))
+            {
+                fields["admin_only"] = true;
+            }
         }
 
         return CommandResult.Success(described.ToJsonString());
@@ -170,11 +181,6 @@ internal sealed class ModuleCommands(
     };
 
     private static string Word(ModuleState state) => state.ToString().ToLowerInvariant();
-
-    private string Table(List<ModuleStatus> statuses) => CommandOutput.Table([
-        ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "VERSION", "LAST ERROR"],
-        .. statuses.Select(Row),
-    ]);
 
     private string[] Row(ModuleStatus status) =>
     [

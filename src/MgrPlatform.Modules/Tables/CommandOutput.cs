@@ -8,6 +8,8 @@ namespace MgrPlatform.Modules.Tables;
 /// <summary>The output of the host's own commands.</summary>
 internal static class CommandOutput
 {
+    private const int MinWrappedWidth = 24;
+
     /// <summary>A table, or a list of objects when a format is requested.</summary>
     public static CommandResult Rows(CommandRequest request, string[] columns, IEnumerable<string[]> rows) => WantsJson(request)
         ? Json(
@@ -27,6 +29,32 @@ internal static class CommandOutput
     /// <summary>As in Ceph, only the compact format <c>json</c> has no final newline.</summary>
     public static CommandResult Json(Action<Utf8JsonWriter> write, string format) =>
         new(0, JsonBytes.Write(write, isPretty: format == "json-pretty", endsLine: format != "json"), "");
+
+    /// <summary>A table whose last column is free text. For a terminal, that text is wrapped.</summary>
+    /// <param name="optional">The titles of the columns that are left out, in this order, while the terminal is too narrow.</param>
+    public static CommandResult FittedTable(CommandRequest request, List<string[]> rows, IEnumerable<string> optional)
+    {
+        if (ClientTerminal.Of(request.Command) is not { } terminal)
+        {
+            return CommandResult.Success(Table(rows));
+        }
+
+        var shown = Enumerable.Range(0, rows[0].Length - 1).ToList();
+        int Room() => terminal.Columns - shown.Sum(column => rows.Max(row => row[column].Length) + 2);
+        var needed = Math.Min(MinWrappedWidth, rows.Max(static row => row[^1].Length));
+        var note = "";
+        foreach (var title in optional.TakeWhile(_ => Room() < needed))
+        {
+            shown.Remove(Array.IndexOf(rows[0], title));
+            note = "Some columns do not fit. A wider terminal or '-f yaml' shows them.";
+        }
+
+        var width = Math.Max(needed, Room());
+        IEnumerable<string[]> Wrap(string[] row) => WordWrap.Lines("", row[^1], indent: 0, width)
+            .DefaultIfEmpty("")
+            .Select((text, line) => shown.Select(column => line == 0 ? row[column] : "").Append(text).ToArray());
+        return CommandResult.Success(Table([.. rows.SelectMany(Wrap)]), note);
+    }
 
     public static string Table(List<string[]> rows)
     {
