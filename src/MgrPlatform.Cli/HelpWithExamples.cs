@@ -11,11 +11,17 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
     {
         ["mgrp"] =
         [
+            "mgrp dev --demo        (a cluster to try the other commands on)",
             "mgrp checkup", "mgrp preview osd out 3", "mgrp rebalance plan --from prod.snapshot", "mgrp ceph module ls",
             "mgrp module new hello --lang python",
         ],
         ["module"] = ["mgrp module new hello --lang python", "mgrp ceph module --help        (to install and manage a cluster's modules)"],
-        ["dev"] = ["mgrp dev", "mgrp dev --mons 3 --osds 12 --plugin-path ~/my-plugins", "mgrp ceph -s        (in another terminal)"],
+        ["dev"] =
+        [
+            "mgrp dev --demo",
+            "mgrp ceph -s        (in another terminal)",
+            "mgrp dev --dir lab --mons 3 --osds 12 --plugin-path ~/my-plugins",
+        ],
         ["module new"] = ["mgrp module new hello --lang python", "mgrp module new tape_robot --lang dotnet --dir ~/my-plugins"],
         ["module check"] = ["mgrp module check ~/my-plugins/hello"],
         ["module test-cluster"] = ["mgrp module test-cluster hello --osds 24 --pgs 256        (the SDKs' Cluster class runs this)"],
@@ -39,16 +45,16 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ],
         ["guard"] =
         [
-            "mgrp guard reboot node-3 -- ssh node-3 reboot",
+            "mgrp guard reboot node-003 -- ssh node-003 reboot",
             "mgrp guard stop osd.3 -- systemctl stop ceph-osd@3",
             "ceph osd out 3 && mgrp guard remove osd.3 --timeout 12h",
         ],
         ["sidecar"] = ["mgrp sidecar --dir ~/sidecar --id mgrp", "mgrp ceph --dir ~/sidecar module install -i hello-0.1.0.mgrp"],
         ["snapshot"] =
         [
-            "mgrp snapshot -c /etc/ceph/ceph.conf -o prod.snapshot",
+            "mgrp snapshot -o prod.snapshot",
             "mgrp snapshot -c /etc/ceph/ceph.conf --id snapshot --anonymize -o report.snapshot",
-            "mgrp dev --from prod.snapshot",
+            "mgrp dev --dir replica --from prod.snapshot",
         ],
         ["mon mkfs"] = ["mgrp mon mkfs --id a --data /var/lib/ceph/mon/ceph-a --mon a=10.0.0.1:3300 --keyring /etc/ceph/keyring"],
         ["mon run"] = ["mgrp mon run --id a --data /var/lib/ceph/mon/ceph-a"],

@@ -21,8 +21,7 @@ public sealed class DevSeed(DevAdmin admin)
             {
                 foreach (var module in modules)
                 {
-                    // Forced, because no manager has reported its modules yet.
-                    await admin.AskAsync($$"""{"prefix":"mgr module enable","module":"{{module}}","force":true}""", cancellationToken);
+                    await EnableAsync(module, cancellationToken);
                 }
             },
             cancellationToken);
@@ -34,6 +33,10 @@ public sealed class DevSeed(DevAdmin admin)
                 """{"prefix":"config set","who":"mgr","name":"mgr/rest/find_port","value":"true","force":true}""", cancellationToken),
             cancellationToken);
     }
+
+    /// <summary>Enables one more module, unless an earlier start has done so.</summary>
+    public Task SeedModuleAsync(string module, CancellationToken cancellationToken) =>
+        OnceAsync($"mgrp/dev/modules/{module}", () => EnableAsync(module, cancellationToken), cancellationToken);
 
     /// <summary>Creates the recorded pools and their file system, which need OSDs. Returns whether they were created now.</summary>
     /// <exception cref="CommandLineException">The monitors refuse something.</exception>
@@ -63,6 +66,10 @@ public sealed class DevSeed(DevAdmin admin)
                 $$"""{"prefix":"fs new","fs_name":"{{Filesystem}}","metadata":"fsmeta","data":"fsdata","force":true}""", cancellationToken);
         },
         cancellationToken);
+
+    // Forced, because no manager has reported the module yet.
+    private Task<string> EnableAsync(string module, CancellationToken cancellationToken) =>
+        admin.AskAsync($$"""{"prefix":"mgr module enable","module":"{{module}}","force":true}""", cancellationToken);
 
     /// <summary>Runs a step unless it has completed before. Returns whether it ran now.</summary>
     private async Task<bool> OnceAsync(string marker, Func<Task> plant, CancellationToken cancellationToken)

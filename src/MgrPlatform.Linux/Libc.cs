@@ -17,6 +17,12 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "clock_gettime")]
     public static partial int GetClockTime(int clock, out TimeSpec time);
 
+    [LibraryImport(Library, EntryPoint = "getpgrp")]
+    public static partial int GetProcessGroup();
+
+    [LibraryImport(Library, EntryPoint = "tcgetpgrp")]
+    public static partial int GetTerminalGroup(int descriptor);
+
     [LibraryImport(Library, EntryPoint = "res_search", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int SearchDns(string name, int @class, int type, Span<byte> reply, int length);
 

@@ -1,7 +1,7 @@
 namespace MgrPlatform.CephTool.Replies;
 
 /// <summary>The terminal's size, for help and for polling commands. A pipe counts as 80 columns wide and infinitely long.</summary>
-internal static class TerminalSize
+public static class TerminalSize
 {
     private const int DefaultColumns = 80;
 

@@ -12,6 +12,10 @@ internal static class DevCommand
 
     public static Command Create()
     {
+        var demo = new Option<bool>("--demo")
+        {
+            Description = "Start eight hosts with CephFS, the bundled advisers and an editable module in each language",
+        };
         var directory = new Option<string>("--dir")
         {
             Description = "Directory for the cluster's configuration, keys, logs and state",
@@ -34,7 +38,7 @@ internal static class DevCommand
         var options = new RunOptions();
         var command = new Command("dev", "Run a local dev cluster in the foreground, with simulated OSDs")
         {
-            directory, monitors, managers, pluginPaths,
+            demo, directory, monitors, managers, pluginPaths,
         };
         var storage = new StorageOptions();
         storage.AddTo(command);
@@ -54,16 +58,19 @@ internal static class DevCommand
             {
                 IsHeld = options.IsHeld(parsed),
             };
-            return RunAsync(storage.Apply(parsed, cluster), cancellationToken);
+            return RunAsync(storage.Apply(parsed, cluster), parsed.GetValue(demo), cancellationToken);
         });
         return command;
     }
 
-    private static Task<int> RunAsync(DevOptions options, CancellationToken cancellationToken)
+    private static Task<int> RunAsync(DevOptions options, bool isDemo, CancellationToken cancellationToken)
     {
         Require("--mons", options.Monitors, 1, MaxMonitors);
         Require("--mgrs", options.Managers, 1, LocalCluster.MaxManagers);
-        return new DevSession(options, new DevTerminal(TimeProvider.System)).RunAsync(cancellationToken);
+        var terminal = new DevTerminal(TimeProvider.System);
+        var demo = new DemoCluster(options.Directory, terminal);
+        var session = isDemo || demo.Exists ? new DevSession(demo.Apply(options), terminal, demo) : new DevSession(options, terminal);
+        return session.RunAsync(cancellationToken);
     }
 
     private static void Require(string option, int? value, int min, int max)

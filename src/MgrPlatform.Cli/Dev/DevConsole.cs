@@ -9,7 +9,8 @@ namespace MgrPlatform.Cli.Dev;
 /// </summary>
 internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 {
-    private static readonly string[] Overridable =
+    /// <summary>The built-in commands that a module's command of the same name replaces.</summary>
+    public static readonly string[] Overridable =
         ["failover", "latency", "hold", "play", "document", "counter", "fill", "backfill", "deletion"];
 
     /// <summary>The module under development. Its commands take precedence over the prompt's built-in commands.</summary>
@@ -26,23 +27,38 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         }
     }
 
-    /// <summary>Runs until it is cancelled, even if the input ends first.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => RunAsync(terminal, RunPromptCommandAsync, cancellationToken);
+    /// <summary>Runs until it is cancelled or reads <c>exit</c>, even if the input ends first.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        RunAsync(terminal, new PromptCompletion(cluster).CandidatesAsync, RunPromptCommandAsync, cancellationToken);
 
-    /// <summary>Passes the arguments of each line to <paramref name="run"/>, until it is cancelled.</summary>
+    /// <summary>Passes the arguments of each line to <paramref name="run"/>, until it is cancelled or reads <c>exit</c>.</summary>
     public static async Task RunAsync(
-        DevTerminal terminal, Func<string[], CancellationToken, Task> run, CancellationToken cancellationToken)
+        DevTerminal terminal,
+        Func<string[], CancellationToken, Task<IEnumerable<string>>> complete,
+        Func<string[], CancellationToken, Task> run,
+        CancellationToken cancellationToken)
     {
-        await Task.Run(() => ReadAsync(terminal, run, cancellationToken), CancellationToken.None).WaitAsync(cancellationToken);
-        await Task.Delay(Timeout.Infinite, cancellationToken);
+        var reader = new PromptReader(terminal, complete);
+        try
+        {
+            await Task.Run(() => ReadAsync(terminal, reader, run, cancellationToken), CancellationToken.None).WaitAsync(cancellationToken);
+        }
+        finally
+        {
+            terminal.HideInput();
+        }
     }
 
-    /// <summary>Returns only at the end of the input, because a read from a terminal cannot be cancelled.</summary>
     private static async Task ReadAsync(
-        DevTerminal terminal, Func<string[], CancellationToken, Task> run, CancellationToken cancellationToken)
+        DevTerminal terminal, PromptReader reader, Func<string[], CancellationToken, Task> run, CancellationToken cancellationToken)
     {
-        while (!cancellationToken.IsCancellationRequested && await Console.In.ReadLineAsync(CancellationToken.None) is { } line)
+        while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
+            if (line.Trim() is PromptReader.Exit or "quit")
+            {
+                return;
+            }
+
             try
             {
                 if (TypedLine.Words(line) is [_, ..] words)
@@ -56,9 +72,11 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             }
             catch (OperationCanceledException)
             {
-                return; // The user pressed Ctrl-C.
+                break; // The user pressed Ctrl-C.
             }
         }
+
+        await Task.Delay(Timeout.Infinite, cancellationToken);
     }
 
     private async Task RunPromptCommandAsync(string[] words, CancellationToken cancellationToken)

@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Dev;
 internal sealed class DevPrompt(LocalCluster cluster)
 {
     private const string Help =
-        "Type any cluster command here, or one of these. Ctrl-C stops the cluster.\n"
+        "Type a cluster command, or one of these. 'exit' or Ctrl-C stops the cluster.\n"
         + "  stop osd.2, start osd.2       stop or start a daemon (also mgr.y, mon.a ...)\n"
         + "  stop host NAME                stop or start the daemons of a host (also rack ...)\n"
         + "  failover                      make a standby manager active\n"

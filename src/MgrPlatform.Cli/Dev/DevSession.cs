@@ -10,9 +10,9 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.Dev;
 
 /// <summary>
-/// Runs one dev cluster until Ctrl-C. Its daemons run in this process and log to files, and their events are printed on the terminal.
+/// Runs one dev cluster until it is stopped. Its daemons run in this process and log to files, and their events are printed.
 /// </summary>
-internal sealed class DevSession(DevOptions options, DevTerminal terminal)
+internal sealed class DevSession(DevOptions options, DevTerminal terminal, DemoCluster? demo = null)
 {
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
@@ -30,14 +30,17 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             terminal.Print(
                 $"{(isKept ? "Resuming the cluster in" : "Creating a cluster in")} {files.Shown(Environment.CurrentDirectory)}");
             DevConsole.Introduce(cluster, terminal);
+            demo?.Prepare();
             await cluster.StartMonitorsAsync(cancellationToken);
             terminal.Print($"{cluster.Monitors.Summary}: in quorum after {Seconds}{(isKept ? ", with the existing stores" : "")}");
             await cluster.StartStorageAsync(cancellationToken);
+            await (demo?.EnableModulesAsync(cluster.Admin, cancellationToken) ?? Task.CompletedTask);
             await StartManagersAsync(cluster, cancellationToken);
             await ReportStorageAsync(cluster, cancellationToken);
             await DevRest.ReportAsync(cluster, terminal, cancellationToken);
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
+            await (demo?.AddCSharpModuleAsync(cluster.Admin, cancellationToken) ?? Task.CompletedTask);
             profile?.Keep();
             isUp = true;
             ReportReady(files, cluster);
@@ -45,13 +48,14 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            terminal.Print(isUp ? "Stopped. Run the same command to resume this cluster." : "Stopped during startup.");
+            // Ctrl-C has the same result as 'exit'.
         }
         catch (Exception error) when (LocalCluster.Explain(error, options.Directory) is { } explained)
         {
             throw explained;
         }
 
+        terminal.Print(isUp ? "Stopped. Run the same command to resume this cluster." : "Stopped during startup.");
         return ExitCode.Success;
     }
 
@@ -96,15 +100,43 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 
     private void ReportReady(ClusterDirectory files, LocalCluster cluster)
     {
-        var directory = cluster.Directory;
         var modules = cluster.Managers.Modules;
-        var storage = cluster.Storage;
         var shown = files.Shown(Environment.CurrentDirectory);
         var where = shown == ClusterDirectory.DefaultName ? "" : $"--dir {ShellWords.Quote(shown)} ";
         terminal.Print("");
         terminal.Print($"The configuration, the admin key, the stores and the logs are in {shown}. In another terminal:");
         terminal.Print($"  mgrp ceph {where}-s");
-        if (storage.Names.Count > 0)
+        if (demo is null)
+        {
+            SuggestCommands(cluster, shown, where);
+        }
+
+        foreach (var module in modules.Where(module => module.State == ModuleState.Disabled && demo?.Owns(module.Name) != true
+            && options.PluginPaths.Any(path => module.Folder.StartsWith(path, StringComparison.Ordinal))))
+        {
+            terminal.Print($"  mgrp ceph {where}mgr module enable {module.Name}        (found, but not enabled yet)");
+        }
+
+        if (demo is null)
+        {
+            terminal.Print(DevPrompt.HelpFor(cluster));
+        }
+        else
+        {
+            terminal.Print("");
+            demo.PrintTour(shown);
+        }
+
+        var failed = modules.Count(static module => module.State is ModuleState.Failed or ModuleState.Backoff);
+        terminal.Print("");
+        terminal.Print(failed == 0
+            ? "READY"
+            : $"READY, but {failed} of the modules failed: see above, and 'mgrp ceph {where}module logs NAME'");
+    }
+
+    private void SuggestCommands(LocalCluster cluster, string shown, string where)
+    {
+        if (cluster.Storage.Names.Count > 0)
         {
             terminal.Print($"  mgrp ceph {where}fs status");
             terminal.Print($"  mgrp ceph {where}osd tree");
@@ -112,19 +144,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 
         terminal.Print($"  mgrp ceph {where}module ls");
         terminal.Print($"  mgrp ceph {where}mgr fail             (fail over to a standby)");
-        var conf = ShellWords.Quote(Path.Combine(shown, Path.GetFileName(directory.Conf)));
+        var conf = ShellWords.Quote(Path.Combine(shown, Path.GetFileName(cluster.Directory.Conf)));
         terminal.Print($"  ceph -c {conf} -s        (Ceph's CLI, if installed)");
-        foreach (var module in modules.Where(module => module.State == ModuleState.Disabled
-            && options.PluginPaths.Any(path => module.Folder.StartsWith(path, StringComparison.Ordinal))))
-        {
-            terminal.Print($"  mgrp ceph {where}mgr module enable {module.Name}        (found, but not enabled yet)");
-        }
-
-        terminal.Print(DevPrompt.HelpFor(cluster));
-        var failed = modules.Count(static module => module.State is ModuleState.Failed or ModuleState.Backoff);
-        terminal.Print("");
-        terminal.Print(failed == 0
-            ? "READY"
-            : $"READY, but {failed} of the modules failed: see above, and 'mgrp ceph {where}module logs NAME'");
     }
 }

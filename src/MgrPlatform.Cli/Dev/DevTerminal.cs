@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using Microsoft.Extensions.Logging;
 using Spectre.Console;
 
@@ -7,9 +8,14 @@ namespace MgrPlatform.Cli.Dev;
 /// <summary>The output of <c>mgrp dev</c> and <c>mgrp module dev</c>: one line per event, in color if that is enabled.</summary>
 internal sealed class DevTerminal
 {
+    private const string EraseRow = "\r\e[K";
+
     private readonly Lock _gate = new();
     private readonly IAnsiConsole _console;
     private readonly TimeProvider _time;
+
+    /// <summary>The output that draws the line being edited; empty if there is none.</summary>
+    private string _input = "";
 
     public DevTerminal(TimeProvider time)
     {
@@ -28,7 +34,28 @@ internal sealed class DevTerminal
     /// <summary>A user is at the terminal, so progress can be redrawn in place and commands can be typed.</summary>
     public bool IsInteractive { get; }
 
-    public IStartProgress CreateProgress() => IsInteractive ? new LiveStartProgress(_console, this) : new PlainStartProgress(this);
+    public IStartProgress CreateProgress() =>
+        IsInteractive && !JobControl.IsInBackground ? new LiveStartProgress(_console, this) : new PlainStartProgress(this);
+
+    /// <summary>Shows the line that is being edited, which must fit in one row. Other lines are then printed above it.</summary>
+    public void ShowInput(string beforeCursor, string afterCursor)
+    {
+        lock (_gate)
+        {
+            // Writing the first part again places the cursor, whatever the width of its characters.
+            _input = afterCursor.Length == 0 ? beforeCursor : $"{beforeCursor}{afterCursor}\r{beforeCursor}";
+            Console.Out.Write(EraseRow + _input);
+        }
+    }
+
+    public void HideInput()
+    {
+        lock (_gate)
+        {
+            EraseInput();
+            _input = "";
+        }
+    }
 
     public void Print(string line) => Write(line, Style.Plain);
 
@@ -52,6 +79,15 @@ internal sealed class DevTerminal
 
     private string Now() => _time.GetLocalNow().ToString("HH:mm:ss", System.Globalization.CultureInfo.InvariantCulture);
 
+    private void EraseInput()
+    {
+        // In the background, the row belongs to the shell.
+        if (_input.Length > 0 && !JobControl.IsInBackground)
+        {
+            Console.Out.Write(EraseRow);
+        }
+    }
+
     private void Write(string line, Style style)
     {
         line = ControlCharacters.ReplaceKeepingLines(line);
@@ -59,7 +95,9 @@ internal sealed class DevTerminal
         {
             if (IsInteractive)
             {
+                EraseInput();
                 _console.WriteLine(line, style);
+                Console.Out.Write(_input);
             }
             else
             {

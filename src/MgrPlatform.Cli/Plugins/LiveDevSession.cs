@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Sidecar;
@@ -80,6 +81,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
             ReportReady(sidecar, directory, terminal);
             var prompt = DevConsole.RunAsync(
                 terminal,
+                (words, token) => CephCompletion.CandidatesAsync(["--dir", directory.FullPath, .. words], token),
                 (words, token) => CephCommand.RunAsync(["--dir", directory.FullPath, .. words], TemplateReply.Render, token),
                 cancellationToken);
             await await Task.WhenAny(prompt, sidecar.Running, client.Monitors.Running);

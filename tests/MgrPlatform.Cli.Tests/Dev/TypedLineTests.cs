@@ -9,6 +9,8 @@ public sealed class TypedLineTests
     [InlineData("  hello   \"Ada Lovelace\" ", "hello|Ada Lovelace")]
     [InlineData("mgrp ceph hello Ada", "hello|Ada")]
     [InlineData("ceph hello", "hello")]
+    [InlineData("mgrp checkup", "checkup")]
+    [InlineData("mgrp module new", "mgrp|module|new")]
     [InlineData("mgrp", "mgrp")]
     [InlineData("", "")]
     [InlineData("config set mgr mgr/x/y '3 17'", "config|set|mgr|mgr/x/y|3 17")]

@@ -1,0 +1,18 @@
+namespace MgrPlatform.Linux;
+
+/// <summary>The shell's job control, for a process that reads a terminal but must also run in the background.</summary>
+public static class JobControl
+{
+    private const int StandardInput = 0;
+    private const int ContinueSignal = 18; // SIGCONT
+    private const int TerminalInputSignal = 21; // SIGTTIN
+
+    /// <summary>Whether standard input is the controlling terminal, and another job has it.</summary>
+    public static bool IsInBackground => Libc.GetTerminalGroup(StandardInput) is > 0 and var group && group != Libc.GetProcessGroup();
+
+    /// <summary>Makes a read of the terminal from the background fail with EIO. By default, it suspends the process.</summary>
+    public static void FailBackgroundReads() => Signals.Ignore(TerminalInputSignal);
+
+    /// <summary>Makes .NET apply its terminal settings again. It does so on SIGCONT, which <c>fg</c> sends only to a stopped job.</summary>
+    public static void ReclaimTerminal() => Posix.Signal(Environment.ProcessId, ContinueSignal);
+}

@@ -1,0 +1,62 @@
+namespace MgrPlatform.Cli.Tests.Dev;
+
+[Trait("tier", "slow")]
+public sealed class PromptTests : IDisposable
+{
+    private const string EmptyPrompt = @"^> \z";
+    private const string Up = "\eOA";
+    private const string Left = "\eOD";
+    private const string CtrlD = "\u0004";
+    private const string CtrlU = "\u0015";
+    private const string CtrlZ = "\u001a";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task The_prompt_completes_recalls_and_edits_and_keeps_the_input_below_log_lines()
+    {
+        await RunAsync("module", "new", "hello", "--lang", "python");
+        await using var shell = new TerminalShell(_folder);
+        await shell.TypeAsync("\"$@\" module dev hello; echo code $?; stty -a\n", EmptyPrompt);
+
+        await shell.TypeAsync("hell\tAda\r", $"^> hello Ada\nHello, Ada!.*\n{EmptyPrompt}");
+        await shell.TypeAsync("stop h\t\t\t", @"^node-001  node-002  node-003\n> stop host node-00\z");
+        await shell.TypeAsync($"{CtrlU}{Up}{Left}el", @"^> hello Adela\z");
+
+        File.AppendAllText(Path.Combine(_folder, "hello", "module.py"), "# Saved.\n");
+        await shell.SeeAsync(@"^[\d:]+ module hello: reloaded\n> hello Adela\z");
+        await shell.TypeAsync("in\r", $"^Hello, Adelina!.*\n{EmptyPrompt}");
+
+        await shell.TypeAsync("exit\r", @"^code 0\n[\s\S]* icanon .* echo ");
+    }
+
+    [Fact]
+    public async Task A_cluster_runs_in_the_background_and_has_its_prompt_in_the_foreground()
+    {
+        await using var shell = new TerminalShell(_folder);
+        await shell.TypeAsync("\"$@\" dev --mgrs 1 &\n", "^READY");
+        await RunAsync("ceph", "--dir", ".mgrp", "osd", "stat");
+        await shell.TypeAsync("jobs\n", "Running");
+
+        await shell.TypeAsync("fg\n", EmptyPrompt);
+        var modules = await shell.TypeAsync("module ls\r", $@"^webhook [\s\S]*{EmptyPrompt}");
+        Assert.All(modules.Split('\n'), static row => Assert.InRange(row.Length, 0, 80));
+
+        await shell.TypeAsync(CtrlZ, "Stopped");
+        await shell.TypeAsync("bg\n", "&$");
+        await RunAsync("ceph", "--dir", ".mgrp", "osd", "stat");
+        await shell.TypeAsync("jobs\n", "Running");
+
+        await shell.TypeAsync("fg; echo code $?\n", EmptyPrompt);
+        await shell.TypeAsync("osd tre\t", @"^> osd tree\z");
+        await shell.TypeAsync(CtrlU + CtrlD, "^Stopped.*\ncode 0");
+    }
+
+    private async Task RunAsync(params string[] arguments)
+    {
+        var run = await ToolRun.RunMgrpAsync(_folder, arguments);
+        Assert.True(run.ExitCode == 0, run.Everything);
+    }
+}
