@@ -20,7 +20,7 @@ internal static class CheckCommand
 {
     private const double HighCpuPercent = 25;
     private const string NoObjects = "the simulated OSDs store no objects, so a read through librados never returns. "
-        + "If the module reads from each file system as it starts, pass '--osds 8 --pgs 128' for a cluster that has none";
+        + "If the module reads from each file system as it starts, pass '--osds 0' for a cluster that has none";
 
     /// <summary>A failing serve usually fails at once. On a busy machine, the module is observed for as long as it took to start.</summary>
     private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
