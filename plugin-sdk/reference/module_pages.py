@@ -15,7 +15,7 @@ DESCRIPTIONS = Path(__file__).resolve().parent / "descriptions"
 CHECKUP = """[`checkup`](../../plugins/checkup/README.md) runs these checks. `mgrp checkup ID` shows all findings of one.
 A *machine* is a group of OSDs that report the same `hostname`, wherever they are in the CRUSH tree."""
 DIAGNOSE = """[`diagnose`](../../plugins/diagnose/README.md) reports these findings. Each heading is an analysis, which you can run
-alone, as in `mgrp diagnose pgs`. [Analyses of diagnose](../operators/diagnose.md) has their methods and limits."""
+alone, as in `mgrp diagnose pgs`. [Analyses of diagnose](diagnose-analyses.md) has their methods and limits."""
 PREVIEW = """Each reason for a [verdict of `preview`](../../plugins/preview/README.md#verdicts) has one of these codes.
 `-f json` prints it as `code` in the list `reasons`, with each reason's `remedy`. The text output omits the remedy of
 a warning if an earlier reason already advises a recovery."""

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.Snapshots;
 
-/// <summary>The names and limits of the file format, which docs/operators/snapshots.md describes.</summary>
+/// <summary>The names and limits of the file format, which docs/reference/snapshot-format.md describes.</summary>
 public static class SnapshotFormat
 {
     public const string Kind = "mgrp-snapshot";

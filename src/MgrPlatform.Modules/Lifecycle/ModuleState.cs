@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>A module's lifecycle state; the diagram is in docs/life-cycles.md.</summary>
+/// <summary>A module's lifecycle state; the diagram is in docs/internals/life-cycles.md.</summary>
 public enum ModuleState
 {
     /// <summary>Found, and not looked at yet.</summary>

@@ -4,7 +4,7 @@ using MgrPlatform.Monitor.Store;
 
 namespace MgrPlatform.Monitor.Migration;
 
-/// <summary>The prefixes and keys that a conversion reads and writes. docs/protocol/store-conversion.md describes their values.</summary>
+/// <summary>The prefixes and keys that a conversion reads and writes; see docs/internals/protocol/store-conversion.md.</summary>
 internal static class StoreLayout
 {
     public const string Auth = "auth";

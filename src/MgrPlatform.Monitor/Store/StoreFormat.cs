@@ -12,7 +12,7 @@ internal static class StoreFormat
     /// <summary>
     /// The highest format that this release supports. Raise it for each change that an older release would misread. Format 1 is
     /// that of the first release, which had no <c>format</c> table.
-    /// <c>docs/decisions/0011-store-formats-and-rolling-upgrades.md</c> lists what else such a change needs.
+    /// <c>docs/internals/decisions/0011-store-formats-and-rolling-upgrades.md</c> lists what else such a change needs.
     /// </summary>
     public const long Current = 2;
 

@@ -13,7 +13,7 @@ namespace MgrPlatform.Cli.Tests.Manual;
 /// a block's first prompt are its output.</item>
 /// <item>A source block is saved as a file if the paragraph before it ends with <c>as `PATH`:</c>.</item>
 /// <item>The HTML comment <c>not run: REASON</c> before a block skips it. <c>repeat: REASON</c> repeats each of its shell commands
-/// until the output matches.</item>
+/// until the output matches. <c>keeps running: REASON</c> starts its command in another terminal.</item>
 /// </list>
 /// Every other kind of code block is an error, so that a page cannot show a command that nothing runs.
 /// </remarks>
@@ -54,7 +54,7 @@ internal static partial class ManualPage
 
         if (language == "console")
         {
-            return ReadConsole(block.Lines.ToString().Split('\n'), firstLine, repeats: marker == "repeat");
+            return ReadConsole(block.Lines.ToString().Split('\n'), firstLine, marker);
         }
 
         if (!SourceLanguages.Contains(language))
@@ -67,7 +67,7 @@ internal static partial class ManualPage
         return file.Success ? [new PageStep.SaveFile(firstLine, file.Groups["path"].Value, $"{block.Lines}\n")] : [];
     }
 
-    private static List<PageStep> ReadConsole(string[] lines, int firstLine, bool repeats)
+    private static List<PageStep> ReadConsole(string[] lines, int firstLine, string marker)
     {
         List<PageStep> steps = [];
         var index = 0;
@@ -87,13 +87,17 @@ internal static partial class ManualPage
             {
                 steps.Add(new PageStep.Type(line, prompted[TypedPrompt.Length..], output));
             }
+            else if (marker == "keeps running")
+            {
+                steps.Add(new PageStep.StartAlongside(line, prompted[ShellPrompt.Length..], output));
+            }
             else if (shown is [.., "READY"])
             {
                 steps.Add(new PageStep.Start(line, prompted[ShellPrompt.Length..], output));
             }
             else
             {
-                steps.Add(new PageStep.Run(line, prompted[ShellPrompt.Length..], output, repeats));
+                steps.Add(new PageStep.Run(line, prompted[ShellPrompt.Length..], output, Repeats: marker == "repeat"));
             }
         }
 
@@ -103,7 +107,7 @@ internal static partial class ManualPage
     private static bool HasPrompt(string line) =>
         line.StartsWith(ShellPrompt, StringComparison.Ordinal) || line.StartsWith(TypedPrompt, StringComparison.Ordinal);
 
-    [GeneratedRegex(@"^<!-- (?<name>not run|repeat): \w.* -->$")]
+    [GeneratedRegex(@"^<!-- (?<name>not run|repeat|keeps running): \w.* -->$")]
     private static partial Regex Marker();
 
     [GeneratedRegex(@"\bas\s`(?<path>[^`]+)`:$")]

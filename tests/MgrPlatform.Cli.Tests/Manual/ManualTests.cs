@@ -2,7 +2,7 @@ using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Manual;
 
-/// <summary>Runs the commands of the README and the authors' pages. <see cref="ManualPage"/> describes how to write them.</summary>
+/// <summary>Runs the commands of the README, tutorials and guides. <see cref="ManualPage"/> describes how to write them.</summary>
 [Trait("tier", "slow")]
 public sealed class ManualTests
 {
@@ -21,10 +21,13 @@ public sealed class ManualTests
     [Trait("matrix", "full")]
     public Task The_command_behind_a_chart_prints_what_the_manual_shows() => FollowAsync("docs/module-authors/pages.md", isInstalled: true);
 
-    [Fact]
+    [Theory]
     [Trait("matrix", "full")]
-    public Task The_commands_of_the_overview_for_authors_print_what_it_shows() =>
-        FollowAsync("docs/module-authors/README.md", isInstalled: true);
+    [InlineData("write-a-module")]
+    [InlineData("check-a-cluster")]
+    [InlineData("replace-ceph-mgr")]
+    public Task The_commands_of_a_tutorial_print_what_it_shows(string tutorial) =>
+        FollowAsync($"docs/tutorials/{tutorial}.md", isInstalled: true);
 
     [Fact]
     [Trait("matrix", "full")]

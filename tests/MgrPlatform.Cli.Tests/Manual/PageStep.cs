@@ -13,6 +13,9 @@ internal abstract record PageStep(int Line)
     /// <summary>Starts a command that keeps running until the end of the page.</summary>
     public sealed record Start(int Line, string Command, ShownOutput Output) : PageStep(Line);
 
+    /// <summary>Starts a command in another terminal, while the earlier ones keep running.</summary>
+    public sealed record StartAlongside(int Line, string Command, ShownOutput Output) : PageStep(Line);
+
     /// <summary>Types a line into the running command, which must then print the output.</summary>
     public sealed record Type(int Line, string Text, ShownOutput Output) : PageStep(Line);
 

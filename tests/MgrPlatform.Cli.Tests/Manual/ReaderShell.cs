@@ -16,7 +16,7 @@ internal sealed class ReaderShell : IAsyncDisposable
     private readonly string _root = Directory.CreateTempSubdirectory("mgrp-").FullName;
     private readonly string _page;
     private readonly string _mgrp;
-    private RunningCommand? _running;
+    private readonly Stack<RunningCommand> _running = new();
 
     /// <param name="isInstalled">Whether <c>mgrp</c> is in the PATH from the start.</param>
     public ReaderShell(string page, bool isInstalled)
@@ -37,7 +37,8 @@ internal sealed class ReaderShell : IAsyncDisposable
     /// <summary>A script that restores the variables that earlier commands have exported.</summary>
     private string Variables => Path.Combine(_root, "variables");
 
-    private RunningCommand Running => _running ?? throw new InvalidOperationException($"{_page} has not started a command");
+    private RunningCommand Running =>
+        _running.TryPeek(out var newest) ? newest : throw new InvalidOperationException($"{_page} has not started a command");
 
     public async Task FollowAsync(IEnumerable<PageStep> steps, CancellationToken cancellationToken)
     {
@@ -51,9 +52,9 @@ internal sealed class ReaderShell : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_running is not null)
+        foreach (var command in _running)
         {
-            await _running.DisposeAsync();
+            await command.DisposeAsync();
         }
 
         Directory.Delete(_root, recursive: true);
@@ -91,8 +92,12 @@ internal sealed class ReaderShell : IAsyncDisposable
             case PageStep.Start start:
                 await StopRunningAsync(cancellationToken);
                 var command = start.Command.Replace(DotnetRun, $"{Quote(_mgrp)} ", StringComparison.Ordinal);
-                _running = new RunningCommand(Bash($"exec {command}"));
-                await _running.ExpectAsync(start.Output, where, cancellationToken);
+                _running.Push(new RunningCommand(Bash($"exec {command}")));
+                await Running.ExpectAsync(start.Output, where, cancellationToken);
+                break;
+            case PageStep.StartAlongside start:
+                _running.Push(new RunningCommand(Bash($"exec {start.Command}")));
+                await Running.ExpectAsync(start.Output, where, cancellationToken);
                 break;
             case PageStep.Type typed:
                 await Running.TypeAsync(typed.Text, cancellationToken);
@@ -119,11 +124,10 @@ internal sealed class ReaderShell : IAsyncDisposable
 
     private async Task StopRunningAsync(CancellationToken cancellationToken)
     {
-        if (_running is not null)
+        while (_running.Count > 0)
         {
-            await _running.StopAsync(cancellationToken);
-            await _running.DisposeAsync();
-            _running = null;
+            await Running.StopAsync(cancellationToken);
+            await _running.Pop().DisposeAsync();
         }
     }
 

@@ -4,7 +4,7 @@ using MgrPlatform.Manager.Commands;
 
 namespace MgrPlatform.Manager.Tests.Commands;
 
-/// <summary>What docs/operators/manager-commands.md promises, beside what a real ceph-mgr declares.</summary>
+/// <summary>What docs/reference/manager-commands.md promises, beside what a real ceph-mgr declares.</summary>
 public sealed partial class CommandPageTests
 {
     /// <summary>A real manager lists its modules' commands first, then its own.</summary>

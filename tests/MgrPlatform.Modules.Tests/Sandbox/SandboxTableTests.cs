@@ -154,7 +154,7 @@ public sealed partial class SandboxTableTests
 
     private static Dictionary<string, string> ReadColumn(string column)
     {
-        var rows = File.ReadLines(RepositoryFolder.File("docs/operators/security.md"))
+        var rows = File.ReadLines(RepositoryFolder.File("docs/reference/sandbox.md"))
             .SkipWhile(static line => !line.Contains($"| {Current} |", StringComparison.Ordinal))
             .TakeWhile(static line => !line.StartsWith('#'))
             .Where(static line => line.StartsWith('|') && !line.StartsWith("|-", StringComparison.Ordinal))

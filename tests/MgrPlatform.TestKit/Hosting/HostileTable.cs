@@ -8,7 +8,7 @@ public static class HostileTable
     /// <summary>A runtime is an isolation and a language: <c>shared py</c>.</summary>
     public static IEnumerable<(string Attack, string Runtime, string Reach)> Cells()
     {
-        var rows = File.ReadLines(RepositoryFolder.File("docs/module-authors/runtimes.md"))
+        var rows = File.ReadLines(RepositoryFolder.File("docs/reference/runtimes.md"))
             .SkipWhile(static line => !line.Contains("| child js |", StringComparison.Ordinal)).TakeWhile(static line => line.Length > 0)
             .Select(static line => line.Split('|', StringSplitOptions.TrimEntries)).ToList();
         return rows[2..].SelectMany(row => rows[0].Zip(row, (runtime, reach) => (row[1].Trim('`'), runtime, reach)).Take(3..^1));

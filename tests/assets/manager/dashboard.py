@@ -11,7 +11,7 @@ PATIENCE = 60
 VERSIONS = {"GET /api/host": "1.1", "GET /api/block/image": "2.0", "GET /api/cluster": "0.1", "PUT /api/cluster": "0.1",
             "GET /api/osd/settings": "0.1"}
 
-# Where keys are data: what the two managers have differently by design (docs/module-authors/porting.md), and what chance makes.
+# Where keys are data: what the two managers have differently by design (docs/reference/module-differences.md), and what chance makes.
 OPAQUE = re.compile(r"(\.module_options|\[\]\.options|\.blocklist|\.statuses|\.pg_status|\.pg_temp|\.checks|\.mgr\.\w|\.new_\w+_snaps"
                     r"|\.report\.services|\.rates)$")
 IDS = re.compile(r"(?<=rgw\.)\d+|0x[0-9a-f]+")

@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>
 /// A module inside the host, in a collectible load context. A context that fails to unload is reported by name.
-/// docs/module-authors/runtimes.md lists the faults that it cannot isolate (stack overflow, exit, memory use).
+/// docs/reference/runtimes.md lists the faults that it cannot isolate (stack overflow, exit, memory use).
 /// </summary>
 internal sealed class HostedRunner : IRunner, IHostChannel
 {

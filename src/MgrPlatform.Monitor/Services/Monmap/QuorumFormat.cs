@@ -7,7 +7,8 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Services.Monmap;
 
 /// <summary>
-/// The store format that the quorum writes. It stays at that of the oldest monitor until all are upgraded; see docs/decisions/0011.
+/// The store format that the quorum writes. It stays at that of the oldest monitor until all are upgraded.
+/// See docs/internals/decisions/0011.
 /// </summary>
 internal static class QuorumFormat
 {
