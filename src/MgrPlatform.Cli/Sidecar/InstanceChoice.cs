@@ -57,7 +57,8 @@ internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running,
             return Refuse(entry, "store", running); // Its only effect is about to be discarded.
         }
 
-        Warn(entry, usedJobs, stored);
+        // A read is right if the running module has no jobs either.
+        Warn(entry, usedJobs && (!isRead || running.Length == 0), stored);
         return result;
     }
 

@@ -102,7 +102,7 @@ internal sealed class BuildInputs
         }
     }
 
-    private IEnumerable<string> FilesOf(string folder) => _plugins.TryGetValue(folder, out var inputs)
+    private List<string> FilesOf(string folder) => _plugins.TryGetValue(folder, out var inputs)
         ? [.. List(folder), .. inputs.Files, .. OutsideOf(folder, inputs)]
         : List(folder);
 
