@@ -47,7 +47,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         [
             "mgrp guard reboot node-003 -- ssh node-003 reboot",
             "mgrp guard stop osd.3 -- systemctl stop ceph-osd@3",
-            "ceph osd out 3 && mgrp guard remove osd.3 --timeout 12h",
+            "ceph osd out 5 && mgrp guard remove osd.5 --timeout 12h",
         ],
         ["sidecar"] = ["mgrp sidecar --dir ~/sidecar --id mgrp", "mgrp ceph --dir ~/sidecar module install -i hello-0.1.0.mgrp"],
         ["snapshot"] =

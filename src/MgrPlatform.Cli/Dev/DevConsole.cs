@@ -39,6 +39,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         CancellationToken cancellationToken)
     {
         var reader = new PromptReader(terminal, complete);
+        using var jobControl = reader.FollowJobControl();
         try
         {
             await Task.Run(() => ReadAsync(terminal, reader, run, cancellationToken), CancellationToken.None).WaitAsync(cancellationToken);

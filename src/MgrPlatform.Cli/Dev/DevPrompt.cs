@@ -9,17 +9,17 @@ internal sealed class DevPrompt(LocalCluster cluster)
     private const string Help =
         "Type a cluster command, or one of these. 'exit' or Ctrl-C stops the cluster.\n"
         + "  stop osd.2, start osd.2       stop or start a daemon (also mgr.y, mon.a ...)\n"
-        + "  stop host NAME                stop or start the daemons of a host (also rack ...)\n"
+        + "  stop host NAME                stop or start a host's daemons (also rack ...)\n"
         + "  failover                      make a standby manager active\n"
         + "  latency osd.2 250             make an OSD report a latency, in ms\n"
         + "  counter osd.0 osd.op_w 500    set a perf counter\n"
-        + "  hold, play                    pause or resume the simulated counters and traffic\n"
+        + "  hold, play                    pause or resume simulated counters and traffic\n"
         + "  document df [FILE]            show a document that modules read, or replace it";
 
     private const string ReplicaHelp =
-        "  fill POOL 10%                 write a part of the pool's capacity, or a size such as 2T\n"
-        + "  backfill 200M                 set the speed per OSD and second; also 0 or instant\n"
-        + "  deletion 20M                  set how fast OSDs delete moved PGs; also 0, instant or auto";
+        "  fill POOL 10%                 write a part of its capacity, or a size like 2T\n"
+        + "  backfill 200M                 set bytes per OSD and second; also 0, instant\n"
+        + "  deletion 20M                  the same for deleting moved PGs; also auto";
 
     private readonly WhatIf _whatIf = new(cluster);
 

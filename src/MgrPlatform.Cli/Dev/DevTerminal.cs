@@ -48,6 +48,15 @@ internal sealed class DevTerminal
         }
     }
 
+    public void RedrawInput()
+    {
+        lock (_gate)
+        {
+            EraseInput();
+            Console.Out.Write(_input);
+        }
+    }
+
     public void HideInput()
     {
         lock (_gate)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using MgrPlatform.CephTool.Replies;
 using MgrPlatform.Linux;
 
@@ -44,6 +45,17 @@ internal sealed class PromptReader(DevTerminal terminal, Func<string[], Cancella
             await WaitForForegroundAsync(cancellationToken);
         }
     }
+
+    /// <summary>Handles <c>fg</c> and <c>bg</c> after Ctrl-Z, until the result is disposed.</summary>
+    public IDisposable FollowJobControl() => PosixSignalRegistration.Create(PosixSignal.SIGCONT, signal =>
+    {
+        // By default, .NET configures the terminal again, which can suspend a background process.
+        signal.Cancel = JobControl.IsInBackground;
+        if (!signal.Cancel)
+        {
+            terminal.RedrawInput();
+        }
+    });
 
     private static async Task WaitForForegroundAsync(CancellationToken cancellationToken)
     {

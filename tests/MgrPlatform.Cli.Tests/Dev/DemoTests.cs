@@ -60,7 +60,7 @@ public sealed class DemoTests : IDisposable
         Dictionary<string, string> replies = new()
         {
             ["checkup"] = "LOSS_FULL",
-            ["preview osd out 3"] = "Verdict: ",
+            ["preview osd out 3"] = "The data does not fit",
             ["rebalance plan"] = "Pools on hdd: fsdata, rbd, objects",
             ["osd set noout"] = "noout is set",
             ["stop host node-001"] = "node-001",

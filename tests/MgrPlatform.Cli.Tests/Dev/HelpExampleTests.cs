@@ -37,7 +37,7 @@ public sealed class HelpExampleTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task The_examples_succeed_on_the_demo()
+    public async Task The_examples_work_on_the_demo()
     {
         Require.Program("openssl");
         await using var demo = new RunningCommand(Bash(Demo, isServer: true));
@@ -91,7 +91,10 @@ public sealed class HelpExampleTests : IDisposable
     private async Task RunAsync(string script)
     {
         var run = await ShellRun.RunAsync(Bash(script, isServer: false), Token);
-        Assert.True(run.ExitCode == 0, $"{script}\n{run.Everything}");
+
+        // The other hard disk of its host has no room for the data of osd.3, so that verdict is "unsafe".
+        var expected = script.StartsWith("mgrp preview osd out 3", StringComparison.Ordinal) ? 125 : 0;
+        Assert.True(run.ExitCode == expected, $"{script}\n{run.Everything}");
         Assert.DoesNotContain("does not exist", run.Output, StringComparison.Ordinal);
     }
 

@@ -45,6 +45,10 @@ public sealed class PromptTests : IDisposable
         Assert.All(modules.Split('\n'), static row => Assert.InRange(row.Length, 0, 80));
 
         await shell.TypeAsync(CtrlZ, "Stopped");
+        await shell.TypeAsync("fg\n", EmptyPrompt);
+        await shell.TypeAsync("exi\t", @"^> exit \z");
+        await shell.TypeAsync(CtrlU, EmptyPrompt);
+        await shell.TypeAsync(CtrlZ, "Stopped");
         await shell.TypeAsync("bg\n", "&$");
         await RunAsync("ceph", "--dir", ".mgrp", "osd", "stat");
         await shell.TypeAsync("jobs\n", "Running");
