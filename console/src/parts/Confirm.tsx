@@ -28,7 +28,7 @@ export function Confirm({ change, onAnswer }: { change: Change; onAnswer: (isMea
       <h2 id="question">{destroys ? 'This cannot be undone' : 'Change the cluster?'}</h2>
       {text && <p>{text}</p>}
       <ShellLine line={change.line} />
-      <section class="stack assessment" aria-label="Assessment" aria-live="polite">
+      <section class="stack assessment" aria-label="Assessment" aria-live="polite" tabIndex={0}>
         <NoteView note={note} />
         {comparison && <WrappedTable label="Before and after" table={comparison} />}
       </section>
