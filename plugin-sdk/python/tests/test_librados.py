@@ -56,7 +56,10 @@ class ModulesOwnClient(unittest.TestCase):
     def start(self, login=None, files=None):
         self.cluster = FakeCluster()
         self.cluster.rados_login = login
-        runner = RunnerProcess(Plugins(self).write("probe", dict({"module.py": MODULE}, **(files or {}))), cluster=self.cluster)
+        plugins, libraries = Plugins(self), dict(files or {})
+        folder = plugins.write("probe", libraries.pop("module.py", MODULE))
+        plugins.write("probe/site-packages", libraries)
+        runner = RunnerProcess(folder, cluster=self.cluster)
         self.addCleanup(runner.close)
         runner.initialize()
         runner.call("start")
