@@ -4,7 +4,7 @@ using MgrPlatform.PluginSdk.Placement;
 namespace MgrPlatform.Plugins.Diagnose.Pgs;
 
 /// <summary>Finds why CRUSH gives PGs too few OSDs, where the cause is in the CRUSH map.</summary>
-internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds)
+internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast repaired)
 {
     private const double BytesPerWeight = 1L << 40;
 
@@ -15,7 +15,7 @@ internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds)
     /// <param name="repaired">The PGs that it places have another cause.</param>
     public static void Find(PgSurvey survey, DownOsds downOsds, Forecast repaired)
     {
-        var causes = new RuleCauses(survey, downOsds);
+        var causes = new RuleCauses(survey, downOsds, repaired);
         var unplaced = survey.Pgs.Where(pg => Placed(pg) < pg.Pool.Size && repaired.CountUnmapped(pg.Placement) > 0);
         foreach (var pgs in unplaced.GroupBy(static pg => (pg.Pool.Rule, pg.Pool.Size)))
         {
@@ -34,10 +34,16 @@ internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds)
         _ => pg.Harm,
     };
 
-    private static Impact ImpactOn(List<TroubledPg> pgs)
+    /// <summary>The rule is not blamed for I/O that the repair restores.</summary>
+    private Impact ImpactOn(List<TroubledPg> pgs)
     {
         var impact = new Impact();
-        pgs.ForEach(pg => impact.Add(pg, HarmOf(pg)));
+        foreach (var pg in pgs)
+        {
+            var isRestored = pg.Harm == Harm.BlockedIo && pg.Pool.Size - repaired.CountUnmapped(pg.Placement) >= pg.Pool.MinSize;
+            impact.Add(pg, isRestored ? Harm.LostRedundancy : HarmOf(pg));
+        }
+
         return impact;
     }
 

@@ -119,7 +119,10 @@ internal sealed class Forecast
         }
 
         var copies = present.Concat(isHeld ? [] : wanted).DistinctBy(static shard => shard.Identity).Count();
-        return new Damage(copies < pg.Pool.MinSize ? 1 : 0, Math.Max(0, pg.Pool.Size - copies), misplaced);
+
+        // A PG that is mapped to no OSD still shows the acting set of its last report.
+        var isAbandoned = wanted.Count == 0 && _survey.Find(pg).Harm == Harm.BlockedIo;
+        return new Damage(isAbandoned || copies < pg.Pool.MinSize ? 1 : 0, Math.Max(0, pg.Pool.Size - copies), misplaced);
 
         // Each replica counts, but two copies of an erasure-coded shard count once.
         IEnumerable<(int Osd, int Identity)> ShardsOf(IEnumerable<int> osds) =>

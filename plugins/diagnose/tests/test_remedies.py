@@ -37,6 +37,10 @@ class RemedyTests(unittest.TestCase):
     def test_a_reweight_is_not_blamed_if_marking_an_osd_in_is_enough(self):
         self.assertEqual(["ceph osd in 1"], [finding["fix"] for finding in self.diagnose("reweight-and-out", "OSD_OUT", "osd.1")])
 
+    def test_a_rule_that_lacks_osds_is_not_blamed_for_io_that_marking_in_restores(self):
+        out, rule = self.diagnose("only-osd-out", "OSD_OUT", "osd.0")
+        self.assertEqual(("critical", "ceph osd in 0", "warning"), (out["severity"], out["fix"], rule["severity"]))
+
     def test_osds_with_the_only_copies_are_not_marked_out(self):
         findings = self.diagnose("only-copies-down", "OSD_DOWN", "h0")
         self.assertEqual([None, None], [finding["fix"] for finding in findings])
