@@ -35,7 +35,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
     public static async Task RunAsync(
         DevTerminal terminal,
         Func<string[], CancellationToken, Task<IEnumerable<string>>> complete,
-        Func<string[], CancellationToken, Task> run,
+        Func<string[], CancellationToken, Task<int>> run,
         CancellationToken cancellationToken)
     {
         var reader = new PromptReader(terminal, complete);
@@ -51,7 +51,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
     }
 
     private static async Task ReadAsync(
-        DevTerminal terminal, PromptReader reader, Func<string[], CancellationToken, Task> run, CancellationToken cancellationToken)
+        DevTerminal terminal, PromptReader reader, Func<string[], CancellationToken, Task<int>> run, CancellationToken cancellationToken)
     {
         while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
@@ -62,9 +62,17 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
             try
             {
-                if (TypedLine.Words(line) is [_, ..] words)
+                foreach (var words in TypedLine.Commands(line))
                 {
-                    await run(words, cancellationToken);
+                    if (terminal.IsInteractive && words is ["-w" or "-W" or "--watch", ..])
+                    {
+                        throw new CommandLineException("this command would block the prompt; use 'mgrp ceph' in another terminal");
+                    }
+
+                    if (await run(words, cancellationToken) != ExitCode.Success)
+                    {
+                        break;
+                    }
                 }
             }
             catch (Exception error) when (error is CommandLineException or Client.ClientException or IOException or MonitorStoreException)
@@ -80,7 +88,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         await Task.Delay(Timeout.Infinite, cancellationToken);
     }
 
-    private async Task RunPromptCommandAsync(string[] words, CancellationToken cancellationToken)
+    private async Task<int> RunPromptCommandAsync(string[] words, CancellationToken cancellationToken)
     {
         var isOfModule = IsOfModule(words[0]);
         if (isOfModule)
@@ -90,9 +98,10 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
         if (isOfModule || await new DevPrompt(cluster).RunAsync(words, cancellationToken) is not { } output)
         {
-            await CephCommand.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateReply.Render, cancellationToken);
+            return await CephCommand.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateReply.Render, cancellationToken);
         }
-        else if (words is ["help"] or ["document", _])
+
+        if (words is ["help"] or ["document", _])
         {
             terminal.Print(output);
         }
@@ -100,6 +109,8 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         {
             terminal.Print(LogLevel.Information, output);
         }
+
+        return ExitCode.Success;
     }
 
     // Any module's commands take precedence, except over those that stop and start daemons.

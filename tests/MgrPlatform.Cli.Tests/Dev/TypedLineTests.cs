@@ -28,4 +28,14 @@ public sealed class TypedLineTests
     [InlineData("hello \\", "ends with a backslash")]
     public void An_incomplete_line_is_refused_with_the_reason(string line, string told) =>
         Assert.Contains(told, Assert.Throws<CommandLineException>(() => TypedLine.Words(line)).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("ceph osd out 1 && ceph osd in 2  # it's safe && true", "osd,out,1;osd,in,2")]
+    [InlineData("say 'a && b' \"c # d\" '|' #e", "say,a && b,c # d,|,#e")]
+    [InlineData("# nothing", "")]
+    public void A_pasted_fix_is_split_into_its_commands(string line, string commands) =>
+        Assert.Equal(commands, string.Join(';', TypedLine.Commands(line).Select(static words => string.Join(',', words))));
+
+    [Fact]
+    public void A_pipe_is_refused() => Assert.Throws<CommandLineException>(static () => TypedLine.Commands("osd tree | grep down"));
 }
