@@ -116,8 +116,7 @@ class Module(MgrModule):
         name = _mute_name(check, subject)
         self.set_store(MUTE_PREFIX + name, now().isoformat())
         self._publish()
-        note = "; 'mgrp run' does not keep mutes, so use 'checkup --mute' there" if self.get_mgr_id() == "sidecar" else ""
-        return HandleCommandResult(stderr=f"muted {name}{note}")
+        return HandleCommandResult(stderr=f"muted {name}")
 
     @CLIWriteCommand("checkup unmute")
     @ErrorResponseHandler()

@@ -58,7 +58,8 @@ internal static class Suggestions
             ?? NearestCommand.Among([.. isShortForm ? RootHelp.Subcommands : [], .. groups], words[0]);
         return nearest is not null ? $"unknown command '{words[0]}'; did you mean '{program} {nearest}'?"
             : isShortForm ? $"unknown command '{words[0]}'; see 'mgrp --help'"
-            : $"no module has the command '{words[0]}'; add one with --module, or use one of:{ListByModule(commands)}";
+            : $"no module has the command '{words[0]}'; use 'mgrp ceph' for one that is installed in a manager or sidecar, "
+                + $"add one with --module, or use one of:{ListByModule(commands)}";
     }
 
     private static string ListByModule(CommandTable commands) => string.Concat(commands.Entries

@@ -182,7 +182,9 @@ class Plugin:
         if isinstance(e, ModuleNotFoundError) and e.name:
             data["errno"] = -2
             package = e.name.partition(".")[0]
-            if importlib.util.find_spec(package) is None:
+            if getattr(sys.modules.get(package), "__file__", None) == os.path.join(self.path, package + ".py"):
+                message += "; if the plugin's %s.py hides a library, rename it or use 'from . import %s'" % (package, package)
+            elif importlib.util.find_spec(package) is None:
                 from .import_hints import explain_missing
                 message = explain_missing(package, self.path)
         elif isinstance(e, SyntaxError):

@@ -48,6 +48,11 @@ class Libraries(unittest.TestCase):
         self.plugins.write("sample", {"__init__.py": "from .module import Module"})
         self.assertEqual("own", self.show("from statistics import TEXT", "TEXT"))
 
+    def test_a_file_that_hides_a_library_is_named(self):
+        self.plugins.write("sample", {"email.py": ""})
+        with self.assertRaisesRegex(CallFailed, "the plugin's email.py hides a library"):
+            self.show("import email, smtplib", "1")
+
     def test_each_file_loads_once(self):
         self.plugins.write("sample/lib", {"__init__.py": "", "part.py": "import module\nSTATE = object()"})
         imports = ["from lib.part import STATE as bare", "from .lib.part import STATE, module"]
