@@ -1,6 +1,7 @@
 using System.Collections;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting.Json;
 
@@ -13,6 +14,7 @@ namespace MgrPlatform.PluginSdk.Hosting;
 internal static class InputValidation
 {
     /// <exception cref="CommandException">The value is invalid.</exception>
+    [MethodImpl(MethodImplOptions.NoInlining)] // A precompiled caller would load the attributes' assembly for every module.
     public static void CheckArgument(object? value, ParameterInfo parameter, string name, MgrModule module) =>
         Check(value, parameter.GetCustomAttributes<ValidationAttribute>(), new ValidationContext(module, name, null, null));
 
