@@ -90,14 +90,14 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
     private async Task<int> RunPromptCommandAsync(string[] words, CancellationToken cancellationToken)
     {
-        var isOfModule = IsOfModule(words[0]);
-        if (isOfModule)
+        if (IsOfModule(words[0]) || await new DevPrompt(cluster).RunAsync(words, cancellationToken) is not { } output)
         {
-            await cluster.WhenCommandsAreKnownAsync(cancellationToken);
-        }
+            // The monitors learn a module's commands shortly after it is reported as running.
+            if (cluster.Managers.Active?.Commands.BeginningWith([words[0]]).Any(static entry => entry.Module.Length > 0) == true)
+            {
+                await cluster.WhenCommandsAreKnownAsync(cancellationToken);
+            }
 
-        if (isOfModule || await new DevPrompt(cluster).RunAsync(words, cancellationToken) is not { } output)
-        {
             return await CephCommand.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateReply.Render, cancellationToken);
         }
 
