@@ -13,6 +13,11 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
 
         """;
 
+    private const string JavaScript = """
+        import { defineModule } from 'mgrp';
+        export default defineModule({ commands: { 'NAME ping': { perm: 'r', handler: () => 'pong' } } });
+        """;
+
     private const string Notify = "def notify(self, kind, key): pass";
     private const string Unable = "can_run = staticmethod(lambda: (False, 'no tape robot'))";
     private const string BadDefault = "MODULE_OPTIONS = [Option('size', type='int', default='abc')]";
@@ -40,7 +45,7 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
         new("tolerated", Outcome.Runs, "the default 'abc'") { Fields = null, Members = BadDefault },
         new("advised", Outcome.Runs, "NOTIFY_TYPES") { Members = Notify },
         new("foreign", Outcome.Runs, "'garden water'") { Fields = """, "capabilities": {"commands": ["garden water"]}""" },
-        new("script", Outcome.Runs) { Script = "export default { commands: { 'NAME ping': { perm: 'r', handler: () => 'pong' } } };" },
+        new("script", Outcome.Runs) { Script = JavaScript },
         new("conflict", Outcome.HasErrors, "'module ls' is already provided") { Members = "COMMANDS += [{'cmd': 'module ls'}]" },
         new("signature", Outcome.HasErrors, "CephFoo") { Members = "COMMANDS += [{'cmd': 'odd name=x,type=CephFoo'}]" },
         new("contradiction", Outcome.HasErrors, "the default 'abc'") { Members = BadDefault },
