@@ -16,9 +16,12 @@ internal static class IdleWatch
     public static async Task WaitAsync(ModuleAgent agent, TimeProvider time, CancellationToken cancellationToken)
     {
         var run = agent.Current;
-        while (run is not null && run == agent.Current && !await IsIdleAsync(run, cancellationToken))
+        while (run is not null && (run.IsSuperseded || run == agent.Current) && !await IsIdleAsync(run, cancellationToken))
         {
             await Task.Delay(PollInterval, time, cancellationToken);
+
+            // A module that is loaded again, as each of Ceph's is in a reload, starts only in its next run.
+            run = run.IsSuperseded ? agent.Current : run;
         }
 
         await agent.RequestAsync(new ModuleInput.Barrier(), cancellationToken);

@@ -61,6 +61,17 @@ public sealed class CephLifeCycleTests
         Assert.False(test.Backend.Store.ContainsKey("mgr/volumes/shutdown"));
     }
 
+    [Fact]
+    public async Task After_a_reload_the_module_is_idle_only_when_its_second_load_has_started()
+    {
+        await using var test = await StartAsync("volumes");
+        Assert.Null(await test.Host.ReloadAsync("volumes", Token));
+
+        await test.Host.WhenIdleAsync("volumes", Token);
+
+        Assert.True(test.Host.FindAgent("volumes")!.Current is { Number: 3, HasStarted: true });
+    }
+
     private static void Write(string plugins, string name, string word) => TestModuleHost.WriteFile(
         plugins, name, "module.py", Code.Replace("NAME", name, StringComparison.Ordinal).Replace("'old'", word, StringComparison.Ordinal));
 
