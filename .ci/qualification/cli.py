@@ -1,7 +1,7 @@
 """Builds the packages and runs every test on them. A rerun on the same commit runs only the steps that have not passed."""
 import argparse
 import fcntl
-import hashlib
+import os
 import re
 import signal
 import subprocess
@@ -10,10 +10,11 @@ import zlib
 from pathlib import Path
 from typing import Callable
 
-from . import checkout
-from .context import Context
+from . import checkout, network, summary
+from .context import Context, hash_packages
 from .installer import Installer
 from .journal import Journal
+from .load import LoadLimit
 from .runner import Runner
 from .step import Group, Row, Selection, Step
 
@@ -31,12 +32,23 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('steps', nargs='*', metavar='STEP', help='a step, or its name up to a slash; by default all')
     parser.add_argument('--list', action='store_true', help='print the steps with their limits, needs and results')
+    parser.add_argument('--jobs', type=int, default=1, metavar='N', help='run up to N steps at a time; by default 1')
+    parser.add_argument('--max-load', type=float, metavar='L', help='add no step while L threads are runnable or under 4 GiB are free')
+    parser.add_argument('--results', type=Path, metavar='DIR', help="continue the run in DIR, also if it was another commit's")
     parser.add_argument('--again', action='store_true', help='also run the selected steps that have passed')
     parser.add_argument('--seed', type=int, help='by default that of the last result, or one derived from the commit')
     parser.add_argument('--packages', type=Path, metavar='DIR', help='test this output of packaging/build.sh')
     parser.add_argument('--shard', type=parse_shard, metavar='I/N', help='run every Nth step, starting with the Ith')
     parser.add_argument('--no-install', action='store_true', help='fail a step instead of installing what it needs')
     options = parser.parse_args()
+    if options.jobs < 1:
+        parser.error('--jobs must be at least 1')
+    if options.jobs > 1 and not options.list and not network.can_isolate():
+        parser.error('--jobs needs network namespaces; run it as root, or in a privileged container')
+    if options.max_load is not None and not options.max_load > 0:
+        parser.error('--max-load must be greater than 0')
+    if options.results and not (options.results / 'results.json').is_file():
+        parser.error(f'{options.results} has no results.json; name a folder in artifacts/qualify')
     if options.seed is not None and not 0 <= options.seed <= 10**9:
         parser.error('--seed must be between 0 and 1000000000')
     if options.packages and not (options.packages / 'SHA256SUMS').is_file():
@@ -49,8 +61,8 @@ def create_context(root: Path, options: argparse.Namespace) -> Context:
     name = revision
     packages = options.packages.resolve() if options.packages else None
     if packages:
-        name += '-packages-' + hashlib.sha256((packages / 'SHA256SUMS').read_bytes()).hexdigest()[:8]
-    folder = root / 'artifacts/qualify' / name
+        name += '-packages-' + hash_packages(packages)
+    folder = options.results.resolve() if options.results else root / 'artifacts/qualify' / name
     seed = options.seed
     if seed is None:
         # A failed step must not pass only because its rerun got another seed.
@@ -90,16 +102,9 @@ def list_steps(rows: list[Row], selection: Selection, journal: Journal) -> None:
 def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool) -> bool:
     rows = expand(rows, selection, runner.ensure)
     steps = selection.share_of([row for row in rows if isinstance(row, Step)])
-    for number, step in enumerate(steps, 1):
-        runner.ensure(step, f'[{number}/{len(steps)}]', again)
+    runner.run(steps, again)
 
-    print()
-    for name in runner.outcomes:
-        attempts = runner.journal.attempts(name)
-        if any(attempt.failure for attempt in attempts):
-            print(f'{name}: {runner.journal.describe(name)}')
-        for skip in attempts[-1].skips:
-            print(f'{name}: skipped {skip}')
+    print('', *summary.lines(runner.journal, runner.outcomes), sep='\n')
     passed = sum(runner.outcomes.values())
     failed = len(runner.outcomes) - passed
     scope = 'selected steps' if selection.prefixes or selection.shard else 'all steps'
@@ -120,8 +125,10 @@ def qualify(root: Path, table: Table, options: argparse.Namespace) -> int:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             sys.exit('qualify: another run is using this checkout; wait for it, because steps use fixed ports')
-        print(f'Seed {context.seed}; results in {context.folder.relative_to(root)}', flush=True)
-        runner = Runner(context, Journal(context.folder), None if options.no_install else Installer())
+        print(f'Seed {context.seed}; results in {os.path.relpath(context.folder)}', flush=True)
+        installer = None if options.no_install else Installer()
+        load = LoadLimit(options.max_load) if options.max_load else None
+        runner = Runner(context, installer, options.jobs, load)
         return 0 if run_steps(table(context), selection, runner, options.again) else 1
 
 

@@ -1,13 +1,21 @@
 """What all steps of a run share: the revision, the packages, the seed and the environment."""
+import hashlib
 import os
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
+from xml.etree import ElementTree
 
+from . import ROOT
 from .needs import search_path
 
 # Other MGRP_ variables could shorten a test, and CEPH_ variables could point it at a real cluster.
 INHERITED = ('MGRP_CEPH_ROOTS', 'MGRP_CORPUS', 'MGRP_PERSEUS')
+
+
+def hash_packages(folder: Path) -> str:
+    sums = folder / 'SHA256SUMS'
+    return hashlib.sha256(sums.read_bytes()).hexdigest()[:8] if sums.exists() else ''
 
 
 @dataclass(frozen=True)
@@ -50,5 +58,12 @@ class Context:
             'MGRP_PACKAGES': str(self.packages),
             'MGRP_SEED': str(self.seed),
             'MGRP_TESTS': 'full',
+            # A reused MSBuild process would be in another step's network, and be killed with that step.
+            'MSBUILDDISABLENODEREUSE': '1',
             'PATH': f'{self.folder}/bin:{search_path()}',
         }
+
+    def xunit_environment(self) -> dict[str, str]:
+        """Adds the runtime settings that `dotnet test` uses."""
+        settings = ElementTree.parse(ROOT / 'tests/quick.runsettings').iterfind('.//EnvironmentVariables/*')
+        return {**self.environment(), **{setting.tag: setting.text or '' for setting in settings}}

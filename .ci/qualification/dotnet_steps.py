@@ -4,12 +4,25 @@ import subprocess
 from dataclasses import replace
 
 from .context import Context
-from .step import Group, Step
+from .step import Group, Step, Uses, is_within
 
 # These projects start neither mgrp nor Ceph, so they do not wait for the packages.
 STANDALONE = ('Architecture', 'Consensus', 'Simulation')
 NEEDS = ('dotnet', 'node', 'full', 'ceph18', 'ceph20')
 MINUTES = 60
+# CI runs the analyzers.
+BUILD = Step('build/tests', ['dotnet', 'build', '-c', 'Release', '-p:RunAnalyzers=false'], 45, ['dotnet', 'node'],
+             is_resumable=False, uses=Uses.BUILD)
+
+# These steps install packages from Debian, NuGet or npm.
+DOWNLOADING = (
+    'tests/Cli/Manual',
+    'tests/Cli/Packages',
+    'tests/Cli/Scaffold',
+    'tests/Integration/Plugins/PackedPluginTests',
+    'tests/Interop/Manager/OperatorSceneTests',
+    'tests/Interop/Packaging',
+)
 
 # Each test of these classes runs a long script, so each method is a step. The values are their additional needs.
 BY_METHOD: dict[str, list[str]] = {
@@ -30,7 +43,6 @@ def rows(context: Context, unpack: Step) -> list[Group]:
 
 def group(context: Context, project: str, unpack: Step) -> Group:
     name = project.removeprefix('MgrPlatform.').removesuffix('.Tests')
-    build = Step(f'build/{name}', ['dotnet', 'build', '-c', 'Release', f'tests/{project}'], 30, ['dotnet', 'node'], is_resumable=False)
     # The rows of a theory have their own traits only if they are enumerated in advance.
     program = [f'{context.root}/artifacts/bin/{project}/release/{project}', '-noColor', '-noLogo', '-preEnumerateTheories']
     whole = Step(f'tests/{name}', [*program, '-reporter', 'verbose'], MINUTES, NEEDS, [unpack], is_xunit=True)
@@ -40,7 +52,7 @@ def group(context: Context, project: str, unpack: Step) -> Group:
     def list_methods(*filters: str) -> list[str]:
         return json.loads(subprocess.check_output([*program, '-list', 'methods/json', *filters], env=context.environment(), timeout=600))
 
-    return Group(whole.name, lambda: divide(whole, list_methods(), list_methods('-trait', 'matrix=full')), [build])
+    return Group(whole.name, lambda: divide(whole, list_methods(), list_methods('-trait', 'matrix=full')), [BUILD])
 
 
 def class_of(method: str) -> str:
@@ -49,7 +61,9 @@ def class_of(method: str) -> str:
 
 def divide(whole: Step, methods: list[str], full_tier_methods: list[str]) -> list[Step]:
     def part(name: str, filters: list[str], needs: list[str]) -> Step:
-        return replace(whole, name=f'{whole.name}/{name}', command=[*whole.command, *filters], needs=[*whole.needs, *needs])
+        name = f'{whole.name}/{name}'
+        uses = Uses.NETWORK if any(is_within(name, prefix) for prefix in DOWNLOADING) else Uses.LOOPBACK
+        return replace(whole, name=name, command=[*whole.command, *filters], needs=[*whole.needs, *needs], uses=uses)
 
     separate = sorted(set(map(class_of, full_tier_methods)) - {SUITE_WRAPPER})
     excluded = [*separate, SUITE_WRAPPER]

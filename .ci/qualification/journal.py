@@ -1,8 +1,10 @@
-"""The results of all attempts on one revision, from which a run resumes."""
+"""The results of all attempts, from which a run resumes."""
 import json
 import os
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+
+TIME_FORMAT = '%Y-%m-%dT%H:%M:%SZ'
 
 
 @dataclass(frozen=True)
@@ -16,6 +18,10 @@ class Result:
     # Empty if the step passed.
     failure: str = ''
     skips: list[str] = field(default_factory=list)
+    ceph_crashes: list[str] = field(default_factory=list)
+    cpu_seconds: int = 0
+    # Empty if they were not built yet.
+    packages: str = ''
 
 
 class Journal:

@@ -8,16 +8,20 @@ import time
 from pathlib import Path
 from typing import Mapping, Sequence, TextIO
 
+PR_SET_PDEATHSIG = 1
 PR_SET_CHILD_SUBREAPER = 36
 CLEANUP_SECONDS = 60
-PROGRESS_SECONDS = 300
+
+
+def prctl(option: int, value: int) -> None:
+    if ctypes.CDLL(None, use_errno=True).prctl(option, value, 0, 0, 0) != 0:
+        raise OSError(ctypes.get_errno(), f'prctl({option}) failed')
 
 
 def run(command: Sequence[str], minutes: float, folder: Path, environment: Mapping[str, str], log: TextIO) -> str:
     """Returns why the command failed, or an empty string. The caller must have no other child process."""
     # Ceph's daemons leave their process group. This makes them children of this process instead of init.
-    if ctypes.CDLL(None, use_errno=True).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0:
-        raise OSError(ctypes.get_errno(), 'cannot become a subreaper')
+    prctl(PR_SET_CHILD_SUBREAPER, 1)
     try:
         process = subprocess.Popen(
             command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
@@ -35,17 +39,13 @@ def run(command: Sequence[str], minutes: float, folder: Path, environment: Mappi
 
 def wait(process: subprocess.Popen[bytes], seconds: float) -> None:
     """Also reaps adopted daemons, because tests wait for their PIDs to disappear."""
-    started = time.monotonic()
-    next_progress = PROGRESS_SECONDS
-    while process.returncode is None and (elapsed := time.monotonic() - started) < seconds:
+    deadline = time.monotonic() + seconds
+    while process.returncode is None and time.monotonic() < deadline:
         pid, status = os.waitpid(-1, os.WNOHANG)
         if pid == process.pid:
             process.returncode = os.waitstatus_to_exitcode(status)
         elif pid == 0:
             time.sleep(0.02)
-        if elapsed > next_progress:
-            print(f'    running for {elapsed / 60:.0f} of at most {seconds / 60:.0f} minutes', flush=True)
-            next_progress += PROGRESS_SECONDS
 
 
 def stop(process: subprocess.Popen[bytes]) -> None:

@@ -1,85 +1,138 @@
-"""Runs a step after its prerequisites, and records the result."""
-import shlex
+"""Runs steps after their prerequisites, several at a time, and records the results."""
 import time
+from multiprocessing.connection import wait
 from pathlib import Path
-from typing import Optional, Sequence, TextIO
+from typing import Optional, Sequence
 
-from . import checkout, process, skips, trx
-from .context import Context
+from . import checkout, schedule, skips
+from .context import Context, hash_packages
 from .installer import Installer, find_missing
-from .journal import Journal, Result
-from .step import Step
+from .journal import TIME_FORMAT, Journal, Result
+from .load import LoadLimit
+from .step import Step, Uses
+from .worker import Worker, call
 
 INSTALL_MINUTES = 30
 SHOWN_LINES = 15
+POLL_SECONDS = 0.25
+PROGRESS_SECONDS = 300
+# The programs of tests/thrasher print this.
+CEPH_CRASH = "Ceph's own crash: "
 
 
 class Runner:
-    def __init__(self, context: Context, journal: Journal, installer: Optional[Installer]) -> None:
+    def __init__(self, context: Context, installer: Optional[Installer], jobs: int, load: Optional[LoadLimit]) -> None:
         self.context = context
-        self.journal = journal
+        self.journal = Journal(context.folder)
         self.installer = installer
+        self.jobs = jobs
+        self.load = load
         self.outcomes: dict[str, bool] = {}
+        self.workers: list[Worker] = []
+        self.last_progress = time.monotonic()
 
-    def ensure(self, step: Step, label: str = '[prepare]', again: bool = False) -> bool:
-        """Returns whether the step has passed. It runs at most once in a run."""
-        if step.name in self.outcomes:
-            return self.outcomes[step.name]
-        if step.is_resumable and not again and self.journal.has_passed(step.name):
-            print(f'{label} {step.name}: passed earlier', flush=True)
-            self.outcomes[step.name] = True
-            return True
-
-        blocker = next((other for other in step.after if not self.ensure(other)), None)
-        print(f'{label} {step.name}', flush=True)
-        self.attempt(step, blocker)
-        self.outcomes[step.name] = self.journal.has_passed(step.name)
+    def ensure(self, step: Step) -> bool:
+        """Returns whether the step has passed."""
+        self.run([step])
         return self.outcomes[step.name]
 
-    def attempt(self, step: Step, blocker: Optional[Step]) -> None:
+    def run(self, steps: Sequence[Step], again: bool = False) -> None:
+        """A step runs at most once, however often it is named."""
+        due = [step for step in steps if again or self.is_due(step)]
+        if self.jobs > 1:
+            due = schedule.longest_first(due)
+        needed = [step for step in schedule.with_prerequisites(due) if step.name not in self.outcomes]
+        waiting = [step for step in needed if step in due or self.is_due(step)]
+        self.install(waiting)
+        try:
+            while waiting or self.workers:
+                self.start_steps(waiting)
+                self.collect_results()
+        finally:
+            for worker in self.workers:
+                worker.process.terminate()
+            for worker in self.workers:
+                worker.process.join()
+
+    def is_due(self, step: Step) -> bool:
+        if step.name not in self.outcomes and step.is_resumable and self.journal.has_passed(step.name):
+            print(f'{step.name}: passed earlier', flush=True)
+            self.outcomes[step.name] = True
+        return step.name not in self.outcomes
+
+    def install(self, steps: Sequence[Step]) -> None:
+        """This precedes all steps, because some of them mount an overlay on the root file system, which must not change then."""
+        needs = [need for step in steps for need in step.needs]
+        if not self.installer or not find_missing(needs):
+            return
+        path = self.context.folder / 'logs/install.log'
+        print(f'Installing what the steps need; log: {path}', flush=True)
+        with path.open('a', encoding='utf-8') as log:
+            environment = self.context.environment()
+            self.installer.install(needs, lambda command: call(command, INSTALL_MINUTES, self.context.root, environment, log))
+
+    def has_capacity(self) -> bool:
+        if len(self.workers) >= self.jobs:
+            return False
+        if not self.load or not self.workers:
+            return True
+        return self.load.allows_another(time.time() - worker.started for worker in self.workers)
+
+    def start_steps(self, waiting: list[Step]) -> None:
+        if self.load:
+            self.load.sample()
+        while self.has_capacity():
+            step = schedule.next_step(waiting, [worker.step for worker in self.workers], self.outcomes)
+            if step is None:
+                return
+            waiting.remove(step)
+            print(f'{step.name}: started, {len(waiting)} waiting', flush=True)
+            self.start(step)
+
+    def start(self, step: Step) -> None:
         number = len(self.journal.attempts(step.name)) + 1
-        name = f'logs/{step.name.replace("/", "-")}.{number}.log'
-        path = self.context.folder / name
-        started = time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime())
-        clock = time.monotonic()
-        with path.open('w', encoding='utf-8') as log:
-            failure = f'{blocker.name} did not pass' if blocker else self.execute(step, log)
-        seconds = round(time.monotonic() - clock)
+        log = self.context.folder / f'logs/{step.name.replace("/", "-")}.{number}.log'
+        log.write_bytes(b'')
+        if blocker := next((other for other in step.after if not self.outcomes[other.name]), None):
+            self.record(step, log, time.time(), f'{blocker.name} did not pass')
+        elif missing := find_missing(step.needs):
+            self.record(step, log, time.time(), f'missing {", ".join(missing)}')
+        else:
+            has_own_network = self.jobs > 1 and step.uses is Uses.LOOPBACK
+            self.workers.append(Worker(step, self.context, log, has_own_network))
+
+    def collect_results(self) -> None:
+        ready = wait([worker.outcome for worker in self.workers], POLL_SECONDS)
+        for worker in [worker for worker in self.workers if worker.outcome in ready]:
+            self.workers.remove(worker)
+            self.record(worker.step, worker.log, worker.started, *worker.finish())
+        if time.monotonic() - self.last_progress > PROGRESS_SECONDS:
+            self.last_progress = time.monotonic()
+            for worker in self.workers:
+                minutes = (time.time() - worker.started) / 60
+                print(f'{worker.step.name}: running for {minutes:.0f} of at most {worker.step.minutes:g} minutes', flush=True)
+
+    def record(self, step: Step, log: Path, started: float, failure: str, cpu_seconds: int = 0) -> None:
         if checkout.revision(self.context.root) != self.context.revision:
             raise SystemExit(f"qualify: the checkout changed during {step.name}, so its result was not recorded; see 'git status'")
 
-        lines = path.read_text(encoding='utf-8', errors='replace').splitlines()
-        declared = [line.removeprefix(skips.DECLARED) for line in lines if line.startswith(skips.DECLARED)]
-        self.journal.add(Result(step.name, self.context.revision, self.context.seed, started, seconds, name, failure, declared))
+        lines = log.read_text(encoding='utf-8', errors='replace').splitlines()
+        self.journal.add(Result(
+            step=step.name,
+            commit=self.context.revision,
+            seed=self.context.seed,
+            started=time.strftime(TIME_FORMAT, time.gmtime(started)),
+            seconds=round(time.time() - started),
+            log=f'logs/{log.name}',
+            failure=failure,
+            skips=[line.removeprefix(skips.DECLARED) for line in lines if line.startswith(skips.DECLARED)],
+            ceph_crashes=[line.partition(CEPH_CRASH)[2] for line in lines if CEPH_CRASH in line],
+            cpu_seconds=cpu_seconds,
+            packages=hash_packages(self.context.packages),
+        ))
+        self.outcomes[step.name] = not failure
+        print(f'{step.name}: {self.journal.describe(step.name)}', flush=True)
         if failure and lines:
             for line in lines[-SHOWN_LINES:]:
                 print(f'    | {line}')
-            print(f'    log: {path}')
-        print(f'    {self.journal.describe(step.name)}', flush=True)
-
-    def execute(self, step: Step, log: TextIO) -> str:
-        if self.installer:
-            self.installer.install(step.needs, lambda command: self.call(command, INSTALL_MINUTES, self.context.root, log))
-        if missing := find_missing(step.needs):
-            return f'missing {", ".join(missing)}'
-        command = [str(word) for word in step.command]
-        if step.is_xunit:
-            return self.execute_xunit(command, step.minutes, log)
-        return self.call(command, step.minutes, self.context.root, log)
-
-    def execute_xunit(self, command: list[str], minutes: float, log: TextIO) -> str:
-        results = Path(log.name).with_suffix('.trx')
-        results.unlink(missing_ok=True)
-        if failure := self.call([*command, '-trx', str(results)], minutes, Path(command[0]).parent, log):
-            return failure
-        totals = trx.Totals()
-        totals.add(results)
-        if skips.report(totals.skips, is_full_tier=True, output=log) > 0:
-            return 'a skip is not declared'
-        if totals.failed:
-            return f'{results.name} is incomplete or has failures'
-        return '' if totals.passed or totals.skips else 'no test ran'
-
-    def call(self, command: Sequence[str], minutes: float, folder: Path, log: TextIO) -> str:
-        print(f'$ {shlex.join(command)}', file=log, flush=True)
-        return process.run(command, minutes, folder, self.context.environment(), log)
+            print(f'    log: {log}', flush=True)

@@ -2,8 +2,21 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from enum import Enum, auto
 from pathlib import Path
 from typing import Callable, Optional, Sequence, Union
+
+
+class Uses(Enum):
+    """What a step shares with others. Only those that use LOOPBACK can run next to one of their own kind."""
+
+    LOOPBACK = auto()
+    # It downloads packages, so it cannot have its own network, and its ports are the machine's.
+    NETWORK = auto()
+    # It downloads packages and writes to the checkout, but opens no port.
+    BUILD = auto()
+    # It needs an idle machine, or leaves no CPU time for others.
+    MACHINE = auto()
 
 
 @dataclass(frozen=True)
@@ -17,6 +30,7 @@ class Step:
     is_xunit: bool = False
     # False if other work can overwrite the step's output, so that an earlier pass proves nothing.
     is_resumable: bool = True
+    uses: Uses = Uses.LOOPBACK
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ from pathlib import PurePath
 
 from . import checkout
 from .context import Context
-from .step import Group, Row, Step
+from .step import Group, Row, Step, Uses
 
 LANGUAGES = {'test_*.py': 'python', '*.test.*js': 'javascript', '*.test.ts': 'javascript'}
 MINUTES = 45
@@ -17,9 +17,10 @@ BY_CLASS = {
     'plugins/diagnose/tests': ['ceph16', 'ceph20', 'jq', 'clang'],
 }
 NEEDS = {'plugin-sdk/python/tests': ['node', 'full', 'ceph18', 'ceph20']}
+USES = {'plugin-sdk/python/tests': Uses.NETWORK}
 # These suites do not start mgrp, so they do not wait for the packages.
 STANDALONE = ('.ci/tests', 'plugins/fsstatus/tests', 'plugins/webhook/test')
-BUILD_TYPESCRIPT = Step('build/typescript', ['plugin-sdk/javascript/vendor/build.sh'], 10, ['node'], is_resumable=False)
+BUILD_TYPESCRIPT = Step('build/typescript', ['plugin-sdk/javascript/vendor/build.sh'], 10, ['node'], is_resumable=False, uses=Uses.BUILD)
 
 
 def find_suites() -> list[tuple[str, str]]:
@@ -36,7 +37,7 @@ def rows(context: Context, unpack: Step) -> list[Row]:
         after = [] if folder in STANDALONE else [unpack]
         if language == 'javascript':
             after.append(BUILD_TYPESCRIPT)
-        whole = Step(name, ['.ci/suite', language, folder], MINUTES, needs, after)
+        whole = Step(name, ['.ci/suite', language, folder], MINUTES, needs, after, uses=USES.get(folder, Uses.LOOPBACK))
         result.append(Group(name, partial(divide, context, whole)) if folder in BY_CLASS else whole)
     return result
 

@@ -1,8 +1,8 @@
-"""The steps of the qualification, in the order in which they run."""
+"""The steps of the qualification, in the order in which one job runs them."""
 from . import dotnet_steps, suite_steps
 from .context import Context
 from .needs import CEPH18, CEPH20, TOOLS
-from .step import Row, Step
+from .step import Row, Step, Uses
 
 RELEASES = {
     '0.1.0': 'e35ee3b',
@@ -32,12 +32,12 @@ test -x "$2/mgrp-native"
 
 def rows(context: Context) -> list[Row]:
     build = Step('packages/build', ['packaging/build.sh', context.packages, 'amd64', 'arm64', 'tool', 'sdks'], 120,
-                 ['dotnet', 'node', 'packaging'])
+                 ['dotnet', 'node', 'packaging'], uses=Uses.BUILD)
     builds = [] if context.prebuilt_packages else [build]
     unpack = Step('packages/unpack', ['bash', '-exc', UNPACK, '-', context.packages, context.mgrp.parent], 5,
                   after=builds, is_resumable=False)
     return [
-        Step('lint', ['.ci/lint'], 20, ['node']),
+        Step('lint', ['.ci/lint'], 20, ['node'], uses=Uses.BUILD),
         Step('module-versions', ['packaging/check-module-versions.sh', list(RELEASES.values())[-1]], 5, ['jq']),
         *builds,
         unpack,
@@ -64,7 +64,8 @@ def upgrades(context: Context, unpack: Step) -> list[Step]:
     steps = []
     for version, commit in RELEASES.items():
         old = TOOLS / f'mgrp-{commit}/mgrp'
-        build = Step(f'build/{version}', ['.ci/build-commit', commit, old.parent], 30, ['dotnet', 'node'], is_resumable=False)
+        build = Step(f'build/{version}', ['.ci/build-commit', commit, old.parent], 30, ['dotnet', 'node'],
+                     is_resumable=False, uses=Uses.BUILD)
         steps.append(Step(f'upgrade/{version}/monitors', ['tests/assets/monitors/rolling.sh', context.mgrp, old], 20,
                           ['ceph16'], [unpack, build]))
         if version not in ONLY_MONITOR_UPGRADES:
@@ -74,17 +75,17 @@ def upgrades(context: Context, unpack: Step) -> list[Step]:
 
 
 def scripts(context: Context, unpack: Step) -> list[Step]:
-    def script(name: str, path: str, minutes: int, needs: list[str], *arguments: object) -> Step:
-        return Step(f'scripts/{name}', [f'tests/assets/{path}', context.mgrp, *map(str, arguments)], minutes, needs, [unpack])
+    def script(name: str, path: str, minutes: int, needs: list[str], *arguments: object, uses: Uses = Uses.LOOPBACK) -> Step:
+        return Step(f'scripts/{name}', [f'tests/assets/{path}', context.mgrp, *map(str, arguments)], minutes, needs, [unpack], uses=uses)
 
     monitoring = TOOLS / 'monitoring'
     return [
-        script('dev-starts', 'dev/starts.sh', 60, []),
-        script('openapi', 'manager/openapi.sh', 15, ['dotnet', 'node']),
-        script('nuget-packages', 'manager/nuget-packages.sh', 15, ['dotnet']),
+        script('dev-starts', 'dev/starts.sh', 60, [], uses=Uses.MACHINE),
+        script('openapi', 'manager/openapi.sh', 15, ['dotnet', 'node'], uses=Uses.NETWORK),
+        script('nuget-packages', 'manager/nuget-packages.sh', 15, ['dotnet'], uses=Uses.NETWORK),
         script('alerts', 'manager/alerts.sh', 30, ['ceph16', 'prometheus'], monitoring / 'etc/prometheus/ceph/ceph_default_alerts.yml'),
         script('dashboards', 'manager/expressions.sh', 30, ['ceph16', 'prometheus'], monitoring),
-        script('busy-cpu', 'monitors/patience.sh', 15, ['ceph16']),
+        script('busy-cpu', 'monitors/patience.sh', 15, ['ceph16'], uses=Uses.MACHINE),
         script('kernel/v1', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel'),
         script('kernel/secure', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel', 'ms_mode=secure'),
         script('workloads', 'monitors/life.sh', 120, ['ceph16', 'ceph18', 'ceph20', 'radosgw'], MINUTES_PER_CEPH_RELEASE, CEPH18, CEPH20),

@@ -1,18 +1,19 @@
 """The command line of .ci/qualify, with small tables in a temporary repository."""
 import fcntl
 import json
+import os
 import shutil
 import unittest
 from pathlib import Path
 
-from qualification import checkout
+from qualification import checkout, network
 from support import PASSED, CommandTests, skipped, trx
 
 PROGRAM = '''
-import pathlib, sys
+import os, pathlib, sys
 from qualification import cli
 from qualification.needs import NEEDS, Need
-from qualification.step import Group, Step
+from qualification.step import Group, Step, Uses
 
 root = pathlib.Path.cwd()
 NEEDS['tool'] = [Need((f'{root}/tool',), commands=(('touch', 'tool'),))]
@@ -22,6 +23,13 @@ def step(name, script='', minutes=5, **options):
     return Step(name, ['/bin/sh', '-c', f'cd {root}; echo {name} >> ran; {script}'], minutes, **options)
 
 sys.exit(cli.main(root, lambda context: [ROWS]))
+'''
+
+# Opening the FIFO waits until the other step holds the port too.
+SERVER = '''
+import socket, sys
+with socket.create_server(('127.0.0.1', 3300)), socket.create_connection(('127.0.0.1', 3300)):
+    open('meeting', sys.argv[1]).close()
 '''
 
 
@@ -124,3 +132,56 @@ class QualifyTests(CommandTests):
         self.assertIn('empty: FAILED: no test ran', output)
         self.assertIn('skip: FAILED: a skip is not declared', output)
         self.assertIn('1 passed, 3 failed', output)
+
+    def test_a_run_continues_after_a_fix_and_names_both_commits(self) -> None:
+        first = checkout.revision(self.folder)
+        self.qualify(1, "step('a'), step('b', 'exit 3')", '--seed', '7')
+        self.commit()
+
+        output = self.qualify(0, "step('a'), step('b')", '--results', f'artifacts/qualify/{first}')
+
+        self.assertEqual(['a', 'b', 'b'], self.read())
+        self.assertIn(f'on commit {first} with seed 7: exit code 3; see logs/b.1.log', output)
+        self.assertIn(f'Steps on commit {first}: 1', output)
+        self.assertIn(f'Steps on commit {checkout.revision(self.folder)}: 1', output)
+
+    def test_the_summary_repeats_cephs_own_crashes(self) -> None:
+        (self.folder / 'output').write_text("Ceph's own crash: osd.3\n")
+        self.assertIn("a: Ceph's own crash: osd.3", self.qualify(0, "step('a', 'cat output')"))
+
+    @unittest.skipUnless(network.can_isolate(), 'needs root')
+    def test_steps_run_at_the_same_time_on_the_same_port(self) -> None:
+        os.mkfifo(self.folder / 'meeting')
+        (self.folder / 'serve.py').write_text(SERVER)
+        rows = "step('a', 'python3 serve.py r', minutes=1), step('b', 'python3 serve.py w', minutes=1)"
+
+        self.assertIn('2 passed, 0 failed', self.qualify(0, rows, '--jobs', '2'))
+
+    @unittest.skipUnless(network.can_isolate(), 'needs root')
+    def test_a_step_that_downloads_keeps_the_machines_network(self) -> None:
+        self.qualify(0, "step('a', 'readlink /proc/self/ns/net > net', uses=Uses.NETWORK)", '--jobs', '2')
+        self.assertEqual([os.readlink('/proc/self/ns/net')], self.read('net'))
+
+    @unittest.skipUnless(network.can_isolate(), 'needs root')
+    def test_the_end_of_a_step_does_not_kill_the_daemon_of_another(self) -> None:
+        os.mkfifo(self.folder / 'started')
+        os.mkfifo(self.folder / 'ended')
+        rows = """step('a', '(setsid tail -f /dev/null & echo $! > pid); echo > started; cat ended; kill -0 $(cat pid)'),
+                  b := step('b', 'cat started'), step('c', 'echo > ended', after=[b])"""
+
+        self.assertIn('3 passed, 0 failed', self.qualify(0, rows, '--jobs', '3'))
+
+    @unittest.skipUnless(network.can_isolate(), 'needs root')
+    def test_an_interruption_stops_all_running_steps(self) -> None:
+        os.mkfifo(self.folder / 'started')
+        rows = """step('a', 'echo $$ > pid; echo > started; exec tail -f /dev/null'),
+                  step('b', f'cat started; kill {os.getpid()}; exec tail -f /dev/null')"""
+
+        self.qualify(130, rows, '--jobs', '2')
+
+        self.assertFalse(Path('/proc', *self.read('pid')).exists())
+
+    @unittest.skipUnless(network.can_isolate(), 'needs root')
+    def test_above_the_load_limit_steps_run_one_at_a_time(self) -> None:
+        output = self.qualify(0, "step('a'), step('b')", '--jobs', '2', '--max-load', '0.5')
+        self.assertLess(output.index('a: passed'), output.index('b: started'))

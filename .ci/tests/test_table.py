@@ -14,12 +14,12 @@ from qualification.step import Group, Selection, Step
 class TableTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
-        cls.steps = []
+        cls.steps = [dotnet_steps.BUILD]
         for row in table.rows(Context(ROOT, 'revision', Path('/results'), 1)):
             if not isinstance(row, Group):
                 cls.steps.append(row)
-            else:
-                cls.steps += row.after or row.expand()
+            elif not row.after:
+                cls.steps += row.expand()
 
     def test_step_names_are_unique(self) -> None:
         names = [step.name for step in self.steps]
