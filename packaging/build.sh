@@ -51,12 +51,11 @@ index() {
   example counting python python module.py
   copy_examples "$work/examples"
   cp -r --no-preserve=mode artifacts/packaging/bin/MgrPlatform.Cli/release/plugins/* "$work/examples"
+  cp -rT "$work/notices/modules" "$work/examples"
   for plugin in "$work"/examples/*/; do quietly mgrp module pack "$plugin" --out "$work/index"; done
   quietly mgrp module index "$work/index"
   cp -rT "$work/index" "$out/index"
 }
-
-sysroot() { echo "$PWD/artifacts/packaging/sysroot/$1"; }
 
 # linker ARCH FILE: writes a wrapper for gcc. For another architecture, .NET passes clang's --target, which gcc refuses.
 linker() {
@@ -91,7 +90,7 @@ tree() {
   for name in mgrp-mon mgrp-check; do ln -s mgrp-native "$2/$name"; done
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
-  cp -r "$work/index" LICENSE packaging/NOTICE "$2"
+  cp -r "$work/index" LICENSE "$work/notices/$1/NOTICE" "$2"
   cp -r "$work/doc" "$2"
   copy_examples "$2/examples"
   [ -e "$2/sdk/javascript/vendor/sucrase.js" ] || stop "TypeScript support is missing"
@@ -110,42 +109,50 @@ tree() {
   for name in ceph ceph-mgr ceph-mon; do ln -s ../mgrp "$2/bin/$name"; done
 }
 
-machine() {
-  packaging/copy_docs.py "$work/doc" # First, so that a dead link stops the build before it compiles.
-  if [ ! -d "$(sysroot "$1")" ]; then
-    if command -v micromamba > /dev/null; then
-      quietly packaging/sysroot.sh "$1" "$(sysroot "$1")"
-    else
-      say "micromamba is not installed, so mgrp is linked against this machine's glibc and will need glibc 2.34"
-    fi
+prepare_machine() {
+  packaging/copy_docs.py "$work/doc"
+  [ ! -e "$(sysroot "$1")/libsqlite.json" ] || return 0
+  rm -rf "$(sysroot "$1")"
+  if command -v micromamba > /dev/null; then
+    quietly packaging/sysroot.sh "$1" "$(sysroot "$1")"
+  else
+    say "micromamba is not installed, so mgrp is linked against this machine's glibc and will need glibc 2.34"
   fi
+}
+
+machine() {
   index
   say "mgrp for $1"
   tree "$1" "$work/tree-$1"
   packaging/package.sh "$out" "$version" "$1" "$work/tree-$1" "${portable[@]}"
 }
 
+# nuget_pack NOTICES PROJECT [OPTION...]
+nuget_pack() {
+  net pack "${@:2}" -o "$out" -p:MgrpNotice="$work/notices/$1/NOTICE" \
+    -p:CustomAfterMicrosoftCommonTargets="$PWD/packaging/notices/Pack.targets"
+}
+
 tool() {
   index
   say "the dotnet tool"
-  net pack src/MgrPlatform.Cli -p:MgrpTool=true -p:MgrpIndex="$work/index" -o "$out"
+  nuget_pack tool src/MgrPlatform.Cli -p:MgrpTool=true -p:MgrpIndex="$work/index"
 }
 
 sdks() {
   say "the SDKs for NuGet, npm and pip"
-  net pack plugin-sdk/dotnet/MgrPlatform.PluginSdk -o "$out"
-  net pack plugin-sdk/dotnet/MgrPlatform.PluginSdk.Testing -o "$out"
+  nuget_pack sdk plugin-sdk/dotnet/MgrPlatform.PluginSdk
+  nuget_pack sdk plugin-sdk/dotnet/MgrPlatform.PluginSdk.Testing
 
-  quietly plugin-sdk/javascript/vendor/build.sh
   cp -r plugin-sdk/javascript "$work/npm"
-  cp LICENSE "$work/npm"
+  cp LICENSE "$work/notices/npm/NOTICE" "$work/npm"
   (cd "$work/npm" && quietly npm pkg set version="$version" && quietly npm pack --pack-destination "$out")
 
   local python
   for python in python3 /usr/bin/python3; do
     if "$python" -c 'import setuptools, wheel' 2> /dev/null; then break; fi
   done
-  MGRP_VERSION=$version PYTHONPATH=plugin-sdk/python/build_backend \
+  MGRP_VERSION=$version MGRP_NOTICE=$work/notices/sdk/NOTICE PYTHONPATH=plugin-sdk/python/build_backend \
     quietly "$python" -B -c 'import sys, mgrp_build; mgrp_build.build_wheel(sys.argv[1])' "$out"
 }
 
@@ -159,13 +166,14 @@ if [ $# -eq 0 ]; then
   done
   set -- "$@" tool sdks
 fi
+# These come first, so that a dead link or a missing license stops the build before it compiles.
 for part; do
-  case $part in
-    amd64 | arm64) machine "$part" ;;
-    tool | sdks) "$part" ;;
-    *) stop "there is no part '$part'; there are amd64, arm64, tool and sdks" ;;
-  esac
+  [ -z "${rid[$part]:-}" ] || prepare_machine "$part"
 done
+say "the JavaScript bundles and the third-party notices"
+packaging/notices/generate.sh "$work/notices" "$@"
+
+for_each_part "$@"
 cd "$out"
 find . -maxdepth 1 -type f ! -name SHA256SUMS -printf '%P\0' | sort -z | xargs -0 sha256sum > SHA256SUMS
 say "$version is in $out"

@@ -10,8 +10,11 @@ for manifest in plugins/*/plugin.json plugin-sdk/examples/*/plugin.json; do
   folder=${manifest%/*}
   git cat-file -e "$release:$manifest" 2> /dev/null || continue
   released=$(git show "$release:$manifest" | jq -r .version)
-  if [ "$released" = "$(jq -r .version "$manifest")" ] && ! git diff --quiet "$release" -- "$folder"; then
-    echo "$folder has changed since $1, but still has version $released" >&2
+  sources=("$folder")
+  # A .NET module's assembly records the version of the SDK.
+  [ "$(jq -r .language "$manifest")" != dotnet ] || sources+=(Directory.Build.props)
+  if [ "$released" = "$(jq -r .version "$manifest")" ] && ! git diff --quiet "$release" -- "${sources[@]}"; then
+    echo "the package of $folder has changed since $1, but still has version $released" >&2
     status=1
   fi
 done

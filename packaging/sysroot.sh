@@ -24,4 +24,5 @@ micromamba create --yes --quiet --prefix "$work/conda" --platform "$platform" --
 mkdir "$work/result"
 mv "$work"/conda/*-conda-linux-gnu/sysroot "$work/result/glibc"
 cp -L "$work/conda/lib/libsqlite3.so" "$work/result"
+cp "$work"/conda/conda-meta/libsqlite-*.json "$work/result/libsqlite.json" # Its version and license, for the notices.
 mv -T "$work/result" "$2"

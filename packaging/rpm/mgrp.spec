@@ -87,6 +87,7 @@ reload_units
 /usr/share/bash-completion/completions/mgrp
 /usr/share/fish/vendor_completions.d/mgrp.fish
 /usr/share/zsh/site-functions/_mgrp
+%license /usr/share/licenses/mgrp
 %doc /usr/share/doc/mgrp
 %doc /usr/share/man/man*/mgrp*
 

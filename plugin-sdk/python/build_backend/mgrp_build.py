@@ -1,7 +1,8 @@
 """The build backend (PEP 517) of the SDK's wheel, for pip and for packaging/build.sh.
 
 Type checkers read an installed module's annotations only in a package with py.typed (PEP 561). So the backend turns each module into
-a package in a temporary directory, and runs setuptools there. MGRP_VERSION overrides the version.
+a package in a temporary directory, and runs setuptools there. MGRP_VERSION overrides the version, and MGRP_NOTICE names a file
+of third-party notices to include.
 """
 from __future__ import annotations
 
@@ -31,6 +32,9 @@ def lay_out(project: Path) -> None:
 
     for file in (SDK / 'pyproject.toml', SDK / 'README.md', SDK.parent.parent / 'LICENSE'):
         shutil.copyfile(file, project / file.name)
+    if notice := os.environ.get('MGRP_NOTICE'):
+        # As package data, because setuptools 66 ignores a NOTICE next to the LICENSE.
+        shutil.copyfile(notice, source / 'mgrp_runtime' / 'NOTICE')
     version = os.environ.get('MGRP_VERSION') or runpy.run_path(str(SDK / 'mgrp_runtime' / '__init__.py'))['VERSION']
     (project / 'VERSION').write_text(version)
 

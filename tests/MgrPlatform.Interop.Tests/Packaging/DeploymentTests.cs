@@ -19,6 +19,14 @@ public sealed class DeploymentTests
 
     [Fact]
     [Trait("matrix", "full")]
+    public async Task Each_package_has_the_licenses_of_what_it_contains()
+    {
+        Need("rpmbuild");
+        await ShellScript.RunAsync("tests/assets/packaging/notices.sh", BuiltPackages.Require());
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
     public async Task The_payload_of_the_rpm_runs_a_dev_cluster()
     {
         Need("rpmbuild");

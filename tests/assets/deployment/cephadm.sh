@@ -4,6 +4,8 @@
 # shellcheck source=inside.sh
 . "$(dirname "$0")/inside.sh"
 build_images "$1"
+podman run --rm --network none localhost/mgrp:20 /bin/cat /usr/lib/mgrp/NOTICE > NOTICE
+has_notices NOTICE
 says 'already contains mgrp' fails build_image --build-arg BASE=localhost/mgrp:20
 
 # The host's own CLI is 16.2, which cannot use the keys of 20.2.4.

@@ -10,6 +10,7 @@ export NUGET_PACKAGES=$work/nuget MSBUILDDISABLENODEREUSE=1 PATH=$work/tool:$PAT
 
 step "the dotnet tool"
 dotnet tool install mgrp --tool-path tool --source "$packages" --prerelease
+has_notices tool/.store/mgrp/*/mgrp/*/NOTICE
 dev_up mgrp
 says 'fsstatus +python +running.*rest +dotnet +running.*webhook +javascript +running' mgrp ceph module ls
 says counting mgrp ceph module search

@@ -35,6 +35,7 @@ fi
 step "the archive, with no interpreter at all"
 fails command -v dotnet python3 node
 tar -xf /packages/mgrp-*-"linux-${arch/amd/x}".tar.gz -C /opt
+has_notices /opt/mgrp-*/NOTICE
 cd "$(mktemp -d)"
 mkdir plugins
 dev_up /opt/mgrp-*/mgrp --plugin-path plugins
@@ -55,6 +56,7 @@ unset DOTNET_ROOT
 
 step "the upgrade goes on with it"
 apt-get install -qy --no-install-recommends /packages/mgrp_*_"$arch".deb
+has_notices /usr/lib/mgrp/NOTICE
 dev_up mgrp
 says 'since the first release' mgrp ceph config-key get mgr/webhook/kept
 says 'fsstatus +python +running.*rest +dotnet +running.*webhook +javascript +running' mgrp ceph module ls

@@ -15,6 +15,7 @@ says '^/etc/logrotate.d/mgrp$' query --configfiles "$main"
 
 step "payload"
 for package in "$main" "$drop_in"; do rpm2archive - < "$package" | tar -xz; done
+has_notices usr/share/licenses/mgrp/NOTICE
 symbols=$("$check" usr/lib/mgrp)
 says "glibc >= ${symbols##* }" query --requires "$main"
 says '^u ceph 167 ' grep ^u usr/lib/sysusers.d/mgrp.conf

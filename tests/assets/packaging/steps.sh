@@ -15,6 +15,12 @@ says() {
 
 fails() { ! "$@"; }
 
+# has_notices FILE: the file has the license texts of an installed mgrp's NuGet and npm packages.
+has_notices() {
+  says 'Sebastien Ros.*Redistribution and use' grep -A 8 '^Jint [0-9]' "$1" &&
+    says 'Jason Miller.*Permission is hereby granted' grep -A 8 '^preact [0-9]' "$1"
+}
+
 # soon COMMAND...: it succeeds within two minutes, or $patience seconds.
 soon() {
   local end=$((SECONDS + ${patience:-120})) began tenths
