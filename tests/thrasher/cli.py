@@ -120,6 +120,7 @@ def _run(cluster: Cluster, create_thrasher: Callable[[], Thrasher], arguments: a
     journal.add(comment=f"{command} --replay {arguments.replay}" if arguments.replay else f"{command} --seed {arguments.seed}")
     try:
         with cluster:
+            cluster.daemons.ceph_crashes.is_control = arguments.daemons == "ceph"
             _thrash(create_thrasher(), arguments, journal)
         return 0
     except (Exception, KeyboardInterrupt) as error:

@@ -1,12 +1,15 @@
 """Runs daemons as child processes, so that a signal never reaches a reused PID and every exit is seen."""
 
-import re
+import os
 import signal
 import subprocess
+from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
-from typing import Callable, Sequence
+from typing import Callable, Iterator, Sequence
 
-from .waiting import Failure
+from .crashes import CephCrashes, Crash
+from .waiting import Failure, bounded
 
 # Returns the program and arguments that go before the command line of a daemon.
 Launcher = Callable[[str], list[str]]
@@ -16,6 +19,7 @@ class Daemons:
     """Daemons are named as in `osd.1`. Every method accepts a daemon in any state, so any part of a history is valid."""
 
     def __init__(self, folder: Path, environment: dict[str, str], launcher: Launcher) -> None:
+        self.ceph_crashes = CephCrashes()
         self._launcher = launcher
         self._folder = folder
         self._environment = environment
@@ -47,6 +51,19 @@ class Daemons:
         if name in self._running:
             self._running[name].send_signal(signal.SIGSTOP)
 
+    @contextmanager
+    def frozen(self, name: str) -> Iterator[None]:
+        """Enters once all threads of the daemon have stopped."""
+        self.freeze(name)
+        process = self._running.get(name)
+        try:
+            if process and process.returncode is None:
+                bounded(f"freezing {name}", partial(os.waitid, os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT))
+            yield
+        finally:
+            if process:
+                process.send_signal(signal.SIGCONT)
+
     def kill(self, name: str) -> None:
         self._end(name, signal.SIGKILL)
 
@@ -68,22 +85,17 @@ class Daemons:
     def restart_exited(self) -> None:
         """Like `check`, but starts a daemon again if it exited with 0."""
         for name, process in list(self._running.items()):
-            if status := process.poll():
-                raise self._crash(name, status)
-            if status == 0:
-                del self._running[name]
-                self.start(name)
+            if (status := process.poll()) is not None:
+                if status:
+                    self._handle_crash(name, status)
+                self._restart(name)
 
     def check(self) -> None:
+        """Raises if a daemon has exited. After one of Ceph's own crashes, it restarts the daemon instead, as systemd would."""
         for name, process in list(self._running.items()):
-            if process.poll() is None:
-                continue
-            crash = self._crash(name, process.returncode)
-            if name not in self._crash_handlers:
-                raise crash
-            self._crash_handlers[name](crash)
-            del self._running[name]
-            self.start(name)
+            if (status := process.poll()) is not None:
+                self._handle_crash(name, status)
+                self._restart(name)
 
     def close(self) -> None:
         for process in self._running.values():
@@ -108,15 +120,20 @@ class Daemons:
         _reap(process)
         del self._running[name]
         if process.returncode in (-signal.SIGABRT, -signal.SIGSEGV):
-            raise self._crash(name, process.returncode)
+            self._handle_crash(name, process.returncode)
 
-    def _crash(self, name: str, status: int) -> Failure:
+    def _restart(self, name: str) -> None:
+        del self._running[name]
+        self.start(name)
+
+    def _handle_crash(self, name: str, status: int) -> None:
         output = (self._folder / f"{name}.out").read_bytes()[self._output_offsets[name]:]
-        lines = output.decode(errors="replace").splitlines()
-        assertions = [line for line in lines if re.search("FAILED ceph_assert|ceph_abort_msg|Assertion .* failed", line)]
-        traces = [lines[index:index + 12] for index, line in enumerate(lines) if "Caught signal" in line]
-        details = assertions[:1] or (traces[0] if traces else lines[-20:])
-        return Failure("\n".join([f"{name} crashed with status {status}", *details]))
+        crash = Crash(name, status, output.decode(errors="replace"))
+        if self.ceph_crashes.accept(crash):
+            return
+        if name not in self._crash_handlers:
+            raise crash
+        self._crash_handlers[name](crash)
 
 
 def _reap(process: "subprocess.Popen[bytes]") -> None:

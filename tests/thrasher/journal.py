@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Iterator
 
+from .crashes import REPORT_PREFIX
 from .runner import Step
 
 
@@ -28,4 +29,5 @@ class Journal:
 
 
 def read_history(file: Path) -> list[str]:
-    return [action for line in file.read_text().splitlines() if (action := line.partition("#")[0].strip())]
+    lines = [line for line in file.read_text().splitlines() if not line.startswith(REPORT_PREFIX)]
+    return [action for line in lines if (action := line.partition("#")[0].strip())]

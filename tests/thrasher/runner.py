@@ -18,7 +18,7 @@ from .workload import Workload
 
 # The state of the cluster can make these fail. An error in any other action fails the run.
 _REFUSABLE = ("ceph", "upmap", "create-pool", "recreate-pool")
-_WAITS = ("sleep", "write", "await-up", "await-ranks", "await-quorum", "quiet")
+_UNCOUNTED = ("sleep", "write", "await-up", "await-ranks", "await-quorum", "quiet", "control-crash")
 
 
 @dataclass
@@ -107,7 +107,7 @@ class Thrasher:
         self.check()
         self._check_map_checksums()
         return self.workload.counts + self.reached + Counter({
-            "actions": sum(step.verb not in _WAITS for step in self.steps),
+            "actions": sum(step.verb not in _UNCOUNTED for step in self.steps),
             "accepted commands": sum(step.verb in _REFUSABLE and not step.refusal for step in self.steps),
             "refused actions": sum(step.refusal is not None for step in self.steps),
             "epochs": (report := self.cluster.admin.query("report"))["osdmap_last_committed"],

@@ -148,7 +148,7 @@ class Changes:
     def _full_ratio(self) -> Optional[Change]:
         """Lowers the ratio to that of backfillfull, or raises it from there."""
         present, lowest = (self._state.osd_map[name] for name in ("full_ratio", "backfillfull_ratio"))
-        if not self._state.has_full_osds:
+        if not self._state.full_osds:
             return None
         value = lowest if present > lowest else DEFAULT_RATIOS["full"]
         return Change([f"osd set-full-ratio {value:.8f}"], [f"osd set-full-ratio {present:.8f}"])

@@ -3,20 +3,16 @@
 import errno
 import itertools
 from functools import partial
-from typing import Callable, Iterable, NamedTuple
+from typing import Callable, Iterable
 
 import rados
 
 from ..cluster import Cluster
 from ..waiting import in_background
+from .copies import Object
 from .state import PGS_PER_POOL, State
 
 _CONTENT = b"verdicts" * 1024
-
-
-class Object(NamedTuple):
-    pg: str
-    name: str
 
 
 class Client:

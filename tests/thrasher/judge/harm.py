@@ -1,15 +1,14 @@
-"""Decides from Ceph alone whether a command stopped I/O or lost data."""
+"""Decides from Ceph alone whether a command stopped I/O, lost data or left too few copies."""
 
-import json
-from collections import defaultdict
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from pathlib import Path
 
 from ..cluster import Cluster
-from .client import Client, Object
-from .state import State, StateReader
-
-_DATA_SHARDS = 2
+from . import copies, disks
+from .client import Client
+from .copies import Object
+from .state import State
+from .state_reader import StateReader
 
 
 @dataclass
@@ -48,10 +47,20 @@ class Harm:
         for osd in osds:
             self._cluster.daemons.kill(osd)
         self._cluster.admin.run(f"osd down {' '.join(osds)}")
-        remaining = [osd for number, osd in enumerate(osds) if number not in removed]
-        with ThreadPoolExecutor(len(remaining)) as threads:
-            disks = list(threads.map(self._list_disk, remaining))
-        return {target.pg for target in self._client.objects - self._intact(state, disks)}
+        remaining = disks.read(self._cluster, [Path(osd) for number, osd in enumerate(osds) if number not in removed])
+        return {target.pg for target in self._client.objects if not copies.is_recoverable(target, remaining)}
+
+    def lost_copies(self, images_before: list[Path], state: State) -> dict[str, tuple[int, int]]:
+        """Only running OSDs count. Reading an image is slow, so the earlier ones are read only if they matter."""
+        with disks.images(self._cluster, state.osds("up")) as images:
+            after = self._count_copies(images)
+        min_sizes = {pg: state.pool(pg)["min_size"] for pg in after}
+        if all(count >= min_sizes[pg] for pg, count in after.items()):
+            return {}
+        return copies.find_losses(self._count_copies(images_before), after, min_sizes)
+
+    def _count_copies(self, images: list[Path]) -> dict[str, int]:
+        return copies.count_complete(self._client.objects, disks.read(self._cluster, images))
 
     def _probe(self, state: State, pgs: set[str]) -> Service:
         is_paused = "pauserd" in state.osd_map["flags"]
@@ -63,21 +72,3 @@ class Harm:
         corrupt = self._client.unreadable((target for target in self._client.damaged if target.pg in serving), unfound.__contains__)
         full = {pg for pg in serving if "full" in state.pool(pg)["flags_names"].split(",")}
         return Service(serving, unfound, corrupt, full)
-
-    def _list_disk(self, osd: str) -> dict[Object, set[str]]:
-        """Returns the shards of each object. A replica is the shard ''."""
-        listing = self._cluster.execute("ceph-objectstore-tool", "--no-mon-config", "--data-path", osd, "--op", "list")
-        shards = defaultdict(set)
-        for collection, entry in map(json.loads, listing.splitlines()):
-            pg, _, shard = collection.partition("s")
-            # An entry with a generation is an old version, kept for a rollback.
-            if "generation" not in entry:
-                shards[Object(pg, entry["oid"])].add(shard)
-        return shards
-
-    def _intact(self, state: State, disks: list[dict[Object, set[str]]]) -> set[Object]:
-        def is_intact(target: Object) -> bool:
-            shards = {shard for disk in disks for shard in disk.get(target, ())}
-            return len(shards) >= (_DATA_SHARDS if state.pool(target.pg)["erasure_code_profile"] else 1)
-
-        return set(filter(is_intact, self._client.objects))

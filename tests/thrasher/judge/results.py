@@ -63,8 +63,10 @@ def _print_mismatch(case: Case) -> None:
     print(f"MISMATCH {describe(case)}")
     for reason in case["reasons"]:
         print(f"  mgrp: {reason}")
+    for pg, (before, after) in case.get("lost_copies", {}).items():
+        print(f"  PG {pg}: {before} -> {after} complete copies")
     for pg, (before, after) in case.get("pg_states", {}).items():
-        if pg in case["stopped_pgs"] + case["lost_pgs"] or (is_false_alarm(case) and before != after):
+        if pg in case["stopped_pgs"] + case["lost_pgs"] + case.get("refused_pgs", []) or (is_false_alarm(case) and before != after):
             print(f"  PG {pg}: {before} -> {after}")
 
 

@@ -9,7 +9,8 @@ from ..waiting import wait_until_resolved
 from . import fullness
 from .changes import Change, host_osds, join
 from .client import Client
-from .state import PGS_PER_POOL, State, StateReader
+from .state import PGS_PER_POOL, State
+from .state_reader import StateReader
 
 # More than osd_max_pg_log_entries.
 _WRITES_THAT_TRIM = 15

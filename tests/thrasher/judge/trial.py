@@ -8,18 +8,19 @@ from typing import Iterator, Optional
 from ..admin import Refused
 from ..cluster import Cluster
 from ..waiting import in_background
-from . import preview
+from . import disks, preview, space
 from .changes import Change, Changes
 from .client import Client
 from .harm import Harm
 from .results import Case
 from .stage import Stage
-from .state import State, StateReader
+from .state import State
+from .state_reader import StateReader
 
 
 class Trials:
     def __init__(self, cluster: Cluster, mgrp: Path, chance: random.Random, take_snapshots: bool) -> None:
-        self._topology = cluster.topology
+        self._cluster = cluster
         self._mgrp = mgrp
         self._chance = chance
         self._take_snapshots = take_snapshots
@@ -40,7 +41,7 @@ class Trials:
                 if self._stage.has_unreported_damage(state):
                     print("leaving this state: Ceph no longer reports the damaged copy", flush=True)
                     break
-                changes = Changes(self._chance, self._topology, state)
+                changes = Changes(self._chance, self._cluster.topology, state)
                 change = changes.reversible() if remaining else changes.removal()
                 if case := self._try(change, state):
                     yield {**case, "stage": name}
@@ -57,20 +58,26 @@ class Trials:
         if self._take_snapshots:
             preview.save_snapshot(self._mgrp, self._source, self._snapshot)
         assessment = previewing.result()
-        try:
-            self._stage.apply(change)
-        except Refused as refusal:
-            print(f"not counted: {refusal}", flush=True)
-            return None
-        after = self._reader.settled()
-        stopped = self._harm.stopped_pgs(service, after)
+        with disks.images(self._cluster, before.osds("up")) as images:
+            try:
+                self._stage.apply(change)
+            except Refused as refusal:
+                print(f"not counted: {refusal}", flush=True)
+                return None
+            after = self._reader.settled()
+            stopped = self._harm.stopped_pgs(service, after)
+            lost_copies = {} if stopped else self._harm.lost_copies(images, after)
         lost = self._harm.lost_pgs(after, change.removed) if change.removed else set()
+        refused = space.refused_pgs(before, after)
+        harms = {"lost_data": lost, "stopped_io": stopped, "lost_copies": lost_copies, "out_of_space": refused}
         return {
             "script": change.script,
-            "outcome": "lost_data" if lost else "stopped_io" if stopped else "harmless",
+            "outcome": next((name for name, pgs in harms.items() if pgs), "harmless"),
             "unhealthy": not before.is_healthy,
             "stopped_pgs": sorted(stopped),
             "lost_pgs": sorted(lost),
+            "lost_copies": lost_copies,
+            "refused_pgs": sorted(refused),
             **assessment,
             "pg_states": {pg: [_describe(before, pg), _describe(after, pg)] for pg in sorted(before.pgs)},
         }

@@ -7,7 +7,8 @@ from typing import Any, Iterable
 
 from ..cluster import Cluster
 from ..judge.fullness import DEFAULT_RATIOS
-from ..judge.state import State, StateReader
+from ..judge.state import State
+from ..judge.state_reader import StateReader
 from ..topology import Topology
 from ..waiting import Failure, wait_until_resolved
 from .plan import Plan

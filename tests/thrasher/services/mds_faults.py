@@ -1,18 +1,15 @@
 """Fails an MDS in a chosen state, or at one of Ceph's kill points."""
 
-import re
 import time
 from contextlib import ExitStack, suppress
 from typing import Callable, Optional
 
+from ..crashes import KILL_POINT
 from ..runner import Thrasher
 from ..waiting import Failure, poll, wait_until_resolved
 from .file_system import TIMEOUT, FileSystem
 from .fs_map import RECOVERY_STATES, STATES, Mds
 
-_KILL_POINT = re.compile(r"kill_(\w+)_at !=")
-# A peer that reconnects to a reused port can crash an MDS that is still starting, also under ceph-mon.
-_STARTUP_RACE = re.compile(r"(?s)Segmentation fault.* 2: \(ProtocolV2::handle_auth_request")
 _ATTEMPTS = 4
 # Enough for an MDS to finish its work, and less than mds_beacon_grace, after which it stops working.
 _BLACKOUT_SECONDS = 9
@@ -143,9 +140,7 @@ class MdsFaults:
 
     def _on_crash(self, crash: Failure) -> None:
         self._crashes += 1
-        if match := _KILL_POINT.search(str(crash)):
+        if match := KILL_POINT.search(str(crash)):
             self._note(f"MDS crashes at mds_kill_{match[1]}_at")
-        elif _STARTUP_RACE.search(str(crash)):
-            self._note("MDS crashes in Ceph's startup race")
         else:
             self._report(str(crash))

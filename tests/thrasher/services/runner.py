@@ -1,12 +1,14 @@
 """Adds a file system, more actions and quiet points to the thrasher."""
 
 import resource
+import shlex
 from collections import Counter
 from pathlib import Path
 from typing import Optional
 
 from .. import recovery
 from ..cluster import Cluster
+from ..crashes import Signature
 from ..journal import Journal
 from ..machines import CONTROL_ADDRESS, Machines
 from ..runner import Step, Thrasher
@@ -50,6 +52,7 @@ class ServiceThrasher(Thrasher):
         self._machines = machines
         self._journal = journal
         self._record = record
+        self._control_crashes = cluster.daemons.ceph_crashes.seen_in_control
         self._recorded_lines: list[str] = []
         self._last_state: state.State = {}
         self._files = FileSystem(self, self._note)
@@ -81,6 +84,7 @@ class ServiceThrasher(Thrasher):
             "use-idle": self._tickets.use_idle_clients,
             "clock": self._step_clock,
             "commit-delay": lambda seconds: self.cluster.set_commit_delay(float(seconds)),
+            "control-crash": lambda *fields: self._control_crashes.add(Signature(*fields)),
             "quiet": self._quiet,
             "restore": self._restore,
         })
@@ -90,7 +94,9 @@ class ServiceThrasher(Thrasher):
         step = super().perform(action)
         if self._record:
             self._recorded_lines.append(f"quiet {state.to_text(self._last_state)}" if step.verb == "quiet" else action)
-            self._record.write_text("\n".join(self._recorded_lines) + "\n")
+            # They come first, because a race can occur earlier in the replay.
+            crashes = [shlex.join(["control-crash", *signature]) for signature in sorted(self._control_crashes)]
+            self._record.write_text("\n".join(crashes + self._recorded_lines) + "\n")
         return step
 
     def finish(self) -> Counter[str]:
