@@ -99,7 +99,10 @@ internal static class GuardAdvice
         {
             { Verb: Verb.Drain or Verb.DrainForReplacement } => [operation.Target],
             { Words: ["osd", "out", .. var osds] } => osds.Select(Target.Osd),
-            { Words: ["osd", .., "reweight", var osd, "0" or "0.0"] } => [Target.Osd(osd)],
+
+            // One pattern with ".." for these two would take minutes to compile, because its indexes can overlap with the others'.
+            { Words: ["osd", "reweight", var osd, "0" or "0.0"] } => [Target.Osd(osd)],
+            { Words: ["osd", "crush", "reweight", var osd, "0" or "0.0"] } => [Target.Osd(osd)],
             { Words: ["osd", "crush", "reweight-subtree", var bucket, "0" or "0.0"] } => [new Target(Place: bucket)],
             _ => [],
         }),

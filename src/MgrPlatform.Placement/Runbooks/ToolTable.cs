@@ -7,43 +7,33 @@ namespace MgrPlatform.Placement.Runbooks;
 internal static class ToolTable
 {
     /// <returns>Null for a command that is not in the table.</returns>
-    /// <remarks>Each tool has its own switch, because the time to compile one switch over many list patterns grows exponentially.</remarks>
-    public static Operation[]? Translate(ToolLine line) => line.Words is not [var program, .. var words] ? null : program switch
+    public static Operation[]? Translate(ToolLine line) => line.Words switch
     {
-        "sleep" => Do(Sleep, new Target()),
-        "reboot" => words is [] or ["now"] ? Do(Reboot, On(line.Host)) : Do(Reboot, words.Select(Named)),
-        "poweroff" or "halt" when words is [] => Do(Stop, On(line.Host)),
-        "init" when words is ["6"] => Do(Reboot, On(line.Host)),
-        "init" when words is ["0"] => Do(Stop, On(line.Host)),
-        "shutdown" when !line.Has("c") => Do(line.Has("r") || line.Has("reboot") ? Reboot : Stop, On(line.Host)),
-        "remove" when words is not [] => [.. Do(Drain, words.Select(Named)), .. Do(AwaitDrain, new Target())],
-        "systemctl" => Systemd(line, words),
-        "service" when words is [var unit, "start" or "stop" or "restart" or "status"] =>
-            unit.StartsWith("ceph", StringComparison.Ordinal) ? Systemd(line, [words[1], unit]) : null,
-        "killall" or "pkill" when words is not [] && !line.HasOptionsBesides("9", "15", "KILL", "TERM") =>
-            Systemd(line, ["stop", .. words]),
-        "ceph" when words is ["orch", .. var rest] => Orchestrator(line, rest),
-        "cephadm" when NamedDaemon(line) is { } daemon => Cephadm(words, daemon),
-        "pveceph" => Proxmox(line, words),
-        "microceph" => line.Has("dry-run") || line.Has("check-only") ? [] : MicroCeph(line, words),
-        "snap" when words is [var action, "microceph" or "microceph.osd" or "microceph.mon" or "microceph.mgr" or "microceph.mds"] =>
-            VerbOf(action) is { } verb ? Snap(line, verb) : null,
-        "kubectl" => line.Has("dry-run") ? [] : Rook(line, [.. words.SelectMany(static word => word.Split('/'))]),
-        _ when words is not [] && VerbOf(program) is { } verb => Do(verb, words.Select(Named)),
+        ["sleep", ..] => Do(Sleep, new Target()),
+        ["reboot"] or ["reboot", "now"] or ["systemctl", "reboot"] or ["init", "6"] => Do(Reboot, On(line.Host)),
+        ["poweroff" or "halt"] or ["systemctl", "poweroff" or "halt"] or ["init", "0"] => Do(Stop, On(line.Host)),
+        ["shutdown", ..] when !line.Has("c") => Do(line.Has("r") || line.Has("reboot") ? Reboot : Stop, On(line.Host)),
+        ["reboot", _, ..] => Do(Reboot, line.Words.Skip(1).Select(Named)),
+        ["remove", _, ..] => [.. Do(Drain, line.Words.Skip(1).Select(Named)), .. Do(AwaitDrain, new Target())],
+        [var action, _, ..] when VerbOf(action) is { } verb => Do(verb, line.Words.Skip(1).Select(Named)),
+        ["systemctl", .. var rest] => Systemd(line, rest),
+        ["service", var unit, "start" or "stop" or "restart" or "status"] when unit.StartsWith("ceph", StringComparison.Ordinal) =>
+            Systemd(line, [line.Words[2], unit]),
+        ["killall" or "pkill", _, ..] when !line.HasOptionsBesides("9", "15", "KILL", "TERM") =>
+            Systemd(line, ["stop", .. line.Words.Skip(1)]),
+        ["ceph", "orch", .. var rest] => Orchestrator(line, rest),
+        ["cephadm", "unit", var action] when VerbOf(action) is { } verb && NamedDaemon(line) is { } daemon => Do(verb, daemon),
+        ["cephadm", "rm-daemon"] when NamedDaemon(line) is { } daemon => KeepDown(daemon),
+        ["pveceph", .. var rest] => Proxmox(line, rest),
+        ["microceph", .. var rest] => line.Has("dry-run") || line.Has("check-only") ? [] : MicroCeph(line, rest),
+        ["snap", var action, "microceph" or "microceph.osd" or "microceph.mon" or "microceph.mgr" or "microceph.mds"]
+            when VerbOf(action) is { } verb => Snap(line, verb),
+        ["kubectl", .. var rest] => line.Has("dry-run") ? [] : Rook(line, [.. rest.SelectMany(static word => word.Split('/'))]),
         _ => Disks(line),
-    };
-
-    private static Operation[]? Cephadm(string[] words, Target daemon) => words switch
-    {
-        ["unit", var action] when VerbOf(action) is { } verb => Do(verb, daemon),
-        ["rm-daemon"] => KeepDown(daemon),
-        _ => null,
     };
 
     private static Operation[]? Systemd(ToolLine line, string[] words) => words switch
     {
-        ["reboot"] => Do(Reboot, On(line.Host)),
-        ["poweroff" or "halt"] => Do(Stop, On(line.Host)),
         ["enable", .. var units] when line.Has("now") => BringUp(units.Select(unit => DaemonNames.OfUnit(unit, line))),
         ["disable" or "mask", .. var units] when line.Has("now") => KeepDown(units.Select(unit => DaemonNames.OfUnit(unit, line))),
         ["enable" or "unmask", .. var units] => Do(Enable, DaemonNames.OfCephUnits(units, line)),
