@@ -6,6 +6,7 @@ using System.Text.Json;
 using MgrPlatform.Plugins.Prometheus.Images;
 using MgrPlatform.Plugins.Prometheus.Metrics;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Testing;
 
 namespace MgrPlatform.Plugins.Prometheus.Tests;
 
@@ -163,6 +164,18 @@ public sealed class MetricTests
             host.Log.Any(static line => line.Message.EndsWith("application enabled: typo, coded", StringComparison.Ordinal)));
 
         Assert.Contains("ceph_health_status 0", await exporter.ScrapeAsync());
+    }
+
+    [Fact]
+    public async Task A_missing_librados_key_waits_for_the_next_listing_instead_of_being_retried()
+    {
+        await using var exporter = await ExporterFixture.StartAsync(static setup => setup.Options["rbd_stats_pools"] = "*");
+
+        await exporter.Host.UntilAsync(static host => host.Log.Any(IsRefusal));
+
+        Assert.StartsWith("Cannot list RBD images", Assert.Single(exporter.Host.Log, IsRefusal).Message, StringComparison.Ordinal);
+
+        static bool IsRefusal(TestLogLine line) => line.Message.Contains("get_rados", StringComparison.Ordinal);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Constructor)]

@@ -49,8 +49,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
 
         if (purpose != _listedFor || age > refresh || (age > MinRefreshInterval && rows.Any(row => !_images.ContainsKey(KeyOf(row)))))
         {
-            var login = await host.GetRadosLoginAsync(cancellationToken);
-            await Task.Run(() => List(login, pools, selection.Includes), cancellationToken).WaitAsync(cancellationToken);
+            await ListAsync(pools, selection, cancellationToken);
             (_listedFor, _listedAt) = (purpose, host.Time.GetUtcNow());
         }
 
@@ -120,6 +119,30 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
             cancellationToken);
     }
 
+    private async Task ListAsync(List<(string Id, string Name)> pools, PoolSelection selection, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var login = await host.GetRadosLoginAsync(cancellationToken);
+            await Task.Run(() => List(login, pools, selection.Includes), cancellationToken).WaitAsync(cancellationToken);
+        }
+        catch (ModuleCallException error) when (Math.Abs(error.Errno) == ErrorCode.NotSupported)
+        {
+            // Only an operator can create the missing key, and each attempt is a line in the monitors' audit log.
+            ReportProblem(error.Message);
+        }
+    }
+
+    private void ReportProblem(string problem)
+    {
+        if (problem != _problem)
+        {
+            log.LogWarning("Cannot list RBD images, so new images have no metrics: {Problem}", problem);
+        }
+
+        _problem = problem;
+    }
+
     private void List(JsonElement login, List<(string Id, string Name)> pools, Func<string, string, bool> isChosen)
     {
         try
@@ -146,11 +169,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
         }
         catch (Exception error) when (error is IOException or DllNotFoundException)
         {
-            var problem = error is IOException ? error.Message : "install librbd1 on this host";
-            if (problem != _problem)
-            {
-                log.LogWarning("Cannot list RBD images, so new images have no metrics: {Problem}", _problem = problem);
-            }
+            ReportProblem(error is IOException ? error.Message : "install librbd1 on this host");
         }
     }
 
