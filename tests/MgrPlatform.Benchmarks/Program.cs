@@ -37,7 +37,8 @@ IBenchmark[] all =
     new ScaffoldedTest(), new MessengerThroughput(), new ConnectionSetUp(), new PlacementLoad(), new RebalancePlan(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(), new StoreWrite(), new SaveToReply(),
     ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ScaleMemory(), new ReplicaStart(),
-    new SingleCommand(), new SidecarLoad(), new AdvisorCost(), new DiagnoseCost(), new SmallManagers(), new SmallSidecar(),
+    new SingleCommand(), new SidecarLoad(), new AdvisorCost(), new DiagnoseCost(),
+    new SmallManagers(withRook: false), new SmallManagers(withRook: true), new SmallSidecar(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
 ];
 if (arguments.IsHelp)

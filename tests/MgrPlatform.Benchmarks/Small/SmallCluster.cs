@@ -12,6 +12,8 @@ namespace MgrPlatform.Benchmarks.Small;
 internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncDisposable
 {
     private const int Osds = 6;
+    private const string RookModulePath = "/usr/share/ceph/mgr-rook";
+    private static readonly string[] RookModules = ["dashboard", "rook"];
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private int _metricsPort;
@@ -23,13 +25,25 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
 
     public ProcessTree Manager => new([_manager!.Id]);
 
-    public static async Task<SmallCluster> CreateAsync(bool usesMgrp)
+    private string[] ExtraModules => cluster.Plan.ModulePath == RookModulePath ? RookModules : [];
+
+    /// <param name="kubernetes">If not null, Ceph's dashboard and rook modules are available, and rook uses this API server.</param>
+    public static async Task<SmallCluster> CreateAsync(bool usesMgrp, EmptyKubernetes? kubernetes = null)
     {
+        if (kubernetes is not null)
+        {
+            var script = Path.Combine(AppContext.BaseDirectory, "ceph", "other-release.sh");
+            await Tool.RunAsync("/bin/bash", [script, "rook", Installation.Root]);
+        }
+
         var plan = new ClusterPlan(Installation.Release)
         {
             Osds = Osds, HasManager = false, HasFileSystem = false, Options = ReleaseModules.ClassFolder,
+            ModulePath = kubernetes is null ? "" : RookModulePath,
         };
-        return new SmallCluster(await RealCluster.StartAsync(plan, CancellationToken.None), usesMgrp);
+        var cluster = await RealCluster.StartAsync(plan, CancellationToken.None);
+        await (kubernetes?.WriteKubeConfigAsync(cluster.Folder) ?? Task.CompletedTask);
+        return new SmallCluster(cluster, usesMgrp);
     }
 
     /// <summary>Throws unless the JSON output of mgrp's <c>module ls</c> shows these modules as running and never restarted.</summary>
@@ -61,6 +75,11 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         var start = usesMgrp
             ? MgrpCommand(data, keyring)
             : cluster.Inside("ceph-mgr", ["-f", "-i", "x", "-k", cluster.PathInside("mgr.x/keyring")]);
+
+        // The rook module must find only the mock, even if this benchmark runs in a pod.
+        start.Environment["HOME"] = usesMgrp ? cluster.Folder : cluster.PathInside("");
+        start.Environment.Remove("KUBECONFIG");
+        start.Environment.Remove("POD_NAMESPACE");
         start.RedirectStandardError = true;
         _manager = Tool.Start(start);
         _manager.BeginErrorReadLine();
@@ -76,19 +95,26 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         await Tool.UntilAsync(TryScrapeAsync, "/metrics has the OSDs");
     }
 
-    /// <returns>Whether the manager returned a page with the OSDs.</returns>
-    public async Task<bool> TryScrapeAsync()
+    /// <summary>Enables dashboard, rook and prometheus, and returns when each has served a request.</summary>
+    public async Task EnableRookAsync()
     {
-        try
+        var port = FreePorts.OfKernel(1)[0];
+        await AskAsync("config set mgr mgr/dashboard/server_addr 127.0.0.1 --force");
+        await AskAsync($"config set mgr mgr/dashboard/server_port {port} --force");
+        await AskAsync("config set mgr mgr/dashboard/ssl false --force");
+        await AskAsync("config set mgr mgr/orchestrator/orchestrator rook");
+        foreach (var module in RookModules)
         {
-            var page = await _http.GetStringAsync(new Uri($"http://127.0.0.1:{_metricsPort}/metrics"));
-            return page.Contains($"ceph_osd_up{{ceph_daemon=\"osd.{Osds - 1}\"}} 1", StringComparison.Ordinal);
+            await cluster.UntilDoneAsync($"mgr module enable {module}", CancellationToken.None);
         }
-        catch (HttpRequestException)
-        {
-            return false;
-        }
+
+        await EnablePrometheusAsync();
+        await cluster.UntilDoneAsync("orch ps", CancellationToken.None);
+        await Tool.UntilAsync(() => PageContainsAsync(port, "", "<cd-root"), "the dashboard serves its page");
     }
+
+    /// <returns>Whether the manager returned a page with the OSDs.</returns>
+    public Task<bool> TryScrapeAsync() => PageContainsAsync(_metricsPort, "metrics", $"ceph_osd_up{{ceph_daemon=\"osd.{Osds - 1}\"}} 1");
 
     /// <summary>Throws if a module has failed, because the manager would then look cheaper than it is.</summary>
     /// <returns>The number of modules that are running.</returns>
@@ -105,7 +131,7 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         var modules = listing.GetProperty("always_on_modules").EnumerateArray()
             .Concat(listing.GetProperty("enabled_modules").EnumerateArray())
             .Select(static name => name.GetString()!)
-            .Intersect(Installation.ModuleFiles()) // The monitors also enable nvmeof, which Debian does not install.
+            .Intersect(Installation.ModuleFiles().Concat(ExtraModules)) // The monitors also enable nvmeof, which Debian does not install.
             .ToList();
         if (usesMgrp)
         {
@@ -131,11 +157,30 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
     {
         // Without Ceph's prometheus module, mgrp uses its bundled one.
         var folders = Installation.ModuleFiles().Where(static name => !Path.HasExtension(name) && name != "prometheus");
+        var modules = new ReleaseModules(cluster, [.. folders]);
+        foreach (var name in ExtraModules)
+        {
+            File.CreateSymbolicLink(Path.Combine(modules.Folder, name), $"{Installation.Root}{RookModulePath}/{name}");
+        }
+
         return new ProcessStartInfo(Tool.Mgrp,
         [
             "mgr", "run", "--id", "x", "-c", cluster.Conf, "-k", keyring, "--state", Path.Combine(data, "state"),
-            "--log-file", Path.Combine(data, "log"), .. new ReleaseModules(cluster, [.. folders]).Arguments,
+            "--log-file", Path.Combine(data, "log"), .. modules.Arguments,
         ]);
+    }
+
+    private async Task<bool> PageContainsAsync(int port, string path, string text)
+    {
+        try
+        {
+            var page = await _http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/{path}"));
+            return page.Contains(text, StringComparison.Ordinal);
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
     }
 
     private Task<string> AskAsync(string command) => cluster.AskAsync(command, CancellationToken.None);

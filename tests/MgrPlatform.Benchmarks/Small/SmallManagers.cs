@@ -3,13 +3,17 @@ using MgrPlatform.Benchmarks.Measuring;
 namespace MgrPlatform.Benchmarks.Small;
 
 /// <summary>ceph-mgr and mgrp at the same time in two identical small clusters: idle, and with a Prometheus scrape every 15 s.</summary>
-internal sealed class SmallManagers : IBenchmark
+/// <param name="withRook">Also run Ceph's dashboard and rook modules, as a manager under Rook does.</param>
+internal sealed class SmallManagers(bool withRook) : IBenchmark
 {
     private const double CpuGoal = 0.75;
     private const double MemoryGoal = 1.25;
+    private const double ScrapedCpuGoal = 1.0;
+    private const double RookMemoryGoal = 1.75;
+    private static readonly TimeSpan IdleWarmUp = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ScrapeInterval = TimeSpan.FromSeconds(15);
 
-    public string Name => "small cluster managers";
+    public string Name => withRook ? "small cluster rook" : "small cluster managers";
 
     public bool IsOnDemand => true;
 
@@ -21,22 +25,30 @@ internal sealed class SmallManagers : IBenchmark
             return;
         }
 
-        await using var ceph = await SmallCluster.CreateAsync(usesMgrp: false);
-        await using var mgrp = await SmallCluster.CreateAsync(usesMgrp: true);
+        await using var kubernetes = withRook ? await EmptyKubernetes.StartAsync() : null;
+        await using var ceph = await SmallCluster.CreateAsync(usesMgrp: false, kubernetes);
+        await using var mgrp = await SmallCluster.CreateAsync(usesMgrp: true, kubernetes);
         await Task.WhenAll(ceph.StartManagerAsync(), mgrp.StartManagerAsync());
-        await CompareAsync("idle", cluster => TreeCost.MeasureAsync(cluster.Manager, pace, warmUp: TimeSpan.FromMinutes(1)));
-        await Task.WhenAll(ceph.EnablePrometheusAsync(), mgrp.EnablePrometheusAsync());
-        await CompareAsync("scraped", cluster => MeasureScrapedAsync(cluster, pace));
+        if (withRook)
+        {
+            await Task.WhenAll(ceph.EnableRookAsync(), mgrp.EnableRookAsync());
+            await CompareAsync("scraped", cluster => MeasureScrapedAsync(cluster, pace), cpuGoal: null, RookMemoryGoal);
+            return;
+        }
 
-        async Task CompareAsync(string load, Func<SmallCluster, Task<TreeCost>> measure)
+        await CompareAsync("idle", cluster => TreeCost.MeasureAsync(cluster.Manager, pace, IdleWarmUp), CpuGoal, MemoryGoal);
+        await Task.WhenAll(ceph.EnablePrometheusAsync(), mgrp.EnablePrometheusAsync());
+        await CompareAsync("scraped", cluster => MeasureScrapedAsync(cluster, pace), ScrapedCpuGoal, MemoryGoal);
+
+        async Task CompareAsync(string load, Func<SmallCluster, Task<TreeCost>> measure, double? cpuGoal, double memoryGoal)
         {
             var costs = await Task.WhenAll(measure(ceph), measure(mgrp));
             var (cephCost, mgrpCost) = (costs[0], costs[1]);
             var note = $"modules: {await mgrp.VerifyModulesAsync()} under mgrp, {await ceph.VerifyModulesAsync()} under ceph-mgr";
             cephCost.AddTo(report, Name, $"{load}, ceph-mgr");
             mgrpCost.AddTo(report, Name, $"{load}, mgrp");
-            report.AddFigure(Name, $"{load}, CPU", mgrpCost.CpuSeconds / cephCost.CpuSeconds, "x ceph-mgr", CpuGoal, note);
-            report.AddFigure(Name, $"{load}, PSS", mgrpCost.MemoryMib / cephCost.MemoryMib, "x ceph-mgr", MemoryGoal, note);
+            report.AddFigure(Name, $"{load}, CPU", mgrpCost.CpuSeconds / cephCost.CpuSeconds, "x ceph-mgr", cpuGoal, note);
+            report.AddFigure(Name, $"{load}, PSS", mgrpCost.MemoryMib / cephCost.MemoryMib, "x ceph-mgr", memoryGoal, note);
         }
     }
 

@@ -9,6 +9,9 @@ internal sealed class TreeCost
     private readonly Resource _cpu = new("CPU", "s/min");
     private readonly Resource _memory = new("PSS", "MiB");
     private readonly Resource _switches = new("context switches", "/min");
+    private List<ProcessProfile> _atStart = [];
+    private List<ProcessProfile> _atEnd = [];
+    private double _minutes;
 
     public double CpuSeconds => _cpu.Total.P50;
 
@@ -18,7 +21,7 @@ internal sealed class TreeCost
     {
         await Task.Delay(pace.IsQuick ? warmUp / 4 : warmUp);
         var (count, minutes) = pace.IsQuick ? (1, 0.25) : (3, 1.0);
-        var cost = new TreeCost();
+        var cost = new TreeCost { _atStart = ProcessProfile.ReadAll(tree), _minutes = count * minutes };
         for (var i = 0; i < count; i++)
         {
             var (cpu, ownCpu) = (tree.CpuSeconds(), tree.OwnCpuSeconds());
@@ -29,6 +32,7 @@ internal sealed class TreeCost
             cost._memory.Add(tree.OwnMemoryMib(), tree.MemoryMib());
         }
 
+        cost._atEnd = ProcessProfile.ReadAll(tree);
         return cost;
     }
 
@@ -38,6 +42,11 @@ internal sealed class TreeCost
         {
             var note = FormattableString.Invariant($"own process {resource.Own.P50:0.###}, children {resource.Children.P50:0.###}");
             report.Add(benchmark, $"{@case}, {resource.Name}", resource.Total, resource.Unit, note: note);
+        }
+
+        foreach (var process in _atEnd.OrderByDescending(static process => process.MemoryMib))
+        {
+            process.AddTo(report, benchmark, @case, _atStart, _minutes);
         }
     }
 
