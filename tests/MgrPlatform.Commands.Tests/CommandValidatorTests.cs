@@ -33,6 +33,7 @@ public sealed class CommandValidatorTests
 
     [Theory]
     [InlineData("""{"prefix":"config rm","who":"mgr","key":"mgr/cephadm/registry_url"}""", true)]
+    [InlineData("""{"prefix":"osd blocklist","blacklistop":"add","addr":"10.0.0.1:0/500"}""", true)]
     [InlineData("""{"prefix":"auth caps","entity":"client.nfs","caps":[]}""", true)]
     [InlineData("""{"prefix":"osd pool set","pool":"a","var":"of_a_later_release","val":"1"}""", true)]
     [InlineData("""{"prefix":"osd reweight","id":0}""", false)]

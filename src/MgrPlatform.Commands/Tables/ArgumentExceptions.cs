@@ -16,7 +16,7 @@ public sealed record ArgumentExceptions
     /// <summary>The target accepts more texts than the signature does.</summary>
     public ImmutableArray<string> Unchecked { get; private init; } = [];
 
-    /// <summary>Required, but one of Ceph's modules leaves them out and expects success.</summary>
+    /// <summary>Required, but a module of ceph-mgr may leave them out or use another name, and expects success.</summary>
     public ImmutableArray<string> Omitted { get; private init; } = [];
 
     internal static ArgumentExceptions Parse(string cell) => cell.Split(' ').Aggregate(None, static (all, text) => text.Split('=') switch

@@ -22,8 +22,8 @@ internal sealed class BlocklistCommands(OsdMapWriter writer)
     {
         var handlers = new BlocklistCommands(writer);
         return new CommandHandlers()
-            .Write("osd blocklist", call => handlers.Change(call, "blocklistop"))
-            .Write("osd blacklist", call => handlers.Change(call, "blacklistop"))
+            .Write("osd blocklist", call => handlers.Change(call, IsAdd(call, "blocklistop", "blacklistop")))
+            .Write("osd blacklist", call => handlers.Change(call, IsAdd(call, "blacklistop", "blocklistop")))
             .Write("osd blocklist clear", handlers.Clear)
             .Write("osd blacklist clear", handlers.Clear)
             .Commands;
@@ -31,7 +31,7 @@ internal sealed class BlocklistCommands(OsdMapWriter writer)
 
     private PendingOsdMap Pending => writer.Pending;
 
-    private CommandOutcome Change(CommandCall call, string operationName)
+    private CommandOutcome Change(CommandCall call, bool isAdd)
     {
         var text = call.Arguments.String("addr");
         if (!EntityAddressParser.TryParse(text, EntityAddressType.Any, out EntityAddress? address) || address.EndPoint is null)
@@ -50,7 +50,7 @@ internal sealed class BlocklistCommands(OsdMapWriter writer)
         }
 
         var list = isRange ? Pending.RangeBlocklist : Pending.Blocklist;
-        if (call.Arguments.String(operationName) == "add")
+        if (isAdd)
         {
             if (isRange)
             {
@@ -71,6 +71,15 @@ internal sealed class BlocklistCommands(OsdMapWriter writer)
             ? CommandOutcome.AfterCommit($"un-blocklisting {address}")
             : CommandOutcome.Reply(CommandResult.FromStatus($"{address} isn't blocklisted"));
     }
+
+    /// <summary>Ceph accepts either name with either prefix. The prefix's own name wins, because capabilities restrict that one.</summary>
+    private static bool IsAdd(CommandCall call, string name, string alias) =>
+        (call.Arguments.Find(name) ?? call.Arguments.Find(alias)) switch
+        {
+            "add" => true,
+            "rm" => false,
+            _ => throw new CommandException(Errno.Invalid, $"bad or missing field '{name}': expected add or rm"),
+        };
 
     private static bool IsRange(CommandCall call) => call.Arguments.Find("range") switch
     {

@@ -179,6 +179,21 @@ public sealed class BlocklistTests
         Assert.Equal(Header + Address + Times, Convert.ToHexStringLower(stored ?? []));
     }
 
+    [Theory]
+    [InlineData("osd blocklist", "blocklistop", "blacklistop")]
+    [InlineData("osd blacklist", "blacklistop", "blocklistop")]
+    public void The_operation_can_have_either_name_and_only_rm_removes(string prefix, string name, string alias)
+    {
+        const string Address = "10.0.0.1:0/500";
+        Assert.True(_cluster.Leader.Command(prefix, (alias, "add"), ("addr", Address)).IsSuccess);
+        Assert.True(_cluster.Leader.Command(prefix, (name, "add"), (alias, "rm"), ("addr", Address)).IsSuccess);
+        Assert.Equal(-Errno.Invalid, _cluster.Leader.Command(prefix, (name, "ad"), ("addr", Address)).Code);
+        Assert.Single(Map.Blocklist);
+
+        Assert.True(_cluster.Leader.Command(prefix, (alias, "rm"), ("addr", Address)).IsSuccess);
+        Assert.Empty(Map.Blocklist);
+    }
+
     private CommandResult Range(string operation, string range, double seconds = 3600) => _cluster.Leader.Command(
         "osd blocklist", ("range", "range"), ("blocklistop", operation), ("addr", range), ("expire", seconds));
 
