@@ -29,7 +29,7 @@ public sealed class CommandMapCheckTests
     [InlineData("""{"prefix":"write","path":"/not/on/this/machine/x"}""", """{"prefix":"write","path":"/not/on/this/machine/x"}""")]
     public void Arguments_get_their_declared_types(string map, string expected)
     {
-        var binding = CommandMapCheck.Bind(Table, JsonNode.Parse(map)!.AsObject());
+        var binding = Bind(JsonNode.Parse(map)!.AsObject());
 
         Assert.Equal("", binding.Error);
         Assert.Equal(expected, binding.Command!.ToJsonString());
@@ -48,7 +48,7 @@ public sealed class CommandMapCheckTests
     [InlineData("""{"prefix":"mode","mode":true}""", "true is not text (argument 'mode'); usage: mode none|upmap")]
     public void An_invalid_command_map_is_refused_with_the_usage(string map, string error)
     {
-        var binding = CommandMapCheck.Bind(Table, JsonNode.Parse(map)!.AsObject());
+        var binding = Bind(JsonNode.Parse(map)!.AsObject());
 
         Assert.False(binding.IsBound);
         Assert.Equal(error, binding.Error);
@@ -59,8 +59,11 @@ public sealed class CommandMapCheckTests
     {
         var map = JsonNode.Parse("""{"prefix":"crash prune","keep":"5"}""")!.AsObject();
 
-        CommandMapCheck.Bind(Table, map);
+        Bind(map);
 
         Assert.Equal("""{"prefix":"crash prune","keep":"5"}""", map.ToJsonString());
     }
+
+    private static CommandBinding Bind(JsonObject map) =>
+        Table.Find($"{map["prefix"]}") is { } entry ? CommandMapCheck.Bind(entry, map) : CommandMapCheck.Unknown(Table, map);
 }

@@ -95,9 +95,6 @@ public sealed partial class ManagerClient : IAsyncDisposable
         return await AskAsync(command, input, map.Fsid, manager, limit, cancellationToken);
     }
 
-    /// <summary>Requests a report now instead of at the next interval.</summary>
-    public void ReportSoon() => Post(new ManagerClientInput.ReportWanted());
-
     /// <summary>Closes the session, notifying the manager if this is a daemon. Pending commands fail with ENOTCONN.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -39,8 +39,5 @@ public abstract record ManagerClientInput
 
     public sealed record Abandoned(ulong Id) : ManagerClientInput;
 
-    /// <summary>Requests a report now instead of at the next interval.</summary>
-    public sealed record ReportWanted : ManagerClientInput;
-
     public sealed record Stopped : ManagerClientInput;
 }

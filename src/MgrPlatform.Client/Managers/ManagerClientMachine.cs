@@ -92,9 +92,6 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
             case ManagerClientInput.Abandoned abandoned:
                 _commands.Remove(abandoned.Id);
                 break;
-            case ManagerClientInput.ReportWanted when _reportAt != TimeSpan.MaxValue:
-                _reportAt = now;
-                break;
             case ManagerClientInput.Stopped:
                 Stop(effects);
                 break;

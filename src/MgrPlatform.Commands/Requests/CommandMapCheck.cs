@@ -13,24 +13,6 @@ namespace MgrPlatform.Commands;
 /// </remarks>
 public static class CommandMapCheck
 {
-    public static CommandBinding Bind(CommandTable table, JsonObject command)
-    {
-        // Only the monitors' own commands have several signatures for one prefix.
-        CommandBinding? first = null;
-        foreach (var entry in table.FindAll(PrefixOf(command) ?? ""))
-        {
-            var binding = Bind(entry, command);
-            if (binding.IsBound)
-            {
-                return binding;
-            }
-
-            first ??= binding;
-        }
-
-        return first ?? Unknown(table, command);
-    }
-
     /// <summary>Returns the error for a command that is not in the table.</summary>
     public static CommandBinding Unknown(CommandTable table, JsonObject command) => CommandBinding.Refuse(
         null,

@@ -15,13 +15,13 @@ public sealed class CommandTable
     /// <summary>Owner of the commands of a module that is missing on this manager.</summary>
     public const string MissingOwner = "<missing>";
 
-    private readonly FrozenDictionary<string, ImmutableArray<CommandEntry>> _byPrefix;
+    private readonly FrozenDictionary<string, CommandEntry> _byPrefix;
 
     public CommandTable(IEnumerable<CommandEntry> entries)
     {
         Entries = [.. entries.OrderBy(static entry => entry.Prefix, StringComparer.Ordinal)];
         _byPrefix = Entries.GroupBy(static entry => entry.Prefix, StringComparer.Ordinal)
-            .ToFrozenDictionary(static group => group.Key, static group => group.ToImmutableArray(), StringComparer.Ordinal);
+            .ToFrozenDictionary(static group => group.Key, static group => group.First(), StringComparer.Ordinal);
     }
 
     public static CommandTable Empty { get; } = new([]);
@@ -29,15 +29,12 @@ public sealed class CommandTable
     /// <summary>Sorted by prefix.</summary>
     public ImmutableArray<CommandEntry> Entries { get; }
 
-    /// <summary>Returns the command with exactly this prefix, or null.</summary>
-    public CommandEntry? Find(string prefix) => _byPrefix.TryGetValue(prefix, out var entries) ? entries[0] : null;
+    /// <summary>Returns the first command with exactly this prefix, or null. Ceph's monitors declare a few prefixes twice.</summary>
+    public CommandEntry? Find(string prefix) => _byPrefix.GetValueOrDefault(prefix);
 
     /// <summary>Returns the command with which a command line begins, whatever its arguments are, or null.</summary>
     public CommandEntry? FindLongestPrefix(IReadOnlyList<string> words) =>
         Entries.LastOrDefault(entry => words.Take(entry.Signature.Words.Length).SequenceEqual(entry.Signature.Words));
-
-    /// <summary>Returns all signatures of a prefix. Ceph's monitors declare a few prefixes twice.</summary>
-    public ImmutableArray<CommandEntry> FindAll(string prefix) => _byPrefix.TryGetValue(prefix, out var entries) ? entries : [];
 
     /// <summary>
     /// Replaces all commands of an owner. A command that is invalid or has another owner is refused, and the rest are added.

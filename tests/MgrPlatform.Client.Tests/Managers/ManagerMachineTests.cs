@@ -134,8 +134,6 @@ public sealed class ManagerMachineTests
         Assert.Single(_effects.OfType<ManagerClientEffect.Report>());
         Assert.Equal(2, Pass(10).OfType<ManagerClientEffect.Report>().Count());
 
-        Step(new ManagerClientInput.ReportWanted());
-        Assert.Single(_effects.OfType<ManagerClientEffect.Report>());
         Step(new ManagerClientInput.Received(1, 0, new MMgrConfigure(0, 8, [], null)));
         Assert.InRange(Pass(10).OfType<ManagerClientEffect.Report>().Count(), 10, 11);
     }

@@ -95,7 +95,7 @@ public sealed class OfficialDaemonCommandTests : IDisposable
 
     private static Task<CommandResult> Echo(CommandRequest request)
     {
-        var binding = CommandMapCheck.Bind(Table, request.Command);
+        var binding = CommandMapCheck.Bind(Table.Find(request.Prefix)!, request.Command);
         return Task.FromResult(!binding.IsBound ? binding.Failure
             : request.Prefix == "fail" ? CommandResult.Failure(binding.Command!["with"]!.GetValue<int>(), "as you wish")
             : CommandResult.Success(binding.Command!.ToJsonString()));
