@@ -33,7 +33,8 @@ internal sealed partial class PackageChanges(
         var result = await LoadResult.LoadAsync(trial, commands, cancellationToken);
         if (result.Problem is { } problem)
         {
-            throw NotLoaded(module, plugin.Version, problem.Replace(plugin.Folder, module, StringComparison.Ordinal));
+            var reason = problem.Replace(plugin.Folder, module, StringComparison.Ordinal);
+            throw NotLoaded(module, plugin.Version, "nothing was changed", reason);
         }
 
         // Nothing is taken away if the module is missing or already has this code.
@@ -73,7 +74,7 @@ internal sealed partial class PackageChanges(
         await SweepAsync(() => [.. old?.Packages ?? [], wanted.Current], cancellationToken);
         if (isRefused)
         {
-            throw NotLoaded(module, wanted.Current.Version, problem!);
+            throw NotLoaded(module, wanted.Current.Version, "the previous version was restored and reloaded", problem!);
         }
     }
 
@@ -160,8 +161,8 @@ internal sealed partial class PackageChanges(
         }
     }
 
-    private CommandException NotLoaded(string module, string version, string problem) => new(
-        Errno.Invalid, $"{module} {version} does not load on mgr.{env.Backend.Identity.ManagerId}, so nothing was changed: {problem}");
+    private CommandException NotLoaded(string module, string version, string effect, string problem) => new(
+        Errno.Invalid, $"{module} {version} does not load on mgr.{env.Backend.Identity.ManagerId}, so {effect}: {problem}");
 
     [LoggerMessage(
         EventId = 4042, Level = LogLevel.Warning, Message = "Cannot delete unused packages from the monitors: {Reason}")]

@@ -50,6 +50,23 @@ public sealed class UpgradeWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task A_version_that_does_not_load_is_refused_with_its_effect_on_the_running_one()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        var loadsOnce = host.Package("2.0.0", more: $"open('{Fuse}', 'x').close()");
+        var first = host.Test.Module("hello").CurrentRun;
+
+        await host.RefusesAsync("module upgrade hello", loadsOnce, "so the previous version was restored and reloaded");
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
+        var second = host.Test.Module("hello").CurrentRun;
+        Assert.NotEqual(first, second);
+
+        await host.RefusesAsync("module upgrade hello", loadsOnce, "so nothing was changed");
+        Assert.Equal(second, host.Test.Module("hello").CurrentRun);
+    }
+
+    [Fact]
     public async Task The_next_manager_finishes_the_watch_and_reports_to_the_client_that_resends()
     {
         var first = await PackageHost.StartAsync();
