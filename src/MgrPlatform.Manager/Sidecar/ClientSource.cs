@@ -42,7 +42,7 @@ internal sealed class ClientSource : IClusterSource
     private readonly MonitorProbeDocument _probe;
     private IDisposable? _listening;
     private AlignedTimer? _timer;
-    private volatile bool _areMonitorsLost;
+    private volatile bool _areMonitorsSilent;
     private TimeSpan _sinceNotified;
     private bool _showsOutage;
     private string? _shownRefusal;
@@ -68,13 +68,14 @@ internal sealed class ClientSource : IClusterSource
 
     public Task Running { get; private set; } = Task.CompletedTask;
 
-    public bool HasMonitorSession => !_areMonitorsLost;
+    /// <summary>A session that is open but no longer delivers digests does not count.</summary>
+    public bool HasMonitorSession => _client.Monitors.HasSession() && !_areMonitorsSilent;
 
     public string? StaleReason
     {
         get
         {
-            if (_areMonitorsLost)
+            if (!HasMonitorSession)
             {
                 return _client.Monitors.Refusal ?? "the monitors are unreachable";
             }
@@ -183,7 +184,7 @@ internal sealed class ClientSource : IClusterSource
 
     private void ShowOutage()
     {
-        _areMonitorsLost = true;
+        _areMonitorsSilent = true;
         _showsOutage = true;
         _shownRefusal = _client.Monitors.Refusal;
         _backend.Apply(OutageDigest.Create(_view.State, TermOptions.MonitorTimeout(_view.State.Config), "the sidecar", _shownRefusal));
@@ -193,15 +194,15 @@ internal sealed class ClientSource : IClusterSource
     {
         if (happened is MonitorEvent.DigestArrived)
         {
-            _areMonitorsLost = false;
+            _areMonitorsSilent = false;
             _showsOutage = false;
             watch.OnDigest();
             _health.Publish();
             _hasDigest.TrySetResult();
         }
-        else if (happened is MonitorEvent.SessionOpened or MonitorEvent.SessionLost { IsPlanned: false })
+        else if (happened is MonitorEvent.SessionOpened)
         {
-            _areMonitorsLost = happened is MonitorEvent.SessionLost;
+            _areMonitorsSilent = false;
         }
         else if (_view.State is { OsdMap: not null, MgrMap: not null, FsMap: not null, ServiceMap: not null })
         {
@@ -214,7 +215,7 @@ internal sealed class ClientSource : IClusterSource
         if (_hasDigest.Task.IsCompleted)
         {
             watch.OnTick(TickPeriod);
-            if (_showsOutage && _areMonitorsLost && _client.Monitors.Refusal != _shownRefusal)
+            if (_showsOutage && !HasMonitorSession && _client.Monitors.Refusal != _shownRefusal)
             {
                 ShowOutage();
             }
