@@ -10,8 +10,10 @@ namespace MgrPlatform.Cli.Dev;
 internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 {
     /// <summary>The built-in commands that a module's command of the same name replaces.</summary>
-    public static readonly string[] Overridable =
+    private static readonly string[] Overridable =
         ["failover", "latency", "hold", "play", "document", "counter", "fill", "backfill", "deletion"];
+
+    public static readonly string[] BuiltIn = ["help", "start", "stop", .. Overridable];
 
     /// <summary>The module under development. Its commands take precedence over the prompt's built-in commands.</summary>
     public string? Module { get; init; }
@@ -64,7 +66,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             {
                 foreach (var words in TypedLine.Commands(line))
                 {
-                    if (terminal.IsInteractive && words is ["-w" or "-W" or "--watch", ..])
+                    if (terminal.IsInteractive && TypedLine.FollowsLog(words))
                     {
                         throw new CommandLineException("this command would block the prompt; use 'mgrp ceph' in another terminal");
                     }
@@ -90,6 +92,11 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
     private async Task<int> RunPromptCommandAsync(string[] words, CancellationToken cancellationToken)
     {
+        if (words is ["help", var topic, ..] && !IsOfModule("help"))
+        {
+            words = BuiltIn.Contains(topic) && !IsOfModule(topic) ? ["help"] : [.. words[1..], "--help"];
+        }
+
         if (IsOfModule(words[0]) || await new DevPrompt(cluster).RunAsync(words, cancellationToken) is not { } output)
         {
             // The monitors learn a module's commands shortly after it is reported as running.

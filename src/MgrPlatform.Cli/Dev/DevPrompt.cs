@@ -33,6 +33,8 @@ internal sealed class DevPrompt(LocalCluster cluster)
         {
             ["stop", var name] => await GroupOf(name).StopAsync(name, cancellationToken),
             ["start", var name] => await GroupOf(name).StartAsync(name, cancellationToken),
+            ["stop" or "start", "osd" or "mon" or "mgr" or "mds", var id] =>
+                throw new CommandLineException($"a daemon's name is one word: {words[0]} {words[1]}.{id.Split('.')[^1]}"),
             ["stop" or "start", var type, var name] => await _whatIf.SwitchBucketAsync(type, name, words[0] == "start", cancellationToken),
             ["fill", var pool, var amount] => await _whatIf.FillAsync(pool, amount, cancellationToken),
             ["fill", ..] => throw new CommandLineException("fill takes a pool and an amount: fill rbd 10%"),

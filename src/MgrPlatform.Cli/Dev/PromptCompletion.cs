@@ -14,7 +14,7 @@ internal sealed class PromptCompletion(LocalCluster cluster)
     {
         IEnumerable<string> own = words switch
         {
-            [_] => ["help", "start", "stop", .. DevConsole.Overridable],
+            [_] => DevConsole.BuiltIn,
             ["start" or "stop", _] => ["host", .. Daemons],
             ["latency" or "counter", _] => cluster.Storage.Names,
             _ => [],

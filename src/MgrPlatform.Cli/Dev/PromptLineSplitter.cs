@@ -7,13 +7,14 @@ internal static class PromptLineSplitter
 {
     private const string EscapedInDoubleQuotes = "\"\\$`";
 
+    /// <summary>Reads only as far as the caller does, so a comment can contain an unclosed quote.</summary>
     /// <exception cref="CommandLineException">A quote is not closed, or the line ends with a backslash.</exception>
-    public static List<string> Split(string line)
+    public static IEnumerable<(string Value, string Typed)> Split(string line)
     {
-        List<string> words = [];
         StringBuilder? word = null; // Null between arguments, because '' is an argument too.
         var quote = '\0';
         var opened = 0;
+        var start = 0;
         for (var i = 0; i < line.Length; i++)
         {
             var letter = line[i];
@@ -38,7 +39,13 @@ internal static class PromptLineSplitter
             }
             else if (quote == '\0' && char.IsWhiteSpace(letter))
             {
-                Finish();
+                if (word is not null)
+                {
+                    yield return (word.ToString(), line[start..i]);
+                }
+
+                word = null;
+                start = i + 1;
             }
             else
             {
@@ -53,16 +60,9 @@ internal static class PromptLineSplitter
                     + $"close it, or write \\{quote} for a literal quote");
         }
 
-        Finish();
-        return words;
-
-        void Finish()
+        if (word is not null)
         {
-            if (word is not null)
-            {
-                words.Add(word.ToString());
-                word = null;
-            }
+            yield return (word.ToString(), line[start..]);
         }
     }
 

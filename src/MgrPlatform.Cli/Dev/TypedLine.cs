@@ -1,44 +1,48 @@
-using System.Text.RegularExpressions;
+using MgrPlatform.CephTool.Words;
 
 namespace MgrPlatform.Cli.Dev;
 
 /// <summary>A command that was typed or pasted at the prompt of a dev cluster.</summary>
-internal static partial class TypedLine
+internal static class TypedLine
 {
     /// <summary>The arguments, split as a shell does. A leading <c>mgrp</c>, <c>ceph</c> or <c>mgrp ceph</c> is ignored.</summary>
     /// <exception cref="CommandLineException">A quote is not closed.</exception>
-    public static string[] Words(string line) => PromptLineSplitter.Split(line).ToArray() switch
-    {
-        ["mgrp", "ceph", .. var rest] => rest,
-        ["ceph", .. var rest] => rest,
-        ["mgrp", var first, .. var rest] when !RootHelp.IsSubcommand(first) => [first, .. rest],
-        var words => words,
-    };
+    public static string[] Words(string line) => WithoutProgram([.. PromptLineSplitter.Split(line).Select(static word => word.Value)]);
 
     /// <summary>The commands of a pasted fix, which joins them with <c>&amp;&amp;</c> and can end with a comment.</summary>
     /// <exception cref="CommandLineException">The line has a pipe, or a quote is not closed.</exception>
     public static List<string[]> Commands(string line)
     {
-        var tokens = Token().Matches(line);
-        var end = tokens.FirstOrDefault(static token => token.Value == "#")?.Index ?? line.Length;
-        var start = 0;
-        List<string[]> commands = [];
-        foreach (var token in tokens.Where(token => token.Index < end))
+        List<List<string>> commands = [[]];
+        foreach (var (value, typed) in PromptLineSplitter.Split(line).TakeWhile(static word => word.Typed != "#"))
         {
-            if (token.Value is "|" or "||")
+            switch (typed)
             {
-                throw new CommandLineException($"the prompt does not support '{token.Value}'; use 'mgrp ceph' in another terminal");
-            }
-
-            if (token.Value == "&&")
-            {
-                commands.Add(Words(line[start..token.Index]));
-                start = token.Index + token.Length;
+                case "|" or "||":
+                    throw new CommandLineException($"the prompt does not support '{typed}'; use 'mgrp ceph' in another terminal");
+                case "&&":
+                    commands.Add([]);
+                    break;
+                default:
+                    commands[^1].Add(value);
+                    break;
             }
         }
 
-        commands.Add(Words(line[start..end]));
-        return commands.FindAll(static words => words.Length > 0);
+        return [.. commands.Select(static words => WithoutProgram([.. words])).Where(static words => words.Length > 0)];
+    }
+
+    /// <summary>Whether <c>mgrp ceph</c> would follow the cluster log, and never return.</summary>
+    public static bool FollowsLog(string[] words)
+    {
+        try
+        {
+            return CephArguments.Parse(words).Watch is not null;
+        }
+        catch (CommandLineException)
+        {
+            return false; // The command reports its own error, and may be one of the prompt.
+        }
     }
 
     /// <summary>The arguments before the cursor. The last one is unfinished and may be empty. There are none inside a quote.</summary>
@@ -56,7 +60,11 @@ internal static partial class TypedLine
         }
     }
 
-    /// <summary>One argument with its quotes.</summary>
-    [GeneratedRegex("""('[^']*'|"(\\.|[^"\\])*"|\\.|\S)+""", RegexOptions.ExplicitCapture)]
-    private static partial Regex Token();
+    private static string[] WithoutProgram(string[] words) => words switch
+    {
+        ["mgrp", "ceph", .. var rest] => rest,
+        ["ceph", .. var rest] => rest,
+        ["mgrp", var first, .. var rest] when !RootHelp.IsSubcommand(first) => [first, .. rest],
+        _ => words,
+    };
 }

@@ -36,6 +36,15 @@ public sealed class TypedLineTests
     public void A_pasted_fix_is_split_into_its_commands(string line, string commands) =>
         Assert.Equal(commands, string.Join(';', TypedLine.Commands(line).Select(static words => string.Join(',', words))));
 
+    [Theory]
+    [InlineData("-w", true)]
+    [InlineData("--watch-warn", true)]
+    [InlineData("-f json --watch-channel=audit", true)]
+    [InlineData("module upgrade hello --watch 5", false)]
+    [InlineData("--nonsense", false)]
+    public void Every_flag_that_follows_the_log_is_recognized(string line, bool follows) =>
+        Assert.Equal(follows, TypedLine.FollowsLog(TypedLine.Words(line)));
+
     [Fact]
     public void A_pipe_is_refused() => Assert.Throws<CommandLineException>(static () => TypedLine.Commands("osd tree | grep down"));
 }

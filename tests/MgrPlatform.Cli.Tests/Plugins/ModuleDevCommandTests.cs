@@ -68,6 +68,7 @@ public sealed class ModuleDevCommandTests : IDisposable
 
     private Task SlowAndStopOsdsAsync() => ConverseAsync(
         ("osd map fsdata x", "acting (["), ("latency osd.2 slow", "is not a latency"), ("latency mds.m 1", "is not a running OSD"),
+        ("stop osd 2", "one word: stop osd.2"), ("help stop", "stop host NAME"), ("help osd pool", "osd pool set-quota"),
         ("latency osd.2 250", "a latency of 250 ms"), ("hold", "paused"), ("stop osd.2", "is stopped"), ("osd stat", "2 up"));
 
     private async Task SetCountersAndDocumentsAsync()
