@@ -57,8 +57,9 @@ internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running,
             return Refuse(entry, "store", running); // Its only effect is about to be discarded.
         }
 
-        // A read is right if the running module has no jobs either.
-        Warn(entry, usedJobs && (!isRead || running.Length == 0), stored);
+        // A status is right if the running module has no jobs either. Other reads, such as a plan, are not about the jobs.
+        var mayMissJobs = running.Length == 0 && entry.Signature.Words is [.., "status"];
+        Warn(entry, usedJobs && (!isRead || mayMissJobs), stored);
         return result;
     }
 

@@ -20,6 +20,8 @@ public sealed class InstanceChoiceTests : IDisposable
     public async Task The_short_form_shows_the_job_of_the_manager_and_names_the_command_that_stops_it()
     {
         await using var dev = await DevPrompt.StartAsync(Mgrp("dev --dir dev --mgrs 1"), Token);
+        Assert.DoesNotMatch("cannot run jobs", (await RunAsync("rebalance plan")).Error);
+        Assert.Matches("cannot run jobs", (await RunAsync("rebalance status")).Error);
 
         await CheckJobsAsync("ceph");
     }
