@@ -21,7 +21,17 @@ internal sealed class StartOptions
 
     public GivenOption[] GivenIn(ParseResult parsed) => [.. (parsed.GetValue(_given) ?? []).Select(GivenOption.Parse)];
 
-    /// <summary>Options for a dev cluster that runs only this plugin. The caller supplies the directory.</summary>
+    /// <summary>Options for a dev cluster that runs this plugin. The caller supplies the directory.</summary>
     public DevOptions ClusterFor(ParseResult parsed, Plugin plugin) =>
-        new("", 1, 1, null, [plugin.Folder], Run.PythonOf(parsed), Run.NodeOf(parsed), LogLevel.Information) { HasBundledModules = false };
+        new("", 1, 1, null, [plugin.Folder, .. FindCalledModules(plugin)], Run.PythonOf(parsed), Run.NodeOf(parsed), LogLevel.Information)
+        {
+            HasBundledModules = false,
+        };
+
+    /// <summary>Ceph's modules call these two without handling their absence, because they are always on.</summary>
+    private static IEnumerable<string> FindCalledModules(Plugin plugin) =>
+        from name in (string[])["progress", "crash"]
+        let folder = Path.GetFullPath(Path.Combine(plugin.Folder, "..", name))
+        where plugin.IsCephPlugin && name != plugin.Name && Directory.Exists(folder) && CephModules.Contains(folder)
+        select folder;
 }

@@ -4,7 +4,7 @@ using MgrPlatform.Linux;
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>Recognizes the modules that Ceph ships. The directory is not enough, because other modules are installed there too.</summary>
-internal static class CephModules
+public static class CephModules
 {
     private static readonly FrozenSet<string> Names = FrozenSet.Create(
         StringComparer.Ordinal,

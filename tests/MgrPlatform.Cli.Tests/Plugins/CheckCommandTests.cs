@@ -237,6 +237,23 @@ public sealed class CheckCommandTests
         Assert.Contains("(javascript (in host)) runs.", run.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_module_in_Cephs_directory_can_call_the_progress_module()
+    {
+        var modules = Path.GetDirectoryName(_folder)!;
+        File.Copy(Path.Combine(SdkDirectory.Of("python"), "mgr_module.py"), Path.Combine(modules, "mgr_module.py"));
+        Write("progress", "def update(self): pass");
+        Write("pg_autoscaler", "def serve(self): self.remote('progress', 'update')");
+
+        var run = await ToolRun.RunMgrpAsync(modules, "module", "check", "pg_autoscaler");
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+
+        void Write(string name, string method) => File.WriteAllText(
+            Path.Combine(Directory.CreateDirectory(Path.Combine(modules, name)).FullName, "module.py"),
+            $"from mgr_module import MgrModule\nclass Module(MgrModule):\n    {method}\n");
+    }
+
     private Task<ToolRun> CheckAsync() =>
         ToolRun.RunMgrpAsync(_folder, "module", "check", _folder);
 }
