@@ -3,7 +3,7 @@ using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Contract;
-using MgrPlatform.Wire.Text;
+using MgrPlatform.Placement.Shell;
 
 namespace MgrPlatform.Cli.Guard;
 
@@ -13,13 +13,6 @@ internal sealed class GuardArguments
     public const string DefaultTimeout = "30m";
 
     private const int MaxInputBytes = 8 << 20;
-
-    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
-    private static readonly CommandLineFlag[] Flags =
-    [
-        CommandLineFlag.WithValue("timeout"), CommandLineFlag.WithValue("host"), CommandLineFlag.WithValue("set"),
-        CommandLineFlag.WithValue("dir"),
-    ];
 
     /// <param name="args">The arguments after <c>guard</c>.</param>
     public GuardArguments(string[] args)
@@ -49,9 +42,8 @@ internal sealed class GuardArguments
         }
 
         TimeoutText = Client.ValuesOf("timeout").LastOrDefault(DefaultTimeout);
-        Timeout = Durations.TryParse(TimeoutText, out var timeout, out _) && timeout > TimeSpan.Zero && timeout <= MaxTimeout
-            ? timeout
-            : throw new CommandLineException($"--timeout takes a duration from 1s to 30d, such as 90s, 30m or 12h, not '{TimeoutText}'");
+        Timeout = GuardOptions.ParseTimeout(TimeoutText)
+            ?? throw new CommandLineException($"--timeout takes a duration from 1s to 30d, such as 90s, 30m or 12h, not '{TimeoutText}'");
     }
 
     public CephArguments Client { get; }
@@ -90,7 +82,7 @@ internal sealed class GuardArguments
     {
         try
         {
-            return CephArguments.Parse(args, Environment.GetEnvironmentVariable(CephCommandLine.Variable), Flags);
+            return CephArguments.Parse(args, Environment.GetEnvironmentVariable(CephCommandLine.Variable), [.. GuardOptions.Flags]);
         }
         catch (CommandLineException error) when (error.Message.Split(": ", 2) is ["ceph", var message])
         {

@@ -9,11 +9,7 @@ internal static class CephLine
 {
     private const int MaxTypos = 2;
 
-    private static readonly string[] ClientOptions =
-    [
-        "-c", "--conf", "--cluster", "-k", "--keyring", "-n", "--name", "--id", "--user", "-m", "--mon-host", "--dir", "--connect-timeout",
-        "-f", "--format", "-o", "--out-file",
-    ];
+    private static readonly string[] ClientOptions = [.. ConnectionFlags.Spellings, "-f", "--format", "-o", "--out-file"];
 
     private static readonly string[] Targets = [CephCommandTable.Cluster, CephCommandTable.Module];
     private static readonly string[] DaemonTypes = ["osd", "mon", "mds", "mgr"];

@@ -1,5 +1,3 @@
-using MgrPlatform.Wire.Text;
-
 namespace MgrPlatform.Placement.Shell;
 
 /// <summary>The arguments of <c>mgrp guard</c>.</summary>
@@ -8,7 +6,7 @@ namespace MgrPlatform.Placement.Shell;
 internal sealed record GuardLine(string[] Change, string[] Command, string? Host)
 {
     private static readonly string[] Options =
-        ["--timeout", "--host", "-c", "--conf", "--id", "-n", "--name", "-k", "--keyring", "-m", "--mon-host", "--dir"];
+        [.. GuardOptions.Flags.Select(static flag => $"--{flag.Name}"), .. ConnectionFlags.Spellings];
 
     /// <summary>Why guard itself would refuse the line.</summary>
     public string? Problem { get; private init; }
@@ -39,7 +37,7 @@ internal sealed record GuardLine(string[] Change, string[] Command, string? Host
             }
 
             var value = parts.Length == 1 && own.TryDequeue(out var next) ? next : parts[^1];
-            if (parts[0] == "--timeout" && !UnknownValue.IsIn(value) && !Durations.TryParse(value, out _, out _))
+            if (parts[0] == "--timeout" && !UnknownValue.IsIn(value) && GuardOptions.ParseTimeout(value) is null)
             {
                 return new GuardLine([], command, null) { Problem = $"guard refuses the timeout '{value}'" };
             }

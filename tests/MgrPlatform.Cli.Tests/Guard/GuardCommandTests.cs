@@ -24,6 +24,13 @@ public sealed class GuardCommandTests : IDisposable
         Assert.False(arguments.Client.Help);
     }
 
+    [Fact]
+    public void Every_option_in_the_help_is_accepted() => Assert.All(GuardCommand.Create().Options, static option =>
+    {
+        var value = option.Name == "--name" ? "client.a" : "5";
+        Assert.Equal("reboot a", string.Join(' ', new GuardArguments(["reboot", "a", option.Name, value]).Client.Words));
+    });
+
     [Theory]
     [InlineData("-- true", "no change given")]
     [InlineData("reboot a --", "no command follows")]
