@@ -251,7 +251,7 @@ public sealed class RestModule : MgrModule
         Auth.IsEnabled || IPAddress.IsLoopback(address)
             ? []
             : [new ModuleHealthCheck(
-                "REST_AUTH_DISABLED", $"module rest allows full access without an API key on {address}; run: ceph enable_auth true")];
+                "REST_AUTH_DISABLED", $"module rest allows full access without an API key on {address}; run 'ceph enable_auth true'")];
 
     private List<RestRoute> Routes(RequestLog requests, CancellationToken stopping)
     {
@@ -289,7 +289,8 @@ public sealed class RestModule : MgrModule
         CancellationToken cancellationToken)
     {
         var failures = new FailureLimiter(Host.Time, Log);
-        var gatekeeper = new Gatekeeper(Keys, failures, () => Auth.IsEnabled, () => $"{settings.Host},{AllowedHosts}");
+        var cli = (await ModuleFeatures.ReadAsync(new ClusterView(Host), cancellationToken)).PublicCli;
+        var gatekeeper = new Gatekeeper(Keys, failures, () => Auth.IsEnabled, () => $"{settings.Host},{AllowedHosts}") { Cli = cli };
         var console = new ConsoleFiles(Path.Combine(Host.Identity.PluginPath, "console"));
         var began = Host.Time.GetTimestamp();
         var ports = new PortChoice(settings, Host.Store.Get(PortKey));

@@ -24,6 +24,17 @@ public sealed class AccessTests
     }
 
     [Fact]
+    public async Task A_sidecar_suggests_its_own_command_for_a_key_and_does_not_reveal_its_directory()
+    {
+        await using var rest = await RestFixture.StartAsync(
+            static options => options.Documents["module_features"] = """{"rest": {"cli": "mgrp ceph --dir /home/ada"}}""", withKey: false);
+
+        var (_, problem) = await rest.SendAsync("GET", "cluster/osd");
+
+        Assert.EndsWith("run: mgrp ceph --dir DIR auth_key_create NAME", (string?)problem!["detail"], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_key_is_shown_once_and_stored_as_a_hash()
     {
         TestHostSetup? setup = null;
@@ -61,6 +72,7 @@ public sealed class AccessTests
 
         await rest.Host.CommandAsync("enable_auth", new JsonObject { ["val"] = "false" });
         await rest.Host.UntilAsync(host => host.Health.ContainsKey("REST_AUTH_DISABLED"));
+        Assert.EndsWith("'ceph enable_auth true'", rest.Host.Health["REST_AUTH_DISABLED"].Summary, StringComparison.Ordinal);
         using var open = await client.GetAsync(new Uri("/api/v2/cluster/osd", UriKind.Relative), TestContext.Current.CancellationToken);
         await rest.Host.CommandAsync("enable_auth", new JsonObject { ["val"] = "true" });
         await rest.Host.UntilAsync(host => host.Health.IsEmpty);

@@ -13,7 +13,7 @@ internal sealed class AuditLog(ModuleHost host)
         var caller = Caller.Of(context);
         if (!caller.IsValid())
         {
-            throw Gatekeeper.Unauthorized(context);
+            throw Gatekeeper.Unauthorized(context, "Access was revoked during this request.");
         }
 
         var sender = caller.Name.Length > 0 ? $"key '{caller.Name}'" : $"unauthenticated client {context.Connection.RemoteIpAddress}";

@@ -12,14 +12,18 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
 {
     private const int MaxCredentialLength = 512;
 
-    public static ProblemException Unauthorized(HttpContext context)
+    /// <inheritdoc cref="ModuleFeatures.PublicCli"/>
+    public string Cli { get; init; } = "ceph";
+
+    private string KeyAdvice => $"To create a key, run: {Cli} auth_key_create NAME";
+
+    public static ProblemException Unauthorized(HttpContext context, string advice)
     {
         // No Basic challenge: a browser would show its own login dialog in front of the console.
         context.Response.Headers.WWWAuthenticate = "Bearer realm=\"rest\"";
         return new ProblemException(
             StatusCodes.Status401Unauthorized,
-            "missing or invalid API key; send 'Authorization: Bearer NAME:KEY', or the headers X-Username and X-Apikey. "
-            + "To create a key, run: ceph auth_key_create NAME");
+            $"missing or invalid API key; send 'Authorization: Bearer NAME:KEY', or the headers X-Username and X-Apikey. {advice}");
     }
 
     public void Check(HttpContext context)
@@ -88,7 +92,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         // A request without any key is a mistake, not a guess.
         if (name.Length == 0 || name.Length + key.Length > MaxCredentialLength)
         {
-            throw Unauthorized(context);
+            throw Unauthorized(context, KeyAdvice);
         }
 
         var mark = keys.Mark(name, key);
@@ -100,7 +104,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
         if (failures.HasFailed(address, mark))
         {
-            throw Unauthorized(context);
+            throw Unauthorized(context, KeyAdvice);
         }
 
         if (failures.Wait(address, name) is { } wait)
@@ -116,6 +120,6 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         }
 
         failures.Failed(address, name, mark);
-        throw Unauthorized(context);
+        throw Unauthorized(context, KeyAdvice);
     }
 }

@@ -41,6 +41,9 @@ internal sealed class ModuleFeatures(JsonElement document)
     /// <summary>What an operator types before a module's command. In a sidecar, it is not <c>ceph</c>.</summary>
     public string Cli => document.At(OwnName).Text("cli") is { Length: > 0 } cli ? cli : "ceph";
 
+    /// <summary>What an operator types before a command, without the sidecar's directory, because clients without a key see it.</summary>
+    public string PublicCli => Cli.Split(" --dir ", 2) is [var program, _] ? $"{program} --dir DIR" : Cli;
+
     /// <summary>The host would refuse each command too, but only after the request has been acknowledged.</summary>
     /// <exception cref="ProblemException">403: this module is in observe mode.</exception>
     public void RequireActMode()

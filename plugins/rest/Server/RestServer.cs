@@ -145,8 +145,8 @@ internal sealed class RestServer : IAsyncDisposable
         catch (Exception error) when (!context.Response.HasStarted)
         {
             log.LogError(error, "{Method} {Path} failed", context.Request.Method, context.Request.Path);
-            await Responses.WriteProblemAsync(
-                context, StatusCodes.Status500InternalServerError, "internal error; for details, run: ceph module logs rest", 0);
+            var detail = $"internal error; for details, run: {gatekeeper.Cli} module logs rest";
+            await Responses.WriteProblemAsync(context, StatusCodes.Status500InternalServerError, detail, 0);
         }
     }
 
