@@ -18,12 +18,6 @@ internal sealed class ManagerRoundTrip : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        if (await CephManager.FindObstacleAsync() is { } obstacle)
-        {
-            report.Skip(Name, "python module, librados", obstacle);
-            return;
-        }
-
         foreach (var release in ComparedCeph.All)
         {
             var name = $"{Name} {release.Version()}";
@@ -40,15 +34,16 @@ internal sealed class ManagerRoundTrip : IBenchmark
 
     private static async Task CompareAsync(CephInstallation release, string name, Report report, Pace pace)
     {
-        await using var ceph = await CephManager.StartAsync(release);
-        await ceph.StartOursAsync();
+        await using var cluster = await BenchCluster.StartAsync(release, monitors: 1);
+        var ceph = new ManagerPair(cluster);
+        await ceph.StartAsync();
         var theirs = new Side("ceph-mgr", ceph);
         var ours = new Side("ours", ceph);
         for (var round = 0; round < pace.Rounds; round++)
         {
-            await ceph.SwitchToAsync(CephManager.Theirs);
+            await ceph.SwitchToAsync(ManagerPair.Ceph);
             await theirs.MeasureAsync(pace);
-            await ceph.SwitchToAsync(CephManager.Ours);
+            await ceph.SwitchToAsync(ManagerPair.Mgrp);
             await ours.MeasureAsync(pace);
         }
 
@@ -62,7 +57,7 @@ internal sealed class ManagerRoundTrip : IBenchmark
             $"at p99 {ours.Busy.P99 / theirs.Busy.P99:0.00} x");
     }
 
-    private sealed class Side(string title, CephManager ceph)
+    private sealed class Side(string title, ManagerPair ceph)
     {
         private readonly Samples _shares = new();
 

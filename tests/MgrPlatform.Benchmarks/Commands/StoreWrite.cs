@@ -53,7 +53,7 @@ internal sealed class StoreWrite : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        await using var fleet = new ManagerFleet();
+        await using var fleet = await ManagerFleet.CreateAsync();
         TestModuleHost.WriteFile(fleet.Plugins, "writer", "plugin.json", Manifest);
         TestModuleHost.WriteFile(fleet.Plugins, "writer", "index.mjs", Source);
         await fleet.StartAsync(["x"], ["writer"]);

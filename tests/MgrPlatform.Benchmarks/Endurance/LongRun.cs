@@ -34,18 +34,9 @@ internal sealed class LongRun : IBenchmark
 
         await using var cluster = await RealCluster.StartAsync(
             new ClusterPlan(CephRelease.Pacific) { Osds = 3, HasManager = false }, CancellationToken.None);
-        using var manager = await StartManagerAsync(cluster);
-        try
-        {
-            await BeginAsync(cluster);
-            var looks = await LookOftenAsync(cluster, manager, Duration(pace));
-            AddResults(report, looks);
-        }
-        finally
-        {
-            manager.Kill(entireProcessTree: true);
-            await manager.WaitForExitAsync();
-        }
+        var manager = await StartManagerAsync(cluster);
+        await BeginAsync(cluster);
+        AddResults(report, await LookOftenAsync(cluster, manager, Duration(pace)));
     }
 
     private static TimeSpan Duration(Pace pace) => TimeSpan.FromMinutes(
@@ -62,18 +53,7 @@ internal sealed class LongRun : IBenchmark
             language.Module("bench").Install(plugins);
         }
 
-        var key = await cluster.CephAsync(
-            ["auth", "get-or-create", "mgr.y", "mon", "allow profile mgr", "osd", "allow *", "mds", "allow *"],
-            default, CancellationToken.None);
-        var keyring = Path.Combine(folder, "keyring");
-        await File.WriteAllTextAsync(keyring, key.Text);
-        string[] words = [
-            "mgr", "run", "--id", "y", "-c", cluster.Conf, "-k", keyring,
-            "--state", Path.Combine(folder, "state"), "--plugin-path", plugins,
-        ];
-        var log = Path.Combine(folder, "log");
-        return Tool.Start(new ProcessStartInfo(
-            "/bin/bash", ["-c", "log=$1; shift; exec \"$@\" >\"$log\" 2>&1", "mgrp", log, Commands.WholeProcess.FindTool(), .. words]));
+        return await cluster.StartMgrpManagerAsync("y", "--plugin-path", plugins, "--log-file", Path.Combine(folder, "log"));
     }
 
     private static async Task BeginAsync(RealCluster cluster)

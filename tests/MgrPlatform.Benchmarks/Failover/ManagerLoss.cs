@@ -24,7 +24,7 @@ internal sealed class ManagerLoss : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        await using var fleet = new ManagerFleet();
+        await using var fleet = await ManagerFleet.CreateAsync();
         await fleet.StartAsync(Managers, Commands.Keys);
         var named = new Samples();
         var available = new Samples();

@@ -14,7 +14,7 @@ internal sealed class ConsoleSpeed : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        if (Tool.FindObstacle("ceph-mon", "crushtool", "node", "chromium") is { } obstacle)
+        if ((CrowdedCluster.FindObstacle() ?? Tool.FindObstacle("node", "chromium")) is { } obstacle)
         {
             report.Skip(Name, "", obstacle);
             return;

@@ -3,13 +3,15 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
+using MgrPlatform.Benchmarks.Groups;
+using MgrPlatform.Benchmarks.Maps;
 using MgrPlatform.Benchmarks.Measuring;
+using MgrPlatform.Benchmarks.Scale;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
-using MgrPlatform.Wire.Handshake;
-using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
@@ -26,31 +28,39 @@ internal sealed class Crowd : IAsyncDisposable
     /// <summary>The first word of the command line that makes a process one.</summary>
     public const string Word = "as-crowd";
 
+    public const int CountersPerOsd = 129;
+
     private const int AsksPerSecond = 20;
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(0.2); // Ceph's ms_initial_backoff.
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(10);
 
     private readonly CrowdKeys _keys = new();
-    private readonly MessengerEndpoint _endpoint = new(
-        new LocalEntity(EntityType.Osd, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),
-        MessengerOptions.Default,
-        new SocketTransport(),
-        TimeProvider.System,
-        NullLogger<MessengerEndpoint>.Instance);
-
+    private readonly SocketTransport _transport = new();
     private readonly EntityAddressVector _address;
-    private readonly CrowdMember[] _daemons;
-    private readonly CrowdReports _reports;
-    private int _replies;
+    private readonly SimulatedOsd[] _daemons;
+    private readonly OsdReports _reports;
+    private MMgrReport _counters = new();
+    private uint _threshold;
     private int _refused;
     private long _sent;
 
     private Crowd(int port, uint nonce, int count)
     {
-        _address = new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, nonce, new IPEndPoint(IPAddress.Loopback, port))]);
-        _daemons = new CrowdMember[count];
-        _reports = new CrowdReports(count);
+        var manager = new IPEndPoint(IPAddress.Loopback, port);
+        _address = new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, nonce, manager)]);
+        var unbound = new IPEndPoint(IPAddress.Loopback, 0);
+        _daemons = [.. Enumerable.Range(0, count).Select(id => new SimulatedOsd(id, Guid.Empty, _keys.EntityKey, unbound, _transport))];
+        _reports = new OsdReports(MapOf(count));
+    }
+
+    /// <summary>The OSD map of both processes: three pools with 10,041 PGs together.</summary>
+    public static OsdMap MapOf(int osds)
+    {
+        var map = RackedOsdMap.Create(osds, PgScene.PgsPerPool, PoolType.Replicated);
+        var names = Enumerable.Range(1, PgScene.Pools).ToDictionary(static id => (long)id, static id => $"pool{id}");
+        var pools = names.Keys.ToDictionary(static id => id, _ => map.Client.Pools[RackedOsdMap.PoolId]);
+        return map with { Client = map.Client with { Pools = pools, PoolNames = names } };
     }
 
     public static async Task<int> RunAsync(string[] words)
@@ -73,84 +83,59 @@ internal sealed class Crowd : IAsyncDisposable
         return 0;
     }
 
-    public ValueTask DisposeAsync() => _endpoint.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_daemons.Select(static osd => osd.DisposeAsync().AsTask()));
+        _transport.Dispose();
+    }
 
     private static void Print(CrowdReply reply) => Console.WriteLine(JsonSerializer.Serialize(reply));
 
-    private CrowdMember Connect(EntityName name, Message? first, Action onReply, Action onRefused)
-    {
-        var member = new CrowdMember(first, onReply, onRefused);
-        var (id, ticket) = _keys.Ticket(name);
-        member.Connection = _endpoint.Connect(
-            _address,
-            new ConnectOptions(
-                EntityType.Manager,
-                PeerPolicy.Lossy,
-                () => new CephxServiceAuthenticator(id, ticket, RandomNumberGenerator.Fill),
-                member)
-            {
-                Modes = [ConnectionMode.Crc],
-            });
-        return member;
-    }
-
-    /// <summary>All at once; over when each has been told what to report.</summary>
+    /// <summary>Connects all OSDs at once. The time ends when the manager has configured each of them.</summary>
     private async Task<CrowdReply> OpenAsync()
     {
-        var all = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var start = Stopwatch.GetTimestamp();
-        for (var osd = 0; osd < _daemons.Length; osd++)
-        {
-            Open(osd);
-        }
-
+        var sessions = Array.ConvertAll(_daemons, ConnectAsync);
         try
         {
-            await all.Task.WaitAsync(WaitTimeout);
+            await Task.WhenAll(sessions).WaitAsync(WaitTimeout);
         }
         catch (TimeoutException)
         {
-            var reasons = _daemons.CountBy(static daemon => daemon.Closed ?? "open");
-            throw new TimeoutException($"{_replies} of {_daemons.Length} were answered; they are {string.Join(", ", reasons)}");
+            var connected = sessions.Count(static session => session.IsCompletedSuccessfully);
+            throw new TimeoutException($"{connected} of {sessions.Length} OSDs connected in time; {_refused} attempts were refused");
         }
 
         var took = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
-        var refused = _refused;
-        for (var osd = 0; osd < _daemons.Length; osd++)
+        while (_sent < _daemons.Length)
         {
-            Report(osd, round: 0, isFirst: true);
+            SendNextReport();
         }
 
-        return new CrowdReply(_sent, took, 0, 0, refused);
+        return new CrowdReply(_sent, took, 0, 0, _refused);
+    }
 
-        void Open(int osd) => _daemons[osd] = Connect(
-            new EntityName(EntityType.Osd, $"{osd}"),
-            new MMgrOpen($"{osd}", "", false, null, null, null, null),
-            () =>
+    private async Task ConnectAsync(SimulatedOsd osd)
+    {
+        var (id, ticket) = _keys.Ticket(new EntityName(EntityType.Osd, $"{osd.Id}"));
+        while (true)
+        {
+            try
             {
-                if (Interlocked.Increment(ref _replies) == _daemons.Length)
-                {
-                    all.TrySetResult();
-                }
-            },
-            () =>
+                _threshold = (await osd.ConnectToManagerAsync(_address, id, ticket)).StatsThreshold;
+                return;
+            }
+            catch (IOException)
             {
                 Interlocked.Increment(ref _refused);
-                _ = RetryAsync(osd);
-            });
-
-        async Task RetryAsync(int osd)
-        {
-            await Task.Delay(RetryDelay); // As Ceph's daemons do: at once would keep the manager busy with refusing.
-            Open(osd);
+                await Task.Delay(RetryDelay);
+            }
         }
     }
 
     private async Task<CrowdReply> ReportAsync(int rate, TimeSpan duration)
     {
-        var replied = new SemaphoreSlim(0);
-        var admin = Connect(new EntityName(EntityType.Client, "admin"), null, () => replied.Release(), static () => { });
-        var asking = AskAsync(admin, replied, duration);
+        var asking = AskAsync(duration);
         using var timer = new PeriodicTimer(Beat);
         var start = Stopwatch.GetTimestamp();
         var due = 0L;
@@ -160,8 +145,7 @@ internal sealed class Crowd : IAsyncDisposable
             var wanted = (long)(Math.Min(elapsed.TotalSeconds, duration.TotalSeconds) * rate);
             for (; due < wanted; due++)
             {
-                var osd = (int)(due % _daemons.Length);
-                Report(osd, due / _daemons.Length, isFirst: false);
+                SendNextReport();
             }
 
             if (elapsed >= duration)
@@ -171,18 +155,31 @@ internal sealed class Crowd : IAsyncDisposable
         }
 
         var samples = await asking;
-        admin.Connection.Close("asked enough");
         return new CrowdReply(_sent, Stopwatch.GetElapsedTime(start).TotalMilliseconds, samples.P50, samples.P99);
     }
 
-    private void Report(int osd, long round, bool isFirst)
+    private void SendNextReport()
     {
-        _reports.Send(_daemons[osd], osd, round, isFirst);
-        _sent++;
+        var (round, osd) = Math.DivRem((int)_sent++, _daemons.Length);
+        if (osd == 0)
+        {
+            _counters = OsdReports.Counters(_threshold, round, CountersPerOsd);
+        }
+
+        _daemons[osd].SendToManager(_counters with { DaemonName = $"{osd}" });
+        _daemons[osd].SendToManager(_reports.Statistics(osd, round));
     }
 
-    private static async Task<Samples> AskAsync(CrowdMember admin, SemaphoreSlim replied, TimeSpan duration)
+    private async Task<Samples> AskAsync(TimeSpan duration)
     {
+        using var replied = new SemaphoreSlim(0);
+        var entity = new LocalEntity(EntityType.Client, EntityAddressVector.Empty, MessengerEndpoint.NewNonce());
+        await using var endpoint = new MessengerEndpoint(
+            entity, MessengerOptions.Default, _transport, TimeProvider.System, NullLogger<MessengerEndpoint>.Instance);
+        var (id, ticket) = _keys.Ticket(new EntityName(EntityType.Client, "admin"));
+        var login = new CephxServiceAuthenticator(id, ticket, RandomNumberGenerator.Fill);
+        var events = new OsdConnection(_ => replied.Release());
+        var admin = endpoint.Connect(_address, new ConnectOptions(EntityType.Manager, PeerPolicy.Lossy, () => login, events));
         var samples = new Samples();
         var command = new MMgrCommand(Guid.Empty, ["{\"prefix\":\"osd perf\",\"format\":\"json\"}"]);
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / AsksPerSecond));
@@ -191,7 +188,7 @@ internal sealed class Crowd : IAsyncDisposable
         while (Stopwatch.GetElapsedTime(start) < duration && await timer.WaitForNextTickAsync())
         {
             var asked = Stopwatch.GetTimestamp();
-            admin.Connection.Send(command, 1);
+            admin.Send(command, 1);
             await replied.WaitAsync(WaitTimeout);
             if (!isFirst)
             {

@@ -17,11 +17,12 @@ internal sealed class CrowdKeys
     public CrowdKeys()
     {
         _ = _keys.CurrentKey(EntityType.Manager); // The first that is made, so that it is the same everywhere.
-        _credentials = new EntityCredentials(
-            _keys.Add(new EntityName(EntityType.Client, "admin"), KeyType.Aes, (EntityType.Manager, "allow *")),
-            new Dictionary<EntityType, string> { [EntityType.Manager] = "allow *" });
+        EntityKey = _keys.Add(new EntityName(EntityType.Client, "admin"), KeyType.Aes, (EntityType.Manager, "allow *"));
+        _credentials = new EntityCredentials(EntityKey, new Dictionary<EntityType, string> { [EntityType.Manager] = "allow *" });
         _issuer = new TicketIssuer(_keys, UTime.From(DateTimeOffset.UtcNow), RandomNumberGenerator.Fill);
     }
+
+    public CephxKey EntityKey { get; }
 
     public CephxKey? Find(ulong id) => _keys.FindKey(EntityType.Manager, id);
 

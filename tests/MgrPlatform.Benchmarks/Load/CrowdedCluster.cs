@@ -1,98 +1,65 @@
 using System.Diagnostics;
-using System.Net;
-using System.Text.Json.Nodes;
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Groups;
+using MgrPlatform.Benchmarks.Scale;
 using MgrPlatform.TestKit.Processes;
-using MgrPlatform.Wire.Primitives;
+using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Benchmarks.Load;
 
-/// <summary>A real monitor whose OSDs are a <see cref="JoinedCrowd"/>, with one manager at a time that runs one module.</summary>
+/// <summary>A <see cref="ScaleCluster"/> with one ceph-mon and 10,041 PGs, and one manager at a time that runs one module.</summary>
 internal sealed class CrowdedCluster(int osds) : IAsyncDisposable
 {
-    private static readonly string Script = Path.Combine(AppContext.BaseDirectory, "ceph", "real-cluster.sh");
+    private const int PgsPerPool = (int)PgScene.PgsPerPool;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-crowded-").FullName;
-    private readonly JoinedCrowd _crowd = new(osds);
+    private readonly ScaleCluster _cluster = new(
+        ComparedCeph.Pacific, new ClusterSize(osds, PgScene.Pools * PgsPerPool) { PgsPerPool = PgsPerPool }, monitors: 1);
 
-    private string Conf => Path.Combine(_folder, "ceph.conf");
+    private MgrMap Managers => _cluster.Admin.Monitors.Maps.MgrMap!;
 
-    public Task<string> CephAsync(string words) => Tool.RunAsync("ceph", words.Split(' '), Conf);
+    public static string? FindObstacle() => ComparedCeph.Pacific.FindObstacle() ?? Tool.FindObstacle("crushtool");
 
-    public async Task<JsonNode> JsonAsync(string words) => JsonNode.Parse(await CephAsync($"{words} -f json"))!;
+    public Task<string> CephAsync(string command) => _cluster.Daemons.AskAsync(command, CancellationToken.None);
 
     public async Task StartAsync(string module)
     {
-        const string Lines = "mon_osd_report_timeout = 86400\nosd_pool_default_pg_autoscale_mode = off\nmon_max_pg_per_osd = 100000\n"
-            + "paxos_propose_interval = 3\nmon_osd_prime_pg_temp = false\nmgr_initial_modules = ";
-        await Tool.RunAsync("env", [
-            "AUTH=none", "NO_MGR=1", "NO_MDS=1", "MGR_MODULES=prometheus orchestrator", $"GLOBAL_LINES={Lines}{module}",
-            "bash", Script, "up", _folder, $"{FreePorts.OfKernel(1)[0]}", "0"]);
-        var crush = Path.Combine(_folder, "crush");
-        await Tool.RunAsync("crushtool", [
-            "-o", crush, .. $"--build --num_osds {osds} host straw2 {JoinedCrowd.PerHost} rack straw2 10 root straw2 0".Split(' ')]);
-        await CephAsync($"osd setmaxosd {osds}");
-        await CephAsync($"osd setcrushmap -i {crush}");
-        var map = await JsonAsync("mon dump");
-        await _crowd.BootAsync(AddressOf(map["mons"]![0]!["public_addrs"]!), Guid.Parse($"{map["fsid"]}"), up => Tool.UntilAsync(
-            async () => (int?)(await JsonAsync("osd stat"))["num_up_osds"] == up, $"{up} OSDs are up"));
-        for (var pool = 1; pool <= PgScene.Pools; pool++)
+        await _cluster.StartAsync();
+        await new MonitorSteps(_cluster, new StepMeter(_cluster)).PrepareAsync();
+        foreach (var initial in Managers.Modules)
         {
-            await CephAsync($"config set mon mon_osd_max_initial_pgs {PgScene.PgsPerPool}");
-            await CephAsync($"osd pool create pool{pool} {PgScene.PgsPerPool}");
+            await CephAsync($"mgr module disable {initial}");
         }
 
-        await CephAsync($"config set mgr mgr/{module}/server_addr 127.0.0.1 --force");
-        await CephAsync($"config set mgr mgr/{module}/server_port {FreePorts.OfKernel(1)[0]} --force");
+        await CephAsync($"mgr module enable {module} --force");
+        await _cluster.SetOptionAsync("mgr", $"mgr/{module}/server_addr", "127.0.0.1");
+        await _cluster.SetOptionAsync("mgr", $"mgr/{module}/server_port", $"{FreePorts.OfKernel(1)[0]}");
     }
 
-    /// <summary>Does some work once a manager has heard of all groups, and ends that manager.</summary>
+    /// <summary>Starts a manager, does some work while all OSDs report to it, and kills it.</summary>
     public async Task WithManagerAsync(bool isOurs, Func<Process, Task> work)
     {
-        var id = isOurs ? CephManager.Ours : CephManager.Theirs;
-        var state = Directory.CreateDirectory(Path.Combine(_folder, $"mgr.{id}")).FullName;
-        using var manager = Tool.Start(isOurs
-            ? new ProcessStartInfo(Tool.Mgrp, ["mgr", "run", "--id", id, "-c", Conf, "--state", state])
-            : new ProcessStartInfo("ceph-mgr", ["-f", "-i", id, "-c", Conf, "--err-to-stderr=false"]));
-        using var done = new CancellationTokenSource();
-        var reporting = Task.CompletedTask;
-        try
+        var daemons = _cluster.Daemons;
+        var manager = isOurs
+            ? await daemons.StartMgrpManagerAsync("x")
+            : await daemons.StartCephManagerAsync("x", daemons.LinkModules("modules", ["prometheus", "orchestrator"]));
+        await Tool.UntilAsync(() => Task.FromResult(Managers.Available), "the manager is available");
+        var load = new OsdLoad(_cluster, Crowd.CountersPerOsd);
+        await load.ConnectAsync();
+        await load.ReportDuringAsync(() => work(manager));
+        if (_cluster.Osds.FirstOrDefault(static osd => osd.WasDropped) is { } dropped)
         {
-            await Tool.UntilAsync(async () => (bool)(await JsonAsync("mgr stat"))["available"]!, $"mgr.{id} is available");
-            reporting = _crowd.ReportAsync(AddressOf((await JsonAsync("mgr dump"))["active_addrs"]!), done.Token);
-            var all = $"{PgScene.Pools * PgScene.PgsPerPool} active+clean";
-            await Tool.UntilAsync(async () => (await CephAsync("pg stat")).Contains(all, StringComparison.Ordinal), all);
-            await work(manager);
-        }
-        finally
-        {
-            await done.CancelAsync();
-            await Task.WhenAny(reporting);
-            manager.Kill(entireProcessTree: true);
-            await reporting; // Its failure is the cause of any other.
+            throw new InvalidOperationException($"osd.{dropped.Id} lost a session during the measurement");
         }
 
-        await CephAsync($"mgr fail {id}");
+        await ScaleManager.KillAsync(manager);
+        await _cluster.FailManagerAsync();
     }
 
     public async Task<string> FindServiceAsync(string name)
     {
-        JsonNode? address = null;
-        await Tool.UntilAsync(async () => (address = (await JsonAsync("mgr services"))[name]) is not null, $"{name} listens");
-        return $"{address}";
+        await Tool.UntilAsync(() => Task.FromResult(Managers.Services.ContainsKey(name)), $"{name} listens");
+        return Managers.Services[name];
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _crowd.DisposeAsync();
-        await Tool.RunAsync("bash", [Script, "down", _folder]);
-        Directory.Delete(_folder, recursive: true);
-    }
-
-    private static EntityAddressVector AddressOf(JsonNode addresses)
-    {
-        var first = addresses["addrvec"]![0]!;
-        return new([new EntityAddress(EntityAddressType.Msgr2, (uint)first["nonce"]!, IPEndPoint.Parse($"{first["addr"]}"))]);
-    }
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
-using MgrPlatform.Benchmarks.Groups;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Daemons;
@@ -28,7 +27,7 @@ namespace MgrPlatform.Benchmarks.Load;
 /// </summary>
 internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
 {
-    private static readonly ConnectionMode[] Modes = [ConnectionMode.Secure, ConnectionMode.Crc];
+    private static readonly ConnectionMode[] Modes = [ConnectionMode.Crc];
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(2);
     private static readonly ILoggerFactory Loggers = LoggerFactory.Create(static logging => logging
         .SetMinimumLevel(LogLevel.Warning).AddConsole(static options => options.LogToStandardErrorThreshold = LogLevel.Trace));
@@ -48,7 +47,7 @@ internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
     {
         var now = UTime.From(DateTimeOffset.UtcNow);
         _pgs = new PgCollector(new PgMap(new PgMapOptions(), now), _documents);
-        _pgs.Follow(new PgScene(osds).Map(now), now);
+        _pgs.Follow(Crowd.MapOf(osds), now);
         _server = new DaemonServer(_index, new DaemonServerOptions(), this, TimeProvider.System, Loggers.CreateLogger<DaemonServer>());
         _endpoint = new MessengerEndpoint(
             new LocalEntity(EntityType.Manager, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),

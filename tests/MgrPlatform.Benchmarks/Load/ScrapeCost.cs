@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using MgrPlatform.Benchmarks.Ceph;
+using System.Text.Json.Nodes;
 using MgrPlatform.Benchmarks.Endurance;
 using MgrPlatform.Benchmarks.Measuring;
+using MgrPlatform.Benchmarks.Scale;
 
 namespace MgrPlatform.Benchmarks.Load;
 
@@ -16,7 +17,7 @@ internal sealed class ScrapeCost : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        if (await CephManager.FindObstacleAsync() is { } obstacle)
+        if (CrowdedCluster.FindObstacle() is { } obstacle)
         {
             report.Skip(Name, "", obstacle);
             return;
@@ -31,7 +32,8 @@ internal sealed class ScrapeCost : IBenchmark
         await cluster.WithManagerAsync(isOurs: false, async manager => theirs = await MeasureAsync("ceph-mgr", manager));
         await cluster.WithManagerAsync(isOurs: true, async manager =>
         {
-            var listed = (await cluster.JsonAsync("module ls")).AsArray().Single(module => (string?)module!["name"] == Name)!;
+            var modules = JsonNode.Parse(await cluster.CephAsync("module ls -f json"))!;
+            var listed = modules.AsArray().Single(module => (string?)module!["name"] == Name)!;
             using var module = Process.GetProcessById((int)listed["pid"]!);
             await WatchMemoryAsync(manager);
             var ours = await MeasureAsync("mgrp", manager, module);
@@ -53,7 +55,7 @@ internal sealed class ScrapeCost : IBenchmark
             var (times, cpu) = (new Samples(), 0.0);
             while (times.Count < 4 * pace.Rounds)
             {
-                await Task.Delay(JoinedCrowd.Period); // So that all figures are new, as they are for a real Prometheus.
+                await Task.Delay(OsdReports.Period); // So that all figures are new, as they are for a real Prometheus.
                 var (before, start) = (Cpu(), Stopwatch.GetTimestamp());
                 await ScrapeAsync();
                 times.AddMilliseconds(start);

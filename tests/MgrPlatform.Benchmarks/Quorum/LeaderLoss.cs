@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Benchmarks.Quorum.Servers;
 
 namespace MgrPlatform.Benchmarks.Quorum;
 
@@ -18,8 +17,7 @@ internal sealed class LeaderLoss : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        await using var servers = new OurServers();
-        await servers.StartAsync(CancellationToken.None);
+        await using var servers = await MonitorQuorum.StartAsync(ceph: null);
         foreach (var (how, goal) in new[] { ("SIGKILL", KilledGoal), ("SIGTERM", StoppedGoal) })
         {
             var near = new Samples();
@@ -40,27 +38,21 @@ internal sealed class LeaderLoss : IBenchmark
         report.AddFigure(Name, $"{@case}, p95", samples.P95, "ms", goal);
     }
 
-    private static async Task LoseAsync(OurServers servers, bool isKill, Samples near, Samples far)
+    private static async Task LoseAsync(MonitorQuorum servers, bool isKill, Samples near, Samples far)
     {
-        var leader = await servers.LeaderAsync(CancellationToken.None);
-        await using var ofLeader = await servers.ConnectAsync(leader, CancellationToken.None);
-        await using var ofOther = await servers.ConnectAsync((leader + 1) % QuorumServers.Count, CancellationToken.None);
+        var leader = await servers.LeaderAsync();
+        await using var ofLeader = await servers.ConnectAsync(leader);
+        await using var ofOther = await servers.ConnectAsync((leader + 1) % IQuorum.Count);
         await Task.WhenAll(ofLeader.PutAsync("near", "first", default), ofOther.PutAsync("far", "first", default));
-        if (isKill)
-        {
-            await servers.KillAsync(leader);
-        }
-        else
-        {
-            servers.Terminate(leader);
-        }
-
-        var gone = servers.ExitAsync(leader);
+        var monitors = servers.Cluster.Monitors;
+        var name = monitors.Names[leader];
+        await (isKill ? monitors.KillAsync(name) : monitors.SignalAsync(name, "TERM"));
+        var gone = servers.Cluster.Children.ExitCodeAsync($"mon.{name}");
         var waits = await Task.WhenAll(MeasureMaxGapAsync(ofLeader, "near", gone), MeasureMaxGapAsync(ofOther, "far", gone));
         near.Add(waits[0]);
         far.Add(waits[1]);
-        servers.Start(leader);
-        await servers.UntilAllAsync(CancellationToken.None);
+        monitors.Start(name);
+        await monitors.UntilQuorumAsync(monitors.Names);
     }
 
     /// <summary>Until a write has been committed that began when the leader was gone.</summary>

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Benchmarks.Quorum.Servers;
 
 namespace MgrPlatform.Benchmarks.Quorum;
 
@@ -25,15 +24,24 @@ internal sealed class QuorumWrites : IBenchmark
     public async Task RunAsync(Report report, Pace pace)
     {
         MeasureDisk(report, pace);
-        List<QuorumServers> all = [new OurServers()];
-        Add(report, all, CephServers.FindObstacle(), "ceph-mon", static () => new CephServers(ComparedCeph.Pacific));
-        Add(report, all, EtcdServers.FindObstacle(), "etcd", static () => new EtcdServers());
+        List<IQuorum> all = [await MonitorQuorum.StartAsync(ceph: null)];
         try
         {
+            if (CanRun(report, "ceph-mon", ComparedCeph.Pacific.FindObstacle()))
+            {
+                all.Add(await MonitorQuorum.StartAsync(ComparedCeph.Pacific));
+            }
+
+            if (CanRun(report, "etcd", Tool.FindObstacle("etcd", "etcdctl")))
+            {
+                var etcd = new EtcdQuorum();
+                all.Add(etcd);
+                await etcd.StartAsync();
+            }
+
             List<Side> sides = [];
             foreach (var servers in all)
             {
-                await servers.StartAsync(CancellationToken.None);
                 sides.Add(await Side.StartAsync(servers));
             }
 
@@ -66,16 +74,14 @@ internal sealed class QuorumWrites : IBenchmark
         }
     }
 
-    private void Add(Report report, List<QuorumServers> all, string? obstacle, string title, Func<QuorumServers> create)
+    private bool CanRun(Report report, string title, string? obstacle)
     {
-        if (obstacle is null)
-        {
-            all.Add(create());
-        }
-        else
+        if (obstacle is not null)
         {
             report.Skip(Name, title, obstacle);
         }
+
+        return obstacle is null;
     }
 
     /// <summary>What nobody can be faster than who keeps what he promises.</summary>
@@ -125,7 +131,7 @@ internal sealed class QuorumWrites : IBenchmark
         }
     }
 
-    private sealed class Side(QuorumServers servers, IReadOnlyList<IWriter> writers) : IAsyncDisposable
+    private sealed class Side(IQuorum servers, IReadOnlyList<IWriter> writers) : IAsyncDisposable
     {
         public string Title => servers.Title;
 
@@ -133,13 +139,13 @@ internal sealed class QuorumWrites : IBenchmark
 
         public Series Many { get; } = new();
 
-        public static async Task<Side> StartAsync(QuorumServers servers)
+        public static async Task<Side> StartAsync(IQuorum servers)
         {
-            var leader = await servers.LeaderAsync(CancellationToken.None);
+            var leader = await servers.LeaderAsync();
             List<IWriter> writers = [];
             for (var i = 0; i < QuorumWrites.Many; i++)
             {
-                writers.Add(await servers.ConnectAsync((leader + i) % QuorumServers.Count, CancellationToken.None));
+                writers.Add(await servers.ConnectAsync((leader + i) % IQuorum.Count));
             }
 
             return new Side(servers, writers);
@@ -149,7 +155,7 @@ internal sealed class QuorumWrites : IBenchmark
         {
             foreach (var (series, count) in new[] { (One, 1), (Many, QuorumWrites.Many) })
             {
-                var processor = servers.ProcessorTime();
+                var processor = servers.Processes.OwnCpuSeconds();
                 var own = Environment.CpuUsage.TotalTime.TotalSeconds;
                 var start = Stopwatch.GetTimestamp();
                 var latencies = await Task.WhenAll(Enumerable.Range(0, count).Select(i => WriteAsync(writers[i], i, time)));
@@ -159,7 +165,7 @@ internal sealed class QuorumWrites : IBenchmark
                     series.Add(
                         latencies.SelectMany(static some => some),
                         seconds,
-                        servers.ProcessorTime() - processor,
+                        servers.Processes.OwnCpuSeconds() - processor,
                         Environment.CpuUsage.TotalTime.TotalSeconds - own);
                 }
             }
@@ -167,9 +173,10 @@ internal sealed class QuorumWrites : IBenchmark
 
         public void AddResults(Report report, string benchmark)
         {
+            var isMgrp = servers is MonitorQuorum { Cluster.HasMgrpMonitors: true };
             foreach (var (series, who, goal) in new[] { (One, "1 client", GoalOfOne), (Many, $"{QuorumWrites.Many} clients", GoalOfMany) })
             {
-                report.AddRate(benchmark, $"{Title}, {who}", series.Rate, "writes/s", servers is OurServers ? goal : null, series.Note);
+                report.AddRate(benchmark, $"{Title}, {who}", series.Rate, "writes/s", isMgrp ? goal : null, series.Note);
                 report.Add(benchmark, $"{Title}, {who}, one write", series.Latency);
             }
         }

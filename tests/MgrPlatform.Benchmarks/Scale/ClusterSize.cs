@@ -13,7 +13,7 @@ internal sealed record ClusterSize(int Osds, int Pgs)
     public const double OsdWeight = 3.6; // The root of 10,000 OSDs must weigh less than 65,536.
     private const int MaxPgsPerPool = 65536;
 
-    public int PgsPerPool => Math.Min(Pgs, MaxPgsPerPool);
+    public int PgsPerPool { get; init; } = Math.Min(Pgs, MaxPgsPerPool);
 
     public int Pools => Pgs / PgsPerPool;
 

@@ -1,5 +1,5 @@
-using MgrPlatform.Benchmarks.Quorum.Servers;
 using MgrPlatform.Commands;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
@@ -21,7 +21,7 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
         ["command not known", "unrecognized command", "unknown command", "No handler found"];
 
     // The client is connected to the leader. The other monitors would add only their background work.
-    private readonly ProcessTree _monitor = new([cluster.Monitors.ProcessIds[cluster.Leader]]);
+    private readonly ProcessTree _monitor = new([cluster.Daemons.MonitorProcessIds[cluster.Leader]]);
 
     /// <summary>Adds a key and a file system, which some of the commands read.</summary>
     public static async Task CreateSampleDataAsync(ScaleCluster cluster)
@@ -117,7 +117,7 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
     {
         Recipient.Monitor => cluster.Admin.Monitors.CommandAsync(command.Json, default, Timeout, CancellationToken.None),
         Recipient.MonitorTell =>
-            cluster.Admin.Daemons.TellMonitorAsync(QuorumServers.Name(cluster.Leader), command.Json, default, Timeout, default),
+            cluster.Admin.Daemons.TellMonitorAsync(RealCluster.MonitorName(cluster.Leader), command.Json, default, Timeout, default),
         Recipient.ManagerTell => cluster.Admin.Manager.TellAsync(command.Json, default, Timeout, CancellationToken.None),
         _ => cluster.Admin.Manager.CommandAsync(command.Json, default, Timeout, CancellationToken.None),
     };

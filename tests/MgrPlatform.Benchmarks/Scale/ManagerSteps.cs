@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.TestKit.Ceph;
 
@@ -12,22 +11,17 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     public const string Connecting = "all OSDs connect and report";
     public const string Reporting = "10 s of reports every 5 s";
     public const string Idling = "10 s with idle sessions";
-    private const int HandshakesAtOnce = 40;
-    private const int ReservedFiles = 500;
     private static readonly TimeSpan TickPeriod = TimeSpan.FromSeconds(2);
     public static readonly TimeSpan SteadyTime = TimeSpan.FromSeconds(10); // A multiple of both periods.
     private static readonly string[] OutOsds = ["100"];
 
-    private OsdReports _reports = new(cluster.Map);
-    private uint _threshold;
-    private int _round;
+    private readonly OsdLoad _load = new(cluster);
 
     public async Task StartAndConnectAsync()
     {
         await meter.MeasureAsync(Starting, manager.Processes, manager.UntilReadyAsync, sinceStart: true);
-        FreeFileDescriptors();
-        _reports = new OsdReports(cluster.Map);
-        await meter.MeasureAsync(Connecting, manager.Processes, ConnectAsync);
+        _load.FollowMap();
+        await meter.MeasureAsync(Connecting, manager.Processes, _load.ConnectAsync);
     }
 
     public Task ReportSteadilyAsync() => meter.MeasureAsync(Reporting, manager.Processes, ReportForSteadyTimeAsync, settles: false);
@@ -48,22 +42,13 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     /// <summary>Reports all PGs of the current map, and waits until the manager has published them.</summary>
     public async Task RefreshAsync()
     {
-        _reports = new OsdReports(cluster.Map);
-        await ReportRoundAsync();
+        _load.FollowMap();
+        await _load.ReportRoundAsync();
         await Task.Delay(TickPeriod);
         await StepMeter.SettleAsync(manager.Processes);
     }
 
-    public async Task ReportDuringAsync(Func<Task> work)
-    {
-        var working = work();
-        while (!working.IsCompleted)
-        {
-            await ReportRoundAsync();
-        }
-
-        await working;
-    }
+    public Task ReportDuringAsync(Func<Task> work) => _load.ReportDuringAsync(work);
 
     public Task DumpPgsAsync() =>
         meter.MeasureAsync("mgrp ceph pg dump -f json", manager.Processes, () => RunPgDumpAsync("json"), settles: false);
@@ -109,7 +94,7 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     public async Task<long> RunPgDumpAsync(string format)
     {
         var minPgBytes = format == "json" ? 1000 : 100;
-        string[] arguments = ["ceph", "-c", cluster.Monitors.Conf, "pg", "dump", "-f", format];
+        string[] arguments = ["ceph", "-c", cluster.Daemons.Conf, "pg", "dump", "-f", format];
         var start = new ProcessStartInfo(Tool.Mgrp, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         using var client = Tool.Start(start);
         var status = client.StandardError.ReadToEndAsync();
@@ -123,7 +108,7 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
         }
 
         await client.WaitForExitAsync();
-        if (client.ExitCode != 0 || total < (long)_reports.Pgs.Count * minPgBytes)
+        if (client.ExitCode != 0 || total < (long)_load.PgCount * minPgBytes)
         {
             throw new InvalidOperationException($"pg dump exited with {client.ExitCode} after {total} bytes: {await status}");
         }
@@ -131,45 +116,13 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
         return total;
     }
 
-    private static int OpenFileLimit()
-    {
-        const string Name = "Max open files";
-        var line = File.ReadLines("/proc/self/limits").Single(static line => line.StartsWith(Name, StringComparison.Ordinal));
-        return int.Parse(line[Name.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0], CultureInfo.InvariantCulture);
-    }
-
-    /// <summary>Each OSD needs two sockets. Beyond this process's limit, the first OSDs give up their monitor sessions.</summary>
-    private void FreeFileDescriptors()
-    {
-        var missing = (2 * cluster.Osds.Count) + ReservedFiles - OpenFileLimit();
-        foreach (var osd in cluster.Osds.Take(missing))
-        {
-            osd.LeaveMonitor();
-        }
-    }
-
-    private async Task ConnectAsync()
-    {
-        var addresses = cluster.Admin.Monitors.Maps.MgrMap!.ActiveAddresses;
-        await ScaleCluster.ForEachAsync(
-            cluster.Osds, HandshakesAtOnce, async osd => _threshold = (await osd.ConnectToManagerAsync(addresses)).StatsThreshold);
-        await ReportRoundAsync();
-        var expected = $"{_reports.Pgs.Count} active+clean";
-        await Tool.UntilAsync(
-            async () => (await cluster.ManagerAsync(new { prefix = "pg stat" })).OutputText.Contains(expected, StringComparison.Ordinal),
-            $"the manager reports {expected}");
-    }
-
     private async Task ReportForSteadyTimeAsync()
     {
         for (var round = 0; round < SteadyTime / OsdReports.Period; round++)
         {
-            await ReportRoundAsync();
+            await _load.ReportRoundAsync();
         }
     }
-
-    private Task ReportRoundAsync() =>
-        _reports.SendRoundAsync(_threshold, _round++, (osd, message) => cluster.Osds[osd].SendToManager(message));
 
     private async Task MarkOutAndWaitAsync()
     {

@@ -14,7 +14,7 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
     private const int ReportersPerFailure = 100;
     private const ulong CreatingFlag = 1 << 15;
 
-    private readonly ProcessTree _monitors = new(cluster.Monitors.ProcessIds);
+    private readonly ProcessTree _monitors = new(cluster.Daemons.MonitorProcessIds);
 
     public static bool IsCreated(OsdMap map, string name) =>
         map.Client.PoolNames.Any(pool => pool.Value == name && ((ulong)map.Client.Pools[pool.Key].Flags & CreatingFlag) == 0);

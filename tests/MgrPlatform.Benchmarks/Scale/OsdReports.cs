@@ -47,9 +47,9 @@ internal sealed class OsdReports
 
     /// <summary>Sends each OSD's counters and PGs once. Real OSDs are not in step, so the reports are spread over the period.</summary>
     /// <param name="threshold">The lowest priority of a counter that the manager wants.</param>
-    public async Task SendRoundAsync(uint threshold, int round, Action<int, Message> send)
+    public async Task SendRoundAsync(uint threshold, int round, Action<int, Message> send, int minCounters = 0)
     {
-        var counters = Counters(threshold, round);
+        var counters = Counters(threshold, round, minCounters);
         using var timer = new PeriodicTimer(Period / SlicesPerRound);
         foreach (var slice in Enumerable.Range(0, _copies.Length).Chunk(_copies.Length / SlicesPerRound))
         {
@@ -64,10 +64,14 @@ internal sealed class OsdReports
     }
 
     /// <summary>The first round declares the counters.</summary>
-    private static MMgrReport Counters(uint threshold, int round)
+    /// <param name="minCounters">Renamed copies of the recorded counters fill the report up to this number.</param>
+    public static MMgrReport Counters(uint threshold, int round, int minCounters)
     {
-        var counters = CounterRecording.Of("osd", "0")
-            .Where(counter => counter.Type.Priority >= threshold)
+        var recorded = CounterRecording.Of("osd", "0").Where(counter => counter.Type.Priority >= threshold).ToList();
+        var copies = Enumerable.Range(0, Math.Max(0, minCounters - recorded.Count))
+            .Select(index => recorded[index % recorded.Count])
+            .Select(static (counter, index) => counter with { Type = counter.Type with { Path = $"osd.counter_{index:000}" } });
+        var counters = recorded.Concat(copies)
             .OrderBy(static counter => counter.Type.Path, StringComparer.Ordinal)
             .Select(counter => counter.After(Period * round))
             .ToList();
@@ -76,7 +80,7 @@ internal sealed class OsdReports
         return new MMgrReport { Declared = round == 0 ? types : [], Packed = PerfCounterSession.Pack(types, [.. values]) };
     }
 
-    private MPGStats Statistics(int osd, int round)
+    public MPGStats Statistics(int osd, int round)
     {
         var pgs = new Dictionary<PgId, PgStat>();
         foreach (var (id, initial) in _byPrimary[osd])

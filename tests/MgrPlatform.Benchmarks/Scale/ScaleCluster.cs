@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Benchmarks.Ceph;
-using MgrPlatform.Benchmarks.Quorum.Servers;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
@@ -16,8 +15,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
-/// <summary>Three monitors of one product, an administrator's client, and the simulated OSDs.</summary>
-internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : IAsyncDisposable
+/// <summary>The monitors of one product, an administrator's client, and the simulated OSDs.</summary>
+internal sealed class ScaleCluster(CephInstallation? ceph, ClusterSize size, int monitors = 3) : IAsyncDisposable
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
@@ -28,14 +27,15 @@ internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : 
 
     // Bound but not listening: the OSDs' address belongs to this process and refuses every connection.
     private readonly Socket _osdAddress = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private RealCluster? _daemons;
     private ClusterClient? _admin;
 
-    public MonitorServers Monitors => monitors;
+    public RealCluster Daemons => _daemons ?? throw new InvalidOperationException("the cluster has not started");
 
     public ClusterSize Size => size;
 
     /// <summary>Null if the daemons are mgrp's.</summary>
-    public CephInstallation? Ceph => (monitors as CephServers)?.Release;
+    public CephInstallation? Ceph => ceph;
 
     public string Product => Ceph is null ? "mgrp" : $"Ceph {Ceph.Version()}";
 
@@ -56,11 +56,11 @@ internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : 
     /// <summary>Starts the monitors, and creates the OSDs with their keys and CRUSH locations. No OSD has connected yet.</summary>
     public async Task StartAsync()
     {
-        await monitors.StartAsync(CancellationToken.None);
-        var configuration = CephConfiguration.Load(new CephConfigurationSource { Path = monitors.Conf });
+        _daemons = await BenchCluster.StartAsync(ceph, monitors);
+        var configuration = CephConfiguration.Load(new CephConfigurationSource { Path = Daemons.Conf });
         var options = await MonitorClientOptions.FromAsync(configuration, CancellationToken.None);
         MonitorAddresses = options.Seeds;
-        Leader = await monitors.LeaderAsync(CancellationToken.None);
+        Leader = await Daemons.FindLeaderAsync();
         options = options with { Seeds = [options.Seeds[Leader]], HuntParallel = 1, Subscriptions = ["osdmap", "mgrmap"] };
         _admin = await ClusterClient.ConnectAsync(
             options, Timeout, null, TimeProvider.System, NullLoggerFactory.Instance, CancellationToken.None);
@@ -137,7 +137,7 @@ internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : 
     public async ValueTask DisposeAsync()
     {
         await (_admin?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await monitors.DisposeAsync();
+        await (_daemons?.DisposeAsync() ?? ValueTask.CompletedTask);
         await ForEachAsync(Osds, 1000, static osd => osd.DisposeAsync().AsTask());
         _transport.Dispose();
         _osdAddress.Dispose();
@@ -163,8 +163,8 @@ internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : 
 
     private async Task SetCrushMapAsync()
     {
-        var text = Path.Combine(monitors.Folder, "crush.txt");
-        var compiled = Path.Combine(monitors.Folder, "crush");
+        var text = Path.Combine(Daemons.Folder, "crush.txt");
+        var compiled = Path.Combine(Daemons.Folder, "crush");
         await File.WriteAllTextAsync(text, size.CrushText());
         await Tool.RunAsync("crushtool", ["-c", text, "-o", compiled]);
         await MonitorAsync(new { prefix = "osd setcrushmap" }, await File.ReadAllBytesAsync(compiled));

@@ -1,6 +1,6 @@
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Benchmarks.Quorum.Servers;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
@@ -20,9 +20,9 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
     public bool IsOnDemand => true;
 
     public static async Task<IReadOnlyList<StepResult>> MeasureAsync(
-        MonitorServers monitors, ClusterSize size, Func<ScaleCluster, StepMeter, Task> steps)
+        CephInstallation? ceph, ClusterSize size, Func<ScaleCluster, StepMeter, Task> steps)
     {
-        await using var cluster = new ScaleCluster(monitors, size);
+        await using var cluster = new ScaleCluster(ceph, size);
         var meter = new StepMeter(cluster);
         await meter.TryAsync("the remaining steps", async () =>
         {
@@ -48,7 +48,7 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        if ((CephServers.FindObstacle() ?? Tool.FindObstacle("crushtool", "ceph-mgr")) is { } obstacle)
+        if ((ComparedCeph.Pacific.FindObstacle() ?? Tool.FindObstacle("crushtool")) is { } obstacle)
         {
             report.Skip(Name, "", obstacle);
             return;
@@ -58,7 +58,7 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
         var products = new Dictionary<string, List<StepResult>>();
         if (ScaleSelection.Includes(ScaleProduct.Mgrp))
         {
-            var results = await MeasureAsync(new OurServers(), chosen, steps);
+            var results = await MeasureAsync(ceph: null, chosen, steps);
             ReportStability(report, Name, results);
             products[ScaleRatios.Mgrp] = StepResult.Medians(results);
         }
@@ -71,7 +71,7 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
                 continue;
             }
 
-            products[$"Ceph {release.Version()}"] = StepResult.Medians(await MeasureAsync(new CephServers(release), chosen, steps));
+            products[$"Ceph {release.Version()}"] = StepResult.Medians(await MeasureAsync(release, chosen, steps));
         }
 
         new ScaleRatios(report, Name, products).ReportAll();

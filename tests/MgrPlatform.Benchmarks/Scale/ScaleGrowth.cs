@@ -1,6 +1,5 @@
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Benchmarks.Quorum.Servers;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
@@ -43,7 +42,7 @@ internal sealed class ScaleGrowth : IBenchmark
     }
 
     private Task<IReadOnlyList<StepResult>> MeasureAsync(ClusterSize size, Report report) =>
-        ScaleComparison.MeasureAsync(new OurServers(), size, (cluster, meter) => StepsAsync(cluster, meter, report));
+        ScaleComparison.MeasureAsync(ceph: null, size, (cluster, meter) => StepsAsync(cluster, meter, report));
 
     private async Task StepsAsync(ScaleCluster cluster, StepMeter meter, Report report)
     {

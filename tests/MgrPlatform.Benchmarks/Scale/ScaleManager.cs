@@ -25,13 +25,6 @@ internal sealed class ScaleManager : IAsyncDisposable
 
     public static async Task<ScaleManager> StartAsync(ScaleCluster cluster)
     {
-        var data = Directory.CreateDirectory(Path.Combine(cluster.Monitors.Folder, "mgr.x")).FullName;
-        var keyring = Path.Combine(data, "keyring");
-        string[] caps = ["mon", "allow profile mgr", "osd", "allow *", "mds", "allow *"];
-        var key = await cluster.MonitorAsync(new { prefix = "auth get-or-create", entity = "mgr.x", caps });
-        await File.WriteAllTextAsync(keyring, key.OutputText);
-        File.SetUnixFileMode(keyring, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-
         // These two would change the cluster at a different moment in each run.
         await cluster.SetOptionAsync("mgr", "mgr/balancer/active", "false");
         await cluster.SetOptionAsync("mgr", "mgr/devicehealth/enable_monitoring", "false");
@@ -46,19 +39,15 @@ internal sealed class ScaleManager : IAsyncDisposable
             await cluster.MonitorAsync(new { prefix = "mgr module enable", module, force = "--force" });
         }
 
-        var conf = cluster.Monitors.Conf;
-        var start = cluster.Ceph is { } ceph
-            ? ceph.Command("ceph-mgr", ["-f", "-i", "x", "-c", conf, "-k", keyring, "--mgr-data", data, "--public-addr", "127.0.0.1"])
-            : new ProcessStartInfo(Tool.Mgrp, [
-                "mgr", "run", "--id", "x", "-c", conf, "-k", keyring, "--state", Path.Combine(data, "state"), "--address", "127.0.0.1",
+        var daemons = cluster.Daemons;
+        var process = cluster.Ceph is not null
+            ? await daemons.StartCephManagerAsync("x")
+            : await daemons.StartMgrpManagerAsync("x", [
+                "--address", "127.0.0.1", "--log-file", Path.Combine(daemons.Folder, "mgr.x.log"),
                 "--plugin-path", Path.Combine(Path.GetDirectoryName(Tool.Mgrp)!, "plugins", "prometheus"), // Instead of Ceph's.
-                "--plugin-path", ComparedCeph.ModuleDirectory, "--python", "/usr/bin/python3", "--log-file", Path.Combine(data, "log"),
+                "--plugin-path", ComparedCeph.ModuleDirectory, "--python", "/usr/bin/python3",
             ]);
-        start.Environment["CEPH_ARGS"] = $"--admin-socket={data}/asok"; // The manager is killed, so it leaves its socket behind.
-        start.RedirectStandardError = true;
-        var process = Tool.Start(start);
-        process.BeginErrorReadLine();
-        await Console.Error.WriteLineAsync($"manager PID {process.Id}, configuration {conf}");
+        await Console.Error.WriteLineAsync($"manager PID {process.Id}, configuration {daemons.Conf}");
         return new ScaleManager(cluster, process, metricsPort);
     }
 
@@ -99,9 +88,5 @@ internal sealed class ScaleManager : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await KillAsync(_process);
-        _process.Dispose();
-    }
+    public ValueTask DisposeAsync() => new(KillAsync(_process));
 }

@@ -1,6 +1,5 @@
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Benchmarks.Quorum.Servers;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
@@ -23,7 +22,7 @@ internal sealed class ScaleMemory : IBenchmark
         }
 
         var size = ScaleSelection.Size ?? ClusterSize.Of(pace.IsQuick ? 400 : 10000);
-        var results = await ScaleComparison.MeasureAsync(new OurServers(), size, (cluster, meter) => StepsAsync(cluster, meter, report));
+        var results = await ScaleComparison.MeasureAsync(ceph: null, size, (cluster, meter) => StepsAsync(cluster, meter, report));
         ScaleComparison.ReportFailures(report, Name, results);
         ScaleComparison.ReportStability(report, Name, results);
     }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Benchmarks.Quorum.Servers;
 using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Benchmarks.Scale;
@@ -15,7 +14,7 @@ internal sealed class SidecarLoad : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        if ((CephServers.FindObstacle() ?? Tool.FindObstacle("crushtool", "ceph-mgr")) is { } obstacle)
+        if ((ComparedCeph.Pacific.FindObstacle() ?? Tool.FindObstacle("crushtool")) is { } obstacle)
         {
             report.Skip(Name, "", obstacle);
             return;
@@ -23,7 +22,7 @@ internal sealed class SidecarLoad : IBenchmark
 
         var periods = pace.IsQuick ? 3 : 6;
         var results = await ScaleComparison.MeasureAsync(
-            new CephServers(ComparedCeph.Pacific), new ClusterSize(1000, 32768), (cluster, meter) => MeasureAsync(cluster, meter, periods));
+            ComparedCeph.Pacific, new ClusterSize(1000, 32768), (cluster, meter) => MeasureAsync(cluster, meter, periods));
         if (ScaleComparison.ReportFailures(report, Name, results))
         {
             return;
@@ -43,8 +42,8 @@ internal sealed class SidecarLoad : IBenchmark
         await steps.StartAndConnectAsync();
         await ReportAsync();
 
-        var directory = Path.Combine(cluster.Monitors.Folder, "sidecar");
-        string[] arguments = ["sidecar", "--dir", directory, "-c", cluster.Monitors.Conf, "--plugin-path", SingleCommand.Module];
+        var directory = Path.Combine(cluster.Daemons.Folder, "sidecar");
+        string[] arguments = ["sidecar", "--dir", directory, "-c", cluster.Daemons.Conf, "--plugin-path", SingleCommand.Module];
         await using var sidecar = await DevPrompt.StartAsync(new ProcessStartInfo(Tool.Mgrp, arguments), CancellationToken.None);
         await Tool.RunAsync(Tool.Mgrp, ["ceph", "--dir", directory, "mgr", "module", "enable", "stats_py"]);
         var reporting = ReportAsync();

@@ -119,7 +119,15 @@ internal sealed class SimulatedOsd : IAsyncDisposable
             ClusterAddresses = Addresses,
             HeartbeatBackAddresses = Addresses,
             HeartbeatFrontAddresses = Addresses,
-            Metadata = new Dictionary<string, string>(Metadata) { ["hostname"] = host, ["device_ids"] = $"sda=disk_{Id}" },
+            Metadata = new Dictionary<string, string>(Metadata)
+            {
+                ["hostname"] = host,
+                ["device_ids"] = $"sda=disk_{Id}",
+
+                // Without these, Ceph's exporter logs a line for each OSD in each scrape.
+                ["osd_objectstore"] = "bluestore",
+                ["bluestore_bdev_dev_node"] = $"/dev/dm-{Id % ClusterSize.OsdsPerHost}",
+            },
             Features = Features.Default,
         });
     }
@@ -134,7 +142,11 @@ internal sealed class SimulatedOsd : IAsyncDisposable
         _monitor!.Send(new MOSDFailure(epoch, _fsid, peer.Id, peer.Addresses, epoch, OsdFailureFlags.Failed, SilentSeconds));
 
     /// <returns>What the manager wants reported.</returns>
-    public async Task<MMgrConfigure> ConnectToManagerAsync(EntityAddressVector manager)
+    public Task<MMgrConfigure> ConnectToManagerAsync(EntityAddressVector manager) =>
+        ConnectToManagerAsync(manager, _login.Tickets!.GlobalId, _login.Tickets.Services[EntityType.Manager]);
+
+    /// <summary>Connects with a given ticket, so the OSD needs no monitor.</summary>
+    public async Task<MMgrConfigure> ConnectToManagerAsync(EntityAddressVector manager, ulong globalId, ServiceTicket ticket)
     {
         var configured = new TaskCompletionSource<MMgrConfigure>(TaskCreationOptions.RunContinuationsAsynchronously);
         _managerEvents = new OsdConnection(message =>
@@ -144,8 +156,7 @@ internal sealed class SimulatedOsd : IAsyncDisposable
                 configured.TrySetResult(wanted);
             }
         });
-        var tickets = _login.Tickets!;
-        var login = new CephxServiceAuthenticator(tickets.GlobalId, tickets.Services[EntityType.Manager], RandomNumberGenerator.Fill);
+        var login = new CephxServiceAuthenticator(globalId, ticket, RandomNumberGenerator.Fill);
         _manager = _endpoint.Connect(manager, new ConnectOptions(EntityType.Manager, PeerPolicy.Lossy, () => login, _managerEvents));
         await _managerEvents.Ready.WaitAsync(ReplyTimeout);
         _manager.Send(new MMgrOpen($"{Id}", "", false, null, null, null, null));

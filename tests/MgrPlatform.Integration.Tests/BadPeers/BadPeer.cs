@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands.Keys;
-using MgrPlatform.Integration.Tests.Quorum;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -16,15 +16,15 @@ internal sealed class BadPeer : IAsyncDisposable
 {
     public static readonly EntityName Admin = new(EntityType.Client, "admin");
 
-    private readonly MonitorProcesses _monitors;
+    private readonly RealCluster _cluster;
     private readonly TappedTransport _transport = new();
     private readonly MessengerEndpoint _endpoint;
     private readonly Task _reading;
 
     /// <param name="reading">While this is not done, nothing is taken that monitors send.</param>
-    public BadPeer(MonitorProcesses monitors, EntityType type = EntityType.Client, Task? reading = null)
+    public BadPeer(RealCluster cluster, EntityType type = EntityType.Client, Task? reading = null)
     {
-        _monitors = monitors;
+        _cluster = cluster;
         _reading = reading ?? Task.CompletedTask;
         _endpoint = new MessengerEndpoint(
             new LocalEntity(type, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),
@@ -35,7 +35,7 @@ internal sealed class BadPeer : IAsyncDisposable
     public static UTime Now => UTime.From(DateTimeOffset.UtcNow);
 
     public CephxKey KeyOf(EntityName name) =>
-        KeyringFile.Read(_monitors.Keyring).Entries.First(entry => entry.Name == name).Key!;
+        KeyringFile.Read(_cluster.Keyring).Entries.First(entry => entry.Name == name).Key!;
 
     /// <summary>With the administrator's key, the right one or another.</summary>
     public static IClientAuthenticator Login(EntityName name, CephxKey key) =>
@@ -47,7 +47,8 @@ internal sealed class BadPeer : IAsyncDisposable
     {
         var attempt = new Attempt(_reading);
         attempt.Connection = _endpoint.Connect(
-            _monitors.Target(monitor), new ConnectOptions(EntityType.Monitor, PeerPolicy.Lossy, () => authenticator, attempt));
+            new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, 0, _cluster.Monitors.AddressOf(monitor))]),
+            new ConnectOptions(EntityType.Monitor, PeerPolicy.Lossy, () => authenticator, attempt));
         return attempt;
     }
 

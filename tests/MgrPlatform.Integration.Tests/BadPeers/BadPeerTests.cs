@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using MgrPlatform.Integration.Tests.Quorum;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.TestKit;
@@ -21,7 +22,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     [Fact]
     public async Task A_peer_with_a_wrong_key_or_an_unknown_name_is_refused()
     {
-        await using var peer = new BadPeer(siege.Monitors);
+        await using var peer = new BadPeer(siege.Cluster);
         output.WriteLine((await siege.WithstandAsync("b", "was rejected:", async () =>
         {
             for (var i = 0; i < 100; i++)
@@ -37,8 +38,8 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     [Fact]
     public async Task A_replayed_client_or_monitor_authentication_is_refused()
     {
-        await using var client = new BadPeer(siege.Monitors);
-        await using var monitor = new BadPeer(siege.Monitors, EntityType.Monitor);
+        await using var client = new BadPeer(siege.Cluster);
+        await using var monitor = new BadPeer(siege.Cluster, EntityType.Monitor);
         var keys = new MonitorKeys(monitor.KeyOf(MonitorKeys.Monitors));
         var asClient = new RecordedAuthenticator(client.HonestLogin());
         var asMonitor = new RecordedAuthenticator(keys.Authenticator(BadPeer.Now, BadPeer.Fill));
@@ -78,7 +79,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
         {
             for (var i = 0; i < 30; i++)
             {
-                await using var peer = new BadPeer(siege.Monitors);
+                await using var peer = new BadPeer(siege.Cluster);
                 var attempt = await peer.EnterAsync("b");
                 if (i % 3 == 0)
                 {
@@ -99,7 +100,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     [Fact]
     public async Task Commands_for_another_cluster_are_refused()
     {
-        await using var peer = new BadPeer(siege.Monitors);
+        await using var peer = new BadPeer(siege.Cluster);
         var attempt = await peer.EnterAsync("c");
         output.WriteLine((await siege.WithstandAsync(null, "wrong fsid", async () =>
         {
@@ -118,7 +119,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
         const string Line = "is a monitor of another cluster";
         output.WriteLine((await siege.WithstandAsync("a", Line, async () =>
         {
-            await siege.Monitors.StartStrangerAsync("x");
+            await siege.Monitors.StartForeignAsync("x");
             foreach (var name in siege.Monitors.Names)
             {
                 await siege.Monitors.UntilLoggedAsync(name, Line, lines: 0);
@@ -127,7 +128,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
             // It asks every two seconds.
             using var timer = new PeriodicTimer(TimeSpan.FromSeconds(7));
             await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-            await siege.Monitors.UntilQuorumAsync([.. siege.Monitors.Names]);
+            await siege.Monitors.UntilQuorumAsync(siege.Monitors.Names);
             Assert.All(siege.Monitors.Names, name => Assert.Equal(1, siege.Monitors.Logged(name, Line)));
             await siege.Monitors.KillAsync("x");
         })).ToString());
@@ -139,7 +140,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         limit.CancelAfter(Eventually.Limit);
-        await socket.ConnectAsync(siege.Monitors.Target("a").Addresses[0].EndPoint!, limit.Token);
+        await socket.ConnectAsync(siege.Monitors.AddressOf("a"), limit.Token);
         try
         {
             await socket.SendAsync(bytes, limit.Token);

@@ -29,7 +29,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
                     var sockets = together.Select(static _ => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp))
                         .ToList();
                     crowd.AddRange(sockets);
-                    var target = siege.Monitors.Target("a").Addresses[0].EndPoint!;
+                    var target = siege.Monitors.AddressOf("a");
                     await Task.WhenAll(
                         sockets.Select(socket => socket.ConnectAsync(target, TestContext.Current.CancellationToken).AsTask()));
                 }
@@ -48,7 +48,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
     public async Task A_thousand_idle_sessions_use_few_resources()
     {
         var count = int.TryParse(Environment.GetEnvironmentVariable("MGRP_IDLE"), CultureInfo.InvariantCulture, out var set) ? set : 1000;
-        await using var peer = new BadPeer(siege.Monitors);
+        await using var peer = new BadPeer(siege.Cluster);
         List<Attempt> all = [];
         var report = await siege.WithstandAsync(null, "was rejected:", async () =>
         {
@@ -67,7 +67,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
     public async Task Clients_that_flood_requests_and_never_read_are_disconnected()
     {
         var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var peer = new BadPeer(siege.Monitors, reading: reading.Task);
+        await using var peer = new BadPeer(siege.Cluster, reading: reading.Task);
         var report = await siege.WithstandAsync("b", "was cut off: the peer is not reading its messages", async () =>
         {
             var before = siege.Monitors.Logged("b", "was cut off");
@@ -80,7 +80,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
                     return Task.FromResult(siege.Monitors.Logged("b", "was cut off") - before);
                 },
                 static cutOff => cutOff > 0,
-                $"a client that does not read is cut off; the log is\n{siege.Monitors.Log}",
+                $"a client that does not read is cut off; the log is\n{siege.Cluster.Log}",
                 TestContext.Current.CancellationToken);
         });
         output.WriteLine(report.ToString());
@@ -103,7 +103,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
         var command = JsonSerializer.Serialize(new { prefix = "get_command_descriptions" });
         for (var i = 0; i < 50; i++)
         {
-            attempt.Connection.Send(new MMonCommand(0, siege.Monitors.Fsid, [command]), transactionId: (ulong)i + 1);
+            attempt.Connection.Send(new MMonCommand(0, Guid.Parse(siege.Cluster.Fsid), [command]), transactionId: (ulong)i + 1);
         }
     }
 }

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using MgrPlatform.Integration.Tests.Quorum;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Integration.Tests.BadPeers;
 

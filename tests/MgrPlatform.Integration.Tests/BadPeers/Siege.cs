@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Integration.Tests.Quorum;
 using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Integration.Tests.BadPeers;
 
@@ -15,25 +16,27 @@ public sealed class Siege : IAsyncLifetime
     // Between two lines of one kind, however often it happens.
     private const double SecondsBetweenLines = 10;
     private const int Attempts = 6;
-    private MonitorProcesses? _monitors;
+    private RealCluster? _cluster;
 
-    internal MonitorProcesses Monitors => _monitors!;
+    internal RealCluster Cluster => _cluster!;
+
+    internal MgrpMonitors Monitors => Cluster.Monitors;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
-        _monitors = await MonitorProcesses.StartAsync(Members);
+        _cluster = await MonitorCluster.StartAsync(Members);
 
         // A peon of a new cluster closes connections until it has the keys. A real client then retries, but a bad peer does not.
-        foreach (var name in _monitors.Names)
+        foreach (var name in Monitors.Names)
         {
-            await using var client = await _monitors.ConnectAsync(name);
+            await using var client = await _cluster.ConnectAsync(name);
             await EpochAsync(client);
         }
     }
 
-    public ValueTask DisposeAsync() => _monitors?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>
     /// An honest client writes all the while, and sees no error; there is no election; and every monitor logs what happens, but no more
@@ -43,10 +46,10 @@ public sealed class Siege : IAsyncLifetime
     /// <param name="line">A part of it.</param>
     internal async Task<SiegeReport> WithstandAsync(string? attacked, string line, Func<Task> attack)
     {
-        await using var client = await Monitors.ConnectAsync("a");
+        await using var client = await Cluster.ConnectAsync("a");
         var epoch = await EpochAsync(client);
         var logged = Monitors.Names.Select(name => Monitors.Logged(name, line)).ToList();
-        var memory = Monitors.Names.Select(Monitors.Memory).ToList();
+        var memory = Monitors.Names.Select(Cluster.Memory).ToList();
         var watch = Stopwatch.StartNew();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var work = new HonestWork();
@@ -62,7 +65,7 @@ public sealed class Siege : IAsyncLifetime
                 var before = logged[Monitors.Names.ToList().IndexOf(attacked)];
                 for (var attempt = 1; !await HasLoggedAsync(attacked, line, before); attempt++)
                 {
-                    Assert.True(attempt < Attempts, $"mon.{attacked} does not log '{line}'; the log is\n{Monitors.Log}");
+                    Assert.True(attempt < Attempts, $"mon.{attacked} does not log '{line}'; the log is\n{Cluster.Log}");
                     await attack();
                 }
             }
@@ -74,17 +77,17 @@ public sealed class Siege : IAsyncLifetime
         }
 
         var now = await EpochAsync(client);
-        Assert.True(epoch == now, $"no election: epoch {epoch} became {now}:\n{Monitors.Log}");
+        Assert.True(epoch == now, $"no election: epoch {epoch} became {now}:\n{Cluster.Log}");
         for (var i = 0; i < Members; i++)
         {
             var lines = Monitors.Logged(Monitors.Names[i], line) - logged[i];
             Assert.True(
                 lines <= 1 + (watch.Elapsed.TotalSeconds / SecondsBetweenLines),
-                $"mon.{Monitors.Names[i]} says '{line}' {lines} times in {watch.Elapsed}:\n{Monitors.Log}");
+                $"mon.{Monitors.Names[i]} says '{line}' {lines} times in {watch.Elapsed}:\n{Cluster.Log}");
         }
 
         return new SiegeReport(
-            watch.Elapsed, work.Writes, work.MaxWait, Monitors.Names.Select((name, i) => Monitors.Memory(name) - memory[i]).Max());
+            watch.Elapsed, work.Writes, work.MaxWait, Monitors.Names.Select((name, i) => Cluster.Memory(name) - memory[i]).Max());
     }
 
     /// <summary>Whether it logs one more line of a kind before the next may come.</summary>

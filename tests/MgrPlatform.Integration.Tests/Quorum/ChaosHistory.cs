@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using MgrPlatform.Simulation.Clients;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Integration.Tests.Quorum;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using MgrPlatform.Simulation.Checkers;
 using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Integration.Tests.Quorum;
 
@@ -29,26 +30,26 @@ public sealed class ChaosTests(ITestOutputHelper output)
         var time = TimeSpan.FromSeconds(Setting("MGRP_CHAOS_SECONDS")
             ?? (FullMatrix.IsOn ? LongRun : ShortRun));
         output.WriteLine($"MGRP_CHAOS_SEED={seed}");
-        await using var monitors = await MonitorProcesses.StartAsync(Members);
+        await using var cluster = await MonitorCluster.StartAsync(Members);
         var history = new ChaosHistory();
         List<QuorumClient> clients = [];
         for (var i = 0; i < Clients; i++)
         {
-            clients.Add(await monitors.ConnectAsync(monitors.Names[i % Members]));
+            clients.Add(await cluster.ConnectAsync(cluster.Monitors.Names[i % Members]));
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var working = clients.Select((client, who) => WorkAsync(history, client, who, seed, end)).ToList();
-        var faults = await DisturbAsync(monitors, new Random(seed), time);
+        var faults = await DisturbAsync(cluster, new Random(seed), time);
         var soFar = history.Acknowledged;
-        await monitors.UntilQuorumAsync([.. monitors.Names]);
+        await cluster.Monitors.UntilQuorumAsync(cluster.Monitors.Names);
         await Eventually.SeeAsync(() => history.Acknowledged, count => count > soFar + Clients, "they write again", Token);
         await end.CancelAsync();
         await Task.WhenAll(working);
 
-        foreach (var name in monitors.Names)
+        foreach (var name in cluster.Monitors.Names)
         {
-            await using var reader = await monitors.ConnectAsync(name);
+            await using var reader = await cluster.ConnectAsync(name);
             foreach (var key in Keys())
             {
                 await history.GetAsync(Clients, reader, key, Token);
@@ -56,7 +57,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"{faults.Count} faults, {history.Acknowledged} writes, {history.Entries.Count()} operations");
-        var context = $"seed {seed}, faults:\n{string.Join('\n', faults)}\n{monitors.Log}";
+        var context = $"seed {seed}, faults:\n{string.Join('\n', faults)}\n{cluster.Log}";
         Assert.True(!history.Errors.Any(), $"{string.Join('\n', history.Errors)}\n{context}");
         var verdict = LinearizabilityChecker.Check(history.Entries);
         Assert.True(verdict is null, $"{verdict}\n{context}");
@@ -92,24 +93,25 @@ public sealed class ChaosTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task<List<Fault>> DisturbAsync(MonitorProcesses monitors, Random random, TimeSpan time)
+    private static async Task<List<Fault>> DisturbAsync(RealCluster cluster, Random random, TimeSpan time)
     {
         List<Fault> faults = [];
         for (var watch = Stopwatch.StartNew(); watch.Elapsed < time;)
         {
-            var fault = Fault.Draw(random, monitors.Names);
+            var fault = Fault.Draw(random, cluster.Monitors.Names);
             faults.Add(fault);
-            await Task.WhenAll(fault.Victims.Select(name => fault.IsKill ? monitors.KillAsync(name) : monitors.SignalAsync(name, "STOP")));
+            await Task.WhenAll(fault.Victims.Select(
+                name => fault.IsKill ? cluster.Monitors.KillAsync(name) : cluster.Monitors.SignalAsync(name, "STOP")));
             await LaterAsync(fault.Length);
             foreach (var name in fault.Victims)
             {
                 if (fault.IsKill)
                 {
-                    monitors.Start(name);
+                    cluster.Monitors.Start(name);
                 }
                 else
                 {
-                    await monitors.SignalAsync(name, "CONT");
+                    await cluster.Monitors.SignalAsync(name, "CONT");
                 }
             }
 

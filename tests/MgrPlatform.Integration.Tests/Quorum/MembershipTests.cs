@@ -1,4 +1,5 @@
 using System.Globalization;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Integration.Tests.Quorum;
 
@@ -16,23 +17,23 @@ public sealed class MembershipTests
     [Trait("matrix", "full")]
     public async Task A_member_is_added_to_a_running_quorum_and_the_leader_removed_from_it()
     {
-        await using var monitors = await MonitorProcesses.StartAsync(3);
-        await using var client = await monitors.ConnectAsync();
+        await using var cluster = await MonitorCluster.StartAsync(3);
+        await using var client = await cluster.ConnectAsync();
         await client.DoAsync("config-key set", "key", "before", "val", "added");
 
-        var address = monitors.Announce("d");
+        var address = cluster.Monitors.Reserve("d");
         await client.DoAsync("mon add", "name", "d", "addr", address);
-        await monitors.MakeAsync("d");
-        monitors.Start("d");
-        await monitors.UntilQuorumAsync("a", "b", "c", "d");
+        await cluster.Monitors.CreateAsync("d");
+        cluster.Monitors.Start("d");
+        await cluster.Monitors.UntilQuorumAsync("a", "b", "c", "d");
         await client.DoAsync("config-key set", "key", "four", "val", "members");
 
         await client.DoAsync("mon rm", "name", "a");
-        Assert.Equal(0, await monitors.ExitAsync("a"));
-        await monitors.UntilQuorumAsync("b", "c", "d");
+        Assert.Equal(0, await cluster.Children.ExitCodeAsync("mon.a"));
+        await cluster.Monitors.UntilQuorumAsync("b", "c", "d");
         await client.DoAsync("config-key set", "key", "after", "val", "removed");
 
-        await using var late = await monitors.ConnectAsync("d");
+        await using var late = await cluster.ConnectAsync("d");
         Assert.Equal(
             ["added", "members", "removed"],
             [await GetAsync(late, "before"), await GetAsync(late, "four"), await GetAsync(late, "after")]);
@@ -42,10 +43,10 @@ public sealed class MembershipTests
     [Trait("matrix", "full")]
     public async Task A_lagging_member_syncs_despite_being_killed_and_a_wiped_member_syncs_too()
     {
-        await using var monitors = await MonitorProcesses.StartAsync(3);
-        await using var client = await monitors.ConnectAsync("b");
-        await monitors.KillAsync("c");
-        await monitors.UntilQuorumAsync("a", "b");
+        await using var cluster = await MonitorCluster.StartAsync(3);
+        await using var client = await cluster.ConnectAsync("b");
+        await cluster.Monitors.KillAsync("c");
+        await cluster.Monitors.UntilQuorumAsync("a", "b");
         for (var i = 0; i < LargeValues; i++)
         {
             await client.DoAsync("config-key set", "key", Key("large", i), "val", new string((char)('a' + (i % 26)), LargeValue));
@@ -58,24 +59,24 @@ public sealed class MembershipTests
 
         for (var times = 1; times <= 3; times++)
         {
-            var seen = monitors.Logged("c", Synchronizing);
-            monitors.Start("c");
-            await monitors.UntilLoggedAsync("c", Synchronizing, seen);
-            await monitors.KillAsync("c");
+            var seen = cluster.Monitors.Logged("c", Synchronizing);
+            cluster.Monitors.Start("c");
+            await cluster.Monitors.UntilLoggedAsync("c", Synchronizing, seen);
+            await cluster.Monitors.KillAsync("c");
         }
 
-        monitors.Start("c");
-        await monitors.UntilQuorumAsync("a", "b", "c");
-        await CheckAsync(monitors, "c");
+        cluster.Monitors.Start("c");
+        await cluster.Monitors.UntilQuorumAsync("a", "b", "c");
+        await CheckAsync(cluster, "c");
 
         foreach (var name in (string[])["c", "a"])
         {
-            await monitors.KillAsync(name);
-            monitors.Wipe(name);
-            await monitors.MakeAsync(name);
-            monitors.Start(name);
-            await monitors.UntilQuorumAsync("a", "b", "c");
-            await CheckAsync(monitors, name);
+            await cluster.Monitors.KillAsync(name);
+            cluster.Monitors.Wipe(name);
+            await cluster.Monitors.CreateAsync(name);
+            cluster.Monitors.Start(name);
+            await cluster.Monitors.UntilQuorumAsync("a", "b", "c");
+            await CheckAsync(cluster, name);
         }
     }
 
@@ -83,31 +84,31 @@ public sealed class MembershipTests
     [Trait("matrix", "full")]
     public async Task Five_members_tolerate_two_failures_and_clients_wait_during_a_third()
     {
-        await using var monitors = await MonitorProcesses.StartAsync(5);
-        await using var client = await monitors.ConnectAsync("e");
-        await monitors.KillAsync("a");
-        await monitors.KillAsync("c");
+        await using var cluster = await MonitorCluster.StartAsync(5);
+        await using var client = await cluster.ConnectAsync("e");
+        await cluster.Monitors.KillAsync("a");
+        await cluster.Monitors.KillAsync("c");
         await client.DoAsync("config-key set", "key", "with", "val", "three");
-        await monitors.UntilQuorumAsync("b", "d", "e");
+        await cluster.Monitors.UntilQuorumAsync("b", "d", "e");
 
-        await monitors.KillAsync("b");
+        await cluster.Monitors.KillAsync("b");
         var waiting = client.SetAsync("with", "four again", Token);
-        monitors.Start("a");
-        monitors.Start("b");
+        cluster.Monitors.Start("a");
+        cluster.Monitors.Start("b");
         Assert.Equal(0, (await waiting).Code);
-        monitors.Start("c");
-        await monitors.UntilQuorumAsync("a", "b", "c", "d", "e");
-        foreach (var name in monitors.Names)
+        cluster.Monitors.Start("c");
+        await cluster.Monitors.UntilQuorumAsync("a", "b", "c", "d", "e");
+        foreach (var name in cluster.Monitors.Names)
         {
-            await using var reader = await monitors.ConnectAsync(name);
+            await using var reader = await cluster.ConnectAsync(name);
             Assert.Equal("four again", await GetAsync(reader, "with"));
         }
     }
 
     /// <summary>Everything is there, asked at this very member.</summary>
-    private static async Task CheckAsync(MonitorProcesses monitors, string name)
+    private static async Task CheckAsync(RealCluster cluster, string name)
     {
-        await using var client = await monitors.ConnectAsync(name);
+        await using var client = await cluster.ConnectAsync(name);
         Assert.Equal(LargeValue, (await GetAsync(client, Key("large", LargeValues - 1))).Length);
         Assert.Equal(LargeValue, (await GetAsync(client, Key("large", 0))).Length);
         for (var i = 0; i < Missed; i++)

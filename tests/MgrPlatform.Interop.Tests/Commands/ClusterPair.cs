@@ -15,11 +15,11 @@ public sealed class ClusterPair(int monitors) : IAsyncDisposable
     private static readonly string[] Settings = ["osd_crush_chooseleaf_type=0", "osd_pool_default_size=2"];
 
     private RealCluster? _theirs;
-    private OurMonitors? _ours;
+    private RealCluster? _ours;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    internal OurMonitors Ours => _ours ?? throw new InvalidOperationException("the clusters are not started");
+    internal RealCluster Ours => _ours ?? throw new InvalidOperationException("the clusters are not started");
 
     internal RealCluster Theirs => _theirs ?? throw new InvalidOperationException("the clusters are not started");
 
@@ -32,8 +32,8 @@ public sealed class ClusterPair(int monitors) : IAsyncDisposable
                 new ClusterPlan(CephRelease.Pacific) { Monitors = monitors, Mode = "secure", HasFileSystem = false }, Token);
             await StartMdsAsync(_theirs);
             await MakeFilesystemAsync(words => _theirs.AskAsync(words, Token));
-            _ours = await OurMonitors.StartAsync(monitors, "aes", Settings);
-            await _ours.StartManagerAsync("x", hasAllModules: true);
+            _ours = await MixedCluster.StartAsync(monitors, "aes", Settings);
+            await _ours.StartCephManagerAsync("x");
             await _ours.MakeOsdAsync(0);
             await _ours.MakeOsdAsync(1);
             await _ours.StartMdsAsync("m");

@@ -28,7 +28,7 @@ public sealed partial class CommandTableTests
         ClusterFixture.Need(release);
         var plan = new ClusterPlan(release) { Osds = 0, HasManager = false, HasFileSystem = false };
         await using var ceph = await RealCluster.StartAsync(plan, Token);
-        await using var mgrp = await OurMonitors.StartAsync(1);
+        await using var mgrp = await MixedCluster.StartAsync(1);
         await mgrp.AskAsync("osd", "require-osd-release", name, "--yes-i-really-mean-it");
 
         var theirs = await FetchAsync(release, ceph.PathInside("ceph.conf"));

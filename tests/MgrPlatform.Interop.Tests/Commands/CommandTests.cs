@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using MgrPlatform.Interop.Tests.Clusters;
+using MgrPlatform.Interop.Tests.Monitors;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 

@@ -59,11 +59,11 @@ public sealed class HotLoadedModulesTests
     public async Task Mgrp_monitors_list_hot_loaded_modules_and_the_CLI_tell_and_librados_reach_them()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1);
-        await cluster.StartOwnManagerAsync("y");
+        await using var cluster = await MixedCluster.StartAsync(1);
+        await cluster.StartMgrpManagerAsync("y");
         await cluster.UntilManagerAsync(static map => map.GetProperty("available").GetBoolean(), "y is available");
 
-        await ReachAsync(cluster.Plugins, cluster.Conf, words => cluster.CephAsync(words));
+        await ReachAsync(cluster.Plugins(), cluster.Conf, words => cluster.CephAsync(words));
     }
 
     private static async Task ReachAsync(string plugins, string conf, Func<string[], Task<CephRun>> ceph)

@@ -31,7 +31,7 @@ public sealed class KeyStoreTests(PacificQuorumFixture fixture)
     public async Task The_cached_store_has_each_completed_write_and_matches_the_monitors()
     {
         var cluster = await fixture.GetAsync();
-        var (_, keyring) = await ManagerProcess.MakeKeyAsync(cluster, ManagerId, Token);
+        var keyring = (await cluster.PrepareMgrpManagerAsync(ManagerId)).Keyring;
         using var network = new CuttableTransport();
         await using var client = await ConnectAsync(cluster.Conf, keyring, network);
         var keys = new MonitorKeyStore(new Sender(client.Monitors), ManagerId, static _ => { }, TimeProvider.System);

@@ -37,7 +37,7 @@ public sealed class UnequalManagersTests
     public async Task Modules_that_one_manager_lacks_are_reported_in_health_and_command_errors()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1);
+        await using var cluster = await MixedCluster.StartAsync(1);
         var plugins = Directory.CreateDirectory(Path.Combine(cluster.Folder, "with"));
         var folder = plugins.CreateSubdirectory("slowosds").FullName;
         await File.WriteAllTextAsync(Path.Combine(folder, "module.py"), Module, Token);
@@ -48,7 +48,7 @@ public sealed class UnequalManagersTests
 
         await UnboundManagersEndAsync(cluster, plugins.FullName);
 
-        var first = await cluster.StartOwnManagerAsync("x", plugins.FullName);
+        var first = await cluster.StartMgrpManagerAsync("x", plugins.FullName);
         var map = await cluster.UntilManagerAsync(static map => map.GetProperty("available").GetBoolean(), "x is available");
         Assert.InRange(PortOf(map), 26700, 26799);
         Assert.Equal("osd.3", (await cluster.AskAsync("osd", "slow", "ls")).Trim());
@@ -57,7 +57,7 @@ public sealed class UnequalManagersTests
         Assert.Contains(
             "'health' is a built-in cluster command", await cluster.AskAsync("module", "ls"), StringComparison.Ordinal);
 
-        await cluster.StartOwnManagerAsync("y", Directory.CreateDirectory(Path.Combine(cluster.Folder, "without")).FullName);
+        await cluster.StartMgrpManagerAsync("y", Directory.CreateDirectory(Path.Combine(cluster.Folder, "without")).FullName);
         await cluster.UntilManagerAsync(static map => map.GetProperty("standbys").GetArrayLength() == 1, "y stands by");
         first.Kill();
         await cluster.UntilManagerAsync(
@@ -84,7 +84,7 @@ public sealed class UnequalManagersTests
     public async Task A_monitor_maps_a_private_copy_of_the_SQLite_library()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1);
+        await using var cluster = await MixedCluster.StartAsync(1);
 
         var mapped = cluster.FilesMappedBy("a").Where(static file => file.Contains("e_sqlite3.so", StringComparison.Ordinal)).ToList();
 
@@ -93,7 +93,7 @@ public sealed class UnequalManagersTests
     }
 
     /// <summary>An address that is not there (one of those kept for documentation), and a port that is taken: by this test.</summary>
-    private static async Task UnboundManagersEndAsync(OurMonitors cluster, string plugins)
+    private static async Task UnboundManagersEndAsync(RealCluster cluster, string plugins)
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
@@ -103,7 +103,7 @@ public sealed class UnequalManagersTests
             (taken.LocalEndpoint.ToString()!, $"cannot listen on {taken.LocalEndpoint}: address already in use"),
         })
         {
-            var process = await cluster.StartOwnManagerAsync("z", plugins, "--address", address);
+            var process = await cluster.StartMgrpManagerAsync("z", plugins, "--address", address);
             await process.WaitForExitAsync(Token).WaitAsync(TimeSpan.FromMinutes(2), Token);
 
             Assert.Equal(1, process.ExitCode);

@@ -15,12 +15,12 @@ public sealed partial class CephCliTests
     public async Task Basic_ceph_CLI_commands_give_the_same_output_as_on_Ceph(int monitors)
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(monitors);
+        await using var cluster = await MixedCluster.StartAsync(monitors);
 
         Assert.Equal(cluster.Fsid + "\n", await cluster.AskAsync("fsid"));
         Assert.Equal($"e1: {monitors} mons at", (await cluster.AskAsync("mon", "stat"))[..13]);
         Assert.Contains(
-            $"min_mon_release 16 (pacific)\nelection_strategy: 1\n0: v2:{cluster.Addresses[0]}",
+            $"min_mon_release 16 (pacific)\nelection_strategy: 1\n0: v2:{cluster.Monitors.AddressOf("a")}",
             await cluster.AskAsync("mon", "dump"),
             StringComparison.Ordinal);
 
@@ -80,7 +80,7 @@ public sealed partial class CephCliTests
     public async Task Both_modes_of_a_connection_work(string mode)
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1);
+        await using var cluster = await MixedCluster.StartAsync(1);
 
         Assert.Equal(cluster.Fsid + "\n", await cluster.AskAsync("--ms_mon_client_mode", mode, "fsid"));
     }
@@ -89,7 +89,7 @@ public sealed partial class CephCliTests
     public async Task A_client_with_a_missing_or_wrong_key_is_refused_immediately()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1);
+        await using var cluster = await MixedCluster.StartAsync(1);
         var wrong = Path.Combine(cluster.Folder, "wrong");
         await File.WriteAllTextAsync(
             wrong,
@@ -116,16 +116,16 @@ public sealed partial class CephCliTests
     public async Task Mkfs_refuses_to_overwrite_an_existing_monitor_store()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1);
+        await using var cluster = await MixedCluster.StartAsync(1);
 
-        var run = await cluster.MkfsAsync("a");
+        var run = await cluster.Monitors.MkfsAsync("a", cluster.Fsid);
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains("already contains a monitor store", run.Error, StringComparison.Ordinal);
         Assert.Equal(cluster.Fsid + "\n", await cluster.AskAsync("fsid"));
     }
 
-    private static async Task SeeAsync(OurMonitors cluster, int exitCode, string output, string error, params string[] words)
+    private static async Task SeeAsync(RealCluster cluster, int exitCode, string output, string error, params string[] words)
     {
         var run = await cluster.CephAsync(words);
 

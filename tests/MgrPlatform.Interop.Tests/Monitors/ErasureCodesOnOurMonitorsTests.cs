@@ -42,7 +42,7 @@ public sealed class ErasureCodesOnOurMonitorsTests
     public async Task Objects_of_each_erasure_code_plugin_stay_intact_after_an_OSD_fails()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1, "aes", "osd_crush_chooseleaf_type=0");
+        await using var cluster = await MixedCluster.StartAsync(1, "aes", "osd_crush_chooseleaf_type=0");
         for (var id = 0; id < 3; id++)
         {
             await cluster.MakeOsdAsync(id);
@@ -58,13 +58,13 @@ public sealed class ErasureCodesOnOurMonitorsTests
         Assert.Equal(Profiles, await RunAsync(cluster, "read"));
     }
 
-    private static async Task<string[]> RunAsync(OurMonitors cluster, string what)
+    private static async Task<string[]> RunAsync(RealCluster cluster, string what)
     {
         var told = await cluster.OutputOfAsync(cluster.StartPython(Program, [what, .. Profiles]));
         return told.Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    private static Task UntilUpAsync(OurMonitors cluster, int count) => cluster.UntilAsync(
+    private static Task UntilUpAsync(RealCluster cluster, int count) => cluster.UntilAsync(
         text => JsonDocument.Parse(text).RootElement.GetProperty("num_up_osds").GetInt32() == count,
         $"{count} OSDs are up",
         "osd",

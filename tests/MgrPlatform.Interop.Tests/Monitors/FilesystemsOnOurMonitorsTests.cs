@@ -34,7 +34,7 @@ public sealed class FilesystemsOnOurMonitorsTests
     public async Task File_system_lookup_by_name_multiple_active_MDSs_and_device_class_options_work()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1, "aes", Settings);
+        await using var cluster = await MixedCluster.StartAsync(1, "aes", Settings);
         await cluster.MakeOsdAsync(0);
         await cluster.StartMdsAsync("m");
         await cluster.UntilAsync(static text => text.Contains("1 up", StringComparison.Ordinal), "the OSD is up", "osd", "stat");

@@ -39,13 +39,13 @@ public sealed class HandedOnCommandsTests
     public async Task Any_monitor_forwards_manager_commands_to_the_active_manager(bool isOurs, params string[] commands)
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(3);
+        await using var cluster = await MixedCluster.StartAsync(3);
         if (isOurs)
         {
             await cluster.AskAsync("mgr", "module", "enable", "fsstatus", "--force");
         }
 
-        await (isOurs ? cluster.StartOwnManagerAsync("x") : cluster.StartManagerAsync("x"));
+        await (isOurs ? cluster.StartMgrpManagerAsync("x") : cluster.StartSmallCephManagerAsync("x"));
         await cluster.UntilManagerAsync(static map => map.GetProperty("available").GetBoolean(), "a manager is available");
 
         // Until the first tick, `pg stat` adds a warning, which only one of two replies might have.

@@ -16,22 +16,14 @@ public sealed class LaterReleasesTests
     {
         ClusterFixture.Need(release);
         var installation = CephInstallation.Of(release);
-        var root = installation.Root;
-        await using var cluster = await OurMonitors.StartAsync(1, cipher, release);
+        await using var cluster = await MixedCluster.StartAsync(1, cipher);
 
-        await cluster.CopyIntoAsync(root);
-        try
-        {
-            Assert.Equal(cluster.Fsid + "\n", (await InsideAsync("fsid")).Text);
-            Assert.Equal("set a\n", (await InsideAsync("config-key", "set", "a", "b")).Error);
-            Assert.Equal("b", (await InsideAsync("config-key", "get", "a")).Text);
-            Assert.Contains("e1: 1 mons at", (await InsideAsync("mon", "stat")).Text, StringComparison.Ordinal);
-            Assert.Equal(0, (await InsideAsync("auth", "get-or-create", "client.t", "mon", "allow r")).ExitCode);
-        }
-        finally
-        {
-            Directory.Delete(root + cluster.Folder, recursive: true);
-        }
+        cluster.CopyInto(installation.Root);
+        Assert.Equal(cluster.Fsid + "\n", (await InsideAsync("fsid")).Text);
+        Assert.Equal("set a\n", (await InsideAsync("config-key", "set", "a", "b")).Error);
+        Assert.Equal("b", (await InsideAsync("config-key", "get", "a")).Text);
+        Assert.Contains("e1: 1 mons at", (await InsideAsync("mon", "stat")).Text, StringComparison.Ordinal);
+        Assert.Equal(0, (await InsideAsync("auth", "get-or-create", "client.t", "mon", "allow r")).ExitCode);
 
         Task<CephRun> InsideAsync(params string[] words) => CephCli.RunAsync(
             installation, cluster.Conf, ["--connect-timeout", "60", .. words], default, Token);

@@ -31,10 +31,10 @@ public sealed class LifeOnOurMonitorsTests
     {
         ClusterFixture.Need(CephRelease.Pacific);
         // No manager is replaced for its silence here: only the end of its session can tell that it has died.
-        await using var cluster = await OurMonitors.StartAsync(3, "aes", "mon_mgr_beacon_grace=3600");
-        await cluster.StartManagerAsync("x");
+        await using var cluster = await MixedCluster.StartAsync(3, "aes", "mon_mgr_beacon_grace=3600");
+        await cluster.StartSmallCephManagerAsync("x");
         await cluster.UntilManagerAsync(static map => map.GetProperty("available").GetBoolean(), "a manager is available");
-        var second = await cluster.StartManagerAsync("y");
+        var second = await cluster.StartSmallCephManagerAsync("y");
         await cluster.UntilManagerAsync(static map => map.GetProperty("standbys").GetArrayLength() == 1, "the other one stands by");
 
         Assert.Equal("x", (await cluster.AskJsonAsync("mgr", "stat")).GetProperty("active_name").GetString());
@@ -45,11 +45,11 @@ public sealed class LifeOnOurMonitorsTests
             static map => map.GetProperty("active_name").GetString() == "y" && map.GetProperty("available").GetBoolean(), "y is available");
         await cluster.UntilManagerAsync(static map => map.GetProperty("standbys").GetArrayLength() == 1, "x stands by");
 
-        await cluster.KillMonitorAsync("a");
+        await cluster.Monitors.KillAsync("a");
         await cluster.UntilQuorumAsync(2);
         Assert.True((await cluster.AskJsonAsync("balancer", "status")).TryGetProperty("mode", out _));
         Assert.Equal("y", (await cluster.AskJsonAsync("mgr", "stat")).GetProperty("active_name").GetString());
-        cluster.StartMonitor("a");
+        cluster.Monitors.Start("a");
         await cluster.UntilQuorumAsync(3);
         Assert.Equal("y", (await cluster.AskJsonAsync("mgr", "stat")).GetProperty("active_name").GetString());
 
@@ -63,16 +63,16 @@ public sealed class LifeOnOurMonitorsTests
     public async Task A_writer_sees_no_error_and_loses_nothing_while_leaders_are_killed()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(3);
+        await using var cluster = await MixedCluster.StartAsync(3);
         var stop = Path.Combine(cluster.Folder, "stop");
         var writer = cluster.StartPython(Writer, stop);
 
         foreach (var leader in (string[])["a", "b", "a"])
         {
             await cluster.UntilQuorumAsync(3);
-            await cluster.KillMonitorAsync(leader);
+            await cluster.Monitors.KillAsync(leader);
             await cluster.UntilQuorumAsync(2);
-            cluster.StartMonitor(leader);
+            cluster.Monitors.Start(leader);
         }
 
         await File.WriteAllTextAsync(stop, "", Token);
@@ -85,8 +85,8 @@ public sealed class LifeOnOurMonitorsTests
     public async Task Managers_keep_their_roles_while_service_keys_rotate()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1, "aes", "auth_service_ticket_ttl=10");
-        await cluster.StartManagerAsync("x");
+        await using var cluster = await MixedCluster.StartAsync(1, "aes", "auth_service_ticket_ttl=10");
+        await cluster.StartSmallCephManagerAsync("x");
         var gid = (await cluster.UntilManagerAsync(static map => map.GetProperty("available").GetBoolean(), "a manager is available"))
             .GetProperty("active_gid")
             .GetUInt64();
@@ -104,15 +104,15 @@ public sealed class LifeOnOurMonitorsTests
     public async Task Garbage_and_idle_connections_do_not_affect_other_clients()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1);
-        var (host, port) = (cluster.Addresses[0].Split(':')[0], int.Parse(cluster.Addresses[0].Split(':')[1]));
+        await using var cluster = await MixedCluster.StartAsync(1);
+        var address = cluster.Monitors.AddressOf("a");
         List<System.Net.Sockets.TcpClient> idle = [];
         try
         {
             for (var i = 0; i < 300; i++)
             {
                 var client = new System.Net.Sockets.TcpClient();
-                await client.ConnectAsync(host, port, Token);
+                await client.ConnectAsync(address, Token);
                 if (i % 2 == 0)
                 {
                     var garbage = new byte[2000];

@@ -35,16 +35,16 @@ public sealed class ManagersOnOurMonitorsTests
     public async Task Killing_a_manager_fails_no_command_and_its_successor_stays_available_during_a_hot_load()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1);
+        await using var cluster = await MixedCluster.StartAsync(1);
         await cluster.AskAsync("config", "set", "mgr", "mgr/rest/server_port", "0", "--force");
         foreach (var module in (string[])["fsstatus", "webhook", "rest"])
         {
             await cluster.AskAsync("mgr", "module", "enable", module, "--force");
         }
 
-        var first = await cluster.StartOwnManagerAsync("x");
+        var first = await cluster.StartMgrpManagerAsync("x");
         await cluster.UntilManagerAsync(static map => map.GetProperty("available").GetBoolean(), "a manager is available");
-        await cluster.StartOwnManagerAsync("y");
+        await cluster.StartMgrpManagerAsync("y");
         await Eventually.SeeAsync(
             () => Task.FromResult(cluster.Log),
             static log => log.Contains("mgr.y is ready for failover; warm modules: 3", StringComparison.Ordinal),
@@ -66,10 +66,10 @@ public sealed class ManagersOnOurMonitorsTests
         Assert.Empty(JsonDocument.Parse(told).RootElement.GetProperty("errors").EnumerateArray());
     }
 
-    private static async Task HotLoadAsync(OurMonitors cluster)
+    private static async Task HotLoadAsync(RealCluster cluster)
     {
         var before = (await cluster.AskJsonAsync("mgr", "dump")).GetProperty("epoch").GetInt32();
-        TakeoverTests.Copy(Path.Combine(AppContext.BaseDirectory, "modules", "greeter_py"), Path.Combine(cluster.Plugins, "greeter_py"));
+        TakeoverTests.Copy(Path.Combine(AppContext.BaseDirectory, "modules", "greeter_py"), Path.Combine(cluster.Plugins(), "greeter_py"));
         await Eventually.SeeAsync(
             () => cluster.CephAsync(["mgr", "module", "enable", "greeter_py", "--force"]),
             static run => run.ExitCode == 0,

@@ -32,7 +32,7 @@ public sealed class OsdLifeOnOurMonitorsTests
     public async Task OSDs_return_after_all_are_marked_down_accept_every_epoch_and_enforce_a_range_blocklist()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1, "aes", "osd_crush_chooseleaf_type=0", "osd_pool_default_size=2");
+        await using var cluster = await MixedCluster.StartAsync(1, "aes", "osd_crush_chooseleaf_type=0", "osd_pool_default_size=2");
         await cluster.MakeOsdAsync(0);
         var second = await cluster.MakeOsdAsync(1);
         await UntilUpAsync(cluster, static osds => osds.Count == 2);
@@ -51,7 +51,7 @@ public sealed class OsdLifeOnOurMonitorsTests
     }
 
     // An OSD that starts while none may get up has heard of neither the ban nor its end.
-    private static async Task ReturnAfterNoUpAsync(OurMonitors cluster, Process osd)
+    private static async Task ReturnAfterNoUpAsync(RealCluster cluster, Process osd)
     {
         osd.Kill();
         await UntilUpAsync(cluster, static osds => osds.Count == 1);
@@ -67,7 +67,7 @@ public sealed class OsdLifeOnOurMonitorsTests
     }
 
     // One word, two commands: the tool must find both in our declaration.
-    private static async Task SetCrushAsync(OurMonitors cluster)
+    private static async Task SetCrushAsync(RealCluster cluster)
     {
         var map = Path.Combine(cluster.Folder, "crush");
         var version = (await cluster.CephAsync(["osd", "getcrushmap", "-o", map])).Error.Trim();
@@ -79,7 +79,7 @@ public sealed class OsdLifeOnOurMonitorsTests
             StringComparison.Ordinal);
     }
 
-    private static async Task LockOutAsync(OurMonitors cluster)
+    private static async Task LockOutAsync(RealCluster cluster)
     {
         var client = cluster.StartPython(Writer);
         Assert.Equal("writes", await client.StandardOutput.ReadLineAsync(Token).AsTask().WaitAsync(TimeSpan.FromSeconds(90), Token));
@@ -91,7 +91,7 @@ public sealed class OsdLifeOnOurMonitorsTests
         await cluster.RadosAsync("-p", "p", "put", "other", cluster.Conf);
     }
 
-    private static async Task UntilUpAsync(OurMonitors cluster, Func<IReadOnlyList<JsonElement>, bool> isRight) =>
+    private static async Task UntilUpAsync(RealCluster cluster, Func<IReadOnlyList<JsonElement>, bool> isRight) =>
         await Eventually.SeeAsync(
             async () => (IReadOnlyList<JsonElement>)[.. (await cluster.AskJsonAsync("osd", "dump")).GetProperty("osds").EnumerateArray()
                 .Where(static osd => osd.GetProperty("up").GetInt32() == 1)],

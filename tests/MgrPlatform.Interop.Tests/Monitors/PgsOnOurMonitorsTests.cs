@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.TestKit.Ceph;
@@ -55,57 +54,44 @@ public sealed class PgsOnOurMonitorsTests
     {
         ClusterFixture.Need(CephRelease.Pacific);
         ClusterFixture.Need(thirdOsd);
-        await using var cluster = await OurMonitors.StartAsync(1, "aes", Settings);
-        var installation = CephInstallation.Of(thirdOsd);
-        Process? later = null;
-        try
+        await using var cluster = await MixedCluster.StartAsync(1, "aes", Settings);
+
+        // Each merge waits for recovery, which Ceph slows to ten objects a second, and then for a report of the OSDs.
+        await cluster.AskAsync("config", "set", "osd", "osd_op_queue", "wpq");
+        await cluster.AskAsync("config", "set", "osd", "osd_recovery_sleep_hdd", "0");
+        await cluster.AskAsync("config", "set", "mgr", "mgr_stats_period", "1");
+        await cluster.MakeOsdAsync(0);
+        await cluster.MakeOsdAsync(1);
+        var later = await cluster.MakeOsdAsync(2, thirdOsd);
+        await cluster.StartMgrpManagerAsync("x");
+        await cluster.UntilAsync(
+            static text => JsonDocument.Parse(text).RootElement.GetProperty("num_up_osds").GetInt32() == 3, "3 OSDs are up",
+            "osd", "stat", "-f", "json");
+
+        await cluster.AskAsync("osd", "pool", "create", "p", $"{groups}", "--autoscale-mode", "off");
+        await cluster.AskAsync("osd", "pool", "create", "q", "4", "--autoscale-mode", "off");
+        await cluster.UntilAsync(
+            static text => !text.Contains("creating", StringComparison.Ordinal), "all groups are made", "osd", "pool", "ls", "detail");
+        await cluster.AskAsync("osd", "pool", "set-quota", "q", "max_objects", "5");
+
+        var stop = Path.Combine(cluster.Folder, "stop");
+        var writer = cluster.StartPython(Writer, stop);
+        await cluster.AskAsync("osd", "pool", "set", "p", "pg_num", "4");
+        var taken = int.Parse(await cluster.OutputOfAsync(cluster.StartPython(Filler)));
+        Assert.True(taken >= 5, $"{taken} objects were taken");
+        Assert.Contains(
+            "pool 'q' is full (running out of quota)", await cluster.AskAsync("health", "detail"), StringComparison.Ordinal);
+
+        for (var next = groups / 2; next >= 4; next /= 2)
         {
-            // Each merge waits for recovery, which Ceph slows to ten objects a second, and then for a report of the OSDs.
-            await cluster.AskAsync("config", "set", "osd", "osd_op_queue", "wpq");
-            await cluster.AskAsync("config", "set", "osd", "osd_recovery_sleep_hdd", "0");
-            await cluster.AskAsync("config", "set", "mgr", "mgr_stats_period", "1");
-            await cluster.MakeOsdAsync(0);
-            await cluster.MakeOsdAsync(1);
-            later = await (installation.IsChroot ? cluster.MakeOsdAsync(2, thirdOsd) : cluster.MakeOsdAsync(2));
-            await cluster.StartOwnManagerAsync("x");
             await cluster.UntilAsync(
-                static text => JsonDocument.Parse(text).RootElement.GetProperty("num_up_osds").GetInt32() == 3, "3 OSDs are up",
-                "osd", "stat", "-f", "json");
-
-            await cluster.AskAsync("osd", "pool", "create", "p", $"{groups}", "--autoscale-mode", "off");
-            await cluster.AskAsync("osd", "pool", "create", "q", "4", "--autoscale-mode", "off");
-            await cluster.UntilAsync(
-                static text => !text.Contains("creating", StringComparison.Ordinal), "all groups are made", "osd", "pool", "ls", "detail");
-            await cluster.AskAsync("osd", "pool", "set-quota", "q", "max_objects", "5");
-
-            var stop = Path.Combine(cluster.Folder, "stop");
-            var writer = cluster.StartPython(Writer, stop);
-            await cluster.AskAsync("osd", "pool", "set", "p", "pg_num", "4");
-            var taken = int.Parse(await cluster.OutputOfAsync(cluster.StartPython(Filler)));
-            Assert.True(taken >= 5, $"{taken} objects were taken");
-            Assert.Contains(
-                "pool 'q' is full (running out of quota)", await cluster.AskAsync("health", "detail"), StringComparison.Ordinal);
-
-            for (var next = groups / 2; next >= 4; next /= 2)
-            {
-                await cluster.UntilAsync(
-                    text => PgCountOf(text) <= next, $"the pool has {next} groups", "osd", "pool", "get", "p", "pg_num", "-f", "json");
-            }
-
-            await File.WriteAllTextAsync(stop, "", Token);
-            var words = (await cluster.OutputOfAsync(writer)).Split(' ', StringSplitOptions.TrimEntries);
-            Assert.Equal("0", words[1]);
-            Assert.False(later.HasExited, cluster.Log);
+                text => PgCountOf(text) <= next, $"the pool has {next} groups", "osd", "pool", "get", "p", "pg_num", "-f", "json");
         }
-        finally
-        {
-            later?.Kill();
-            await (later?.WaitForExitAsync(CancellationToken.None) ?? Task.CompletedTask);
-            if (installation.IsChroot)
-            {
-                Directory.Delete(installation.Root + cluster.Folder, recursive: true);
-            }
-        }
+
+        await File.WriteAllTextAsync(stop, "", Token);
+        var words = (await cluster.OutputOfAsync(writer)).Split(' ', StringSplitOptions.TrimEntries);
+        Assert.Equal("0", words[1]);
+        Assert.False(later.HasExited, cluster.Log);
     }
 
     private static int PgCountOf(string reply) => JsonDocument.Parse(reply).RootElement.GetProperty("pg_num").GetInt32();

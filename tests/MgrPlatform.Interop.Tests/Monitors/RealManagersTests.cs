@@ -38,10 +38,10 @@ public sealed class RealManagersTests
     public async Task Managers_and_clients_are_unaffected_by_leader_loss_a_monitor_restart_and_key_rotation()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(3, "aes", $"auth_service_ticket_ttl={Rotation.TotalSeconds:0}");
-        await cluster.StartManagerAsync("x", hasAllModules: true);
+        await using var cluster = await MixedCluster.StartAsync(3, "aes", $"auth_service_ticket_ttl={Rotation.TotalSeconds:0}");
+        await cluster.StartCephManagerAsync("x");
         await UntilActiveAsync(cluster, "x", standbys: 0);
-        await cluster.StartManagerAsync("y", hasAllModules: true);
+        await cluster.StartCephManagerAsync("y");
         await UntilActiveAsync(cluster, "x", standbys: 1);
 
         // Both ways.
@@ -63,13 +63,13 @@ public sealed class RealManagersTests
         await BeatsAsync(beats, 3);
 
         var leader = (await cluster.AskJsonAsync("quorum_status")).GetProperty("quorum_leader_name").GetString()!;
-        await cluster.KillMonitorAsync(leader);
+        await cluster.Monitors.KillAsync(leader);
         await cluster.UntilQuorumAsync(2);
         await BeatsAsync(beats, 3);
-        cluster.StartMonitor(leader);
+        cluster.Monitors.Start(leader);
         await cluster.UntilQuorumAsync(3);
-        await cluster.KillMonitorAsync("c");
-        cluster.StartMonitor("c");
+        await cluster.Monitors.KillAsync("c");
+        cluster.Monitors.Start("c");
         await cluster.UntilQuorumAsync(3);
 
         while (watch.Elapsed < 3.5 * Rotation)
@@ -89,13 +89,13 @@ public sealed class RealManagersTests
         });
     }
 
-    private static Task<JsonElement> UntilActiveAsync(OurMonitors cluster, string name, int standbys) => cluster.UntilManagerAsync(
+    private static Task<JsonElement> UntilActiveAsync(RealCluster cluster, string name, int standbys) => cluster.UntilManagerAsync(
         map => map.GetProperty("active_name").GetString() == name && map.GetProperty("available").GetBoolean()
             && map.GetProperty("standbys").GetArrayLength() == standbys,
         $"{name} is active and available, {standbys} stand by");
 
     /// <summary>The active and standby managers, by the IDs that they keep until they exit or are failed.</summary>
-    private static async Task<(long Active, long Standby)> ManagersAsync(OurMonitors cluster)
+    private static async Task<(long Active, long Standby)> ManagersAsync(RealCluster cluster)
     {
         var map = await cluster.AskJsonAsync("mgr", "dump");
         return (map.GetProperty("active_gid").GetInt64(), map.GetProperty("standbys")[0].GetProperty("gid").GetInt64());

@@ -40,9 +40,9 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     {
         var isLong = seconds > 0;
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(3, "aes", Settings);
+        await using var cluster = await MixedCluster.StartAsync(3, "aes", Settings);
         await UseBlueStoreAsync(cluster);
-        await cluster.StartManagerAsync("x", hasAllModules: true);
+        await cluster.StartCephManagerAsync("x");
         List<Process> osds = [];
         for (var id = 0; id < Osds; id++)
         {
@@ -63,10 +63,10 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         do
         {
             await ShrinkAsync(cluster, groups, merged, byAutoscaler: isLong);
-            await cluster.KillMonitorAsync("a");
+            await cluster.Monitors.KillAsync("a");
             await cluster.UntilQuorumAsync(2);
             await cluster.AskAsync("osd", "down", "all");
-            cluster.StartMonitor("a");
+            cluster.Monitors.Start("a");
             await UntilMergedAsync(cluster, groups, merged);
             await UntilWholeAsync(cluster);
             if (isLong)
@@ -91,7 +91,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     }
 
     // Only it overwrites erasure-coded objects.
-    private static async Task UseBlueStoreAsync(OurMonitors cluster)
+    private static async Task UseBlueStoreAsync(RealCluster cluster)
     {
         const string Store = """
             osd_objectstore = bluestore
@@ -108,7 +108,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     }
 
     /// <returns>The path of a subvolume in the file system.</returns>
-    private static async Task<string> MakePoolsAsync(OurMonitors cluster, int groups)
+    private static async Task<string> MakePoolsAsync(RealCluster cluster, int groups)
     {
         foreach (var words in (string[])
             [
@@ -132,7 +132,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     }
 
     // The round before has left it small.
-    private static async Task ShrinkAsync(OurMonitors cluster, int from, int to, bool byAutoscaler)
+    private static async Task ShrinkAsync(RealCluster cluster, int from, int to, bool byAutoscaler)
     {
         await SetAsync("pg_autoscale_mode", "off");
         await SetAsync("pg_num", from);
@@ -143,11 +143,11 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         Task SetAsync(string name, object value) => cluster.AskAsync("osd", "pool", "set", "shrinking", name, $"{value}");
     }
 
-    private static async Task<int> PgsAsync(OurMonitors cluster) =>
+    private static async Task<int> PgsAsync(RealCluster cluster) =>
         (await cluster.AskJsonAsync("osd", "pool", "get", "shrinking", "pg_num")).GetProperty("pg_num").GetInt32();
 
     // A thousand epochs, and the first ones are gone: a new OSD cannot follow the history from its beginning.
-    private static async Task AgeAsync(OurMonitors cluster)
+    private static async Task AgeAsync(RealCluster cluster)
     {
         for (var hundred = 0; hundred < 10; hundred++)
         {
@@ -159,7 +159,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     }
 
     // One after the other, each within the limit.
-    private static async Task UntilMergedAsync(OurMonitors cluster, int from, int to)
+    private static async Task UntilMergedAsync(RealCluster cluster, int from, int to)
     {
         while (from > to)
         {
@@ -172,7 +172,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task<Process> ReplaceDiskAsync(OurMonitors cluster, Process osd)
+    private static async Task<Process> ReplaceDiskAsync(RealCluster cluster, Process osd)
     {
         var id = Osds - 1;
         osd.Kill();
@@ -185,7 +185,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         return await cluster.MakeOsdAsync(id);
     }
 
-    private static Task UntilWholeAsync(OurMonitors cluster, int osds = Osds) => cluster.UntilAsync(
+    private static Task UntilWholeAsync(RealCluster cluster, int osds = Osds) => cluster.UntilAsync(
         text =>
         {
             var status = JsonDocument.Parse(text).RootElement;

@@ -78,9 +78,9 @@ public sealed class SnapshotsOnOurMonitorsTests
     public async Task A_real_osd_boots_when_old_epochs_are_gone_and_frees_a_snapshot_that_is_removed_three_times()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1, "aes", "osd_crush_chooseleaf_type=0", "osd_pool_default_size=1");
+        await using var cluster = await MixedCluster.StartAsync(1, "aes", "osd_crush_chooseleaf_type=0", "osd_pool_default_size=1");
         Assert.Equal("trimmed\n", await cluster.OutputOfAsync(cluster.StartPython(ManyEpochs)));
-        await cluster.StartOwnManagerAsync("x");
+        await cluster.StartMgrpManagerAsync("x");
         await cluster.MakeOsdAsync(0);
         await cluster.UntilAsync(static text => Number(text, "num_up_osds") == 1, "the OSD is up", "osd", "stat", "-f", "json");
 
@@ -95,7 +95,7 @@ public sealed class SnapshotsOnOurMonitorsTests
     }
 
     // What only a snapshot holds of a deleted file is freed with the snapshot.
-    private static async Task CheckFilesystemAsync(OurMonitors cluster)
+    private static async Task CheckFilesystemAsync(RealCluster cluster)
     {
         await cluster.AskAsync("osd", "pool", "create", "meta", "1");
         await cluster.AskAsync("osd", "pool", "create", "data", "1");

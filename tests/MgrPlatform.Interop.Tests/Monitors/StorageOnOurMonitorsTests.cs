@@ -17,7 +17,7 @@ public sealed class StorageOnOurMonitorsTests
     public async Task Real_osds_keep_what_is_written_while_one_of_them_and_a_monitor_die()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(3, "aes", Settings);
+        await using var cluster = await MixedCluster.StartAsync(3, "aes", Settings);
         var osds = new List<Process>();
         for (var id = 0; id < 3; id++)
         {
@@ -40,7 +40,7 @@ public sealed class StorageOnOurMonitorsTests
             "[WRN] OSD_DOWN: 1 osds down\n    osd.2 (root=default,host=",
             await cluster.AskAsync("health", "detail"),
             StringComparison.Ordinal);
-        await cluster.KillMonitorAsync("a");
+        await cluster.Monitors.KillAsync("a");
         await cluster.UntilQuorumAsync(2);
         await cluster.RadosAsync("-p", "p", "put", "two", file);
 
@@ -62,7 +62,7 @@ public sealed class StorageOnOurMonitorsTests
     public async Task A_Ceph_MDS_serves_clients_and_fails_over_when_it_dies()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        await using var cluster = await OurMonitors.StartAsync(1, "aes", Settings);
+        await using var cluster = await MixedCluster.StartAsync(1, "aes", Settings);
         await cluster.MakeOsdAsync(0);
         await cluster.MakeOsdAsync(1);
         await UntilUpAsync(cluster, 2);
@@ -85,7 +85,7 @@ public sealed class StorageOnOurMonitorsTests
         Assert.NotEqual("listed 0 entries\n", (await cluster.CephAsync(["osd", "blocklist", "ls"])).Error);
     }
 
-    private static Task UntilUpAsync(OurMonitors cluster, int count) => cluster.UntilAsync(
+    private static Task UntilUpAsync(RealCluster cluster, int count) => cluster.UntilAsync(
         text => JsonDocument.Parse(text).RootElement.GetProperty("num_up_osds").GetInt32() == count,
         $"{count} OSDs are up",
         "osd",
@@ -93,11 +93,11 @@ public sealed class StorageOnOurMonitorsTests
         "-f",
         "json");
 
-    private static Task UntilWholeAsync(OurMonitors cluster) => cluster.UntilAsync(
+    private static Task UntilWholeAsync(RealCluster cluster) => cluster.UntilAsync(
         static text => !text.Contains("creating", StringComparison.Ordinal), "all groups are made", "osd", "pool", "ls", "detail");
 
     // Ceph's own tool must read our map, and find every group where we say it is.
-    private static async Task CheckPlacementAsync(OurMonitors cluster)
+    private static async Task CheckPlacementAsync(RealCluster cluster)
     {
         var map = Path.Combine(cluster.Folder, "osdmap");
         await cluster.AskAsync("osd", "getmap", "-o", map);

@@ -15,6 +15,9 @@ public sealed record CephRun(int ExitCode, byte[] Output, string Error)
 
     public string Everything => $"exit code {ExitCode}\n{Text}\n{Error}";
 
+    /// <returns>The output, if the exit code is 0.</returns>
+    public string RequireSuccess(string what) => ExitCode == 0 ? Text : throw new InvalidOperationException($"{what}: {Everything}");
+
     /// <param name="input">What it finds on stdin; nothing but the end of it by default.</param>
     /// <exception cref="TimeoutException">It did not end; it has been killed.</exception>
     public static async Task<CephRun> RunAsync(ProcessStartInfo info, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)

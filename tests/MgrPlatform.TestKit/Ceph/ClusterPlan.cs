@@ -36,4 +36,8 @@ public sealed record ClusterPlan(CephRelease Release)
 
     /// <summary>More lines of the daemons' <c>[global]</c> section: <c>auth_service_ticket_ttl = 60</c>.</summary>
     public string Options { get; init; } = "";
+
+    /// <summary>Monitors and no other daemon.</summary>
+    public static ClusterPlan OfMonitors(CephRelease release, int count) =>
+        new(release) { Monitors = count, Osds = 0, HasManager = false, HasFileSystem = false };
 }

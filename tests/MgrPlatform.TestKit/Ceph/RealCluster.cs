@@ -7,10 +7,10 @@ using MgrPlatform.TestKit.Processes;
 namespace MgrPlatform.TestKit.Ceph;
 
 /// <summary>
-/// A real Ceph cluster on loopback in a folder of its own, clean when it is handed out. Disposing ends its daemons and deletes the folder;
-/// a guard process does so even when the tests' process is killed.
+/// Real daemons on loopback, with Ceph's monitors or mgrp's, in a folder of their own. Disposing kills them and deletes the folder.
+/// With Ceph's monitors, a guard process does so even when the tests' process is killed.
 /// </summary>
-public sealed class RealCluster : IAsyncDisposable
+public sealed partial class RealCluster : IAsyncDisposable
 {
     // A range that nothing else here uses, below the ephemeral port range.
     private const int FirstPort = 30000;
@@ -21,14 +21,14 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>What a ceph-mgr loads that is not asked for more: all of them take it six times as long to start.</summary>
     public const string FewModules = "balancer pg_autoscaler progress status";
 
-
     private readonly CephInstallation _installation;
-    private readonly string _name;
+    private readonly string _name = $"mgrp-ceph-{Guid.NewGuid():N}"[..18];
+    private MgrpMonitors? _mgrpMonitors;
 
-    private RealCluster(ClusterPlan plan, CephInstallation installation, string name)
+    private RealCluster(ClusterPlan plan, CephInstallation installation)
     {
-        (Plan, _installation, _name) = (plan, installation, name);
-        Folder = installation.IsChroot ? $"{installation.Root}/root/{name}" : Path.Combine(Path.GetTempPath(), name);
+        (Plan, _installation) = (plan, installation);
+        Folder = installation.IsChroot ? $"{installation.Root}/root/{_name}" : Path.Combine(Path.GetTempPath(), _name);
     }
 
     public ClusterPlan Plan { get; }
@@ -37,16 +37,53 @@ public sealed class RealCluster : IAsyncDisposable
     public string Folder { get; }
 
     /// <summary>A configuration for programs of this machine.</summary>
-    public string Conf => Path.Combine(Folder, "host.conf");
+    public string Conf => Path.Combine(Folder, HasMgrpMonitors ? "ceph.conf" : "host.conf");
 
     public string Keyring => Path.Combine(Folder, "keyring");
 
     public string Fsid { get; private set; } = "";
 
+    public bool HasMgrpMonitors => _mgrpMonitors is not null;
+
+    public MgrpMonitors Monitors => _mgrpMonitors ?? throw new InvalidOperationException("this cluster has Ceph's monitors");
+
+    /// <summary>The mgrp monitors, and the daemons that were added after the start. Their names are like <c>osd.1</c>.</summary>
+    public ChildProcesses Children { get; } = new();
+
+    /// <summary>The recent output of the <see cref="Children"/>.</summary>
+    public string Log => Children.Log.ToString();
+
+    /// <summary>Of the monitors that the cluster started with, in the order of their names.</summary>
+    public IReadOnlyList<int> MonitorProcessIds => [.. Enumerable.Range(0, Plan.Monitors)
+        .Select(static index => $"mon.{MonitorName(index)}")
+        .Select(daemon => HasMgrpMonitors ? Children[daemon].Id : ReadPidFile(daemon))];
+
     private string FolderInside => _installation.IsChroot ? $"/root/{_name}" : Folder;
 
     private static string Script(string name) => Path.Combine(AppContext.BaseDirectory, "ceph", name);
 
+    public static string MonitorName(int index) => $"{(char)('a' + index)}";
+
+    /// <summary>Starts mgrp monitors and waits for their quorum. This needs no Ceph; daemons that are added later are the host's.</summary>
+    public static async Task<RealCluster> StartAsync(MgrpMonitorPlan monitors)
+    {
+        var plan = ClusterPlan.OfMonitors(CephRelease.Pacific, monitors.Count);
+        var cluster = new RealCluster(plan, CephInstallation.Of(plan.Release)) { Fsid = $"{Guid.NewGuid()}" };
+        cluster._mgrpMonitors = new MgrpMonitors(cluster, monitors);
+        try
+        {
+            Directory.CreateDirectory(cluster.Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            await cluster.Monitors.StartAllAsync();
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Starts Ceph's daemons, and waits until the cluster is clean.</summary>
     /// <exception cref="InvalidOperationException">It did not start; the message has what was said.</exception>
     public static async Task<RealCluster> StartAsync(ClusterPlan plan, CancellationToken cancellationToken)
     {
@@ -58,7 +95,7 @@ public sealed class RealCluster : IAsyncDisposable
 
         for (var attempt = 1; ; attempt++)
         {
-            var cluster = new RealCluster(plan, installation, $"mgrp-ceph-{Guid.NewGuid():N}"[..18]);
+            var cluster = new RealCluster(plan, installation);
             try
             {
                 await cluster.UpAsync(cancellationToken);
@@ -76,6 +113,11 @@ public sealed class RealCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Connects mgrp's client as client.admin.</summary>
+    /// <param name="monitor">The monitor to connect to first; null for any.</param>
+    public Task<QuorumClient> ConnectAsync(string? monitor = null) => QuorumClient.ConnectAsync(
+        Conf, options => monitor is null ? options : options with { Seeds = [options.Seeds[monitor[0] - 'a']], HuntParallel = 1 });
+
     /// <summary>Runs Ceph's CLI of this cluster's release as client.admin.</summary>
     public Task<CephRun> CephAsync(IEnumerable<string> words, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
         CephCli.RunAsync(_installation, PathInside("ceph.conf"), words, input, cancellationToken);
@@ -86,11 +128,8 @@ public sealed class RealCluster : IAsyncDisposable
 
     /// <summary>Runs Ceph's CLI, which must succeed.</summary>
     /// <returns>What it printed.</returns>
-    public async Task<string> AskAsync(string words, CancellationToken cancellationToken)
-    {
-        var run = await CephAsync(words, cancellationToken);
-        return run.ExitCode == 0 ? run.Text : throw new InvalidOperationException($"ceph {words}: {run.Everything}");
-    }
+    public async Task<string> AskAsync(string words, CancellationToken cancellationToken) =>
+        (await CephAsync(words, cancellationToken)).RequireSuccess($"ceph {words}");
 
     /// <summary>Retries Ceph's CLI until it succeeds, because a module may still be loading.</summary>
     public Task<CephRun> UntilDoneAsync(string words, CancellationToken cancellationToken) => Eventually.SeeAsync(
@@ -137,12 +176,10 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>Ends one daemon (<c>osd.1</c>) as a crash would, and waits until it is gone.</summary>
     public async Task KillAsync(string daemon, CancellationToken cancellationToken)
     {
-        var file = Path.Combine(Folder, $"{daemon}.pid");
-        using var process = Process.GetProcessById(
-            int.Parse(await File.ReadAllTextAsync(file, cancellationToken), CultureInfo.InvariantCulture));
+        using var process = Process.GetProcessById(ReadPidFile(daemon));
         process.Kill();
         await process.WaitForExitAsync(cancellationToken);
-        File.Delete(file);
+        File.Delete(PidFile(daemon));
     }
 
     /// <summary>Starts a daemon (<c>osd.1</c>) that ran before.</summary>
@@ -151,10 +188,7 @@ public sealed class RealCluster : IAsyncDisposable
         var (type, id) = (daemon.Split('.')[0], daemon.Split('.')[1]);
         string[] key = type == "mon" ? [] : ["-k", PathInside($"{daemon}/keyring")];
         var run = await CephRun.RunAsync(Inside($"ceph-{type}", ["-i", id, .. key]), default, cancellationToken);
-        if (run.ExitCode != 0)
-        {
-            throw new InvalidOperationException($"{daemon} does not start: {run.Everything}");
-        }
+        run.RequireSuccess($"{daemon} does not start");
     }
 
     /// <summary>
@@ -201,12 +235,29 @@ public sealed class RealCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (Directory.Exists(Folder))
+        await Children.DisposeAsync();
+        foreach (var copy in _copies)
+        {
+            Directory.Delete(copy, recursive: true);
+        }
+
+        _copies.Clear();
+        if (!Directory.Exists(Folder))
+        {
+            return;
+        }
+
+        if (!HasMgrpMonitors)
         {
             await ToolRun.RunAsync(new ProcessStartInfo("/bin/bash", [Script("real-cluster.sh"), "down", Folder]), CancellationToken.None);
-            Directory.Delete(Folder, recursive: true);
         }
+
+        Directory.Delete(Folder, recursive: true);
     }
+
+    private string PidFile(string daemon) => Path.Combine(Folder, $"{daemon}.pid");
+
+    private int ReadPidFile(string daemon) => int.Parse(File.ReadAllText(PidFile(daemon)), CultureInfo.InvariantCulture);
 
     private async Task UpAsync(CancellationToken cancellationToken)
     {

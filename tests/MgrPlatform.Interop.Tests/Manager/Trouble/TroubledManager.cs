@@ -39,7 +39,8 @@ internal sealed class TroubledManager : IAsyncDisposable
 
     public static async Task<TroubledManager> StartAsync(RealCluster cluster, string name, CancellationToken cancellationToken)
     {
-        var (folder, keyring) = await ManagerProcess.MakeKeyAsync(cluster, name, cancellationToken);
+        var setup = await cluster.PrepareMgrpManagerAsync(name);
+        var (folder, keyring) = (setup.Folder, setup.Keyring);
         var manager = new TroubledManager(cluster);
         try
         {

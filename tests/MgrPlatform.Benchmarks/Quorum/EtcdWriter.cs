@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 
-namespace MgrPlatform.Benchmarks.Quorum.Servers;
+namespace MgrPlatform.Benchmarks.Quorum;
 
 /// <summary>etcd's own protocol (gRPC over HTTP/2), as far as a put needs it.</summary>
 internal sealed class EtcdWriter(Uri server) : IWriter

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Benchmarks.Quorum.Servers;
+namespace MgrPlatform.Benchmarks.Quorum;
 
 /// <summary>A client with a session of its own.</summary>
 internal interface IWriter : IAsyncDisposable
