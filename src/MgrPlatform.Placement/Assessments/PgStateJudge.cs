@@ -82,12 +82,13 @@ internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlo
     // In the worst case, the damaged copy is among those that remain.
     private bool LosesIntactCopy(PgId pg) => LosesCopy(pg) && CountCopies(after, pg) - 1 < after.Pools[pg.Pool].Rule.MinSize;
 
-    // The OSD that a shard leaves can drop out of the acting set at once.
+    // The OSD that a shard leaves can drop out of the acting set at once. With a trimmed log, it stays until backfill has finished.
     private bool CanBlockRebuild(PgId pg)
     {
         var rule = after.Pools[pg.Pool].Rule;
         var staying = PgCopies.ShardsOf(Locate(before, pg).Up, rule).Intersect(PgCopies.ShardsOf(Locate(after, pg).Up, rule));
-        return rule.IsErasure && StateOf(pg).IsKnownClean() && staying.Count() - 1 < rule.DataShards;
+        var isLogTrimmed = measured.PoolOf(pg.Pool)!.Counters((int)pg.Seed).LogStart.Version > 0;
+        return rule.IsErasure && StateOf(pg).IsKnownClean() && !isLogTrimmed && staying.Count() - 1 < rule.DataShards;
     }
 
     // A replicated PG is read from its primary alone. Only a clean PG can be repaired first.
