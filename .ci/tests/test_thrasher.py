@@ -128,6 +128,7 @@ class SpaceTests(unittest.TestCase):
         for before, after, is_harm in [
             (state([0, 1]), state([0, 2], 'backfill_toofull'), True),
             (state([0, 1]), state([0, 9], 'recovery_toofull'), True),
+            (state([0, 9]), state([1, 9], 'recovery_toofull'), True),
             (state([0, 1]), state([0, 9], 'recovering'), False),
             (state([0, 9], 'backfill_toofull'), state([9, 1], 'backfill_toofull'), False),
             (state([0, 1]), over_quota, True),

@@ -18,7 +18,7 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     /// <summary>The unsafe ones first.</summary>
     public List<Reason> FindReasons()
     {
-        var full = FindFullPools() ?? FindFull();
+        var full = FindFullPools() ?? FindFull() ?? FindBlockedRecovery();
         var pgs = new PgJudge(baseline.Usage, before, after);
         var ofStates = baseline.Usage.Measured.Statistics is { } reports ? new PgStateJudge(reports, before, after).FindReasons() : [];
         Reason?[] reasons =
@@ -87,7 +87,7 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     private Reason? FindFull()
     {
         var oldFull = FullRatios.Of(before.Map).Full;
-        var osds = FindOsds(osd => after.UsedBy(osd) > before.UsedBy(osd) && movement.Receives(osd)
+        var osds = FindOsds(osd => movement.Receives(osd)
             ? after.LevelOf(osd) >= _ratios.BackfillFull
             : after.LevelOf(osd) >= _ratios.Full && before.LevelOf(osd) < oldFull);
         return osds is null
@@ -99,13 +99,25 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     // A new ratio applies at once, also to an OSD that backfill would empty later.
     private Reason? FindFullNow(double oldRatio)
     {
-        var osds = after.Projection.Osds.Where(osd => after.Map.IsUp(osd) && Level(osd) >= _ratios.Full && Level(osd) < oldRatio).ToList();
+        var osds = after.Projection.Osds.Where(osd => IsFullNow(osd) && PresentLevel(osd) < oldRatio).ToList();
         return osds is [var first, ..]
             ? Reason.Unsafe("full", $"Writes stop, because osd.{first}{AndMore(osds.Count, "OSD")} is already above the new full ratio.")
             : null;
-
-        double? Level(int osd) => (double?)baseline.Usage.Find(osd)?.Used / baseline.Usage.Find(osd)?.Size;
     }
+
+    // Backfill checks only its target, but recovery does not start while any OSD of the PG is full.
+    private Reason? FindBlockedRecovery()
+    {
+        var osds = after.Osds.Where(osd => movement.TakesPartInRecovery(osd) && IsFullNow(osd)).ToList();
+        return osds is [var first, ..]
+            ? Reason.Unsafe("full", $"PGs that move cannot recover, because osd.{first}{AndMore(osds.Count, "OSD")} is full.")
+                with { NeedsBackfill = true }
+            : null;
+    }
+
+    private bool IsFullNow(int osd) => after.Map.IsUp(osd) && PresentLevel(osd) >= _ratios.Full;
+
+    private double? PresentLevel(int osd) => (double?)baseline.Usage.Find(osd)?.Used / baseline.Usage.Find(osd)?.Size;
 
     private Reason? FindHighFullRatio() => after.Map.Daemons.FullRatio > Math.Max(FailsafeRatio, before.Map.Daemons.FullRatio)
         ? Reason.Warning("full_ratio", $"With a full ratio above {Percent(FailsafeRatio)}, an OSD can fill up and then fail to start.")

@@ -9,6 +9,7 @@ namespace MgrPlatform.Placement.Assessments;
 internal sealed class Movement
 {
     private readonly HashSet<int> _receivers = [];
+    private readonly HashSet<int> _recoveryPeers = [];
 
     /// <param name="estimatesHold">Whether to compute <see cref="BytesIfHeld"/>, which takes longer than the rest.</param>
     /// <param name="finished">What has moved while the script waited. It is included in the totals.</param>
@@ -19,6 +20,7 @@ internal sealed class Movement
             (ShardCount, Bytes, BytesIfHeld) = (finished.ShardCount, finished.Bytes, finished.Bytes);
             (PendingShards, CancelledShards, CancelledBytes) = (finished.PendingShards, finished.CancelledShards, finished.CancelledBytes);
             _receivers.UnionWith(finished._receivers);
+            _recoveryPeers.UnionWith(finished._recoveryPeers);
         }
 
         // A new disk can get the ID and the PGs of the old one.
@@ -53,6 +55,11 @@ internal sealed class Movement
                     continue;
                 }
 
+                if (copies.HasWholeLog && sizes[part] != 0)
+                {
+                    _recoveryPeers.UnionWith(newPgs.Up.ToArray());
+                }
+
                 var canHold = estimatesHold && newPgs.Count >= oldPgs.Count && rule.Value.Unsupported is null;
                 var held = canHold ? Hold(rule.Value, pool, [.. oldPgs.Upmapped], newPgs) : newPgs.Upmapped;
                 _receivers.UnionWith(targets);
@@ -78,6 +85,9 @@ internal sealed class Movement
     public long? CancelledBytes { get; } = 0;
 
     public bool Receives(int osd) => _receivers.Contains(osd);
+
+    /// <summary>Whether the OSD belongs to a PG that moves by recovery from its log, and not by backfill.</summary>
+    public bool TakesPartInRecovery(int osd) => _recoveryPeers.Contains(osd);
 
     /// <summary>The OSDs of a mapping that lack their shard, unless the other mapping gives them the same shard.</summary>
     private static List<int> FindTargets(PgCopies copies, PeeringRule rule, ReadOnlySpan<int> mapping, ReadOnlySpan<int> except)

@@ -16,13 +16,10 @@ internal readonly struct PgCopies
     // Null if exactly the acting OSDs have every object.
     private readonly ObjectLocations? _locations;
 
-    // An empty OSD can then act at once, and need not wait for backfill.
-    private readonly bool _hasWholeLog;
-
     public PgCopies(PgInfo pg, in PgCounters counters, PeeringRule rule, OsdStates osds)
     {
         _acting = pg.Acting as int[] ?? [.. pg.Acting];
-        _hasWholeLog = counters.LogStart.Version == 0 && counters.Version.Version > 0;
+        HasWholeLog = counters.LogStart.Version == 0 && counters.Version.Version > 0;
         HasUnfound = counters.CountOf(ObjectStat.ObjectsUnfound) > 0;
         IsDegraded = pg.State.LacksCopies();
         ReportedEpoch = counters.ReportedEpoch;
@@ -41,6 +38,9 @@ internal readonly struct PgCopies
     public static PgCopies WhereMapped => default;
 
     public bool IsEmpty { get; }
+
+    /// <summary>An empty OSD can then act at once, and gets the data by recovery instead of backfill.</summary>
+    public bool HasWholeLog { get; }
 
     public bool IsDegraded { get; }
 
@@ -125,7 +125,7 @@ internal readonly struct PgCopies
     {
         var candidates = acting
             .Concat(_locations?.Complete ?? [])
-            .Concat(_hasWholeLog || IsEmpty ? up : [])
+            .Concat(HasWholeLog || IsEmpty ? up : [])
             .Where(shard => osds.IsUp(shard.Osd))
             .ToArray();
         var preferred = up.Intersect(candidates).ToArray();

@@ -2,6 +2,8 @@
 
 from .state import NO_OSD, State
 
+TOO_FULL = {"backfill_toofull", "recovery_toofull"}
+
 
 def refused_pgs(before: State, after: State) -> set[str]:
     return {pg for pg in after.pgs if _reaches_quota(before, after, pg) or _does_not_fit(before, after, pg)}
@@ -15,9 +17,8 @@ def _reaches_quota(before: State, after: State, pg: str) -> bool:
 def _does_not_fit(before: State, after: State, pg: str) -> bool:
     targets = {osd for osd, _ in _shards(after, pg) - _shards(before, pg)}
     if targets & after.full_osds:
-        return bool(after.flags(pg) & {"backfill_toofull", "recovery_toofull"})
-    # recovery_toofull says nothing about these targets, because any full OSD of the PG causes it.
-    return bool(targets) and "backfill_toofull" in after.flags(pg) - before.flags(pg)
+        return bool(after.flags(pg) & TOO_FULL)
+    return bool(targets) and bool(TOO_FULL & (after.flags(pg) - before.flags(pg)))
 
 
 def _shards(state: State, pg: str) -> set[tuple[int, int]]:
