@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Cli.Tests.Manual;
@@ -20,11 +22,28 @@ public sealed class ExampleCluster : IAsyncDisposable
         }
 
         await cluster.AskAsync("osd reweight 2 1", cancellationToken);
+        await Task.WhenAll(Enumerable.Range(0, Osds).Select(osd => UntilReportedAsync(cluster, osd, cancellationToken)));
         await cluster.UntilCleanAsync(cancellationToken);
         return cluster;
     }
 
     public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    /// <summary>Until the OSD's next report, the monitors still show the PGs as they were before a change.</summary>
+    private static async Task UntilReportedAsync(RealCluster cluster, int osd, CancellationToken cancellationToken)
+    {
+        await cluster.AskAsync($"tell osd.{osd} get_latest_osdmap", cancellationToken);
+        var sent = await AskNumberAsync($"tell osd.{osd} flush_pg_stats");
+        await Eventually.SeeAsync(
+            () => AskNumberAsync($"osd last-stat-seq {osd}"), seen => seen >= sent, $"osd.{osd} has reported", cancellationToken);
+
+        async Task<long> AskNumberAsync(string command)
+        {
+            // Depending on the release, the number is in an object.
+            var reply = JsonNode.Parse(await cluster.AskAsync(command, cancellationToken));
+            return (long)(reply is JsonObject ? reply["stat_seq"] : reply)!;
+        }
+    }
 
     private async Task<RealCluster> StartAsync(CephRelease release, CancellationToken cancellationToken)
     {
