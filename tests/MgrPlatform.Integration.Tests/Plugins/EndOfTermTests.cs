@@ -13,6 +13,8 @@ public sealed class EndOfTermTests
     private const string Saver = """
         from mgr_module import MgrModule
         class Module(MgrModule):
+            def serve(self):
+                self.set_store('serving', f"{self.get_mgr_id()} after {self.get_store('second')}")
             def shutdown(self, reason='exit'):
                 self.set_store('first', reason)
                 self.set_store('second', reason)
@@ -32,12 +34,15 @@ public sealed class EndOfTermTests
             });
         await cluster.EnableAsync("saver");
         await cluster.AskAsync("module reload saver");
-        await cluster.UntilTextAsync("config-key get mgr/saver/second", "reload");
+
+        // The writes of shutdown cause a second load, and only code that has started gets a call to shutdown.
+        await cluster.UntilTextAsync("config-key get mgr/saver/serving", "x after reload");
 
         await cluster.FailOverAsync("saver");
         await UntilLoggedAsync(cluster, "this manager is no longer active, so the change was refused");
         Assert.Equal("reload", await cluster.AskAsync("config-key get mgr/saver/first"));
 
+        await cluster.UntilTextAsync("config-key get mgr/saver/serving", "y after reload");
         await cluster.Dev.Managers.StopAsync("mgr.y", Token);
         const string Get = """{"prefix":"config-key get","key":"mgr/saver/second"}""";
         Assert.Equal("exit", (await cluster.Dev.Admin.Client.Monitors.CommandAsync(Get, default, Eventually.Limit, Token)).OutputText);
