@@ -4,7 +4,7 @@ import subprocess
 from dataclasses import replace
 
 from .context import Context
-from .step import Group, Step, Uses, is_within
+from .step import Group, Step, Uses
 
 # These projects start neither mgrp nor Ceph, so they do not wait for the packages.
 STANDALONE = ('Architecture', 'Consensus', 'Simulation')
@@ -14,15 +14,21 @@ MINUTES = 60
 BUILD = Step('build/tests', ['dotnet', 'build', '-c', 'Release', '-p:RunAnalyzers=false'], 45, ['dotnet', 'node'],
              is_resumable=False, uses=Uses.BUILD)
 
-# These steps install packages from Debian, NuGet or npm.
-DOWNLOADING = (
-    'tests/Cli/Manual',
-    'tests/Cli/Packages',
-    'tests/Cli/Scaffold',
-    'tests/Integration/Plugins/PackedPluginTests',
-    'tests/Interop/Manager/OperatorSceneTests',
-    'tests/Interop/Packaging',
-)
+# These steps install packages from Debian, NuGet or npm. The first prefix that matches applies.
+DOWNLOADING = {
+    'tests/Cli/Manual': Uses.NETWORK,
+    'tests/Cli/Packages': Uses.NETWORK,
+    'tests/Cli/Scaffold': Uses.NETWORK,
+    'tests/Integration/Plugins/PackedPluginTests': Uses.NETWORK,
+    'tests/Interop/Manager/OperatorSceneTests/Cephadm': Uses.DOWNLOADS,
+    'tests/Interop/Manager/OperatorSceneTests/Metrics_are_served_over_TLS': Uses.DOWNLOADS,
+    'tests/Interop/Manager/OperatorSceneTests/The_checks_of_the_Ceph_test_suite': Uses.DOWNLOADS,
+    'tests/Interop/Manager/OperatorSceneTests/The_modules_shipped_with_Ceph': Uses.NETWORK,
+    'tests/Interop/Packaging/DeploymentTests/The_payload_of_the_rpm': Uses.LOOPBACK,
+    'tests/Interop/Packaging/DeploymentTests': Uses.DOWNLOADS,
+    'tests/Interop/Packaging/InstallationTests/Each_package_works': Uses.NETWORK,
+    'tests/Interop/Packaging/PlatformTests': Uses.DOWNLOADS,
+}
 
 # Each test of these classes runs a long script, so each method is a step. The values are their additional needs.
 BY_METHOD: dict[str, list[str]] = {
@@ -62,7 +68,7 @@ def class_of(method: str) -> str:
 def divide(whole: Step, methods: list[str], full_tier_methods: list[str]) -> list[Step]:
     def part(name: str, filters: list[str], needs: list[str]) -> Step:
         name = f'{whole.name}/{name}'
-        uses = Uses.NETWORK if any(is_within(name, prefix) for prefix in DOWNLOADING) else Uses.LOOPBACK
+        uses = next((uses for prefix, uses in DOWNLOADING.items() if name.startswith(prefix)), Uses.LOOPBACK)
         return replace(whole, name=name, command=[*whole.command, *filters], needs=[*whole.needs, *needs], uses=uses)
 
     separate = sorted(set(map(class_of, full_tier_methods)) - {SUITE_WRAPPER})

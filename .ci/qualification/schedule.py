@@ -3,6 +3,8 @@ from typing import Collection, Iterable, Optional, Sequence
 
 from .step import Step, Uses
 
+ONE_AT_A_TIME = (Uses.NETWORK, Uses.BUILD)
+
 
 def with_prerequisites(steps: Iterable[Step]) -> list[Step]:
     """Each step once, after those that it needs."""
@@ -15,13 +17,13 @@ def with_prerequisites(steps: Iterable[Step]) -> list[Step]:
 
 def longest_first(steps: Iterable[Step]) -> list[Step]:
     """Steps that must take turns form the longest chain, so they start before the others."""
-    return sorted(steps, key=lambda step: (step.uses is Uses.MACHINE, step.uses is Uses.LOOPBACK, -step.minutes))
+    return sorted(steps, key=lambda step: (step.uses is Uses.MACHINE, step.uses not in ONE_AT_A_TIME, -step.minutes))
 
 
 def conflicts(first: Step, second: Step) -> bool:
     if Uses.MACHINE in (first.uses, second.uses):
         return True
-    return first.uses is second.uses and first.uses is not Uses.LOOPBACK
+    return first.uses is second.uses and first.uses in ONE_AT_A_TIME
 
 
 def next_step(waiting: Sequence[Step], running: Collection[Step], finished: Collection[str]) -> Optional[Step]:

@@ -8,9 +8,11 @@ from typing import Callable, Optional, Sequence, Union
 
 
 class Uses(Enum):
-    """What a step shares with others. Only those that use LOOPBACK can run next to one of their own kind."""
+    """What a step shares with others."""
 
     LOOPBACK = auto()
+    # It downloads packages, and then creates a network of its own for its daemons.
+    DOWNLOADS = auto()
     # It downloads packages, so it cannot have its own network, and its ports are the machine's.
     NETWORK = auto()
     # It downloads packages and writes to the checkout, but opens no port.

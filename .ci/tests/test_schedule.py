@@ -15,9 +15,11 @@ class ScheduleTests(unittest.TestCase):
         def companions(running):
             return [uses for uses in Uses if schedule.next_step([step('b', uses)], [step('a', running)], [])]
 
-        self.assertEqual([Uses.LOOPBACK, Uses.NETWORK, Uses.BUILD], companions(Uses.LOOPBACK))
-        self.assertEqual([Uses.LOOPBACK, Uses.BUILD], companions(Uses.NETWORK))
-        self.assertEqual([Uses.LOOPBACK, Uses.NETWORK], companions(Uses.BUILD))
+        isolated = [Uses.LOOPBACK, Uses.DOWNLOADS]
+        self.assertEqual([*isolated, Uses.NETWORK, Uses.BUILD], companions(Uses.LOOPBACK))
+        self.assertEqual([*isolated, Uses.NETWORK, Uses.BUILD], companions(Uses.DOWNLOADS))
+        self.assertEqual([*isolated, Uses.BUILD], companions(Uses.NETWORK))
+        self.assertEqual([*isolated, Uses.NETWORK], companions(Uses.BUILD))
         self.assertEqual([], companions(Uses.MACHINE))
 
     def test_a_step_that_waits_for_a_build_does_not_delay_others(self):
