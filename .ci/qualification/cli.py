@@ -10,7 +10,7 @@ import zlib
 from pathlib import Path
 from typing import Callable
 
-from . import checkout, network, summary
+from . import checkout, network, schedule, summary
 from .context import Context, hash_packages
 from .installer import Installer
 from .journal import Journal
@@ -102,7 +102,9 @@ def list_steps(rows: list[Row], selection: Selection, journal: Journal) -> None:
 def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool) -> bool:
     rows = expand(rows, selection, runner.ensure)
     steps = selection.share_of([row for row in rows if isinstance(row, Step)])
-    runner.run(steps, again)
+    if runner.jobs > 1:
+        steps = schedule.longest_first(steps)
+    runner.run(selection.ordered(steps), again)
 
     print('', *summary.lines(runner.journal, runner.outcomes), sep='\n')
     passed = sum(runner.outcomes.values())

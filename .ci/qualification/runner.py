@@ -39,8 +39,6 @@ class Runner:
     def run(self, steps: Sequence[Step], again: bool = False) -> None:
         """A step runs at most once, however often it is named."""
         due = [step for step in steps if again or self.is_due(step)]
-        if self.jobs > 1:
-            due = schedule.longest_first(due)
         needed = [step for step in schedule.with_prerequisites(due) if step.name not in self.outcomes]
         waiting = [step for step in needed if step in due or self.is_due(step)]
         self.install(waiting)

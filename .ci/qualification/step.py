@@ -64,6 +64,12 @@ class Selection:
     def unmatched(self, rows: Sequence[Row]) -> list[str]:
         return [prefix for prefix in self.prefixes if not any(map(Selection([prefix]).includes, rows))]
 
+    def ordered(self, steps: Sequence[Step]) -> list[Step]:
+        def position(step: Step) -> int:
+            return next((index for index, prefix in enumerate(self.prefixes) if is_within(step.name, prefix)), 0)
+
+        return sorted(steps, key=position)
+
     def share_of(self, steps: list[Step]) -> list[Step]:
         number, count = self.shard or (1, 1)
         return steps[number - 1::count]

@@ -3,7 +3,7 @@ import unittest
 
 from qualification import schedule, summary
 from qualification.journal import Result
-from qualification.step import Step, Uses
+from qualification.step import Selection, Step, Uses
 
 
 def step(name, uses=Uses.LOOPBACK, minutes=1, after=()):
@@ -32,6 +32,12 @@ class ScheduleTests(unittest.TestCase):
     def test_long_steps_start_first_and_those_that_run_alone_last(self):
         steps = [step('alone', Uses.MACHINE, 99), step('short'), step('long', minutes=60), step('download', Uses.NETWORK)]
         self.assertEqual(['download', 'long', 'short', 'alone'], [each.name for each in schedule.longest_first(steps)])
+
+    def test_named_steps_start_in_the_order_of_their_names(self):
+        steps = [step('a/1'), step('a/2'), step('a/3'), step('b')]
+
+        self.assertEqual(['a/3', 'b', 'a/1', 'a/2'], [each.name for each in Selection(['a/3', 'b', 'a']).ordered(steps)])
+        self.assertEqual(steps, Selection().ordered(steps))
 
     def test_the_total_time_counts_overlaps_once_and_no_pauses(self):
         spans = [('10:00', 600), ('10:01', 60), ('10:05', 600), ('12:00', 30)]
