@@ -46,10 +46,15 @@ dev_down
 step "the first release makes a cluster"
 DEBIAN_FRONTEND=noninteractive apt-get install -qqy --no-download --no-install-recommends python3 nodejs systemd logrotate > /dev/null
 dpkg -i /shared/first.deb
-cd "$(mktemp -d)"
 DOTNET_ROOT=$(echo /opt/mgrp-*/runtime)
 export DOTNET_ROOT
-dev_up /usr/lib/mgrp/mgrp
+# On a busy machine, that release's simulated OSDs can report objects in a pool before 'fs new' has taken it.
+for attempt in 1 2 3; do
+  cd "$(mktemp -d)"
+  if dev_up /usr/lib/mgrp/mgrp; then break; fi
+  says "pool 'fsmeta' already contains some objects" cat dev.log
+  [ $attempt -lt 3 ]
+done
 /usr/lib/mgrp/mgrp ceph config-key set mgr/webhook/kept 'since the first release'
 dev_down
 unset DOTNET_ROOT

@@ -40,9 +40,11 @@ dev_up() {
   : > dev.log
   "$1" dev "${@:2}" < /dev/null >> dev.log 2>&1 &
   dev=$!
-  soon says READY cat dev.log
+  soon is_ready_or_gone || true
+  says READY cat dev.log || return
   soon says 'HEALTH_OK.*3 up.*active\+clean' "$1" ceph -s
 }
+is_ready_or_gone() { grep -q READY dev.log || ! kill -0 "$dev"; }
 dev_down() { kill "$dev"; wait "$dev"; dev=; }
 
 # overlay ROOT PACKAGES SHARED SCRIPT: runs 'SCRIPT inside' in a copy of ROOT that is gone afterwards, with all its processes.
