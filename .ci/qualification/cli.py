@@ -100,17 +100,25 @@ def list_steps(rows: list[Row], selection: Selection, journal: Journal) -> None:
 
 
 def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool) -> bool:
+    if again:
+        select(rows, selection)  # It exits for a mistyped name.
+        # This precedes the builds, which can be interrupted too.
+        runner.journal.mark_outdated(selection.includes_name)
     rows = expand(rows, selection, runner.ensure)
     steps = selection.share_of([row for row in rows if isinstance(row, Step)])
+    if not steps and all(runner.outcomes.values()):
+        sys.exit('qualify: this shard has no steps; use fewer shards')
     if runner.jobs > 1:
         steps = schedule.longest_first(steps)
-    runner.run(selection.ordered(steps), again)
+    runner.run(selection.ordered(steps))
 
     print('', *summary.lines(runner.journal, runner.outcomes), sep='\n')
     passed = sum(runner.outcomes.values())
     failed = len(runner.outcomes) - passed
     scope = 'selected steps' if selection.prefixes or selection.shard else 'all steps'
-    print(f'{runner.context.revision}, {scope}: {passed} passed, {failed} failed')
+    older = sum(runner.journal.attempts(name)[-1].commit != runner.context.revision for name in runner.outcomes)
+    remark = f'; {older} ran on other commits' if older else ''
+    print(f'{runner.context.revision}, {scope}: {passed} passed, {failed} failed{remark}')
     return passed > 0 and failed == 0
 
 
@@ -140,10 +148,12 @@ def main(root: Path, table: Table) -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     is_under_nohup = signal.getsignal(signal.SIGHUP) == signal.SIG_IGN
     signal.signal(signal.SIGHUP, (lambda *_: None) if is_under_nohup else signal.default_int_handler)
+    options = parse_options()
     try:
-        return qualify(root, table, parse_options())
+        return qualify(root, table, options)
     except KeyboardInterrupt:
-        print('Interrupted. Run the same command to resume.', file=sys.stderr)
+        command = 'the command without --again' if options.again else 'the same command'
+        print(f'Interrupted. Run {command} to resume.', file=sys.stderr)
         return 130
     except (OSError, subprocess.SubprocessError) as error:
         sys.exit(f'qualify: {error}')

@@ -1,8 +1,9 @@
 """The results of all attempts, from which a run resumes."""
 import json
 import os
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
+from typing import Callable
 
 TIME_FORMAT = '%Y-%m-%dT%H:%M:%SZ'
 
@@ -22,6 +23,8 @@ class Result:
     cpu_seconds: int = 0
     # Empty if they were not built yet.
     packages: str = ''
+    # --again has asked for another attempt.
+    is_outdated: bool = False
 
 
 class Journal:
@@ -36,7 +39,7 @@ class Journal:
 
     def has_passed(self, step: str) -> bool:
         attempts = self.attempts(step)
-        return bool(attempts) and not attempts[-1].failure
+        return bool(attempts) and not attempts[-1].failure and not attempts[-1].is_outdated
 
     def describe(self, step: str) -> str:
         attempts = self.attempts(step)
@@ -45,12 +48,21 @@ class Journal:
         last = attempts[-1]
         if last.failure:
             return f'FAILED: {last.failure}'
+        if last.is_outdated:
+            return 'must run again'
         failures = sum(1 for attempt in attempts if attempt.failure)
         return f'passed in {last.seconds} s' + (f' (failed attempts: {failures})' if failures else '')
 
     def add(self, result: Result) -> None:
-        """Replaces the file atomically, so that an interruption loses no earlier result."""
         self.results.append(result)
+        self.save()
+
+    def mark_outdated(self, is_selected: Callable[[str], bool]) -> None:
+        self.results = [replace(result, is_outdated=True) if is_selected(result.step) else result for result in self.results]
+        self.save()
+
+    def save(self) -> None:
+        """Replaces the file atomically, so that an interruption loses no earlier result."""
         partial = self.path.with_suffix('.partial')
         with partial.open('w', encoding='utf-8') as file:
             json.dump([asdict(each) for each in self.results], file, indent=1)

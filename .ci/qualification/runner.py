@@ -36,9 +36,9 @@ class Runner:
         self.run([step])
         return self.outcomes[step.name]
 
-    def run(self, steps: Sequence[Step], again: bool = False) -> None:
+    def run(self, steps: Sequence[Step]) -> None:
         """A step runs at most once, however often it is named."""
-        due = [step for step in steps if again or self.is_due(step)]
+        due = [step for step in steps if self.is_due(step)]
         needed = [step for step in schedule.with_prerequisites(due) if step.name not in self.outcomes]
         waiting = [step for step in needed if step in due or self.is_due(step)]
         self.install(waiting)

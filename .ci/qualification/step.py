@@ -30,7 +30,7 @@ class Step:
     after: Sequence[Step] = ()
     # The command is an xunit executable, whose results are checked as well as its exit code.
     is_xunit: bool = False
-    # False if other work can overwrite the step's output, so that an earlier pass proves nothing.
+    # False if an earlier pass proves nothing, because other work can overwrite the step's output, or any commit can break it.
     is_resumable: bool = True
     uses: Uses = Uses.LOOPBACK
 
@@ -59,7 +59,10 @@ class Selection:
     def includes(self, row: Row) -> bool:
         if isinstance(row, Group) and any(is_within(prefix, row.name) for prefix in self.prefixes):
             return True
-        return not self.prefixes or any(is_within(row.name, prefix) for prefix in self.prefixes)
+        return self.includes_name(row.name)
+
+    def includes_name(self, name: str) -> bool:
+        return not self.prefixes or any(is_within(name, prefix) for prefix in self.prefixes)
 
     def unmatched(self, rows: Sequence[Row]) -> list[str]:
         return [prefix for prefix in self.prefixes if not any(map(Selection([prefix]).includes, rows))]

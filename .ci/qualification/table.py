@@ -38,7 +38,7 @@ def rows(context: Context) -> list[Row]:
                   after=builds, is_resumable=False)
     return [
         Step('lint', ['.ci/lint'], 20, ['node'], uses=Uses.BUILD),
-        Step('module-versions', ['packaging/check-module-versions.sh', list(RELEASES.values())[-1]], 5, ['jq']),
+        Step('module-versions', ['packaging/check-module-versions.sh', list(RELEASES.values())[-1]], 5, ['jq'], is_resumable=False),
         *builds,
         unpack,
         *package_checks(context, unpack),

@@ -58,6 +58,19 @@ class QualifyTests(CommandTests):
         self.assertEqual(['a', 'b', 'b', 'c'], self.read())
         self.assertIn('all steps: 3 passed, 0 failed', output)
 
+    def test_an_interrupted_rerun_resumes_without_its_earlier_passes(self) -> None:
+        rows = "step('a'), step('b'), step('c'), step('d')"
+        self.qualify(0, rows)
+
+        output = self.qualify(130, rows.replace("'b'", "'b', 'kill $PPID; exec tail -f /dev/null'"), '--again', 'a', 'b', 'c')
+        self.qualify(0, rows)
+
+        self.assertIn('without --again', output)
+        self.assertEqual(list('abcd' + 'ab' + 'bc'), self.read())
+
+    def test_an_empty_shard_is_reported(self) -> None:
+        self.assertIn('this shard has no steps', self.qualify(1, "step('a')", '--shard', '2/2'))
+
     def test_a_failed_step_is_repeated_with_its_seed_and_stays_on_record(self) -> None:
         self.qualify(1, "step('a', 'exit 77'), step('b')", '--seed', '42')
         output = self.qualify(0, "step('a', 'test $MGRP_SEED = 42'), step('b')")
@@ -142,6 +155,7 @@ class QualifyTests(CommandTests):
 
         self.assertEqual(['a', 'b', 'b'], self.read())
         self.assertIn(f'on commit {first} with seed 7: exit code 3; see logs/b.1.log', output)
+        self.assertIn('2 passed, 0 failed; 1 ran on other commits', output)
         self.assertIn(f'Steps on commit {first}: 1', output)
         self.assertIn(f'Steps on commit {checkout.revision(self.folder)}: 1', output)
 
