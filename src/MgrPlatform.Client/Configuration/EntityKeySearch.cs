@@ -36,6 +36,7 @@ public static class EntityKeySearch
         }
 
         List<string> looked = [];
+        var otherNameHint = "";
         foreach (var path in Places(configuration))
         {
             if (!File.Exists(path))
@@ -50,13 +51,17 @@ public static class EntityKeySearch
                 }
 
                 looked.Add($"{path} has {Describe(keyring.Entries)}");
+                if (keyring.Entries is [var only] && only.Name.Type == configuration.Name.Type)
+                {
+                    otherNameHint = $"pass --id {ShellWords.Quote(only.Name.Id)} to use that key, or ";
+                }
             }
         }
 
         throw new ClientException(
             Errno.AccessDenied,
             $"no key for {configuration.Name}: {(looked.Count == 0 ? "the option keyring is empty" : string.Join(", ", looked))}; "
-            + $"put the output of `ceph auth get {configuration.Name}` there or pass a file with --keyring");
+            + $"{otherNameHint}put the output of `ceph auth get {configuration.Name}` there or pass a file with --keyring");
     }
 
     private static string[] Places(CephConfiguration configuration) =>

@@ -23,11 +23,13 @@ public sealed record AccessDifference(string? From, ImmutableArray<string> Added
             return From is null ? "The module requests no access." : $"Capabilities and sandbox are the same as in {FromText}.";
         }
 
+        // Without a plus sign among them, the minus signs look like the bullets of a list of granted access.
+        var remark = Added.IsEmpty ? " (removed)" : "";
         string[] lines =
         [
             From is null ? "Access:" : $"Changes from {FromText}:",
             .. Added.Select(static line => $"  + {line}"),
-            .. Removed.Select(static line => $"  - {line}"),
+            .. Removed.Select(line => $"  - {line}{remark}"),
         ];
         return string.Join('\n', lines);
     }

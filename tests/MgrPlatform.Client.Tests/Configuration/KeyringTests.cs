@@ -128,6 +128,16 @@ public sealed class KeyringTests : IDisposable
     }
 
     [Fact]
+    public void A_keyring_of_one_other_client_suggests_its_id()
+    {
+        Write("one", "[client.reader]\nkey = " + NewKey + "\n");
+
+        var error = Assert.Throws<ClientException>(() => EntityKeySearch.Find(Configuration($"keyring = {_folder}/one")));
+
+        Assert.Contains("has only client.reader; pass --id reader to use that key", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_keyring_that_others_may_read_is_used_with_a_warning()
     {
         var path = Write("open", "[client.admin]\nkey = " + OldKey + "\n");

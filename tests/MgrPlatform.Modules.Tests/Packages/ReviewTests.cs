@@ -45,6 +45,10 @@ public sealed class ReviewTests
     }
 
     [Fact]
+    public void Access_that_is_only_removed_does_not_read_as_granted() =>
+        Assert.Equal("Changes from 1.0.0:\n  - commands: * (removed)", new AccessDifference("1.0.0", [], ["commands: *"]).ToText());
+
+    [Fact]
     public async Task Require_sandbox_refuses_unconfined_packages_and_guards_every_module()
     {
         const string Reason = "this cluster requires a sandbox";

@@ -14,10 +14,16 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
 
     private string Runner => Path.Combine(options.SdkDirectory, "dotnet", "MgrPlatform.PluginSdk.Runner.dll");
 
-    public string? FindObstacle(RunnerStart start) =>
-        Plan(start).Program is var program && ProgramPath.Resolve(program) is null
-            ? $"{program} is not installed; install the .NET {Oldest} runtime"
-            : File.Exists(Runner) ? null : $"the .NET SDK's runner is not at {Runner}";
+    public string? FindObstacle(RunnerStart start)
+    {
+        if (!File.Exists(Runner))
+        {
+            return $"the .NET SDK's runner is not at {Runner}; reinstall mgrp";
+        }
+
+        var program = Plan(start).Program;
+        return ProgramPath.Resolve(program) is null ? $"{program} is not installed; install the .NET {Oldest} runtime" : null;
+    }
 
     public async Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
     {
