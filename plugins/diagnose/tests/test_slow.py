@@ -189,8 +189,10 @@ class DbDeviceTests(LoadedClusterTests):
 
     HOSTS = [0, 0, 1, 1, 2, 0]
     ENVIRONMENT = {"BLUESTORE": "5"}
-    # With its default buffers, RocksDB spills over from such small DB devices, which is another fault.
-    CONFIGURATION = LoadedClusterTests.CONFIGURATION + "bluestore_rocksdb_options_annex = write_buffer_size=2097152"
+    # With its default buffers and levels, RocksDB spills over from such small DB devices, which is another fault.
+    CONFIGURATION = LoadedClusterTests.CONFIGURATION + (
+        "bluestore_rocksdb_options_annex = write_buffer_size=2097152\n"
+        "bluestore_volume_selection_policy = fit_to_fast")
 
     def test_osds_that_share_a_slow_db_device_are_one_finding(self):
         device = self.cluster.json("osd metadata 0").get("bluefs_db_devices")

@@ -18,6 +18,9 @@ public sealed class HostDrainTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    private static string ExampleVersion =>
+        (string)JsonNode.Parse(File.ReadAllText(RepositoryFolder.File("plugin-sdk/examples/host_drain/plugin.json")))!["version"]!;
+
     [Fact]
     public async Task A_drain_finishes_although_the_manager_is_killed_the_module_upgraded_and_the_monitor_restarted()
     {
@@ -124,7 +127,7 @@ public sealed class HostDrainTests
         foreach (var file in (string[])["module.py", "plugin.json"])
         {
             var text = File.ReadAllText(RepositoryFolder.File($"plugin-sdk/examples/host_drain/{file}"))
-                .Replace("1.0.0", version, StringComparison.Ordinal)
+                .Replace(ExampleVersion, version, StringComparison.Ordinal)
                 .Replace("PGs left", $"PGs left ({version})", StringComparison.Ordinal);
             TestModuleHost.WriteFile(cluster.Folder, "host_drain", file, text);
         }
