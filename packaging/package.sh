@@ -106,6 +106,7 @@ rpms() {
   cat packaging/systemd/ceph-mgr.conf packaging/rpm/exec-start.conf | put "$root/usr/lib/systemd/system/ceph-mgr@.service.d/mgrp.conf"
   mkdir -p "$root/usr/share/licenses/mgrp"
   ln -s ../../../lib/mgrp/{LICENSE,NOTICE} "$root/usr/share/licenses/mgrp"
+  put "$root/usr/share/licenses/mgrp-as-ceph-mgr/LICENSE" < LICENSE
   with_services packaging/rpm/mgrp.spec | put "$top/mgrp.spec"
   quietly rpmbuild -bb --target "${rpm_arch[$arch]}-linux" --define "_topdir $top" --define "_dbpath $top/db" --define "staged $root" \
     --define "mgrp_version $number" --define "glibc $glibc" --define "packager $maintainer" "$top/mgrp.spec"

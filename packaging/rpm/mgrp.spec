@@ -94,3 +94,4 @@ reload_units
 %files as-ceph-mgr
 %defattr(-,root,root,-)
 /usr/lib/systemd/system/ceph-mgr@.service.d
+%license /usr/share/licenses/mgrp-as-ceph-mgr

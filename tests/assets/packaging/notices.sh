@@ -53,6 +53,7 @@ check() {
 
 cd "$packages"
 sha256sum --check --ignore-missing SHA256SUMS
+for package in *.rpm; do says LICENSE rpm --query --licensefiles --package "$package"; done
 # mgrp-as-ceph-mgr has only a link and a systemd drop-in.
 for package in "$packages"/{*.tar.gz,mgrp_*.deb,mgrp-[0-9]*.rpm,*.nupkg,*.tgz,*.whl,index/*.mgrp}; do
   mkdir "$work/files"
