@@ -294,8 +294,10 @@ internal sealed class Elector(MachineContext context)
             return;
         }
 
+        // Every ping can lead here, so a timer that restarted each time might never expire.
+        var isWaiting = IsCandidate || _deferredVote is not null;
         _deferredVote = Order.Best([_deferredVote ?? from, from]);
-        if (!IsCandidate)
+        if (!isWaiting)
         {
             context.SetPeerTimeout(QuorumTimer.Settle, context.Options.SettleTime / 2, VoterSettleSteps);
         }
