@@ -58,6 +58,40 @@ public sealed class ElectionTests
         Assert.Equal([0, 1, 2], rig["b"].Machine.Quorum);
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_slow_voter_stops_waiting_for_a_better_candidate_that_only_pings(bool isProposalRepeated, bool isOneDead)
+    {
+        const int Slowness = 4;
+        var rig = QuorumRig.WithQuorum(5);
+        var voter = rig["c"];
+        rig.Alter = (_, _) => new PingMessage(rig.Now);
+        voter.Step(new QuorumInput.Slowed(Slowness));
+        if (isOneDead)
+        {
+            rig.Kill(rig["e"]);
+        }
+
+        var proposal = new ElectionMessage { Operation = ElectionOperation.Propose, Fsid = QuorumRig.Fsid, Epoch = 101 };
+        bool IsVote(ElectionMessage message) => message.Operation == ElectionOperation.Ack && message.Epoch == proposal.Epoch;
+        voter.Step(new QuorumInput.Received(rig["b"].Address, proposal));
+        rig.Settle();
+        Assert.DoesNotContain(voter.Sent<ElectionMessage>(), IsVote);
+
+        var deadline = rig.Now + (rig.Options.SettleTime / 2 * Slowness);
+        while (rig.Now < deadline)
+        {
+            rig.Advance(rig.Options.PingInterval);
+            if (isProposalRepeated)
+            {
+                voter.Step(new QuorumInput.Received(rig["b"].Address, proposal));
+            }
+        }
+
+        Assert.Contains(voter.Sent<ElectionMessage>(), IsVote);
+    }
+
     [Fact]
     public void A_silent_leader_is_detected_before_its_lease_expires()
     {
