@@ -19,7 +19,7 @@ import cephfs
 import rados
 
 from . import release
-from .admin import Admin
+from .admin import Admin, Refused
 from .daemons import Daemons, Launcher
 from .topology import Topology
 from .waiting import Failure, bounded
@@ -224,7 +224,12 @@ class Cluster:
         for index, monitor in enumerate(members):
             self.admin.run(f"mon set_location {monitor} datacenter=dc{index % 2}")
         self.admin.run(f"mon set_location {tiebreaker} datacenter=arbiter")
-        self.admin.run(f"mon enable_stretch_mode {tiebreaker} stretch datacenter")
+        try:
+            self.admin.run(f"mon enable_stretch_mode {tiebreaker} stretch datacenter")
+        except Refused as refusal:
+            # The command causes an election, after which the client can send it again.
+            if "already engaged" not in str(refusal):
+                raise
 
 
 def _memory_folder() -> Optional[str]:

@@ -13,6 +13,8 @@ from .copies import Object
 from .state import PGS_PER_POOL, State
 
 _CONTENT = b"verdicts" * 1024
+# On a busy machine, one write of all the ballast exceeds the client's timeout.
+_BALLAST_PER_WRITE = 8 << 20
 
 
 class Client:
@@ -44,7 +46,8 @@ class Client:
         """Extends an object, whose first bytes stay as they are."""
         target = min(target for target in self.objects if target.pg == pg)
         with _open(self._slow, target) as io:
-            io.append(target.name, b"x" * size)
+            for written in range(0, size, _BALLAST_PER_WRITE):
+                io.append(target.name, b"x" * min(_BALLAST_PER_WRITE, size - written))
 
     def unused(self, state: State, pg: str) -> Object:
         """Names an object that does not exist. Reading it starts no recovery, unlike reading a missing object."""
