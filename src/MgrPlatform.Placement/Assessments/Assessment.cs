@@ -135,7 +135,7 @@ internal sealed class Assessment
             var later = _timeline.Follow(simulator.Map);
             var movement = _timeline.MovementTo(later, estimatesHold: false);
             var risks = new Judge(_timeline.Current, Before, later, movement).FindReasons()
-                .Where(static reason => reason.Code is "full" or "pg_limit")
+                .Where(static reason => reason.Code is "full" or "backfillfull" or "pg_limit")
                 .Select(static reason => $" {reason.Text}");
             var text = $"Without noout, Ceph marks {NameOsds(wasUp[true], After.Map)} out after mon_osd_down_out_interval, "
                 + $"and then copies {Count(movement.ShardCount, "shard")}.{string.Concat(risks)}";

@@ -9,6 +9,9 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
 {
     private const double MuchData = 0.1;
 
+    // Usage is reported with this precision.
+    private const double NegligibleUsage = 0.001;
+
     // The default of osd_failsafe_full_ratio.
     private const float FailsafeRatio = 0.97f;
     private const OsdMapFlags Pausing = OsdMapFlags.PauseReads | OsdMapFlags.PauseWrites | OsdMapFlags.Full;
@@ -24,8 +27,8 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
         Reason?[] reasons =
         [
             FindDeletedData(), FindPause(), .. pgs.FindHarm(), full, FindQuota(), FindPgLimit(), .. ofStates,
-            .. pgs.FindWarnings(), FindNewStops(), FindNewOverflows(), full is null ? FindNearFull() : null, FindHighFullRatio(),
-            FindMuchData(), FindUnusedClass(), FindUnknownSizes(), FindOldBuckets(),
+            .. pgs.FindWarnings(), FindNewStops(), FindNewOverflows(), full is null ? FindBackfillFull() ?? FindNearFull() : null,
+            FindHighFullRatio(), FindMuchData(), FindUnusedClass(), FindUnknownSizes(), FindOldBuckets(),
         ];
         return [.. reasons.OfType<Reason>()];
     }
@@ -88,13 +91,25 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     {
         var oldFull = FullRatios.Of(before.Map).Full;
         var osds = FindOsds(osd => movement.Receives(osd)
-            ? after.LevelOf(osd) >= _ratios.BackfillFull
+            ? after.LevelOf(osd) >= LimitOfReceiver(osd) && !IsFilledOnlyByPendingData(osd)
             : after.LevelOf(osd) >= _ratios.Full && before.LevelOf(osd) < oldFull);
         return osds is null
             ? FindFullNow(oldFull)
             : Reason.Unsafe("full", $"The data does not fit: {osds}, and backfill stops at {Percent(_ratios.BackfillFull)}.")
                 with { NeedsBackfill = FindFullNow(oldFull) is null };
     }
+
+    // Recovery from a PG's log ignores backfillfull.
+    private double LimitOfReceiver(int osd) => movement.IsBackfillTarget(osd) ? _ratios.BackfillFull : _ratios.Full;
+
+    private bool IsFilledOnlyByPendingData(int osd) => PresentLevel(osd) + NegligibleUsage < _ratios.BackfillFull
+        && before.LevelOf(osd) >= FullRatios.Of(before.Map).BackfillFull
+        && movement.BytesTo(osd) < NegligibleUsage * baseline.Usage.Find(osd)?.Size;
+
+    private Reason? FindBackfillFull() => FindOsds(osd => movement.Receives(osd) && after.LevelOf(osd) >= _ratios.BackfillFull) is { } osds
+        ? Reason.Warning("backfillfull", $"Data moves to an OSD that ends above backfillfull ({Percent(_ratios.BackfillFull)}): {osds}.")
+            with { NeedsBackfill = true }
+        : null;
 
     // A new ratio applies at once, also to an OSD that backfill would empty later.
     private Reason? FindFullNow(double oldRatio)

@@ -8,7 +8,8 @@ namespace MgrPlatform.Placement.Assessments;
 /// </summary>
 internal sealed class Movement
 {
-    private readonly HashSet<int> _receivers = [];
+    private readonly Dictionary<int, long?> _received = [];
+    private readonly HashSet<int> _backfillTargets = [];
     private readonly HashSet<int> _recoveryPeers = [];
 
     /// <param name="estimatesHold">Whether to compute <see cref="BytesIfHeld"/>, which takes longer than the rest.</param>
@@ -19,7 +20,8 @@ internal sealed class Movement
         {
             (ShardCount, Bytes, BytesIfHeld) = (finished.ShardCount, finished.Bytes, finished.Bytes);
             (PendingShards, CancelledShards, CancelledBytes) = (finished.PendingShards, finished.CancelledShards, finished.CancelledBytes);
-            _receivers.UnionWith(finished._receivers);
+            _received = new(finished._received);
+            _backfillTargets.UnionWith(finished._backfillTargets);
             _recoveryPeers.UnionWith(finished._recoveryPeers);
         }
 
@@ -50,6 +52,12 @@ internal sealed class Movement
                 var targets = FindTargets(copies, peering, newPgs.Upmapped, except: oldPgs.Upmapped);
                 var refilled = Array.FindAll(replaced, osd => newPgs.Upmapped.Contains(osd) && !targets.Contains(osd));
                 targets.AddRange(refilled);
+                if (!copies.HasWholeLog)
+                {
+                    _backfillTargets.UnionWith(FindTargets(copies, peering, newPgs.Upmapped, except: []));
+                    _backfillTargets.UnionWith(refilled);
+                }
+
                 if (targets.Count == 0)
                 {
                     continue;
@@ -62,7 +70,11 @@ internal sealed class Movement
 
                 var canHold = estimatesHold && newPgs.Count >= oldPgs.Count && rule.Value.Unsupported is null;
                 var held = canHold ? Hold(rule.Value, pool, [.. oldPgs.Upmapped], newPgs) : newPgs.Upmapped;
-                _receivers.UnionWith(targets);
+                foreach (var osd in targets)
+                {
+                    _received[osd] = BytesTo(osd) + sizes[part];
+                }
+
                 ShardCount += targets.Count;
                 Bytes += targets.Count * sizes[part];
                 BytesIfHeld += (FindTargets(copies, peering, held, except: oldPgs.Upmapped).Count + refilled.Length) * sizes[part];
@@ -84,7 +96,13 @@ internal sealed class Movement
 
     public long? CancelledBytes { get; } = 0;
 
-    public bool Receives(int osd) => _receivers.Contains(osd);
+    public bool Receives(int osd) => _received.ContainsKey(osd);
+
+    /// <returns>Null if the size of a PG is unknown.</returns>
+    public long? BytesTo(int osd) => _received.GetValueOrDefault(osd, 0);
+
+    /// <summary>This includes backfill that was pending before the change.</summary>
+    public bool IsBackfillTarget(int osd) => _backfillTargets.Contains(osd);
 
     /// <summary>Whether the OSD belongs to a PG that moves by recovery from its log, and not by backfill.</summary>
     public bool TakesPartInRecovery(int osd) => _recoveryPeers.Contains(osd);

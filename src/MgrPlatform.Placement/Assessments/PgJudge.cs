@@ -191,7 +191,8 @@ internal sealed class PgJudge
 
         public bool BecomesUnplaced => New.IsUnplaced && !Old.IsUnplaced;
 
-        public bool FallsBelowMinSize => LostCopies > 0 && New.Status.Copies < Rule.MinSize;
+        public bool FallsBelowMinSize => (LostCopies > 0 && New.Status.Copies < Rule.MinSize)
+            || (!IsEmpty && New.Status.Complete < Math.Min(Old.Status.Complete, Rule.MinSize));
 
         public bool IsHarmed => LosesData || StopsIo || BecomesUnavailable || FallsBelowMinSize;
     }

@@ -84,26 +84,26 @@ internal readonly struct PgCopies
     {
         var acting = _acting is null ? up : _acting;
         var running = osds.CountUp(acting);
-        var (readable, copies) = _locations is null ? (running, running) : CountCopies(_locations, osds);
+        var (readable, copies, complete) = _locations is null ? (running, running, running) : CountCopies(_locations, osds);
         var lostWith = osds.GivenUp is null || IsEmpty ? null : FindLoss(ShardsOf(acting, rule), rule, osds);
         if (Math.Min(running, readable) < rule.DataShards || _locations is { WaitsForOsds: true })
         {
-            return new PgStatus(PgObstacle.DataUnavailable, copies, lostWith);
+            return new PgStatus(PgObstacle.DataUnavailable, copies, complete, lostWith);
         }
 
         // Without an up set, there is no primary that could ask the other OSDs to act.
         if (!up.ContainsAnyExcept(Shards.NoOsd))
         {
-            return new PgStatus(PgObstacle.BelowMinSize, copies, lostWith);
+            return new PgStatus(PgObstacle.BelowMinSize, copies, complete, lostWith);
         }
 
         // Most PGs are decided by their acting set alone, which needs no allocation.
         if (!rule.IsStretched && (running >= rule.MinSize || _acting is null))
         {
-            return new PgStatus(running >= rule.MinSize ? PgObstacle.None : PgObstacle.BelowMinSize, copies, lostWith);
+            return new PgStatus(running >= rule.MinSize ? PgObstacle.None : PgObstacle.BelowMinSize, copies, complete, lostWith);
         }
 
-        return new PgStatus(Peer(ShardsOf(acting, rule), ShardsOf(up, rule), rule, osds), copies, lostWith);
+        return new PgStatus(Peer(ShardsOf(acting, rule), ShardsOf(up, rule), rule, osds), copies, complete, lostWith);
     }
 
     private static PgShard ShardOf(int osd, int position, PeeringRule rule) => new(osd, rule.IsErasure ? (sbyte)position : PgShard.NoShard);
@@ -112,12 +112,12 @@ internal readonly struct PgCopies
         [.. osds.ToArray().Select((osd, position) => ShardOf(osd, position, rule)).Where(static shard => shard.Osd != Shards.NoOsd)];
 
     // Copies is never higher than Ceph's own count, so that nothing passes which ok-to-stop refuses.
-    private static (int Readable, int Copies) CountCopies(ObjectLocations locations, OsdStates osds)
+    private static (int Readable, int Copies, int Complete) CountCopies(ObjectLocations locations, OsdStates osds)
     {
         Func<int, bool> isUp = osds.IsUp;
         var readable = locations.Groups.Min(group => ObjectLocations.CountShards(group, isUp));
         var counted = locations.WithoutMissing?.Count(shard => isUp(shard.Osd)) ?? readable;
-        return (readable, Math.Min(readable, counted));
+        return (readable, Math.Min(readable, counted), ObjectLocations.CountShards(locations.Complete, isUp));
     }
 
     /// <summary>Chooses the acting set as Ceph does: the up OSDs that need no backfill, and others only if those are too few.</summary>

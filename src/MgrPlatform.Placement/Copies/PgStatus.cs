@@ -16,8 +16,9 @@ internal enum PgObstacle : byte
 }
 
 /// <param name="Copies">The fewest copies, or different shards, that any of its objects has on OSDs that are up.</param>
+/// <param name="Complete">The copies, or different shards, that are up and have all of its objects.</param>
 /// <param name="LostWith">An OSD that is given up, and without which data may no longer exist.</param>
-internal readonly record struct PgStatus(PgObstacle Obstacle, int Copies, int? LostWith = null)
+internal readonly record struct PgStatus(PgObstacle Obstacle, int Copies, int Complete, int? LostWith = null)
 {
     public bool ServesIo => Obstacle == PgObstacle.None;
 }

@@ -49,8 +49,9 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         assessment.Reasons.FindAll(reason => !(fix.IsPaced && reason.Code == "pg_limit"));
 
     /// <summary>Blocked I/O is worse than less redundancy.</summary>
-    private static bool IsObjection(FixRequest fix, Reason reason) =>
-        reason.IsUnsafe || reason.Code == "unplaced" || (!fix.RestoresIo && reason.Code is "degraded" or "failure_stops_io");
+    private static bool IsObjection(FixRequest fix, Reason reason) => reason.IsUnsafe
+        || reason.Code is "unplaced" or "backfillfull"
+        || (!fix.RestoresIo && reason.Code is "degraded" or "failure_stops_io");
 
     private static FixReviewData? FindObjection(FixRequest fix, Assessment alone, List<Reason> reasons)
     {

@@ -29,7 +29,7 @@ internal static class FixWording
         "degraded" or "unplaced" => "First add failure domains, until CRUSH finds an OSD for every shard.",
         "failure_stops_io" => "First add failure domains, and use a rule that puts fewer shards of a PG in each.",
         "inactive" => "First let degraded PGs recover, and make sure that CRUSH finds an OSD for every shard.",
-        "full" => "First add capacity, delete data, or even out the OSDs' usage.",
+        "full" or "backfillfull" => "First add capacity, delete data, or even out the OSDs' usage.",
         "pg_limit" => "First add OSDs, or lower the pg_num of other pools.",
         _ => null,
     };
