@@ -117,9 +117,10 @@ class CopyTests(unittest.TestCase):
                 self.assertEqual(status, results.report([{**case, 'outcome': outcome, 'verdict': verdict}], commands=1))
 
 
-def state(up, flags='clean', pool_flags='full'):
+def state(up, flags='clean', pool_flags='full', acting=(0, 1)):
     pool = {'pool': 1, 'erasure_code_profile': '', 'flags_names': pool_flags}
-    return State({'pools': [pool], 'osds': [{'osd': 9, 'state': ['full']}]}, {'1.0': {'up': up, 'state': f'active+{flags}'}})
+    report = {'up': up, 'acting': acting, 'state': f'active+{flags}'}
+    return State({'pools': [pool], 'osds': [{'osd': 9, 'state': ['full']}]}, {'1.0': report})
 
 
 class SpaceTests(unittest.TestCase):
@@ -131,6 +132,8 @@ class SpaceTests(unittest.TestCase):
             (state([0, 9]), state([1, 9], 'recovery_toofull'), True),
             (state([0, 1]), state([0, 9], 'recovering'), False),
             (state([0, 9], 'backfill_toofull'), state([9, 1], 'backfill_toofull'), False),
+            (state([2], 'backfill_toofull'), state([2, 9], 'backfill_toofull'), True),
+            (state([2], 'backfill_toofull', acting=[0, 9]), state([2, 9], 'backfill_toofull'), False),
             (state([0, 1]), over_quota, True),
             (over_quota, over_quota, False),
         ]:

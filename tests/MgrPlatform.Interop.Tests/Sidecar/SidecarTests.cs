@@ -120,7 +120,8 @@ public sealed class SidecarTests : IDisposable
 
         Assert.Matches("active.* m ", (await RunAsync($"run {Reader} fs status")).Output);
         Assert.Matches("^CLASS +OSDS", (await RunAsync($"run {Reader} rebalance plan")).Output);
-        Assert.StartsWith("Verdict: unsafe\n- Client I/O is paused.", (await RunAsync($"run {Reader} preview osd pause", 125)).Output);
+        var preview = (await RunAsync($"run {Reader} preview osd pause", 125)).Output;
+        Assert.True(preview.StartsWith("Verdict: unsafe\n- Client I/O is paused.", StringComparison.Ordinal), preview);
         Assert.Matches("not sent.*\n  osd set key=noout", (await RunAsync($"run --module {Probe} side noout")).Error);
         Assert.DoesNotMatch("noout", await cluster.AskAsync("osd dump", Token));
     }

@@ -14,7 +14,7 @@ from .state import PGS_PER_POOL, State
 
 _CONTENT = b"verdicts" * 1024
 # On a busy machine, one write of all the ballast exceeds the client's timeout.
-_BALLAST_PER_WRITE = 8 << 20
+_BALLAST_PER_WRITE = 16 << 20
 
 
 class Client:

@@ -15,12 +15,14 @@ def _reaches_quota(before: State, after: State, pg: str) -> bool:
 
 
 def _does_not_fit(before: State, after: State, pg: str) -> bool:
-    targets = {osd for osd, _ in _shards(after, pg) - _shards(before, pg)}
-    if targets & after.full_osds:
+    targets = _shards(after, pg, "up") - _shards(before, pg, "up")
+    # An OSD that returns to the up set while it is still acting gets no additional data.
+    receivers = {osd for osd, _ in targets - _shards(before, pg, "acting")}
+    if receivers & after.full_osds:
         return bool(after.flags(pg) & TOO_FULL)
     return bool(targets) and bool(TOO_FULL & (after.flags(pg) - before.flags(pg)))
 
 
-def _shards(state: State, pg: str) -> set[tuple[int, int]]:
+def _shards(state: State, pg: str, field: str) -> set[tuple[int, int]]:
     is_coded = state.pool(pg)["erasure_code_profile"]
-    return {(osd, position if is_coded else 0) for position, osd in enumerate(state.pgs[pg]["up"]) if osd != NO_OSD}
+    return {(osd, position if is_coded else 0) for position, osd in enumerate(state.pgs[pg][field]) if osd != NO_OSD}
