@@ -9,6 +9,8 @@ MONS=3 NO_MGR=1 NO_MDS=1 cluster 31720 0 'bluestore_block_size = 8G' 'osd_memory
   'mon_warn_older_version_delay = 0' \
   'osd_max_backfills = 8' 'mds_beacon_grace = 90' 'rgw_frontends = beast endpoint=127.0.0.1:31730' "mon_cluster_log_file = $work/\$id.cluster.log"
 sed -i 's/= memstore$/= bluestore/' ceph.conf
+# An MDS that has just started can take a dentry with a recent snapshot for corrupt, also under ceph-mon.
+sed -i '/^\[mds\]$/a mds_abort_on_newly_corrupt_dentry = false\nmds_go_bad_corrupt_dentry = false' ceph.conf
 root=/ patience=600
 manager y "$work/bin" # None of Ceph's modules.
 
@@ -69,6 +71,8 @@ trouble() {
   ceph-mon -i "$mon"
   soon says "pg_num: $groups$" ceph osd pool get shrinking pg_num
   settled
+  # A dead MDS without a replacement still counts as up.
+  soon fails says laggy ceph fs dump
 }
 
 upgrade() {
@@ -137,6 +141,9 @@ for root in / "${@:3}"; do
 done
 
 touch stop
+step "the clients read everything back"
+soon gone "$worker"
+soon gone "$gateway"
 wait "$worker"
 wait "$gateway"
 step "$(cat worked)"
