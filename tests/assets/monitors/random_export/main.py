@@ -104,6 +104,8 @@ def change_under_ceph_mon(cluster: Cluster, number: int) -> None:
     apply(cluster, [f'start {name}' for name in DAEMONS])
     apply(cluster, [f'mon set-weight a {2000 + number}', f'osd pool create after{number} 1', 'fs set cephfs allow_standby_replay false'])
     wait_until_settled(cluster)
+    apply(cluster, ['mgr fail'])
+    wait_until_settled(cluster)
     cluster.wait('a new epoch of each map', lambda: all(epoch > before[name] for name, epoch in current_epochs(cluster).items()))
 
 
