@@ -130,7 +130,9 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
             : null;
     }
 
-    private bool IsFullNow(int osd) => after.Map.IsUp(osd) && PresentLevel(osd) >= _ratios.Full;
+    // Ceph hides the usage of an OSD that is out, but keeps its flag.
+    private bool IsFullNow(int osd) => after.Map.IsUp(osd)
+        && (PresentLevel(osd) is { } level ? level >= _ratios.Full : after.Map.StateOf(osd).HasFlag(OsdState.Full));
 
     private double? PresentLevel(int osd) => (double?)baseline.Usage.Find(osd)?.Used / baseline.Usage.Find(osd)?.Size;
 

@@ -58,6 +58,11 @@ internal sealed class Movement
                     _backfillTargets.UnionWith(refilled);
                 }
 
+                if (!copies.IsClean && sizes[part] != 0)
+                {
+                    _recoveryPeers.UnionWith(FindOsdsThatJoinRecovery(copies, peering, oldPgs.Up, newPgs.Up));
+                }
+
                 if (targets.Count == 0)
                 {
                     continue;
@@ -106,6 +111,13 @@ internal sealed class Movement
 
     /// <summary>Whether the OSD belongs to a PG that moves by recovery from its log, and not by backfill.</summary>
     public bool TakesPartInRecovery(int osd) => _recoveryPeers.Contains(osd);
+
+    /// <summary>A full OSD that joins a PG stops its pending recovery, even if that OSD needs no data.</summary>
+    private static IEnumerable<int> FindOsdsThatJoinRecovery(PgCopies copies, PeeringRule rule, ReadOnlySpan<int> old, ReadOnlySpan<int> up)
+    {
+        var isRecovering = FindTargets(copies, rule, up, except: []).Exists(osd => copies.HasWholeLog || copies.IsActing(osd));
+        return isRecovering ? up.ToArray().Except(old.ToArray()).Where(osd => !copies.IsActing(osd)) : [];
+    }
 
     /// <summary>The OSDs of a mapping that lack their shard, unless the other mapping gives them the same shard.</summary>
     private static List<int> FindTargets(PgCopies copies, PeeringRule rule, ReadOnlySpan<int> mapping, ReadOnlySpan<int> except)

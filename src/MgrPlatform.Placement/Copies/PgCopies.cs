@@ -66,6 +66,8 @@ internal readonly struct PgCopies
     /// <summary>A PG with complete copies on these OSDs.</summary>
     public static PgCopies On(ReadOnlySpan<int> osds) => new(osds.ToArray());
 
+    public bool IsActing(int osd) => _acting.AsSpan().Contains(osd);
+
     /// <summary>Whether an OSD has all objects of the shard at a position.</summary>
     public bool IsCompleteOn(int osd, int position, PeeringRule rule)
     {
