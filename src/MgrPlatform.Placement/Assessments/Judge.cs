@@ -91,7 +91,7 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     {
         var oldFull = FullRatios.Of(before.Map).Full;
         var osds = FindOsds(osd => movement.Receives(osd)
-            ? after.LevelOf(osd) >= LimitOfReceiver(osd) && !IsFilledOnlyByPendingData(osd)
+            ? after.LevelOf(osd) >= _ratios.BackfillFull && !IsFilledOnlyByPendingData(osd)
             : after.LevelOf(osd) >= _ratios.Full && before.LevelOf(osd) < oldFull);
         return osds is null
             ? FindFullNow(oldFull)
@@ -99,16 +99,12 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
                 with { NeedsBackfill = FindFullNow(oldFull) is null };
     }
 
-    // Recovery from a PG's log ignores backfillfull.
-    private double LimitOfReceiver(int osd) => movement.IsBackfillTarget(osd) ? _ratios.BackfillFull : _ratios.Full;
-
     private bool IsFilledOnlyByPendingData(int osd) => PresentLevel(osd) + NegligibleUsage < _ratios.BackfillFull
         && before.LevelOf(osd) >= FullRatios.Of(before.Map).BackfillFull
         && movement.BytesTo(osd) < NegligibleUsage * baseline.Usage.Find(osd)?.Size;
 
     private Reason? FindBackfillFull() => FindOsds(osd => movement.Receives(osd) && after.LevelOf(osd) >= _ratios.BackfillFull) is { } osds
         ? Reason.Warning("backfillfull", $"Data moves to an OSD that ends above backfillfull ({Percent(_ratios.BackfillFull)}): {osds}.")
-            with { NeedsBackfill = true }
         : null;
 
     // A new ratio applies at once, also to an OSD that backfill would empty later.
