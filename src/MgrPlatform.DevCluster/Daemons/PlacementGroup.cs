@@ -15,6 +15,8 @@ namespace MgrPlatform.DevCluster.Daemons;
 internal sealed class PlacementGroup(
     ObjectStatSum recorded, ClientRate rate, uint created, DateTimeOffset start, Func<DateTimeOffset>? testClock = null)
 {
+    private const int MaxLogEntries = 3000;
+
     /// <summary>The time that a full copy takes.</summary>
     private static readonly TimeSpan CopyTime = TimeSpan.FromSeconds(20);
 
@@ -57,6 +59,10 @@ internal sealed class PlacementGroup(
     public long Bytes => recorded[ObjectStat.Bytes];
 
     private double Objects => recorded[ObjectStat.Objects];
+
+    private long TotalWrites => recorded[ObjectStat.Writes] + (long)_writes;
+
+    private EVersion LogStart => TotalWrites > MaxLogEntries ? new EVersion((ulong)(TotalWrites - MaxLogEntries), _created) : default;
 
     /// <summary>The scrub runs before the next report in which the PG is clean.</summary>
     public void RequestScrub(ScrubKind kind) => _requestedScrub = kind > _requestedScrub ? kind : _requestedScrub;
@@ -173,7 +179,7 @@ internal sealed class PlacementGroup(
 
     private PgStat Describe(PgPlacement placement, PgPool pool, uint epoch, long degraded, UTime now) => new()
     {
-        Version = new EVersion((ulong)(recorded[ObjectStat.Writes] + (long)_writes), epoch),
+        Version = new EVersion((ulong)TotalWrites, epoch),
         ReportedSequence = _reports,
         ReportedEpoch = epoch,
         State = _state,
@@ -183,8 +189,10 @@ internal sealed class PlacementGroup(
         LastScrubStamp = _scrubbed,
         LastDeepScrubStamp = _deepScrubbed,
         LastCleanScrubStamp = _scrubbed,
-        LogSize = Math.Min(3000, recorded[ObjectStat.Writes] + (long)_writes),
-        OndiskLogSize = Math.Min(3000, recorded[ObjectStat.Writes] + (long)_writes),
+        LogStart = LogStart,
+        OndiskLogStart = LogStart,
+        LogSize = Math.Min(MaxLogEntries, TotalWrites),
+        OndiskLogSize = Math.Min(MaxLogEntries, TotalWrites),
         Up = placement.Up,
         UpPrimary = placement.UpPrimary,
         Acting = placement.Acting,
@@ -210,7 +218,7 @@ internal sealed class PlacementGroup(
             (ObjectStat.OmapKeys, recorded[ObjectStat.OmapKeys]),
             (ObjectStat.Reads, recorded[ObjectStat.Reads] + (long)_reads),
             (ObjectStat.ReadKb, recorded[ObjectStat.ReadKb] + (long)_readKb),
-            (ObjectStat.Writes, recorded[ObjectStat.Writes] + (long)_writes),
+            (ObjectStat.Writes, TotalWrites),
             (ObjectStat.WriteKb, recorded[ObjectStat.WriteKb] + (long)_writeKb),
             (ObjectStat.ObjectsRecovered, (long)_recovered),
             (ObjectStat.BytesRecovered, Objects > 0 ? (long)(_recovered * Bytes / Objects) : 0)),

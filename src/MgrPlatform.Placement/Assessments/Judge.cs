@@ -91,13 +91,16 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     {
         var oldFull = FullRatios.Of(before.Map).Full;
         var osds = FindOsds(osd => movement.Receives(osd)
-            ? after.LevelOf(osd) >= _ratios.BackfillFull && !IsFilledOnlyByPendingData(osd)
+            ? after.LevelOf(osd) >= LimitOfReceiver(osd) && !IsFilledOnlyByPendingData(osd)
             : after.LevelOf(osd) >= _ratios.Full && before.LevelOf(osd) < oldFull);
         return osds is null
             ? FindFullNow(oldFull)
             : Reason.Unsafe("full", $"The data does not fit: {osds}, and backfill stops at {Percent(_ratios.BackfillFull)}.")
                 with { NeedsBackfill = FindFullNow(oldFull) is null };
     }
+
+    // Recovery from a PG's log ignores backfillfull.
+    private double LimitOfReceiver(int osd) => movement.IsBackfillTarget(osd) ? _ratios.BackfillFull : _ratios.Full;
 
     private bool IsFilledOnlyByPendingData(int osd) => PresentLevel(osd) + NegligibleUsage < _ratios.BackfillFull
         && before.LevelOf(osd) >= FullRatios.Of(before.Map).BackfillFull

@@ -9,6 +9,7 @@ namespace MgrPlatform.Placement.Assessments;
 internal sealed class Movement
 {
     private readonly Dictionary<int, long?> _received = [];
+    private readonly HashSet<int> _backfillTargets = [];
     private readonly HashSet<int> _recoveryPeers = [];
 
     /// <param name="estimatesHold">Whether to compute <see cref="BytesIfHeld"/>, which takes longer than the rest.</param>
@@ -20,6 +21,7 @@ internal sealed class Movement
             (ShardCount, Bytes, BytesIfHeld) = (finished.ShardCount, finished.Bytes, finished.Bytes);
             (PendingShards, CancelledShards, CancelledBytes) = (finished.PendingShards, finished.CancelledShards, finished.CancelledBytes);
             _received = new(finished._received);
+            _backfillTargets.UnionWith(finished._backfillTargets);
             _recoveryPeers.UnionWith(finished._recoveryPeers);
         }
 
@@ -50,7 +52,13 @@ internal sealed class Movement
                 var targets = FindTargets(copies, peering, newPgs.Upmapped, except: oldPgs.Upmapped);
                 var refilled = Array.FindAll(replaced, osd => newPgs.Upmapped.Contains(osd) && !targets.Contains(osd));
                 targets.AddRange(refilled);
-                if (!copies.IsClean && sizes[part] != 0)
+                if (!copies.HasWholeLog)
+                {
+                    _backfillTargets.UnionWith(FindTargets(copies, peering, newPgs.Upmapped, except: []));
+                    _backfillTargets.UnionWith(refilled);
+                }
+
+                if (!copies.IsClean && sizes[part] != 0 && !oldPgs.Up.SequenceEqual(newPgs.Up))
                 {
                     _recoveryPeers.UnionWith(FindOsdsThatJoinRecovery(copies, peering, oldPgs.Up, newPgs.Up));
                 }
@@ -97,6 +105,9 @@ internal sealed class Movement
 
     /// <returns>Null if the size of a PG is unknown.</returns>
     public long? BytesTo(int osd) => _received.GetValueOrDefault(osd, 0);
+
+    /// <summary>This includes backfill that was pending before the change.</summary>
+    public bool IsBackfillTarget(int osd) => _backfillTargets.Contains(osd);
 
     /// <summary>Whether the OSD belongs to a PG that moves by recovery from its log, and not by backfill.</summary>
     public bool TakesPartInRecovery(int osd) => _recoveryPeers.Contains(osd);

@@ -19,7 +19,7 @@ internal readonly struct PgCopies
     public PgCopies(PgInfo pg, in PgCounters counters, PeeringRule rule, OsdStates osds)
     {
         _acting = pg.Acting as int[] ?? [.. pg.Acting];
-        HasWholeLog = counters.LogStart.Version == 0 && counters.Version.Version > 0;
+        HasWholeLog = counters.LogStart.Version == 0 && counters.LogSize > 0;
         HasUnfound = counters.CountOf(ObjectStat.ObjectsUnfound) > 0;
         IsDegraded = pg.State.LacksCopies();
         ReportedEpoch = counters.ReportedEpoch;
@@ -40,6 +40,7 @@ internal readonly struct PgCopies
     public bool IsEmpty { get; }
 
     /// <summary>An empty OSD can then act at once, and gets the data by recovery instead of backfill.</summary>
+    /// <remarks>It is false for statistics that do not describe the log, such as those of a generated cluster.</remarks>
     public bool HasWholeLog { get; }
 
     public bool IsDegraded { get; }
