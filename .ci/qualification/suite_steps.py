@@ -17,7 +17,7 @@ BY_CLASS = {
     'plugins/diagnose/tests': ['ceph16', 'ceph20', 'jq', 'clang'],
 }
 NEEDS = {'plugin-sdk/python/tests': ['node', 'full', 'ceph18', 'ceph20']}
-USES = {'plugin-sdk/python/tests': Uses.NETWORK}
+USES = {'plugin-sdk/python/tests': Uses.NETWORK, 'plugin-sdk/javascript/test': Uses.NETWORK}
 # These suites do not start mgrp, so they do not wait for the packages.
 STANDALONE = ('.ci/tests', 'plugins/fsstatus/tests', 'plugins/webhook/test')
 BUILD_TYPESCRIPT = Step('build/typescript', ['plugin-sdk/javascript/vendor/build.sh'], 10, ['node'], is_resumable=False, uses=Uses.BUILD)
