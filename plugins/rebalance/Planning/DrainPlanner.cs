@@ -10,16 +10,18 @@ internal sealed class DrainPlanner(Layout layout, List<OsdGroup> groups, Cancell
         options = options with { DeviceClass = null, Excluded = options.Excluded.Union(osds).ToHashSet() };
         var layout = new Layout(model, options, (pg, osd) => osds.Contains(osd) && FindObstacle(pg) is null);
         var planner = new DrainPlanner(layout, OsdGroup.Of(layout, model.Pools.Values), cancellationToken);
-        var stuck = planner.PlaceAll(osds);
-        if (stuck.Exists(static pg => pg.Cause is StuckCause.NoSpace or StuckCause.TooManyPgs))
+        var stuck = planner.PlaceAll(osds, search: null);
+        if (stuck.Exists(LacksRoom))
         {
             // Leveling may have made space.
-            stuck = planner.PlaceAll(osds);
+            stuck = planner.PlaceAll(osds, new RoomSearch(layout));
         }
 
         stuck.AddRange(model.Pgs.Where(pg => pg.Mapped.Any(osds.Contains)).Select(FindObstacle).OfType<StuckPg>());
         return new DrainPlan(MoveOrder.MostUsefulFirst(layout), layout.Usage(), stuck);
     }
+
+    private static bool LacksRoom(StuckPg pg) => pg.Cause is StuckCause.NoSpace or StuckCause.TooManyPgs;
 
     private static StuckPg? FindObstacle(PlacementPg pg)
     {
@@ -32,7 +34,7 @@ internal sealed class DrainPlanner(Layout layout, List<OsdGroup> groups, Cancell
     }
 
     // Large shards go first, so that small ones can fill the gaps.
-    private List<StuckPg> PlaceAll(IReadOnlySet<int> osds)
+    private List<StuckPg> PlaceAll(IReadOnlySet<int> osds, RoomSearch? search)
     {
         var pgs = layout.Osds.Where(osd => osds.Contains(osd.Id))
             .SelectMany(static osd => osd.Shards)
@@ -43,7 +45,12 @@ internal sealed class DrainPlanner(Layout layout, List<OsdGroup> groups, Cancell
         foreach (var shards in pgs)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (new ShardPlacer(layout, shards.Key).PlaceWithCompanions([.. shards]) is { } failure)
+            if (new ShardPlacer(layout, shards.Key).PlaceWithCompanions([.. shards]) is not { } failure)
+            {
+                continue;
+            }
+
+            if (search is null || !LacksRoom(failure) || !search.TryPlace(shards))
             {
                 stuck.Add(failure);
             }

@@ -83,6 +83,7 @@ public sealed class SafetyTests
 
     [Theory]
     [MemberData(nameof(Seeds), 1)]
+    [InlineData(67060)] // The plan after a failover first gives the only slots for one PG to others.
     public async Task A_drain_near_the_PG_limit_is_refused_or_finishes(int seed)
     {
         await using var scenario = await Scenario.StartAsync(seed, fullest: 0.45);
