@@ -35,7 +35,8 @@ def loss_full(cluster: Cluster) -> Findings:
     if cluster.get("data_source")["sizes_estimated"]:
         raise Skip("the usage of each OSD is only estimated")
     cluster.require_statistics()
-    limit = cluster.get("osd_map")["backfillfull_ratio"]
+    # OSDs raise a backfillfull ratio that is below nearfull.
+    limit = max(cluster.get("osd_map")[name] for name in ("nearfull_ratio", "backfillfull_ratio"))
     overflows = [failure for failure in _failures(cluster) if failure["fullest"] is not None]
     for failure in sorted(overflows, key=lambda failure: -failure["fullest"]):
         severity = WARNING if failure["type"] in MARKED_OUT else INFO

@@ -58,7 +58,7 @@ internal sealed class FailureAnalysis
 
     public void AddOverflows(RecoveryTotals recovery)
     {
-        var limit = FullRatios.Of(Map).BackfillFull;
+        var limit = FullRatios.Effective(Map).BackfillFull;
         foreach (var (index, domain) in Domains.Index())
         {
             if (recovery.FindFullestTarget(index) is { } fullest && fullest.Level > limit)

@@ -16,7 +16,7 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     private const float FailsafeRatio = 0.97f;
     private const OsdMapFlags Pausing = OsdMapFlags.PauseReads | OsdMapFlags.PauseWrites | OsdMapFlags.Full;
 
-    private readonly FullRatios _ratios = FullRatios.Of(after.Map);
+    private readonly FullRatios _ratios = FullRatios.Effective(after.Map);
 
     /// <summary>The unsafe ones first.</summary>
     public List<Reason> FindReasons()
@@ -28,7 +28,7 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
         [
             FindDeletedData(), FindPause(), .. pgs.FindHarm(), full, FindQuota(), FindPgLimit(), .. ofStates,
             .. pgs.FindWarnings(), FindNewStops(), FindNewOverflows(), full is null ? FindBackfillFull() ?? FindNearFull() : null,
-            FindHighFullRatio(), FindMuchData(), FindUnusedClass(), FindUnknownSizes(), FindOldBuckets(),
+            FindHighFullRatio() ?? FindUnorderedRatios(), FindMuchData(), FindUnusedClass(), FindUnknownSizes(), FindOldBuckets(),
         ];
         return [.. reasons.OfType<Reason>()];
     }
@@ -89,21 +89,26 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
 
     private Reason? FindFull()
     {
-        var oldFull = FullRatios.Of(before.Map).Full;
+        var oldFull = FullRatios.Effective(before.Map).Full;
+        if (FindFullNow(oldFull) is { } immediate)
+        {
+            return immediate;
+        }
+
         var osds = FindOsds(osd => movement.Receives(osd)
             ? after.LevelOf(osd) >= LimitOfReceiver(osd) && !IsFilledOnlyByPendingData(osd)
             : after.LevelOf(osd) >= _ratios.Full && before.LevelOf(osd) < oldFull);
         return osds is null
-            ? FindFullNow(oldFull)
+            ? null
             : Reason.Unsafe("full", $"The data does not fit: {osds}, and backfill stops at {Percent(_ratios.BackfillFull)}.")
-                with { NeedsBackfill = FindFullNow(oldFull) is null };
+                with { NeedsBackfill = true };
     }
 
     // Recovery from a PG's log ignores backfillfull.
     private double LimitOfReceiver(int osd) => movement.IsBackfillTarget(osd) ? _ratios.BackfillFull : _ratios.Full;
 
     private bool IsFilledOnlyByPendingData(int osd) => PresentLevel(osd) + NegligibleUsage < _ratios.BackfillFull
-        && before.LevelOf(osd) >= FullRatios.Of(before.Map).BackfillFull
+        && before.LevelOf(osd) >= FullRatios.Effective(before.Map).BackfillFull
         && movement.BytesTo(osd) < NegligibleUsage * baseline.Usage.Find(osd)?.Size;
 
     private Reason? FindBackfillFull() => FindOsds(osd => movement.Receives(osd) && after.LevelOf(osd) >= _ratios.BackfillFull) is { } osds
@@ -135,13 +140,24 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
 
     private double? PresentLevel(int osd) => (double?)baseline.Usage.Find(osd)?.Used / baseline.Usage.Find(osd)?.Size;
 
-    private Reason? FindHighFullRatio() => after.Map.Daemons.FullRatio > Math.Max(FailsafeRatio, before.Map.Daemons.FullRatio)
+    private Reason? FindHighFullRatio() => _ratios.Full > Math.Max(FailsafeRatio, FullRatios.Effective(before.Map).Full)
         ? Reason.Warning("full_ratio", $"With a full ratio above {Percent(FailsafeRatio)}, an OSD can fill up and then fail to start.")
         : null;
 
+    private Reason? FindUnorderedRatios()
+    {
+        var configured = FullRatios.Of(after.Map);
+        return configured.IsAscending || configured == FullRatios.Of(before.Map)
+            ? null
+            : Reason.Warning(
+                "full_ratio",
+                "The ratios nearfull, backfillfull and full are out of order, which causes HEALTH_ERR. "
+                + $"The OSDs use {Percent(_ratios.NearFull)}, {Percent(_ratios.BackfillFull)} and {Percent(_ratios.Full)} instead.");
+    }
+
     private Reason? FindNearFull()
     {
-        var oldRatio = FullRatios.Of(before.Map).NearFull;
+        var oldRatio = FullRatios.Effective(before.Map).NearFull;
         var osds = FindOsds(osd => after.LevelOf(osd) >= _ratios.NearFull && !(before.LevelOf(osd) >= oldRatio));
         return osds is null ? null : Reason.Warning("nearfull", $"Usage passes nearfull ({Percent(_ratios.NearFull)}): {osds}.");
     }

@@ -120,7 +120,7 @@ internal sealed class PgForecast(ClusterUsage usage, Outlook now)
 
         var isDegraded = ShardsOf(running, pg.Rule).Length < pg.Rule.Size;
         var holding = OsdMapFlags.NoRecover | OsdMapFlags.NoBackfill | (isDegraded ? 0 : OsdMapFlags.NoRebalance);
-        return (Flags & holding) != 0 || targets.Exists(shard => now.LevelOf(shard.Osd) >= FullRatios.Of(now.Map).BackfillFull);
+        return (Flags & holding) != 0 || targets.Exists(shard => now.LevelOf(shard.Osd) >= FullRatios.Effective(now.Map).BackfillFull);
     }
 
     private readonly record struct Pg(PgInfo Info, PgCopies Copies, PgOutlook Outlook, PeeringRule Rule, int[] Up);

@@ -19,7 +19,6 @@ internal readonly struct PgCopies
     public PgCopies(PgInfo pg, in PgCounters counters, PeeringRule rule, OsdStates osds)
     {
         _acting = pg.Acting as int[] ?? [.. pg.Acting];
-        HasWholeLog = counters.LogStart.Version == 0 && counters.LogSize > 0;
         HasUnfound = counters.CountOf(ObjectStat.ObjectsUnfound) > 0;
         IsDegraded = pg.State.LacksCopies();
         ReportedEpoch = counters.ReportedEpoch;
@@ -30,6 +29,7 @@ internal readonly struct PgCopies
 
         // A primary that lacks the latest data can report an empty PG.
         IsEmpty = IsAllFound && counters.CountOf(ObjectStat.Objects) == 0 && counters.CountOf(ObjectStat.Bytes) == 0;
+        HasWholeLog = counters.LogStart.Version == 0 && (counters.LogSize > 0 || IsEmpty);
     }
 
     private PgCopies(int[] osds) => _acting = osds;

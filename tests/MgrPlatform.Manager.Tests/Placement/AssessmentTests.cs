@@ -53,6 +53,10 @@ public sealed class AssessmentTests
     [InlineData("osd blocklist add 192.0.2.1", "warning", "locks_out_clients")]
     [InlineData("auth rm client.web", "warning", "locks_out_clients")]
     [InlineData("osd set-full-ratio 1.0", "warning", "full_ratio")]
+    [InlineData("osd set-backfillfull-ratio 0.97", "warning", "full_ratio")]
+    [InlineData("osd set-backfillfull-ratio 0.92", "safe", "")]
+    [InlineData("osd set-full-ratio 0.001", "warning", "full_ratio")]
+    [InlineData("ceph osd set-backfillfull-ratio 0.001; ceph osd out 3", "warning", "full_ratio")]
     [InlineData("for i in $ids; do ceph osd out $i; done", "warning", "not_simulated")]
     public void A_script_gets_a_verdict_with_its_reason(string script, string verdict, string code)
     {

@@ -36,6 +36,19 @@ public sealed class RecordedVerdictTests
         Assert.True(outcome != "lost_data" || reasons.Exists(static reason => reason.Code is "data_lost" or "data_deleted"), text);
     }
 
+    // The OSDs are 8% full. Pool device_health_metrics was never written to, and the other pool's logs are trimmed.
+    [Theory]
+    [InlineData("osd pool set device_health_metrics size 3", "warning")]
+    [InlineData("osd out 1", "unsafe")]
+    public void Backfillfull_blocks_only_pgs_with_trimmed_logs(string command, string verdict)
+    {
+        var script = $"ceph osd set-nearfull-ratio 0.04; ceph osd set-backfillfull-ratio 0.05; ceph {command}";
+
+        var assessment = Assess(Load("16.2-unused-pool.snapshot"), script);
+
+        Assert.Equal(verdict, Reason.VerdictOf(assessment.Reasons));
+    }
+
     [Fact]
     public void No_stop_passes_that_ok_to_stop_refuses()
     {
