@@ -46,7 +46,8 @@ internal static class PackageSubcommands
         var source = size > PackageContents.MaxStoredBytes
             ? $"--url URL --sha256 {checksum}    (too large to be stored by the monitors)"
             : $"-i {package}";
-        return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n  ceph module install {source}";
+        return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n"
+            + $"Install it on an mgrp manager or sidecar:\n  ceph module install {source}";
     }
 
     public static Command Subcommand(Command command, Func<ParseResult, CancellationToken, Task<string>> run)

@@ -27,6 +27,11 @@ internal static class CephConfSearch
             }
         }
 
+        if (Directory.Exists(asked))
+        {
+            throw new ClientException(Errno.NotFound, $"configuration file not found: {asked} is a directory");
+        }
+
         // The command line alone may be sufficient, so a missing file is an error only if it was specified explicitly.
         return string.IsNullOrWhiteSpace(asked)
             ? CephConfFile.Empty

@@ -37,6 +37,7 @@ public sealed class ClusterChoiceTests : IDisposable
         PublishDevCluster();
 
         Assert.Equal("mgrp: ceph: configuration file not found: .mgrp/ceph.conf\n", await RunAsync("ceph status", ".mgrp/ceph.conf"));
+        Assert.Equal("mgrp: ceph: configuration file not found: / is a directory\n", await RunAsync("ceph status", "/"));
     }
 
     private void PublishDevCluster() => new ClusterFile(_dev.AdminSocket, Environment.ProcessId, "1", ".mgrp/ceph.conf").Write(_dev);
