@@ -128,13 +128,14 @@ def incidents(context: Context, unpack: Step) -> list[Step]:
 
 
 def transitions(context: Context, unpack: Step) -> list[Step]:
-    def step(name: str, count: int, needs: list[str], *arguments: str) -> Step:
+    def step(name: str, count: int, needs: list[str], *arguments: str, uses: Uses = Uses.LOOPBACK) -> Step:
         command = ['tests/thrasher/transitions', '--seed', str(context.seed), '--transitions', str(count), *arguments]
-        return Step(f'transitions/{name}', command, 60, ['ceph16', 'dotnet', 'node', *needs], [unpack])
+        return Step(f'transitions/{name}', command, 60, ['ceph16', 'dotnet', 'node', *needs], [unpack], uses=uses)
 
     return [
         step('dev', 500, []),
         step('sidecar', 200, [], '--host', 'sidecar'),
-        step('16', 50, [], '--release', '16'),
-        step('20', 50, ['ceph20'], '--release', '20'),
+        # These limit how long a subvolume command takes.
+        step('16', 50, [], '--release', '16', uses=Uses.MACHINE),
+        step('20', 50, ['ceph20'], '--release', '20', uses=Uses.MACHINE),
     ]
