@@ -37,8 +37,11 @@ public sealed class ClusterChoiceTests : IDisposable
         PublishDevCluster();
 
         Assert.Equal("mgrp: ceph: configuration file not found: .mgrp/ceph.conf\n", await RunAsync("ceph status", ".mgrp/ceph.conf"));
-        Assert.Equal("mgrp: ceph: configuration file not found: / is a directory\n", await RunAsync("ceph status", "/"));
     }
+
+    [Fact]
+    public async Task A_directory_is_not_a_configuration_file() =>
+        Assert.Equal("mgrp: ceph: configuration file not found: / is a directory\n", await RunAsync("ceph -c / status"));
 
     private void PublishDevCluster() => new ClusterFile(_dev.AdminSocket, Environment.ProcessId, "1", ".mgrp/ceph.conf").Write(_dev);
 
