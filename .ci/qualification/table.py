@@ -128,14 +128,14 @@ def incidents(context: Context, unpack: Step) -> list[Step]:
 
 
 def transitions(context: Context, unpack: Step) -> list[Step]:
-    def step(name: str, count: int, needs: list[str], *arguments: str, uses: Uses = Uses.LOOPBACK) -> Step:
+    """These run alone, because they limit the duration of commands and of processes that have the lowest CPU priority."""
+    def step(name: str, count: int, needs: list[str], *arguments: str) -> Step:
         command = ['tests/thrasher/transitions', '--seed', str(context.seed), '--transitions', str(count), *arguments]
-        return Step(f'transitions/{name}', command, 60, ['ceph16', 'dotnet', 'node', *needs], [unpack], uses=uses)
+        return Step(f'transitions/{name}', command, 60, ['ceph16', 'dotnet', 'node', *needs], [unpack], uses=Uses.MACHINE)
 
     return [
         step('dev', 500, []),
         step('sidecar', 200, [], '--host', 'sidecar'),
-        # These limit how long a subvolume command takes.
-        step('16', 50, [], '--release', '16', uses=Uses.MACHINE),
-        step('20', 50, ['ceph20'], '--release', '20', uses=Uses.MACHINE),
+        step('16', 50, [], '--release', '16'),
+        step('20', 50, ['ceph20'], '--release', '20'),
     ]
