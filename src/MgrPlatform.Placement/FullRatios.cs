@@ -10,7 +10,7 @@ internal readonly record struct FullRatios(double NearFull, double BackfillFull,
     public static FullRatios Of(OsdMap map) =>
         new(Or(map.Daemons.NearFullRatio, 0.85), Or(map.Daemons.BackfillFullRatio, 0.90), Or(map.Daemons.FullRatio, 0.95));
 
-    /// <summary>What the OSDs enforce: they raise a ratio that is lower than the one before it.</summary>
+    /// <summary>What the OSDs enforce: backfillfull is at least nearfull, and full is at least backfillfull.</summary>
     public static FullRatios Effective(OsdMap map)
     {
         var configured = Of(map);
