@@ -79,7 +79,7 @@ public static partial class ManifestReader
             RefuseUnknown(
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
-                    "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits", "pages", "compatibility"]);
+                    "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits", "pages", "compatibility", "level"]);
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {
@@ -124,6 +124,7 @@ public static partial class ManifestReader
                 IsShared = isolation == "shared",
                 ServesStandby = standby == "serve",
                 Engine = engine,
+                Level = ModuleLevel.Read(root, _problems),
                 Requires = root.TryGetProperty("requires", out var requires)
                     ? new RequirementsReader(_problems).Read(requires)
                     : PluginRequirements.None,

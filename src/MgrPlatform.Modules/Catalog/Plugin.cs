@@ -23,6 +23,8 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
 
     public PluginCapabilities Capabilities => Manifest?.Capabilities ?? PluginCapabilities.Unrestricted;
 
+    public ModuleLevel Level { get => field ?? ModuleLevel.Of(Manifest); init; }
+
     public PluginOrigin Origin { get; init; }
 
     /// <summary>It also runs on a standby manager.</summary>

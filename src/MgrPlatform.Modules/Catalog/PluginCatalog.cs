@@ -126,6 +126,8 @@ public static class PluginCatalog
             return new Plugin(name, folder, null, $"{file}: name: '{manifest.Name}' must {rule}", stamp);
         }
 
-        return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby };
+        var assembly = manifest.Language == PluginLanguage.DotNet ? Path.Combine(folder, manifest.Assembly) : null;
+        var level = ModuleLevel.Of(manifest, assembly);
+        return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby, Level = level };
     }
 }

@@ -32,6 +32,12 @@ public sealed record PluginManifest(
 
     public ScriptEngine Engine { get; init; }
 
+    /// <summary>Null if the manifest names none. <see cref="Plugin.Level"/> is the level that applies.</summary>
+    public string? Level { get; init; }
+
+    /// <summary>The file name of a .NET module's assembly.</summary>
+    public string Assembly => Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal) ? entry : $"{Name}.dll";
+
     public PluginRequirements Requires { get; init; } = PluginRequirements.None;
 
     /// <summary>Null when the manifest has none: the module is unconfined, unless the operator imposes a sandbox.</summary>

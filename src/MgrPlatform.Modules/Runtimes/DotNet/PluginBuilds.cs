@@ -40,8 +40,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
 
     public void Dispose() => _oneBuild.Dispose();
 
-    public static string AssemblyOf(Plugin plugin) =>
-        plugin.Manifest?.Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal) ? entry : $"{plugin.Name}.dll";
+    public static string AssemblyOf(Plugin plugin) => plugin.Manifest?.Assembly ?? $"{plugin.Name}.dll";
 
     private static string Locate(Plugin plugin, string folder)
     {

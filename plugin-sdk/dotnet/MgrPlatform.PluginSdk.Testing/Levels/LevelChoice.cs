@@ -1,0 +1,65 @@
+using System.Text.RegularExpressions;
+
+namespace MgrPlatform.PluginSdk.Testing.Levels;
+
+/// <summary>Decides which level a module has. The host compiles this directory too, so that a test gets the manager's rules.</summary>
+/// <param name="IsAssumed">Nothing proves it, so the module may have been written for another level.</param>
+internal sealed partial record LevelChoice(string Name, string Reason, bool IsAssumed = false)
+{
+    public const string Field = "level";
+
+    // The levels that were released before the field existed. A module without the field never gets a later one.
+    public const string First = "0.6";
+    public const string LastWithoutField = "0.7";
+
+    /// <param name="declared">The manifest's level, which is one of the table.</param>
+    /// <param name="required">The manifest's <c>requires.mgrp</c>.</param>
+    /// <param name="assembly">The path of a .NET module's assembly.</param>
+    public static LevelChoice Of(string? declared, string? required, string? assembly)
+    {
+        if (declared is not null)
+        {
+            return new(declared, "set in plugin.json");
+        }
+
+        var last = Version.Parse(LastWithoutField);
+        var facts = assembly is null ? null : AssemblyFacts.Read(assembly);
+
+        // A later SDK proves nothing, because it also builds old source code.
+        if (facts?.Sdk is { } sdk && sdk <= last)
+        {
+            return new(sdk == last ? LastWithoutField : First, $"built with SDK {sdk}");
+        }
+
+        if (LowerBound().Matches(required ?? "").Any(ExcludesFirst))
+        {
+            return new(LastWithoutField, $"requires mgrp {required}");
+        }
+
+        return facts switch
+        {
+            { UsesInjection: true } => new(LastWithoutField, "uses dependency injection"),
+            { LeavesAttributesToSdk: true } => new(LastWithoutField, "has attributes that it does not apply itself", IsAssumed: true),
+            _ => new(First, "the default", IsAssumed: true),
+        };
+    }
+
+    /// <summary>The names of the rules of a level and of all lower ones.</summary>
+    public static IEnumerable<string> RulesOf(string level) => LevelTable.Rules
+        .Where(rule => Array.IndexOf(LevelTable.Levels, rule.Level) <= Array.IndexOf(LevelTable.Levels, level))
+        .Select(static rule => rule.Name);
+
+    /// <param name="level">Null if the field is not a string.</param>
+    public static string? FindProblem(string? level) => LevelTable.Levels.Contains(level)
+        ? null
+        : $"{Field}: must be one of the strings \"{string.Join("\", \"", LevelTable.Levels)}\"; a later level needs a newer mgrp";
+
+    private static bool ExcludesFirst(Match bound)
+    {
+        var version = Version.Parse(bound.Groups["version"].Value);
+        return version >= Version.Parse(bound.Groups["sign"].Value == ">" ? First : LastWithoutField);
+    }
+
+    [GeneratedRegex(@"(^|[0-9][ ,]+) *(?<sign>>=|>|==|=|) *(?=(?<version>[0-9]{1,9}\.[0-9]{1,9}))", RegexOptions.ExplicitCapture)]
+    private static partial Regex LowerBound();
+}
