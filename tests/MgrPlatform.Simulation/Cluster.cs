@@ -40,7 +40,7 @@ public sealed class Cluster
             Network.MaxDelay = TimeSpan.FromMilliseconds(_random.Pick([20, 60]));
         }
 
-        var size = _random.Pick([3, 3, 3, 3, 3, 3, 5, 5, 1, 2, 4]);
+        var size = options.Layout?.Size ?? _random.Pick([3, 3, 3, 3, 3, 3, 5, 5, 1, 2, 4]);
         for (var index = 0; index < size; index++)
         {
             AddProcess();
@@ -50,7 +50,7 @@ public sealed class Cluster
         SeedMap = options.VariesStrategy
             ? VirtualCodec.Map(
                 0, members, _random.Chance(0.7), [.. _members.Select(static one => one.Name).Where(_ => _random.Chance(0.3))])
-            : VirtualCodec.Map(0, members);
+            : VirtualCodec.Map(0, members, options.Layout?.PrefersConnected ?? false, options.Layout?.DisallowedLeaders ?? []);
         for (var index = 0; index < options.Clients; index++)
         {
             Clients.Add(new Client(index + 1, this, _random.Fork()));

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using MgrPlatform.Consensus;
 using MgrPlatform.Simulation.Bugs;
+using MgrPlatform.Simulation.LastingFaults;
 
 namespace MgrPlatform.Simulation;
 
@@ -16,6 +17,8 @@ public static class Program
         --bug NAME|all        plants a bug, and tells how many seeds it took to find it
         --strategies          with other election strategies than the classic one
         --slow                on slow disks and links
+        --cuts                checks progress during cut links; each seed takes the next pattern (by default all)
+        --unstable            checks progress during a flapping link, a restart loop or a full disk
         --stop                at the first seed that is broken
         --trace               tells all that happens
         """;
@@ -40,6 +43,18 @@ public static class Program
         if (arguments.Contains("--trace"))
         {
             options = options with { Trace = Console.WriteLine };
+        }
+
+        if (arguments.Contains("--cuts"))
+        {
+            var patterns = Scenario.EnumerateCuts();
+            var count = Number(arguments, "--seeds", patterns.Count);
+            return CheckProgress(first, count, options, seed => patterns[(int)(seed % (ulong)patterns.Count)]);
+        }
+
+        if (arguments.Contains("--unstable"))
+        {
+            return CheckProgress(first, seeds, options, Scenario.DrawUnstable);
         }
 
         return Word(arguments, "--bug") switch
@@ -110,6 +125,22 @@ public static class Program
             + $"{failpoints.Count} of {Enum.GetValues<Failpoint>().Length - 1} failpoints"));
         Console.WriteLine(string.Join(", ", kinds.Select(static kind => $"{kind.Key} {kind.Value}")));
         return broken.Count + quiet.Count == 0 ? 0 : 1;
+    }
+
+    private static int CheckProgress(ulong first, int seeds, SimulationOptions options, Func<ulong, Scenario> choose)
+    {
+        var broken = 0;
+        for (var seed = first; seed < first + (ulong)seeds; seed++)
+        {
+            if (ProgressCheck.Run(choose(seed), seed, options) is { } violation)
+            {
+                broken++;
+                Console.WriteLine(violation);
+            }
+        }
+
+        Console.WriteLine($"{seeds} seeds from {first}: {broken} broken");
+        return broken == 0 ? 0 : 1;
     }
 
     private static int FindBugs(IEnumerable<string> names, ulong first, int seeds, SimulationOptions options)

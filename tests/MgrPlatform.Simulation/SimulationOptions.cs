@@ -1,4 +1,5 @@
 using MgrPlatform.Simulation.Bugs;
+using MgrPlatform.Simulation.LastingFaults;
 
 namespace MgrPlatform.Simulation;
 
@@ -19,6 +20,9 @@ public sealed record SimulationOptions
 
     /// <summary>Whether the seed also chooses an election strategy, and members that should not lead.</summary>
     public bool VariesStrategy { get; init; }
+
+    /// <summary>The cluster's size and election strategy. By default the seed chooses them.</summary>
+    public ClusterLayout? Layout { get; init; }
 
     /// <summary>Whether the seed also chooses slow disks and links, which are never repaired.</summary>
     public bool IsSlow { get; init; }

@@ -48,7 +48,7 @@ public static class Liveness
         }
     }
 
-    private static string Describe(Cluster cluster) => string.Join(", ", cluster.Members.Select(member =>
+    internal static string Describe(Cluster cluster) => string.Join(", ", cluster.Members.Select(member =>
         member.Member is { View: var view }
             ? $"{member.Name} {view.Role} e{view.Epoch} v{view.FirstCommitted}..{view.LastCommitted}"
                 + $" map {view.Map.Epoch}({view.Map.Members.Count})"
