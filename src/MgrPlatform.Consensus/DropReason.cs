@@ -21,4 +21,7 @@ public enum DropReason
 
     /// <summary>The message is inconsistent or cannot be decoded.</summary>
     Malformed,
+
+    /// <summary>The sender asked for an election, but it cannot hear this member, or may not interrupt the quorum yet.</summary>
+    NotAdmitted,
 }

@@ -28,6 +28,8 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
 
     public PeerTracker Peers { get; } = new(options);
 
+    public LinkTable Links => field ??= new LinkTable(this);
+
     public RoundTimeouts Rounds { get; } = new();
 
     /// <summary>The number of the last write that is known to be on disk.</summary>
@@ -36,6 +38,8 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     public QuorumMap Map { get; set; } = new(0, [], []);
 
     public int Rank { get; set; } = QuorumMap.NoRank;
+
+    public IEnumerable<int> OtherRanks => Enumerable.Range(0, Map.Members.Count).Where(rank => rank != Rank);
 
     public TimeSpan Now { get; private set; }
 
@@ -59,6 +63,9 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         var rank = Map.RankOf(address);
         return rank == QuorumMap.NoRank ? address : $"mon.{Map.Members[rank].Name}";
     }
+
+    public void RemoveFormerMembers<T>(Dictionary<string, T> byAddress) =>
+        PeerTracker.KeepOnly(byAddress, Map.Members.Select(static member => member.Address).ToHashSet());
 
     public void Send(int rank, QuorumMessage message) => SendTo(Map.Members[rank].Address, message);
 

@@ -57,7 +57,7 @@ public sealed class QuorumMachine
         _provider = new SyncProvider(_context, _log);
         _elections = new ElectionRoutes(_context, _elector, _membership, _prober, _holders, this);
         var witness = new Witness(_context, _log, _membership);
-        _probes = new ProbeRoutes(_context, _log, _membership, witness, _prober, _requester, this);
+        _probes = new ProbeRoutes(_context, _log, _membership, witness, _prober, _requester, _elections, this);
         _syncs = new SyncRoutes(_context, _membership, witness, _requester, _provider, this);
         _watch = new PeerWatch(_context, _requester, _elections, _promise, this);
     }
@@ -97,6 +97,9 @@ public sealed class QuorumMachine
     /// <summary>The other members that are currently unreachable.</summary>
     public IEnumerable<QuorumMember> Silent => _context.Map.Members.Where(
         member => member.Address != _context.Identity.Address && !_context.Peers.IsReachable(member.Address, _context.Now));
+
+    /// <summary>The names of running members that have been unable to talk to each other for some seconds.</summary>
+    public IEnumerable<(string One, string Other)> BrokenLinks => _watch.BrokenLinks.Lasting;
 
     /// <summary>How long this member's recent syncs took. Zero on a healthy disk, also after a single slow sync.</summary>
     public TimeSpan DiskLatency => _context.Peers.Disk.Value;
@@ -199,12 +202,7 @@ public sealed class QuorumMachine
     internal void BecomeLeader()
     {
         EnterQuorum(QuorumRole.Leader, _context.Rank);
-        var members = _elector.Metadata.Values;
-        _traits = new MemberTraits(
-            members.Aggregate(ulong.MaxValue, static (common, member) => common & member.Features),
-            members.Aggregate(ulong.MaxValue, static (common, member) => common & member.MonFeatures),
-            members.Min(static member => member.Release),
-            _context.Identity.Traits.Metadata);
+        _traits = _elector.CommonTraits;
         _leaderCommands = _context.Identity.Commands;
         var victory = _elector.Message(ElectionOperation.Victory) with { Quorum = Quorum, Traits = _traits, Commands = _leaderCommands };
         foreach (var peon in Quorum.Where(rank => rank != _context.Rank))
@@ -249,8 +247,7 @@ public sealed class QuorumMachine
         _requester.Start(provider, isFull, known);
     }
 
-    /// <summary>Builds the probe reply that is sent to a member with an older monmap.</summary>
-    internal ProbeMessage Describe() => _probes.Message(ProbeOperation.Reply);
+    internal void SendProbe(string address, ProbeOperation operation) => _context.SendTo(address, _probes.Message(operation));
 
     internal void Announce(string reason = "") =>
         _context.Emit(new QuorumEffect.RoleChanged(
@@ -306,7 +303,7 @@ public sealed class QuorumMachine
     private void OnReceived(string from, QuorumMessage message)
     {
         var rank = _context.Map.RankOf(from);
-        var becameReachable = rank != QuorumMap.NoRank && rank != _context.Rank && _context.Peers.MarkSeen(from, _context.Now);
+        var becameReachable = rank != QuorumMap.NoRank && rank != _context.Rank && _watch.OnHeard(from);
         switch (message)
         {
             case ProbeMessage probe:
@@ -331,13 +328,13 @@ public sealed class QuorumMachine
 
         if (becameReachable && Role == QuorumRole.Probing)
         {
-            _context.SendTo(from, _probes.Message(ProbeOperation.Probe));
+            SendProbe(from, ProbeOperation.Probe);
         }
     }
 
     private void OnPaxos(int from, PaxosMessage message)
     {
-        if (message.Epoch > Epoch && from != QuorumMap.NoRank && IsInQuorum)
+        if (message.Epoch > Epoch && Quorum.Contains(from))
         {
             _context.RequestTransition(Transition.Bootstrap, "Paxos is in a later epoch");
         }
@@ -453,7 +450,7 @@ public sealed class QuorumMachine
 
         if (_ownRank is { } before && before != _context.Rank)
         {
-            _elector.ClearEarlyProposals();
+            _elector.Saved.Clear();
             _context.Emit(new QuorumEffect.DropConnections());
         }
 
@@ -478,8 +475,7 @@ public sealed class QuorumMachine
         Role = role;
         Leader = leader;
         _promise.EnterQuorum(_holders.MayExistOutside(Epoch, Quorum));
-        _prober.ResetBackoff();
-        _elector.ClearEarlyProposals();
+        _elections.OnQuorumFormed();
     }
 
     private void LeaveRole()

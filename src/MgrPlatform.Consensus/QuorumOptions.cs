@@ -109,6 +109,9 @@ public sealed record QuorumOptions
     /// <summary>Tests only: whether to emit <see cref="QuorumEffect.Passed"/> at each <see cref="Failpoint"/>.</summary>
     public bool EmitFailpoints { get; init; }
 
+    /// <summary>How long an unreliable link must work before a working quorum holds an election because of it.</summary>
+    internal TimeSpan Probation => ElectionTimeout * 4;
+
     internal TimeSpan LeaseRenewInterval => Lease * LeaseRenewIntervalFactor;
 
     internal TimeSpan LeaseAckTimeout => Lease * LeaseAckTimeoutFactor;

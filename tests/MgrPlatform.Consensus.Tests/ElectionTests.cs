@@ -42,7 +42,8 @@ public sealed class ElectionTests
         var rig = QuorumRig.WithQuorum(3);
         rig.Kill(rig["b"]);
         rig.Settle();
-        rig.Cuts.Add(("a", "b"));
+        var ignored = new JoinMessage(QuorumRig.Fsid, "a", rig["a"].Address);
+        rig.Alter = (sender, message) => sender.Name == "a" && message is ElectionMessage ? ignored : message;
         rig["b"].Start();
         foreach (var node in rig.Nodes)
         {
@@ -52,7 +53,7 @@ public sealed class ElectionTests
         rig.Settle();
         Assert.Equal(QuorumRole.Electing, rig["a"].Machine.Role);
 
-        rig.Cuts.Clear();
+        rig.Alter = static (_, message) => message;
         rig.Advance(rig.Options.PingInterval * 3);
 
         Assert.Equal([0, 1, 2], rig["b"].Machine.Quorum);

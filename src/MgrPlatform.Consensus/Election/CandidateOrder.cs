@@ -3,6 +3,7 @@ namespace MgrPlatform.Consensus.Election;
 /// <summary>
 /// Orders the candidates of an election: allowed leaders first, then those that reach more members, then the lowest rank. A
 /// member's reachability is fixed for an epoch and is sent with its proposal, so any two candidates agree on which is better.
+/// A member that has links only to a minority cannot win, and comes last.
 /// Safety does not depend on this order; it follows from each member voting once per epoch.
 /// </summary>
 internal sealed class CandidateOrder(MachineContext context)
@@ -12,12 +13,10 @@ internal sealed class CandidateOrder(MachineContext context)
 
     public IReadOnlyList<int> Silent { get; private set; } = [];
 
-    private IEnumerable<int> Others => Enumerable.Range(0, context.Map.Members.Count).Where(rank => rank != context.Rank);
-
     public void Begin(uint epoch)
     {
         _epoch = epoch;
-        Silent = context.Map.PrefersConnected ? [.. Others.Where(rank => !IsReachable(rank))] : [];
+        Silent = context.Map.PrefersConnected ? [.. context.OtherRanks.Where(rank => !context.Links.IsLinked(rank))] : [];
         Note(context.Rank, epoch, Silent.Count);
     }
 
@@ -27,15 +26,20 @@ internal sealed class CandidateOrder(MachineContext context)
 
     public bool IsBefore(int rank, int other) => SortKey(rank).CompareTo(SortKey(other)) < 0;
 
-    public bool HasBetterCandidate(int candidate) => Others.Any(rank => IsReachable(rank) && IsBefore(rank, candidate));
+    public bool HasBetterCandidate(int candidate) =>
+        context.OtherRanks.Any(rank => context.Links.IsLinked(rank) && IsBefore(rank, candidate));
 
-    private bool IsReachable(int rank) => context.Peers.IsReachable(context.Map.Members[rank].Address, context.Now);
+    public bool IsDisallowed(int rank) =>
+        context.Map.Members.ElementAtOrDefault(rank) is not { } member || context.Map.DisallowedLeaders.Contains(member.Name);
 
     /// <summary>
-    /// Returns the sort key of a candidate. A member that has not proposed in this epoch is assumed to reach all others.
+    /// Returns the sort key of a candidate. A member that has not proposed in this epoch is judged by its last link report.
     /// </summary>
-    private (bool IsDisallowed, int Silent, int Rank) SortKey(int rank) => (
-        context.Map.Members.ElementAtOrDefault(rank) is not { } member || context.Map.DisallowedLeaders.Contains(member.Name),
-        _reported.TryGetValue(rank, out var report) && report.Epoch == _epoch ? report.Silent : 0,
+    private (bool IsInMinority, bool IsDisallowed, int Silent, int Rank) SortKey(int rank) => (
+        context.Links.IsInMinority(rank),
+        IsDisallowed(rank),
+        _reported.TryGetValue(rank, out var report) && report.Epoch == _epoch ? report.Silent : ExpectedSilent(rank),
         rank);
+
+    private int ExpectedSilent(int rank) => context.Map.PrefersConnected ? context.Links.ReportOf(rank)?.Unlinked.Count ?? 0 : 0;
 }

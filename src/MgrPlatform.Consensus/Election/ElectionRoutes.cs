@@ -17,6 +17,9 @@ internal sealed class ElectionRoutes(
     LeaseHolders holders,
     QuorumMachine machine)
 {
+    private readonly Admission _admission = new(context);
+    private readonly Succession _succession = new(context, elector.Order);
+
     public void Start()
     {
         elector.Start();
@@ -34,6 +37,30 @@ internal sealed class ElectionRoutes(
         foreach (var member in machine.Quorum.Where(rank => rank != context.Rank))
         {
             context.Send(member, message);
+        }
+    }
+
+    public void OnQuorumFormed()
+    {
+        elector.Saved.Clear();
+        _admission.OnQuorumFormed(machine.Quorum);
+        _succession.OnQuorumFormed(machine.Role == QuorumRole.Leader);
+    }
+
+    /// <summary>Whether this member leads a quorum that the outsider with this rank may not join yet.</summary>
+    public bool KeepsOut(int rank) => machine.Role == QuorumRole.Leader && rank != QuorumMap.NoRank && !_admission.MayJoin(rank);
+
+    /// <summary>
+    /// Whether this probing member should vote for the candidate without having found a majority itself. The candidate may be the only
+    /// member that it can reach. A member with an empty store must hear from a majority, to be sure that the cluster is new.
+    /// </summary>
+    public bool IsAskedToVoteBy(int rank) => membership.IsTrusted && elector.Saved.HasFrom(rank) && !context.Links.IsInMinority(rank);
+
+    public void YieldToBetterLeader()
+    {
+        if (machine.Role == QuorumRole.Leader && _succession.TakeSuccessor(machine.Quorum) is { } rank)
+        {
+            context.RequestTransition(Transition.Elect, $"mon.{context.Map.Members[rank].Name} is now a better leader");
         }
     }
 
@@ -72,6 +99,23 @@ internal sealed class ElectionRoutes(
         WinIf(elector.TryWin());
     }
 
+    public void OnLinkReport(int rank)
+    {
+        if (machine.Role != QuorumRole.Electing)
+        {
+            return;
+        }
+
+        if (elector.HasVotedFor(rank) && (context.Links.IsInMinority(rank) || !context.Links.IsLinked(rank)))
+        {
+            context.RequestTransition(Transition.Bootstrap, "the candidate has lost links that it needs");
+            return;
+        }
+
+        elector.Reconsider();
+        WinIf(elector.TryWin());
+    }
+
     public void OnElection(string address, int from, ElectionMessage message)
     {
         if (message.Fsid != context.Identity.Fsid)
@@ -95,7 +139,7 @@ internal sealed class ElectionRoutes(
 
         if (message.Map is { } older && older.Epoch < context.Map.Epoch)
         {
-            context.SendTo(address, machine.Describe());
+            machine.SendProbe(address, ProbeOperation.Reply); // The reply carries the newer monmap.
             return;
         }
 
@@ -135,10 +179,21 @@ internal sealed class ElectionRoutes(
             return;
         }
 
+        if (!context.Links.IsLinked(from))
+        {
+            context.Drop(DropReason.NotAdmitted); // The candidate would never receive a vote.
+            return;
+        }
+
         elector.Order.Note(from, propose.Epoch, propose.Silent.Count);
         if (machine.Role == QuorumRole.Probing)
         {
-            elector.SaveEarlyProposal(from, propose.Epoch);
+            elector.Saved.Save(from, propose.Epoch);
+            if (IsAskedToVoteBy(from))
+            {
+                machine.SendProbe(address, ProbeOperation.Probe); // The reply shows whether this member must sync before it votes.
+            }
+
             return;
         }
 
@@ -156,9 +211,16 @@ internal sealed class ElectionRoutes(
             return;
         }
 
+        if (machine.IsInQuorum && !machine.Quorum.Contains(from))
+        {
+            OnOutsiderProposal(from, propose.Epoch);
+            return;
+        }
+
         if (propose.Epoch < elector.Epoch)
         {
-            OnLateProposal(from);
+            context.Drop(DropReason.WrongEpoch);
+            elector.ResendProposal(from);
             return;
         }
 
@@ -167,22 +229,28 @@ internal sealed class ElectionRoutes(
             machine.BecomeElecting();
             elector.MoveTo(propose.Epoch);
             machine.Announce($"{context.NameOf(address)} has called an election");
+            elector.Saved.Take(propose.Epoch).ForEach(elector.OnProposed);
         }
 
         elector.OnProposed(from);
         WinIf(elector.TryWin());
     }
 
-    private void OnLateProposal(int from)
+    /// <summary>
+    /// Only the leader gives up a working quorum for an outsider. If peons did, an outsider that cannot reach the leader would cause
+    /// one election after another without ever joining.
+    /// </summary>
+    private void OnOutsiderProposal(int from, uint epoch)
     {
-        if (machine.IsInQuorum && !machine.Quorum.Contains(from))
+        if (machine.Role == QuorumRole.Peon)
         {
-            context.RequestTransition(Transition.Elect, $"mon.{context.Map.Members[from].Name} wants to join");
+            elector.Saved.Save(from, epoch); // The leader's call for this election may still be on its way.
         }
-        else
+        else if (_admission.TryAdmit(from))
         {
-            context.Drop(DropReason.WrongEpoch);
-            elector.ResendProposal(from);
+            // The peons follow only a proposal of their leader, so it starts its own election instead of voting in the outsider's.
+            elector.Supersede(epoch);
+            context.RequestTransition(Transition.Elect, $"mon.{context.Map.Members[from].Name} wants to join");
         }
     }
 
@@ -192,7 +260,10 @@ internal sealed class ElectionRoutes(
         {
             context.Rounds.BackOff(QuorumTimer.Settle);
             context.Rounds.BackOff(QuorumTimer.Election);
-            context.RequestTransition(Transition.Elect, $"the vote of mon.{context.Map.Members[from].Name} came late");
+            if (_admission.TryAdmit(from))
+            {
+                context.RequestTransition(Transition.Elect, $"the vote of mon.{context.Map.Members[from].Name} came late");
+            }
         }
         else if (machine.Role != QuorumRole.Electing || ack.Epoch != elector.Epoch)
         {

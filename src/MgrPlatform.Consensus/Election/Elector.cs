@@ -18,12 +18,14 @@ internal sealed class Elector(MachineContext context)
     private const int CandidateSettleSteps = RoundTimeouts.MaxSteps - 1;
 
     private readonly SortedDictionary<int, MemberTraits> _acks = []; // Empty unless this member is a candidate.
-    private readonly SortedDictionary<int, uint> _earlyProposals = [];        // By rank, the epochs proposed while this member was probing.
+    private uint _lowestNextEpoch;
     private int? _vote;
     private int? _deferredVote;
     private bool _isVoteStored;
 
     public CandidateOrder Order { get; } = new(context);
+
+    public SavedProposals Saved { get; } = new(context);
 
     public uint Epoch { get; private set; }
 
@@ -32,6 +34,13 @@ internal sealed class Elector(MachineContext context)
 
     /// <summary>The traits that each quorum member reported, by rank. Empty unless this member is the leader.</summary>
     public IReadOnlyDictionary<int, MemberTraits> Metadata { get; private set; } = new Dictionary<int, MemberTraits>();
+
+    /// <summary>The features and the release that the whole quorum has, with this leader's metadata.</summary>
+    public MemberTraits CommonTraits => new(
+        Metadata.Values.Aggregate(ulong.MaxValue, static (common, member) => common & member.Features),
+        Metadata.Values.Aggregate(ulong.MaxValue, static (common, member) => common & member.MonFeatures),
+        Metadata.Values.Min(static member => member.Release),
+        context.Identity.Traits.Metadata);
 
     private bool IsElecting => Epoch % 2 == 1;
 
@@ -50,26 +59,16 @@ internal sealed class Elector(MachineContext context)
         Metadata = new Dictionary<int, MemberTraits>();
     }
 
-    /// <summary>Saves a proposal that arrived during probing. Ceph drops it, and both members then wait for a timeout.</summary>
-    public void SaveEarlyProposal(int from, uint epoch)
-    {
-        if (epoch % 2 == 1)
-        {
-            _earlyProposals[from] = epoch;
-        }
-    }
-
-    public void ClearEarlyProposals() => _earlyProposals.Clear();
+    /// <summary>Makes the next election that this member starts supersede the one with this odd epoch.</summary>
+    public void Supersede(uint epoch) => _lowestNextEpoch = epoch + 2;
 
     /// <summary>Starts a new election, or joins one that started while this member was probing.</summary>
     public void Start()
     {
         Reset();
         var next = IsElecting ? Epoch + 2 : Epoch + 1;
-        var early = _earlyProposals.Count > 0 ? _earlyProposals.Values.Max() : 0;
-        Epoch = Math.Max(next, early);
-        var proposers = _earlyProposals.Where(pair => pair.Value == Epoch).Select(static pair => pair.Key).ToList();
-        _earlyProposals.Clear();
+        Epoch = Math.Max(next, Math.Max(_lowestNextEpoch, Saved.HighestEpoch));
+        var proposers = Saved.Take(Epoch).Where(rank => !context.Links.IsInMinority(rank));
         Order.Begin(Epoch);
         var best = Order.Best([context.Rank, .. proposers]);
         if (best == context.Rank)
@@ -199,7 +198,7 @@ internal sealed class Elector(MachineContext context)
 
         for (var rank = 0; rank < context.Map.Members.Count; rank++)
         {
-            if (!_acks.ContainsKey(rank) && context.Peers.IsReachable(context.Map.Members[rank].Address, context.Now))
+            if (!_acks.ContainsKey(rank) && context.Links.IsLinked(rank))
             {
                 return false;
             }
@@ -283,7 +282,8 @@ internal sealed class Elector(MachineContext context)
     /// </summary>
     private void Consider(int from)
     {
-        if (_vote is { } vote && vote != context.Rank)
+        // A vote for a candidate that cannot win might be the one that another candidate lacks.
+        if ((_vote is { } vote && vote != context.Rank) || context.Links.IsInMinority(from))
         {
             return;
         }

@@ -17,4 +17,7 @@ public enum PingKind
 
     /// <summary>The length of a stall that delays the sender's replies now, such as the age of a running disk sync.</summary>
     Stalled = 5,
+
+    /// <summary>The stamp is unused. The ping only announces a change of <see cref="PingMessage.Links"/>.</summary>
+    LinksChanged = 6,
 }

@@ -63,7 +63,10 @@ internal sealed class PeerTracker(QuorumOptions options)
     public void MarkLost(string address) => _lastSeen.Remove(address);
 
     public bool IsReachable(string address, TimeSpan now) =>
-        _lastSeen.TryGetValue(address, out var seen) && now - seen <= (options.PingGrace * TimeoutFactor) + RoundTrip(address);
+        _lastSeen.TryGetValue(address, out var seen) && now - seen <= Grace(address);
+
+    /// <summary>How long a working link to the peer may be silent.</summary>
+    public TimeSpan Grace(string address) => (options.PingGrace * TimeoutFactor) + RoundTrip(address);
 
     /// <summary>Whether nothing has been sent to the peer for most of a ping interval.</summary>
     public bool NeedsPing(string address, TimeSpan now) =>
@@ -99,7 +102,7 @@ internal sealed class PeerTracker(QuorumOptions options)
         KeepOnly(_sampled, addresses);
     }
 
-    private static void KeepOnly<T>(Dictionary<string, T> byAddress, IReadOnlySet<string> addresses)
+    public static void KeepOnly<T>(Dictionary<string, T> byAddress, IReadOnlySet<string> addresses)
     {
         foreach (var address in byAddress.Keys.Where(address => !addresses.Contains(address)).ToList())
         {

@@ -21,12 +21,32 @@ internal sealed class PeerWatch(
     private TimeSpan _stableAt;
     private uint _epoch;
 
+    public BrokenLinks BrokenLinks { get; } = new(context);
+
+    /// <summary>Records any message from another member. Returns true if that member was unreachable until now.</summary>
+    public bool OnHeard(string address)
+    {
+        var isNew = context.Peers.MarkSeen(address, context.Now);
+        if (isNew)
+        {
+            context.Links.OnReachable(address);
+        }
+
+        return isNew;
+    }
+
     public void OnPing(string address, PingMessage ping)
     {
+        if (ping.Links is { } report)
+        {
+            context.Links.OnReport(address, report);
+            elections.OnLinkReport(context.Map.RankOf(address));
+        }
+
         switch (ping.Kind)
         {
             case PingKind.EchoRequest:
-                context.SendTo(address, ping with { Kind = PingKind.EchoReply });
+                Send(address, ping with { Kind = PingKind.EchoReply });
                 break;
             case PingKind.EchoReply:
                 context.Peers.AddRoundTrip(address, ping.Stamp, context.Now);
@@ -58,6 +78,7 @@ internal sealed class PeerWatch(
     public void OnReset(string address)
     {
         context.Peers.MarkLost(address);
+        context.Links.Update();
         OnUnreachable(address, "has closed its connection");
     }
 
@@ -75,6 +96,9 @@ internal sealed class PeerWatch(
             OnUnreachable(peer, "timed out");
         }
 
+        context.Links.Update();
+        BrokenLinks.Update();
+        elections.YieldToBetterLeader();
         RequestEchoes(peers);
         ReportHold(peers);
         SendPings(peers);
@@ -82,6 +106,8 @@ internal sealed class PeerWatch(
         ResetBackoffIfStable();
         context.SetTimer(QuorumTimer.Ping, context.Options.PingInterval);
     }
+
+    private void Send(string address, PingMessage ping) => context.SendTo(address, ping with { Links = context.Links.Own });
 
     private void RequestEchoes(List<string> peers)
     {
@@ -93,7 +119,7 @@ internal sealed class PeerWatch(
         _nextEcho = context.Now + EchoInterval;
         foreach (var peer in peers.Where(peer => context.Peers.IsReachable(peer, context.Now)))
         {
-            context.SendTo(peer, new PingMessage(context.Now, PingKind.EchoRequest));
+            Send(peer, new PingMessage(context.Now, PingKind.EchoRequest));
         }
     }
 
@@ -119,7 +145,7 @@ internal sealed class PeerWatch(
         var ping = reportsLatency ? new PingMessage(context.Peers.OwnLatency, PingKind.Latency) : new PingMessage(context.Now);
         foreach (var peer in peers.Where(peer => reportsLatency || context.Peers.NeedsPing(peer, context.Now)))
         {
-            context.SendTo(peer, ping);
+            Send(peer, ping);
         }
     }
 

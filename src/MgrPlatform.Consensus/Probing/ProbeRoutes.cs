@@ -1,3 +1,4 @@
+using MgrPlatform.Consensus.Election;
 using MgrPlatform.Consensus.Members;
 using MgrPlatform.Consensus.Messages;
 using MgrPlatform.Consensus.Paxos;
@@ -15,6 +16,7 @@ internal sealed class ProbeRoutes(
     Witness witness,
     Prober prober,
     SyncRequester requester,
+    ElectionRoutes elections,
     QuorumMachine machine)
 {
     /// <summary>
@@ -89,6 +91,11 @@ internal sealed class ProbeRoutes(
         else if (machine.IsInQuorum && probe.HasEverJoined && log.Last + 1 < probe.PaxosFirst)
         {
             context.RequestTransition(Transition.Bootstrap, $"{context.NameOf(from)} is too far ahead; a full sync is required");
+        }
+        else if (elections.KeepsOut(rank))
+        {
+            // The leader's reply would make the sender call an election in vain. Without it, the sender keeps probing and syncs from peons.
+            context.Drop(DropReason.NotAdmitted);
         }
         else if (machine.Role != QuorumRole.Synchronizing && (membership.IsTrusted || !prober.KnowsOfQuorum))
         {
@@ -234,9 +241,9 @@ internal sealed class ProbeRoutes(
             {
                 RequestJoin(reply);
             }
-            else if (prober.MayCallElection())
+            else if (reply.Leader == (reply.Map ?? context.Map).RankOf(from))
             {
-                prober.OnElectionCalled();
+                // Only the leader admits a member, and its reply proves that the link to it works both ways.
                 context.RequestTransition(Transition.Elect, "joining the existing quorum");
             }
 
@@ -247,6 +254,10 @@ internal sealed class ProbeRoutes(
         if (rank != QuorumMap.NoRank && context.Rank != QuorumMap.NoRank && prober.AddOutside(rank))
         {
             context.RequestTransition(Transition.Elect, "a majority of monitors is reachable");
+        }
+        else if (elections.IsAskedToVoteBy(rank))
+        {
+            context.RequestTransition(Transition.Elect, $"{context.NameOf(from)} has called an election");
         }
         else if (rank == QuorumMap.NoRank)
         {

@@ -7,12 +7,9 @@ namespace MgrPlatform.Consensus.Probing;
 internal sealed class Prober(MachineContext context)
 {
     private const int MaxHints = 64;
-    private const int MaxBackoffDoublings = 3;
     private readonly SortedSet<int> _outsideQuorum = [];
     private readonly List<string> _hints = [];
     private readonly Dictionary<string, bool> _everJoined = [];
-    private int _failures;
-    private TimeSpan _notBefore;
 
     /// <summary>Whether any peer has reported cluster history, which means that this is not a new cluster.</summary>
     public bool KnowsOfQuorum => _everJoined.Values.Any(static joined => joined);
@@ -75,23 +72,5 @@ internal sealed class Prober(MachineContext context)
     {
         _outsideQuorum.Add(rank);
         return _outsideQuorum.Count >= context.Map.Majority;
-    }
-
-    /// <summary>
-    /// Whether this member may call an election to join an established quorum. Failed attempts back off exponentially, because the
-    /// leader may be unable to reach this member and each election pauses the quorum.
-    /// </summary>
-    public bool MayCallElection() => context.Now >= _notBefore;
-
-    public void OnElectionCalled()
-    {
-        _notBefore = context.Now + (context.Options.ElectionTimeout * 0.5 * (1 << Math.Min(_failures, MaxBackoffDoublings)));
-        _failures++;
-    }
-
-    public void ResetBackoff()
-    {
-        _failures = 0;
-        _notBefore = TimeSpan.Zero;
     }
 }

@@ -67,7 +67,10 @@ internal static class WireMapping
             LastKey = sync.LastKey,
             Chunk = sync.Chunk,
         },
-        MMonPing ping => new PingMessage(ping.Stamp.ToTimeSpan(), (PingKind)ping.Operation),
+        MMonPing ping => new PingMessage(ping.Stamp.ToTimeSpan(), (PingKind)ping.Operation)
+        {
+            Links = ping.Links is { } links ? new LinkReport(links.MapEpoch, links.Unheard, links.Unlinked, links.IsInMinority) : null,
+        },
         _ => null,
     };
 
@@ -120,7 +123,10 @@ internal static class WireMapping
         SyncMessage sync => new MMonSync(
             (MonSyncOperation)sync.Operation, sync.Cookie, sync.LastCommitted, sync.LastPrefix, sync.LastKey, sync.Chunk,
             new EntityInstance(EntityType.Monitor, -1), EntityAddress.None),
-        PingMessage ping => new MMonPing((MonPingOperation)ping.Kind, UTime.From(ping.Stamp), null, 0),
+        PingMessage ping => new MMonPing((MonPingOperation)ping.Kind, UTime.From(ping.Stamp), null, 0)
+        {
+            Links = ping.Links is { } links ? new MonLinkReport(links.MapEpoch, links.Unheard, links.Unlinked, links.IsInMinority) : null,
+        },
         JoinMessage join => new MMonJoin(
             0, join.Fsid, join.Name, ownAddresses, new SortedDictionary<string, string>(), ForceLocation: false),
         _ => throw new InvalidOperationException($"{message.GetType().Name} has no message of Ceph's"),

@@ -101,7 +101,7 @@ public sealed class ProgressCheck
         var outsiders = Enumerable.Range(0, _scenario.Layout.Size).Except(quorum);
         Require(!outsiders.Any(rank => _scenario.AreLinked(leader.Index, rank)), "a monitor that reaches the leader is left out");
 
-        var hasAllowedLeader = quorum.Any(rank => _scenario.Layout.MayLead(rank) && _scenario.ReachesMajority(rank));
+        var hasAllowedLeader = quorum.Any(rank => _scenario.Layout.MayLead(rank) && _scenario.ReachesMajority(rank, quorum));
         Require(_scenario.Layout.MayLead(leader.Index) || !hasAllowedLeader, "a disallowed monitor leads without need");
     }
 

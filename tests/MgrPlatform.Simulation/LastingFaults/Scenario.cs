@@ -15,7 +15,7 @@ public sealed record Scenario(ClusterLayout Layout, IReadOnlyList<(int From, int
     public int Peer { get; init; }
 
     /// <summary>Whether a monitor can always talk both ways with a majority. A disallowed one counts, as it leads if it must.</summary>
-    public bool AllowsQuorum => Ranks.Any(ReachesMajority);
+    public bool AllowsQuorum => Ranks.Any(rank => ReachesMajority(rank, Ranks));
 
     private IEnumerable<int> Ranks => Enumerable.Range(0, Layout.Size);
 
@@ -65,7 +65,7 @@ public sealed record Scenario(ClusterLayout Layout, IReadOnlyList<(int From, int
         }
     }
 
-    public bool ReachesMajority(int rank) => Ranks.Count(other => AreLinked(rank, other)) > Layout.Size / 2;
+    public bool ReachesMajority(int rank, IEnumerable<int> among) => among.Count(other => AreLinked(rank, other)) > Layout.Size / 2;
 
     /// <summary>Whether the two monitors can talk both ways at all times.</summary>
     public bool AreLinked(int one, int other) => Passes(one, other) && Passes(other, one);

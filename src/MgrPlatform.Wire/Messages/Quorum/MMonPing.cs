@@ -14,13 +14,16 @@ public sealed record MMonPing(MonPingOperation Operation, UTime Stamp, Connectio
 
     public override MessageKind Kind => KindOf;
 
+    /// <summary>If set, it is sent instead of the padding.</summary>
+    public MonLinkReport? Links { get; init; }
+
     public static MMonPing Decode(ref WireReader front, ushort version)
     {
         var operation = (MonPingOperation)front.ReadByte();
         var stamp = front.Read<UTime>();
         var scores = front.ReadOptionalBlob(static (ref r) => r.Read<ConnectionTracker>());
-        var padding = front.ReadBlobSpan().Length;
-        return new MMonPing(operation, stamp, scores, padding);
+        var padding = front.ReadBlobMemory();
+        return new MMonPing(operation, stamp, scores, padding.Length) { Links = MonLinkReport.FromPadding(padding) };
     }
 
     public override void EncodeFront(WireWriter writer)
@@ -28,6 +31,12 @@ public sealed record MMonPing(MonPingOperation Operation, UTime Stamp, Connectio
         writer.WriteByte((byte)Operation);
         writer.Write(Stamp);
         writer.WriteOptionalBlob(Scores, static (w, scores) => scores.Encode(w));
+        if (Links is not null)
+        {
+            writer.WriteBlob(Links, static (w, links) => links.Encode(w));
+            return;
+        }
+
         writer.WriteUInt32((uint)Padding);
         writer.WriteZeros(Padding);
     }

@@ -1,0 +1,48 @@
+using MgrPlatform.Simulation.LastingFaults;
+
+namespace MgrPlatform.Simulation.Tests;
+
+public sealed class ProgressTests
+{
+    private static readonly SimulationOptions Options = new();
+
+    [Fact]
+    public void Three_monitors_commit_while_the_two_lowest_ranks_cannot_reach_each_other()
+    {
+        var scenario = new Scenario(new ClusterLayout(3, PrefersConnected: false, []), [(0, 1), (1, 0)]);
+
+        Assert.Null(ProgressCheck.Run(scenario, 1, Options));
+    }
+
+    [Fact]
+    public void One_of_two_separated_sites_keeps_a_quorum_with_a_monitor_that_may_not_lead()
+    {
+        var layout = new ClusterLayout(5, PrefersConnected: true, ["e"]);
+        var scenario = new Scenario(layout, [(0, 2), (2, 0), (0, 3), (3, 0), (1, 2), (2, 1), (1, 3), (3, 1)]);
+
+        Assert.Null(ProgressCheck.Run(scenario, 1, Options));
+    }
+
+    // The stride is odd, so that every link is cut in some of the patterns.
+    [Fact]
+    public void A_sample_of_the_cut_patterns_makes_progress() => Assert.Empty(CheckCuts(stride: 149));
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public void Every_cut_pattern_makes_progress() => Assert.Empty(CheckCuts(stride: 1));
+
+    // In the last three, a candidate's majority depends on the unstable monitor.
+    [Fact]
+    public void An_unstable_link_or_monitor_is_kept_out() => Assert.Empty(CheckUnstable([.. Enumerable.Range(1, 12), 47, 84, 192]));
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public void An_unstable_link_or_monitor_is_kept_out_for_many_seeds() => Assert.Empty(CheckUnstable(Enumerable.Range(1, 1000)));
+
+    private static IEnumerable<string> CheckCuts(int stride) => Scenario.EnumerateCuts()
+        .Select((scenario, seed) => seed % stride == 0 ? ProgressCheck.Run(scenario, (ulong)seed, Options) : null)
+        .OfType<string>();
+
+    private static IEnumerable<string> CheckUnstable(IEnumerable<int> seeds) =>
+        seeds.Select(static seed => ProgressCheck.Run(Scenario.DrawUnstable((ulong)seed), (ulong)seed, Options)).OfType<string>();
+}
