@@ -52,6 +52,32 @@ public sealed class MgrGuardTests
     }
 
     [Fact]
+    public void Changing_leaders_replace_a_silent_manager_and_keep_one_that_sends_beacons()
+    {
+        Start(First, "c");
+        var standby = Start(Second, "c");
+
+        for (var round = 0; round < 6; round++)
+        {
+            Elect();
+            SendBeacons();
+            _cluster.Restart("a");
+            SendBeacons();
+        }
+
+        Assert.Equal(Second, Service.Map.ActiveGid);
+
+        void SendBeacons()
+        {
+            for (var beacon = 0; beacon < 4; beacon++)
+            {
+                standby.Send(Beacon(Second));
+                Pass(2);
+            }
+        }
+    }
+
+    [Fact]
     public void A_closed_session_causes_a_failover_only_to_a_connected_standby()
     {
         var active = Start(First);

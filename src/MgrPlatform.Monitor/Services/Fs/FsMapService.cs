@@ -165,7 +165,7 @@ public sealed class FsMapService(MonitorContext monitor) : PaxosService(monitor,
 
     public override void OnRestart()
     {
-        Detector.Restart();
+        Detector.OnElection(Monitor.Elapsed);
         _healthMetrics = null;
     }
 

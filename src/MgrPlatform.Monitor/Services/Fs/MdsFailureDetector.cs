@@ -11,14 +11,16 @@ internal sealed class MdsFailureDetector(FsWriter writer)
 
     private PendingFsMap Pending => writer.Pending;
 
+    private FailureClock Clock =>
+        field ??= new FailureClock(() => Longer(writer.Options.BeaconGrace, writer.Options.MonitorDownGrace), _silentSince.Clear);
+
     public void RecordBeacon(ulong gid, TimeSpan now)
     {
-        _silentSince[gid] = now;
+        _silentSince[gid] = Clock.Read(now);
         _lastBeacon = now;
     }
 
-    /// <summary>Gives every MDS the full grace period again.</summary>
-    public void Restart() => _silentSince.Clear();
+    public void OnElection(TimeSpan now) => Clock.Pause(now);
 
     /// <summary>Called with every tick. A monitor that was itself stalled must not fail daemons for the beacons it missed.</summary>
     public void RestartIfStalled(TimeSpan now)
@@ -26,7 +28,7 @@ internal sealed class MdsFailureDetector(FsWriter writer)
         var options = writer.Options;
         if (now - _lastTick > Longer(options.BeaconGrace - options.BeaconInterval, options.BeaconGrace / 2))
         {
-            Restart();
+            _silentSince.Clear();
         }
 
         _lastTick = now;
@@ -38,7 +40,9 @@ internal sealed class MdsFailureDetector(FsWriter writer)
 
         // An MDS may still be sending its beacons to a monitor that has left the quorum.
         var mayMissBeacons = isMonitorDown || quorumAge < options.MonitorDownGrace;
-        var overdue = FindOverdue(now, mayMissBeacons ? Longer(options.BeaconGrace, options.MonitorDownGrace) : options.BeaconGrace);
+        var grace = mayMissBeacons ? Longer(options.BeaconGrace, options.MonitorDownGrace) : options.BeaconGrace;
+        Clock.Resume(now);
+        var overdue = FindOverdue(Clock.Read(now), grace);
 
         // Mark all of them first, so that none is chosen to replace another.
         foreach (var info in overdue.Where(static info => info.LaggySince.IsZero))

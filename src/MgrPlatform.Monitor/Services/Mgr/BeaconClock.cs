@@ -1,16 +1,18 @@
 namespace MgrPlatform.Monitor.Services.Mgr;
 
 /// <summary>Tracks each manager's last beacon and open sessions, on the leader's monotonic clock.</summary>
-internal sealed class BeaconClock
+internal sealed class BeaconClock(Func<TimeSpan> grace)
 {
     private readonly SortedDictionary<ulong, TimeSpan> _lastSeen = [];
     private readonly SortedDictionary<ulong, TimeSpan> _lost = [];
     private readonly SortedDictionary<ulong, int> _open = [];
     private TimeSpan? _lastTick;
 
+    private FailureClock Silence => field ??= new FailureClock(grace, _lastSeen.Clear);
+
     public void MarkSeen(ulong gid, TimeSpan now)
     {
-        _lastSeen[gid] = now;
+        _lastSeen[gid] = Silence.Read(now);
         _lost.Remove(gid);
     }
 
@@ -37,8 +39,8 @@ internal sealed class BeaconClock
     /// <summary>Returns the time since the last beacon. For an unknown manager, the time starts now.</summary>
     public TimeSpan Since(ulong gid, TimeSpan now)
     {
-        _lastSeen.TryAdd(gid, now);
-        return now - _lastSeen[gid];
+        _lastSeen.TryAdd(gid, Silence.Read(now));
+        return Silence.Read(now) - _lastSeen[gid];
     }
 
     /// <summary>Returns the time since the manager's last session closed, or zero while it has one.</summary>
@@ -51,19 +53,16 @@ internal sealed class BeaconClock
     {
         if (_lastTick is { } last && now - last > longestGap)
         {
-            Restart(now);
+            _lastSeen.Clear();
+            _lost.Clear();
         }
 
         _lastTick = now;
     }
 
-    public void Restart(TimeSpan now)
+    public void OnLeading(TimeSpan now)
     {
-        foreach (var gid in _lastSeen.Keys.ToList())
-        {
-            _lastSeen[gid] = now;
-        }
-
+        Silence.Resume(now);
         _lost.Clear();
         _lastTick = now;
     }
@@ -74,9 +73,9 @@ internal sealed class BeaconClock
         _lost.Remove(gid);
     }
 
-    public void Forget()
+    public void OnElection(TimeSpan now)
     {
-        _lastSeen.Clear();
+        Silence.Pause(now);
         _lost.Clear();
         _open.Clear();
         _lastTick = null;

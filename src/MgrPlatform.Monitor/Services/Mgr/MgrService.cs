@@ -127,7 +127,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         _inactiveSince = Monitor.Elapsed - MgrHealth.KnownInactivity(Map, HealthChecks, Monitor.Options);
         if (Monitor.IsLeader)
         {
-            Writer.RestartTimeouts(); // Beacons may have been lost during the election.
+            Writer.OnLeading();
         }
 
         Sessions.ReportAll();
@@ -135,7 +135,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
 
     public override void OnRestart()
     {
-        Writer.ForgetManagers();
+        Writer.OnElection();
         Sessions.Forget();
     }
 

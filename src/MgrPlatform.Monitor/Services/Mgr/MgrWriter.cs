@@ -18,7 +18,7 @@ internal sealed class MgrWriter(
     private static readonly TimeSpan BeaconPeriod = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FailoverRetryInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly BeaconClock _beacons = new();
+    private readonly BeaconClock _beacons = new(() => monitor.Options.ManagerBeaconGrace);
     private readonly SortedDictionary<string, IReadOnlyDictionary<string, string>?> _metadataChanges = new(StringComparer.Ordinal);
     private IReadOnlyList<MonCommand> _commands = [];
 
@@ -45,11 +45,11 @@ internal sealed class MgrWriter(
         NewCommands = null;
     }
 
-    public void RestartTimeouts() => _beacons.Restart(monitor.Elapsed);
+    public void OnLeading() => _beacons.OnLeading(monitor.Elapsed);
 
-    public void ForgetManagers()
+    public void OnElection()
     {
-        _beacons.Forget();
+        _beacons.OnElection(monitor.Elapsed);
         CheckActiveAt = null;
     }
 

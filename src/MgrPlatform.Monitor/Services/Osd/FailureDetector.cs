@@ -1,6 +1,5 @@
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
-using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mon;
@@ -12,17 +11,22 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
 {
     private readonly OsdFailures _failures = new(() => writer.Options, () => writer.Context.Now);
-    private readonly Dictionary<int, TimeSpan> _downSince = [];
+    private readonly DownTimes _downTimes = new(writer);
     private readonly Dictionary<int, TimeSpan> _lastBeacon = [];
     private readonly Dictionary<int, TimeSpan> _beaconInterval = [];
     private readonly WaitingReporters _reporters = new();
     private TimeSpan? _lastTick;
+    private uint _lastLedEpoch;
 
     private MonitorContext Monitor => writer.Context;
 
     private PendingOsdMap Pending => writer.Pending;
 
     private OsdMapOptions Options => writer.Options;
+
+    private FailureClock BeaconClock => field ??= new FailureClock(() => Options.ReportTimeout, _lastBeacon.Clear);
+
+    private TimeSpan BeaconTime => BeaconClock.Read(Monitor.Elapsed);
 
     public void ForgetDownOsds(OsdMap committed)
     {
@@ -48,23 +52,30 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
             Monitor.RetryLater?.Invoke(operation);
         }
 
-        _downSince.Clear();
-        _lastBeacon.Clear(); // After an election, every OSD gets the full beacon timeout again.
+        _downTimes.OnElection();
+        BeaconClock.Pause(Monitor.Elapsed);
     }
 
     /// <returns>Whether the pending map has changed.</returns>
-    public bool Tick()
+    public bool Tick(OsdMap committed)
     {
         // A monitor that was stalled must not mark OSDs down for the beacons that it missed.
         var silence = Monitor.Elapsed - (_lastTick ?? Monitor.Elapsed);
         _lastTick = Monitor.Elapsed;
         if (!writer.IsWriteable)
         {
+            _downTimes.Update(new PendingOsdMap(committed));
             return false;
         }
 
+        // Beacons are minutes apart and go only to the leader, so another leader may have received all of an OSD's beacons.
+        // The epochs of consecutive quorums differ by two.
+        var hasAnotherLed = Monitor.ElectionEpoch > _lastLedEpoch + 2;
+        _lastLedEpoch = Monitor.ElectionEpoch;
+        BeaconClock.Resume(Monitor.Elapsed);
+
         var timeout = Options.ReportTimeout;
-        if (silence > timeout / 2)
+        if (hasAnotherLed || silence > timeout / 2)
         {
             _lastBeacon.Clear();
         }
@@ -78,13 +89,13 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
     public void OnBoot(int osd)
     {
         _failures.Forget(osd);
-        _downSince.Remove(osd);
-        _lastBeacon[osd] = Monitor.Elapsed;
+        _downTimes.OnBoot(osd);
+        _lastBeacon[osd] = BeaconTime;
     }
 
     public void OnBeacon(int osd, MOSDBeacon beacon)
     {
-        _lastBeacon[osd] = Monitor.Elapsed;
+        _lastBeacon[osd] = BeaconTime;
         _beaconInterval[osd] = TimeSpan.FromSeconds(beacon.IntervalSeconds);
     }
 
@@ -151,33 +162,11 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
     {
         var any = false;
         OsdCounts? counts = null;
-        var subtrees = new SortedDictionary<int, bool>();
-        for (var osd = 0; osd < Pending.MaxOsd; osd++)
+        foreach (var (osd, downFor) in _downTimes.Update(Pending))
         {
-            if (Pending.IsUp(osd) || !Pending.IsIn(osd))
+            if (IsDueOut(osd, downFor + wait) && (counts ??= Pending.CountOsds()).HasInRatio(Options.MinInRatio))
             {
-                _downSince.Remove(osd);
-                continue;
-            }
-
-            // If a whole subtree is down, the cause is probably the network or the power. Its OSDs are not marked out, and each
-            // gets the full interval to start when the first one returns.
-            var isSubtreeDown = IsSubtreeDown(osd, subtrees);
-
-            // As in Ceph, the interval also starts again when the noout flag of an OSD or its host is removed after maintenance.
-            var isKeptIn = Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut);
-            if (!_downSince.TryGetValue(osd, out var since) || isSubtreeDown || (isKeptIn && !Pending.Flags.HasFlag(OsdMapFlags.NoOut)))
-            {
-                _downSince[osd] = since = Monitor.Elapsed;
-            }
-
-            if (!isSubtreeDown
-                && IsDueOut(osd, Monitor.Elapsed - since + wait)
-                && !isKeptIn
-                && (counts ??= Pending.CountOsds()).HasInRatio(Options.MinInRatio))
-            {
-                Monitor.Log(
-                    LogLevel.Information, $"Marking osd.{osd} out (has been down for {(Monitor.Elapsed - since).TotalSeconds:F0} seconds)");
+                Monitor.Log(LogLevel.Information, $"Marking osd.{osd} out (has been down for {downFor.TotalSeconds:F0} seconds)");
                 Pending.MarkOut(osd, automatically: true);
                 counts = counts.Value with { In = counts.Value.In - 1 };
                 any = true;
@@ -221,15 +210,15 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
 
             if (!_lastBeacon.TryGetValue(osd, out var lastBeacon))
             {
-                _lastBeacon[osd] = Monitor.Elapsed;
+                _lastBeacon[osd] = BeaconTime;
             }
-            else if (Monitor.Elapsed - lastBeacon > timeout
-                && Monitor.Elapsed - lastBeacon > 2 * _beaconInterval.GetValueOrDefault(osd)
+            else if (BeaconTime - lastBeacon > timeout
+                && BeaconTime - lastBeacon > 2 * _beaconInterval.GetValueOrDefault(osd)
                 && TryMarkDown(osd, ref counts))
             {
                 Monitor.Log(
                     LogLevel.Information,
-                    $"osd.{osd} marked down after no beacon for {(Monitor.Elapsed - lastBeacon).TotalSeconds:F0} seconds");
+                    $"osd.{osd} marked down after no beacon for {(BeaconTime - lastBeacon).TotalSeconds:F0} seconds");
                 any = true;
             }
         }
@@ -248,24 +237,6 @@ internal sealed class FailureDetector(OsdMapWriter writer, MapDistributor maps)
         // An OSD that has often returned by itself gets longer before its data is moved.
         var extra = Options.Config.Get(MonitorKeys.AdjustsDownOutInterval) ? OsdFailures.LaggySeconds(Pending, osd, downFor, Options) : 0;
         return downFor - TimeSpan.FromSeconds(extra) >= Options.DownOutInterval;
-    }
-
-    // Whether all OSDs are down below the nearest ancestor whose type is mon_osd_down_out_subtree_limit or higher.
-    private bool IsSubtreeDown(int osd, SortedDictionary<int, bool> known)
-    {
-        var crush = Pending.Crush;
-        if (crush.FindType(Options.DownOutSubtreeLimit) is not (> 0 and var limit)
-            || crush.AncestorsOf(osd).FirstOrDefault(bucket => bucket.Type >= limit) is not { } subtree)
-        {
-            return false;
-        }
-
-        if (!known.TryGetValue(subtree.Id, out var isDown))
-        {
-            known[subtree.Id] = isDown = crush.DevicesBelow(subtree.Id).All(below => !Pending.IsUp(below));
-        }
-
-        return isDown;
     }
 
     private void FinishWithoutReply(MonitorOperation? report)

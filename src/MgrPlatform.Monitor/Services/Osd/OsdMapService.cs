@@ -209,7 +209,7 @@ public sealed class OsdMapService : PaxosService
 
     public override void Tick()
     {
-        var changes = _liveness.Tick();
+        var changes = _liveness.Tick(Map);
         if (!_writer.IsWriteable)
         {
             return;

@@ -79,6 +79,20 @@ public sealed class MdsGuardTests : MdsScenario
     }
 
     [Fact]
+    public void Repeated_elections_do_not_keep_a_silent_daemon_from_being_replaced()
+    {
+        var seconds = 0;
+        for (; seconds < 100 && Fs.Up[0] == Active; seconds += 5)
+        {
+            Elect();
+            Pass(5, Second);
+        }
+
+        Assert.Equal(Second, Fs.Up[0]);
+        Assert.InRange(seconds, 60, 80);
+    }
+
+    [Fact]
     public void The_longer_grace_period_applies_while_a_monitor_is_down()
     {
         Leader.Context.MonMap = Leader.Context.MonMap with { Ranks = ["a", "b", "c"] };
