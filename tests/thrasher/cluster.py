@@ -203,6 +203,10 @@ class Cluster:
                 continue
         raise Failure(f"port {_FIRST_PORT - 1} is not free on any of 100 loopback addresses")
 
+    @property
+    def runs_mgrp(self) -> bool:
+        return self._mgrp is not None
+
     def _install_mgrp(self, mgrp: Path) -> None:
         """mgrp takes Ceph's arguments when it is started under Ceph's names."""
         links = self.folder / "bin/links"

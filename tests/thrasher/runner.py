@@ -18,7 +18,7 @@ from .workload import Workload
 
 # The state of the cluster can make these fail. An error in any other action fails the run.
 _REFUSABLE = ("ceph", "upmap", "create-pool", "recreate-pool")
-_UNCOUNTED = ("sleep", "write", "await-up", "await-ranks", "await-quorum", "quiet", "control-crash")
+_UNCOUNTED = ("sleep", "write", "await-up", "await-ranks", "await-quorum", "check-cut", "quiet", "control-crash")
 
 
 @dataclass

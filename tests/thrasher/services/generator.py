@@ -174,11 +174,16 @@ class ServiceGenerator:
         yield "quiet"
 
     def _cut_link(self) -> History:
-        """Elections need not end while only one link is cut, so the quiet point comes afterwards."""
+        """The elections of ceph-mon need not end while one link is cut, so the states are compared only afterwards."""
+        link = " ".join(self._random.sample(self._topology.monitors, 2))
+        osd = self._random.choice(self._topology.osds)
         yield "kill-rank 0"
-        yield f"cut-link {' '.join(self._random.sample(self._topology.monitors, 2))}"
+        yield f"cut-link {link}"
         yield f"start {' '.join(self._topology.metadata_servers)}"
+        yield f"kill {osd}"
         yield f"sleep {self._random.randint(10, 20)}"
+        yield f"check-cut {link}"
+        yield f"start {osd}"
         yield "heal"
         yield "quiet"
 

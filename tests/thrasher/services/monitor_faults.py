@@ -1,11 +1,12 @@
 """Partitions and replaces monitors."""
 
 import shutil
-from typing import Callable, Optional
+from contextlib import contextmanager
+from typing import Callable, Iterator, Optional
 
 from ..cluster import Cluster
 from ..machines import Machines
-from ..waiting import wait_until_resolved
+from ..waiting import Failure, wait_until_resolved
 
 
 class MonitorFaults:
@@ -25,6 +26,23 @@ class MonitorFaults:
     def cut_link(self, first: str, second: str) -> None:
         self._machines.separate(first, second)
         self._note("cut links between monitors")
+
+    def await_netsplit(self, *monitors: str) -> None:
+        def find_problem() -> Optional[str]:
+            check = self._cluster.admin.query("health detail")["checks"].get("MON_NETSPLIT", {})
+            details = [detail["message"] for detail in check.get("detail", [])]
+            is_named = len(details) == 1 and set(monitors) <= set(details[0].split())
+            return None if is_named else f"MON_NETSPLIT has {details} instead of the link {monitors}"
+
+        wait_until_resolved(find_problem, 120)
+
+    @contextmanager
+    def forbid_elections(self) -> Iterator[None]:
+        before = self._cluster.admin.query("quorum_status")["election_epoch"]
+        yield
+        after = self._cluster.admin.query("quorum_status")["election_epoch"]
+        if after != before:
+            raise Failure(f"the election epoch rose from {before} to {after} without a new fault")
 
     def heal(self) -> None:
         self._machines.heal()

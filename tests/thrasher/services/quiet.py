@@ -22,12 +22,15 @@ class QuietPoint:
         self._workload = thrasher.workload
         self._files = files
 
-    def observe(self, recorded: State) -> tuple[State, list[str]]:
-        """Returns the state, and what is wrong with it."""
+    def require_client_io(self) -> None:
         self._files.await_ranks()
         if self._files.read_map().is_serving:
             if blocked := self._workload.verify(TIMEOUT) or self._workload.write(TIMEOUT):
                 raise Failure(f"all ranks were active, but these clients are blocked: {', '.join(blocked)}")
+
+    def observe(self, recorded: State) -> tuple[State, list[str]]:
+        """Returns the state, and what is wrong with it."""
+        self.require_client_io()
         self._reach_manager()
         previous: Optional[State] = None
         start = stable_since = time.monotonic()

@@ -76,6 +76,7 @@ class ServiceThrasher(Thrasher):
             "unmount": lambda: self._files.require_writers("unmount"),
             "isolate": self._monitors.isolate,
             "cut-link": self._monitors.cut_link,
+            "check-cut": self._check_cut,
             "heal": self._monitors.heal,
             "replace-monitor": self._monitors.replace,
             "await-quorum": self._monitors.await_quorum,
@@ -124,6 +125,14 @@ class ServiceThrasher(Thrasher):
             self._journal.add(comment=state.to_text(self._last_state))
         for problem in problems:
             self._report(problem)
+
+    def _check_cut(self, first: str, second: str) -> None:
+        if not self.cluster.runs_mgrp:
+            return
+        self._monitors.await_netsplit(first, second)
+        with self._monitors.forbid_elections():
+            QuietPoint(self, self._files).require_client_io()
+        self._note("checks of client I/O during a cut link")
 
     def _step_clock(self, daemon: str, seconds: str) -> None:
         self._machines.set_hardware(daemon, clock_offset_ms=round(float(seconds) * 1000))
