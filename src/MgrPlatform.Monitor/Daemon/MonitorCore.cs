@@ -56,6 +56,7 @@ public sealed class MonitorCore
         _monitor.HasBacklog = () => _requests.HasBacklog;
         _subscriptions = new SubscriptionDispatcher(_monitor);
         var machine = new QuorumMachine(identity.ToQuorum(), quorum, new QuorumStore(store), new QuorumCodec());
+        _monitor.BrokenLinks = () => machine.BrokenLinks;
         _quorum = new QuorumDriver(_monitor, machine, _proposals, _requests, _subscriptions, _replies);
     }
 

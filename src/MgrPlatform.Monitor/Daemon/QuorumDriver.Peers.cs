@@ -70,6 +70,15 @@ internal sealed partial class QuorumDriver
         }
 
         _nextMissingPeersWarningAt = _monitor.Elapsed + WarningInterval;
+        var broken = string.Join(", and between ", _machine.BrokenLinks.Select(static link => $"mon.{link.One} and mon.{link.Other}"));
+        if (broken.Length > 0)
+        {
+            // The others may have a quorum. The advice below would then split the cluster in two.
+            _monitor.Effects.Add(new MonitorEffect.Report(
+                LogLevel.Warning, $"this monitor is not in a quorum: check the network and the firewall between {broken}"));
+            return;
+        }
+
         var silent = string.Join(", ", _machine.Silent.Select(static member => $"mon.{member.Name} ({member.Address})"));
         _monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, string.Create(
             CultureInfo.InvariantCulture,

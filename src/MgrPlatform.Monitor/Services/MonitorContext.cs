@@ -297,6 +297,9 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// <summary>Whether some requests are waiting for a step that has time for them. The core sets it.</summary>
     internal Func<bool> HasBacklog { get; set; } = static () => false;
 
+    /// <summary>Lists the names of running monitors that cannot talk to each other. The core sets it.</summary>
+    internal Func<IEnumerable<(string One, string Other)>> BrokenLinks { get; set; } = static () => [];
+
     internal void Configure(ConfigSnapshot config)
     {
         if (config == _announced)

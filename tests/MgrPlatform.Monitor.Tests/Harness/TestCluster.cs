@@ -54,6 +54,9 @@ internal sealed class TestCluster
     /// <summary>Who may speak with whom; both ways must be allowed for a message to pass.</summary>
     public HashSet<string> Unreachable { get; } = [];
 
+    /// <summary>Directions in which no message passes.</summary>
+    public HashSet<(string From, string To)> Cuts { get; } = [];
+
     /// <summary>Sees the effects of every step of every monitor.</summary>
     public Action<TestMonitor, IReadOnlyList<MonitorEffect>>? OnStep { get; set; }
 
@@ -204,7 +207,8 @@ internal sealed class TestCluster
                     break;
                 case MonitorEffect.SendToMonitor send:
                     var target = _monitors.Values.FirstOrDefault(other => other.Address == send.Address);
-                    if (target is { IsRunning: true } && !Unreachable.Contains(target.Name) && !Unreachable.Contains(monitor.Name))
+                    if (target is { IsRunning: true } && !Unreachable.Contains(target.Name) && !Unreachable.Contains(monitor.Name)
+                        && !Cuts.Contains((monitor.Name, target.Name)))
                     {
                         Give(target.Name, new MonitorInput.MonitorMessage(monitor.Address, Copy(send.Message, Features.Default)));
                     }

@@ -26,6 +26,7 @@ internal static class MonitorChecks
     {
         var checks = new SortedDictionary<string, HealthCheck>(StringComparer.Ordinal);
         AddMissing(monitor, checks);
+        AddBrokenLinks(monitor, checks);
         AddDisks(monitor, members, checks);
         AddSkew(monitor, clocks, checks);
         if (SlowOperations.Check(members) is { } slow)
@@ -80,6 +81,16 @@ internal static class MonitorChecks
             [.. missing.Select(
                 rank => $"mon.{map.Ranks[rank]} (rank {rank}) addr {map.Monitors[map.Ranks[rank]].Addresses} is down (out of quorum)")],
             missing.Count);
+    }
+
+    private static void AddBrokenLinks(MonitorContext monitor, SortedDictionary<string, HealthCheck> checks)
+    {
+        var links = monitor.BrokenLinks().Select(static link => $"Netsplit detected between mon.{link.One} and mon.{link.Other}").ToList();
+        if (links.Count > 0)
+        {
+            var summary = $"{links.Count} network partition{(links.Count == 1 ? "" : "s")} detected";
+            checks["MON_NETSPLIT"] = new HealthCheck(HealthSeverity.Warning, summary, links, links.Count);
+        }
     }
 
     private static void AddDisks(
