@@ -31,7 +31,7 @@ internal static class CommandLine
 
         // These parse their own arguments and must start quickly, so the subcommand parser is not loaded.
         ["ceph", .. var words] => CephCommand.RunAsync(words, TemplateReply.Render, token),
-        ["guard", .. var words] => GuardCommand.RunAsync(words, token),
+        ["guard", .. var words] when !RunCommand.Handles(args) => GuardCommand.RunAsync(words, token),
         [CephCompletion.Hidden, .. var words] => CompletionCommand.CompleteAsync(words, Console.Out, token),
         [TemplateProcess.Subcommand] when RuntimeFeature.IsDynamicCodeSupported => Task.FromResult(TemplateProcess.Serve()),
         _ when RunCommand.Handles(args) => RunCommand.RunAsync(args, token),

@@ -52,7 +52,7 @@ internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running,
         }
 
         var stored = !isRead && result.IsSuccess && StoreCalls.Any(calls.ContainsKey);
-        if (stored && running.Length > 0 && !await copy.HasActionsAsync(cancellationToken))
+        if (stored && result.Output.IsEmpty && running.Length > 0 && !await copy.HasActionsAsync(cancellationToken))
         {
             return Refuse(entry, "store", running); // Its only effect is about to be discarded.
         }

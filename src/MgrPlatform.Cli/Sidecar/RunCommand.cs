@@ -37,6 +37,9 @@ internal static class RunCommand
     public static bool Handles(string[] args) => args switch
     {
         [] or ["run"] or ["run", "--help" or "-h" or "-?"] or ["--help" or "-h" or "-?" or "--version", ..] => false,
+
+        // List every subcommand here that is newer than the short form, because scripts may use its word for their own module.
+        ["guard", ..] => args.TakeWhile(static word => word != "--").Any(static word => word.Split('=')[0] == "--module"),
         [var first, ..] => first == "run" || !(RootHelp.IsSubcommand(first) || first is [] or ['@' or '[' or '/', ..]),
     };
 

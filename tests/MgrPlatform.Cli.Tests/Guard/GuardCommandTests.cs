@@ -45,6 +45,13 @@ public sealed class GuardCommandTests : IDisposable
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("guard status --module mine", true)]
+    [InlineData("guard --module=mine status", true)]
+    [InlineData("guard reboot a -- ansible --module reboot", false)]
+    public void A_named_module_keeps_its_own_command_of_this_name(string line, bool isOfModule) =>
+        Assert.Equal(isOfModule, Cli.Sidecar.RunCommand.Handles(line.Split(' ')));
+
     [Fact]
     public void A_missing_program_is_reported_before_any_wait() =>
         Assert.Equal(ExitCode.Usage, Assert.Throws<CommandLineException>(() => new GuardedProcess(["echo hello"])).ExitCode);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using MgrPlatform.Commands;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
+using MgrPlatform.TestKit.Hosting;
 using Run = MgrPlatform.TestKit.Processes.ToolRun;
 
 namespace MgrPlatform.Cli.Tests.Sidecar;
@@ -24,6 +25,34 @@ public sealed class InstanceChoiceTests : IDisposable
         Assert.Matches("cannot run jobs", (await RunAsync("rebalance status")).Error);
 
         await CheckJobsAsync("ceph");
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_copy_of_an_enabled_module_prints_its_report_although_its_store_is_discarded()
+    {
+        var plugins = Path.Combine(_folder.FullName, "plugins");
+        TestModuleHost.WriteFile(plugins, "guard", "plugin.json", """
+            {"name": "guard", "version": "1.0.0", "language": "python", "capabilities": {"store": ["*"]}}
+            """);
+        TestModuleHost.WriteFile(plugins, "guard", "module.py", """
+            from mgr_module import CLIWriteCommand, MgrModule
+
+            class Module(MgrModule):
+                @CLIWriteCommand("guard report")
+                def report(self, text: str = ""):
+                    self.set_store("last", "now")
+                    return 0, text, ""
+            """);
+        await using var dev = await DevPrompt.StartAsync(Mgrp("dev --dir dev --mgrs 1 --plugin-path plugins"), Token);
+        await RunAsync("ceph mgr module enable guard");
+        await Eventually.SeeAsync(() => Run.RunAsync(Mgrp("ceph guard report"), Token), static run => run.ExitCode == 0, "a reply", Token);
+
+        var report = await RunAsync("guard report fine --module plugins/guard");
+
+        Assert.Equal("fine", report.Output.Trim());
+        Assert.Matches("discards what module guard has stored", report.Error);
+        await RunAsync("run --module plugins/guard guard report", Errno.NotSupported);
     }
 
     [Fact]
