@@ -79,7 +79,7 @@ public sealed class LocalCluster(DevOptions options, Action<LogLevel, string> re
         Keep(ClusterLock.Take(options.Directory));
         Replica = new ReplicaFiles(Directory).Open(request, options);
         Replay = new CommandReplay(
-            request?.Source ?? Replica?.Snapshot, options.AlwaysReplays ? ReplayHost.TestCluster : ReplayHost.DevCluster);
+            request?.Source ?? Replica?.Snapshot, options.AlwaysReplays ? ReplayHost.TestCluster : ReplayHost.DevCluster, Warn);
         (_monitorNames, var isKept) = Directory.Prepare(options.Monitors, Replica?.Snapshot);
         return isKept;
     }

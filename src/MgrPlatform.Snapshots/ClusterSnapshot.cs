@@ -56,6 +56,9 @@ public sealed record ClusterSnapshot
     /// <summary>The replies that a module got, in order; null unless the file was written by <c>--record</c>.</summary>
     public IReadOnlyList<RecordedReply>? Replies { get; init; }
 
+    /// <summary>The format in which <see cref="Replies"/> were recorded. Format 1 could hold no documents, and fewer replies.</summary>
+    public int RepliesFormat { get; init; } = RepliesEntry.Version;
+
     /// <summary>The documents that the module read, in order.</summary>
     public IReadOnlyList<RecordedDocument> RecordedDocuments { get; init; } = [];
 

@@ -91,6 +91,7 @@ public static class SnapshotReader
             Metadata = Parse(SnapshotFormat.MetadataEntry, SnapshotJson.Default.DaemonMetadata),
             Options = Parse(SnapshotFormat.OptionsEntry, SnapshotJson.Default.OptionList),
             Replies = recorded?.Replies,
+            RepliesFormat = recorded?.Format ?? RepliesEntry.Version,
             RecordedDocuments = recorded?.Documents ?? [],
             Modules = [.. manifest.Modules.OfType<string>().Select(SnapshotFormat.Printable)],
             Omissions = [.. manifest.Omissions.OfType<string>().Select(static line => SnapshotFormat.OneLine(line, MaxOmissionLength))],

@@ -28,7 +28,7 @@ public static class SnapshotWriter
         };
         if (snapshot.Replies is { } replies)
         {
-            var entry = new RepliesEntry(RepliesEntry.Version, replies, snapshot.RecordedDocuments);
+            var entry = new RepliesEntry(snapshot.RepliesFormat, replies, snapshot.RecordedDocuments);
             entries.Add(SnapshotFormat.RepliesEntry, entry.Serialize());
         }
 

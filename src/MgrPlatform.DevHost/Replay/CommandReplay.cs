@@ -18,14 +18,17 @@ public sealed class CommandReplay : ICommandInterceptor
 
     private readonly IReadOnlyList<RecordedReply>? _recording;
     private readonly ReplayHost _host;
+    private readonly RecordingGaps _gaps;
     private readonly DocumentReplay? _documents;
     private readonly ILookup<string, RecordedReply> _recorded;
     private readonly ConcurrentDictionary<string, int> _positions = new(StringComparer.Ordinal);
     private readonly ConcurrentStack<(string? Daemon, string[] Arguments, CommandResult Result)> _supplied = new();
 
     /// <param name="snapshot">What the cluster was started from, which need not be a recording.</param>
-    public CommandReplay(ClusterSnapshot? snapshot, ReplayHost host)
+    /// <param name="warn">Is called on any thread when a simulated value replaces a recorded one.</param>
+    public CommandReplay(ClusterSnapshot? snapshot, ReplayHost host, Action<string>? warn = null)
     {
+        _gaps = new RecordingGaps(snapshot, warn);
         (_recording, _host) = (snapshot?.Replies, host);
         _recorded = (_recording ?? [])
             .Where(static reply => !reply.Withheld)
@@ -36,7 +39,7 @@ public sealed class CommandReplay : ICommandInterceptor
         }
         else if (snapshot?.Replies is not null)
         {
-            _documents = new DocumentReplay(snapshot, Changes, message => ReplyMissing?.Invoke(message));
+            _documents = new DocumentReplay(snapshot, Changes, _gaps, message => ReplyMissing?.Invoke(message));
         }
     }
 
@@ -84,7 +87,8 @@ public sealed class CommandReplay : ICommandInterceptor
             return new CommandResult(recorded.Code, recorded.Binary ?? Encoding.UTF8.GetBytes(recorded.Output), recorded.Status);
         }
 
-        if (HasRecording && WouldBeInvented(command))
+        var isOfSimulatedDaemon = command.Target.Type is "osd" or "mds";
+        if (HasRecording && (isOfSimulatedDaemon || (WouldBeInvented(command) && !_gaps.AllowSimulation(request.Prefix))))
         {
             return ReportMissing(daemon, request, CommandResult.Failure(Errno.NotSupported, ""));
         }
@@ -110,7 +114,6 @@ public sealed class CommandReplay : ICommandInterceptor
     /// <summary>Whether the reply would come from the simulation, and not from the snapshot's maps or the test's changes.</summary>
     private bool WouldBeInvented(OutgoingCommand command) => command.Request.Prefix.Split(' ') switch
     {
-        _ when command.Target.Type is "osd" or "mds" => true,
         _ when Changes.IsClusterChanged => false,
         ["osd", "blocklist" or "blacklist", ..] or ["osd", "pool", "stats"] => true,
         ["osd" or "pg" or "df" or "fs" or "mds", ..] or ["config", "dump"] => WasWithheld(command) && !IsHarmless(command),

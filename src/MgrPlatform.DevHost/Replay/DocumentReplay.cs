@@ -10,7 +10,8 @@ using MgrPlatform.Snapshots;
 namespace MgrPlatform.DevHost.Replay;
 
 /// <summary>Gives modules the documents of a recording until the cluster changes. The others come from its snapshot, or fail.</summary>
-internal sealed class DocumentReplay(ClusterSnapshot snapshot, ClusterChanges changes, Action<string> reportMissing) : IDocumentInterceptor
+internal sealed class DocumentReplay(ClusterSnapshot snapshot, ClusterChanges changes, RecordingGaps gaps, Action<string> reportMissing)
+    : IDocumentInterceptor
 {
     private const int MaxCachedNames = 1024;
 
@@ -41,10 +42,11 @@ internal sealed class DocumentReplay(ClusterSnapshot snapshot, ClusterChanges ch
 
     public IReadOnlyCollection<DaemonState>? FindDaemons(string data) => data switch
     {
-        "counters" when _supplied.ContainsKey(data) => null,
+        "counters" when _supplied.ContainsKey(data) || gaps.AllowSimulation(data) => null,
         "counters" => throw new CommandException(
             Errno.NotSupported, "a recording has no performance counters; use the prompt's 'counter' or 'play' to simulate them"),
         _ when changes.IsClusterChanged => null,
+        "daemon_status" when gaps.AllowSimulation(data) => null,
         "daemon_status" => throw new CommandException(Errno.NotSupported, "a recording does not have the status of service daemons"),
         _ =>
         [
@@ -76,14 +78,14 @@ internal sealed class DocumentReplay(ClusterSnapshot snapshot, ClusterChanges ch
         return new OfflineDocuments(snapshot.OsdMap, snapshot.PgMap, maps, snapshot.Metadata, DataSource.Of(snapshot));
     }
 
-    /// <returns>Null for a document that the backend computes from the snapshot's options.</returns>
+    /// <returns>Null for a document that the backend computes from the snapshot's options, or simulates.</returns>
     private Document? FindSaved(string name) => name switch
     {
         "config" or "have_local_config_map" => null,
         "health" when snapshot.Health.Length > 0 => _saved.Value.Find(name),
         "mgr_map" when snapshot.MgrMapJson is { } json => new Document(name, 1, () => Encoding.UTF8.GetBytes(json)),
         "health" or "mgr_map" or "mgr_ips" or "mon_status" or "mon_probe" or "service_map" or "io_rate" or "osd_pool_stats"
-            or "modified_config_options" or "daemon_health_metrics" => throw Missing(name),
+            or "modified_config_options" or "daemon_health_metrics" => gaps.AllowSimulation(name) ? null : throw Missing(name),
         _ => _saved.Value.Find(name),
     };
 

@@ -167,12 +167,27 @@ public sealed class RecordingTests
     [Fact]
     public async Task A_test_gets_no_simulated_value_for_what_was_not_recorded()
     {
-        var replay = new CommandReplay(SnapshotReader.Read(Sample), ReplayHost.TestCluster);
+        var replay = new CommandReplay(SnapshotReader.Read(Sample) with { RepliesFormat = 2 }, ReplayHost.TestCluster);
 
         Assert.Matches("^no recorded reply", await SendAsync(replay, "mon.", "{'prefix':'status'}", "simulated"));
         Assert.Matches("HEALTH_", (await GetAsync(replay, "health", "{}")).Text);
         await Assert.ThrowsAsync<CommandException>(() => GetAsync(replay, "io_rate", "{}"));
         Assert.Throws<CommandException>(() => replay.Documents!.FindDaemons("counters"));
+    }
+
+    [Fact]
+    public async Task What_a_recording_of_format_1_lacks_is_simulated_with_one_warning()
+    {
+        List<string> warnings = [];
+        var replay = new CommandReplay(SnapshotReader.Read(Sample), ReplayHost.TestCluster, warnings.Add);
+
+        Assert.Equal("simulated", await SendAsync(replay, "mon.", "{'prefix':'status'}", "simulated"));
+        Assert.Equal("again", await SendAsync(replay, "mon.", "{'prefix':'status'}", "again"));
+        Assert.Equal("['simulated']", (await GetAsync(replay, "io_rate", "['simulated']")).Text);
+        Assert.Null(replay.Documents!.FindDaemons("counters"));
+        Assert.Null(replay.Documents.FindDaemons("daemon_status"));
+        Assert.Matches("^no recorded reply", await SendAsync(replay, "osd.0", "{'prefix':'perf dump'}", "simulated"));
+        Assert.Equal(["status", "io_rate", "counters", "daemon_status"], warnings.Select(static warning => warning.Split('\'')[1]));
     }
 
     [Fact]
