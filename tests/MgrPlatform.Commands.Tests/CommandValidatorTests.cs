@@ -61,7 +61,8 @@ public sealed class CommandValidatorTests
     private static JsonObject? Validate(string target, JsonObject command, out string error, bool isLenient = false, bool hasInput = false)
     {
         var row = CephCommandTable.Find(target, $"{command["prefix"]}")!;
-        var validator = new CommandValidator(row.Signature.Arguments, row.Exceptions) { PassesInvalidValues = isLenient };
+        var checks = isLenient ? ArgumentChecks.Presence : ArgumentChecks.All;
+        var validator = new CommandValidator(row.Signature.Arguments, row.Exceptions) { Checks = checks };
         return validator.Validate(command, hasInput, out error);
     }
 

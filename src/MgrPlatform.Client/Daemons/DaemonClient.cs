@@ -26,6 +26,12 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
     private readonly Lock _gate = new();
     private readonly Dictionary<string, DaemonConnection> _connections = new(StringComparer.Ordinal);
 
+    /// <summary>Finds a metadata server by its name, global ID or rank.</summary>
+    public static MdsInfo? FindMds(FsMap map, string mds) =>
+        Daemons(map).FirstOrDefault(daemon => daemon.Name == mds)
+        ?? Daemons(map).FirstOrDefault(daemon => daemon.Gid.ToString(CultureInfo.InvariantCulture) == mds)
+        ?? FindRank(map, mds);
+
     /// <summary>A command for one monitor.</summary>
     /// <param name="monitor">The monitor's name or rank.</param>
     /// <param name="limit">The timeout, after which the result is ETIMEDOUT.</param>
@@ -202,10 +208,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
     private async Task<Target> FindMdsAsync(string mds, CancellationToken cancellationToken)
     {
         var map = await FsMapAsync(cancellationToken);
-        var found = Daemons(map).FirstOrDefault(daemon => daemon.Name == mds)
-            ?? Daemons(map).FirstOrDefault(daemon => daemon.Gid.ToString(CultureInfo.InvariantCulture) == mds)
-            ?? FindRank(map, mds);
-        return found is not null
+        return FindMds(map, mds) is { } found
             ? Daemon(EntityType.Mds, found.Addresses, $"mds.{mds}")
             : throw new ClientException(
                 Errno.NotFound,

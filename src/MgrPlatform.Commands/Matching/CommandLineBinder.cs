@@ -2,22 +2,40 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Turns one line for Ceph's CLI into a target and a command map, without asking the cluster for its commands.</summary>
+/// <summary>Turns one line for Ceph's CLI into a target and a command map.</summary>
 public static class CommandLineBinder
 {
     private const int MaxLength = 64 * 1024;
     private const int MaxPrefixWords = 12;
 
+    /// <exception cref="CommandException">The line is not exactly one command for one target.</exception>
+    public static CommandTarget TargetOf(string line) => Split(line, out _).Target;
+
     /// <param name="findSignature">Returns the signature of a prefix, or null.</param>
     /// <exception cref="CommandException">The line is not exactly one known command with valid arguments.</exception>
-    public static (CommandTarget Target, JsonObject Command) Bind(string line, Func<CommandTarget, string, CommandSignature?> findSignature)
+    public static JsonObject Bind(string line, Func<string, CommandSignature?> findSignature)
+    {
+        var (target, words) = Split(line, out var format);
+        var signature = Enumerable.Range(1, Math.Min(words.Count, MaxPrefixWords))
+            .Select(length => findSignature(string.Join(' ', words[..length])))
+            .LastOrDefault(static found => found is not null) ?? throw Unknown(target, words);
+        var command = Match(signature, words);
+        if (format is not null)
+        {
+            command["format"] = format;
+        }
+
+        return command;
+    }
+
+    private static (CommandTarget Target, List<string> Words) Split(string line, out string? format)
     {
         if (line.Length > MaxLength)
         {
             throw Invalid($"the command line has {line.Length} characters; the limit is {MaxLength}");
         }
 
-        var words = ArgumentBinder.TakeFormat(ShellWords.Split(line.Trim(), isStrict: true), out var format, out var error);
+        var words = ArgumentBinder.TakeFormat(ShellWords.Split(line.Trim(), isStrict: true), out format, out var error);
         if (error.Length > 0)
         {
             throw Invalid(error);
@@ -28,17 +46,7 @@ public static class CommandLineBinder
             throw Invalid($"'{option}' is an option of the CLI; a module can pass only --format");
         }
 
-        (var target, words) = TakeTarget(RemoveProgram(words));
-        var signature = Enumerable.Range(1, Math.Min(words.Count, MaxPrefixWords))
-            .Select(length => findSignature(target, string.Join(' ', words[..length])))
-            .LastOrDefault(static found => found is not null) ?? throw Unknown(target, words);
-        var command = Match(signature, words);
-        if (format is not null)
-        {
-            command["format"] = format;
-        }
-
-        return (target, command);
+        return TakeTarget(RemoveProgram(words));
     }
 
     private static List<string> RemoveProgram(List<string> words) => words switch

@@ -10,8 +10,8 @@ namespace MgrPlatform.Commands;
 /// </summary>
 public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> arguments, ArgumentExceptions exceptions)
 {
-    /// <summary>An invalid value is passed on as ceph-mgr would, because the sender may rely on that. A missing one still fails.</summary>
-    public bool PassesInvalidValues { get; init; }
+    /// <summary>Daemons accept more values than they declare, and a sender may rely on that.</summary>
+    public ArgumentChecks Checks { get; init; } = ArgumentChecks.All;
 
     /// <param name="error">Names the argument. It never quotes a value, which may be a secret.</param>
     /// <returns>A copy with the JSON types that the target expects and without null arguments, or null with an error.</returns>
@@ -28,13 +28,20 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
                 return Refuse(command, name, "must not be null", out error);
             }
 
+            if (IsHarmfullyEmpty(name, given))
+            {
+                return Refuse(command, name, "must not be empty", out error);
+            }
+
             if (given is null || (argument is { IsChoiceFlag: true } && $"{given}" == "false"))
             {
                 continue;
             }
 
             var value = argument is null ? CopyUndeclared(given) : Convert(argument, given);
-            if (value is null && !PassesInvalidValues)
+
+            // A daemon may treat a list that it cannot read as absent.
+            if (value is null && (Checks >= ArgumentChecks.Types || (given is not JsonValue && exceptions.NotNull.Contains(name))))
             {
                 return Refuse(command, name, $"must be {Describe(argument, given)}", out error);
             }
@@ -45,7 +52,7 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
         var missing = arguments.Where(static argument => argument.IsRequired)
             .Select(static argument => argument.Name)
             .Except(replaced)
-            .Except(PassesInvalidValues ? exceptions.Omitted : [])
+            .Except(Checks < ArgumentChecks.Values ? exceptions.Omitted : [])
             .FirstOrDefault(name => !converted.ContainsKey(name));
         return missing is null ? converted : Refuse(command, missing, "is missing", out error);
     }
@@ -56,6 +63,13 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
         return null;
     }
 
+    private bool IsHarmfullyEmpty(string name, JsonNode? given) => given switch
+    {
+        JsonArray list => list.Count == 0 && exceptions.NotNull.Contains(name),
+        JsonValue value => exceptions.NotEmpty.Contains(name) && value.ToString().Length == 0,
+        _ => false,
+    };
+
     private ArgumentDeclaration? Find(string name)
     {
         var declared = arguments.FirstOrDefault(argument => argument.Name == name);
@@ -64,17 +78,22 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
             return declared;
         }
 
-        // Such a value still gets its JSON type.
-        var isAnyText = exceptions.Unchecked.Contains(name)
-            || (PassesInvalidValues && declared.Type is ArgumentType.Choices or ArgumentType.String);
-        return isAnyText ? declared with { Type = ArgumentType.String, GoodCharacters = null } : declared;
+        if (Checks >= ArgumentChecks.Values && !exceptions.Unchecked.Contains(name))
+        {
+            return declared;
+        }
+
+        // An unchecked value still gets its JSON type.
+        return declared.Type is ArgumentType.Int or ArgumentType.Float or ArgumentType.Bool or ArgumentType.OsdName or ArgumentType.Pgid
+            ? declared with { Range = null }
+            : declared with { Type = ArgumentType.String, GoodCharacters = null };
     }
 
     /// <summary>Ceph refuses a command that contains an object, even in an argument that it does not use.</summary>
     private static JsonNode? CopyUndeclared(JsonNode given) =>
         given is JsonValue || (given is JsonArray list && list.All(static element => element is JsonValue)) ? given.DeepClone() : null;
 
-    private static JsonNode? Convert(ArgumentDeclaration argument, JsonNode given)
+    private JsonNode? Convert(ArgumentDeclaration argument, JsonNode given)
     {
         if (!argument.IsList)
         {
@@ -83,10 +102,11 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
 
         var elements = given is JsonArray list ? list.ToArray() : [given];
         var values = Array.ConvertAll(elements, element => ConvertOne(argument, element));
-        return values.Contains(null) || (values.Length == 0 && argument.IsRequired) ? null : new JsonArray(values);
+        var needsElement = argument.IsRequired && Checks == ArgumentChecks.All;
+        return values.Contains(null) || (values.Length == 0 && needsElement) ? null : new JsonArray(values);
     }
 
-    private static JsonNode? ConvertOne(ArgumentDeclaration argument, JsonNode? given)
+    private JsonNode? ConvertOne(ArgumentDeclaration argument, JsonNode? given)
     {
         if (given is not JsonValue value)
         {
@@ -99,6 +119,7 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
             ArgumentType.Int or ArgumentType.OsdName when value.TryGetValue<decimal>(out var number) => ToInteger(argument, number),
             ArgumentType.Bool when ArgumentJson.IsOptionWord(argument, text) => JsonValue.Create(true),
             ArgumentType.Pgid when value.GetValueKind() != JsonValueKind.String => null, // As numbers, 1.1 and 1.10 are equal.
+            ArgumentType.Pgid when Checks < ArgumentChecks.Values => JsonValue.Create(text),
             ArgumentType.Choices when argument.IsChoiceFlag && text == "true" => JsonValue.Create(argument.Choices[0]),
             ArgumentType.Choices when text.Length == 0 && !argument.IsRequired => JsonValue.Create(text), // Ceph reads it as absent.
             _ => ArgumentText.Read(argument, text, partial: false, out _),

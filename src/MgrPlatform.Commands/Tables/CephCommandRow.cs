@@ -5,7 +5,7 @@ namespace MgrPlatform.Commands;
 /// <summary>A row of <see cref="CephCommandTable"/>. The project's README describes the cells.</summary>
 public sealed class CephCommandRow(string prefix, string effect, string recording, string exceptions, string arguments)
 {
-    /// <summary>Accepts what the signature of any supported release accepts.</summary>
+    /// <summary>Accepts what the signature of any supported release accepts, except a harmful omission.</summary>
     public CommandSignature Signature => field ??= CommandSignature.Parse(arguments == "-" ? prefix : $"{prefix} {arguments}");
 
     public ArgumentExceptions Exceptions => field ??= ArgumentExceptions.Parse(exceptions);

@@ -1,8 +1,8 @@
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// The commands of Ceph's daemons and modules in all supported releases, from <c>Tables/ceph.tsv</c>. The table is built in and not
-/// fetched, so that a command is treated alike on a real cluster, a dev cluster and a snapshot.
+/// The commands of Ceph's daemons and modules in all supported releases, from <c>Tables/ceph.tsv</c>. It has what their
+/// descriptions lack, such as effects, and the signatures for a target that cannot be asked.
 /// </summary>
 public static class CephCommandTable
 {

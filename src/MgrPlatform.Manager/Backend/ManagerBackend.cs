@@ -46,6 +46,10 @@ public sealed class ManagerBackend(
 
     public bool HasMonitorSession => SessionCheck();
 
+    /// <summary>Implements <see cref="DescribeCommandsAsync"/>.</summary>
+    public Func<CommandTarget, CancellationToken, Task<CommandTable?>> Descriptions { get; init; } =
+        static (_, _) => Task.FromResult<CommandTable?>(null);
+
     /// <summary>Stores keys and options in place of the monitors.</summary>
     public ICommandSender? KeySender { get; init; }
 
@@ -136,6 +140,9 @@ public sealed class ManagerBackend(
     public Task<CommandResult> SendCommandAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
         sender.SendAsync(target, command, input, cancellationToken);
+
+    public Task<CommandTable?> DescribeCommandsAsync(CommandTarget target, CancellationToken cancellationToken) =>
+        Descriptions(target, cancellationToken);
 
     public void SetHealthChecks(string owner, ImmutableSortedDictionary<string, HealthCheck> checks) =>
         Health.Set($"module {owner}", checks);

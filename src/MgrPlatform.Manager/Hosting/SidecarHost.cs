@@ -130,6 +130,12 @@ public sealed class SidecarHost : IAsyncDisposable
         try
         {
             await sidecar._source.StartAsync(cancellationToken);
+            if (sidecar._services.Get<SidecarOptions>() is { Acts: true } or { StoreDirectory: not null })
+            {
+                // A sidecar's first change may come during an outage, and 'mgrp run' may exit without waiting for a change's reply.
+                await sidecar._source.DescribeCommandsAsync(DescriptionCache.Monitors, cancellationToken);
+            }
+
             await sidecar.Modules.StartAsync(cancellationToken);
             return sidecar;
         }

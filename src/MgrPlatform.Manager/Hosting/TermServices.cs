@@ -62,12 +62,16 @@ internal static class TermServices
             s.Get<MonitorClient>(), s.Get<DaemonClient>(), s.Get<ClusterState>(), s.Get<TermFence>()))
         .AddScoped(static s => new Deferred<CommandDispatcher>(() => s.Get<TermServer>().Commands.Dispatcher))
         .AddScoped(static s => new TermSender(s.Get<ClusterCommands>(), s.Get<Deferred<CommandDispatcher>>()))
+        .AddScoped(static s => new DescriptionCache(
+            s.Get<ClusterCommands>().SendAsync, new TargetVersions(s.Get<ClusterState>()).Find, s.Get<MonitorClient>().HasSession,
+            s.Get<TimeProvider>()))
         .AddScoped(static s => new ManagerBackend(
             s.Get<MonitorConnector>().Identity, s.Get<ClusterState>(), s.Get<DaemonStateIndex>(), s.Get<TermSender>(),
             s.Get<TimeProvider>())
         {
             ActiveCheck = s.Get<TermFence>().ConfirmActiveAsync,
             SessionCheck = s.Get<MonitorClient>().HasSession,
+            Descriptions = s.Get<DescriptionCache>().FindAsync,
             Preparation = new MonitorProbeDocument(s.Get<ClusterState>(), s.Get<MonitorClient>().ProbeAsync).PrepareAsync,
         })
         .AddScoped<IModuleBackend>(static s => s.Get<ManagerBackend>());
@@ -81,7 +85,7 @@ internal static class TermServices
             s.Get<ManagerOptions>(), s.Get<DaemonStateIndex>(), s.Get<TermStatistics>(), s.Get<ManagerBackend>(), s.Get<TermListener>(),
             server => CreateCommands(s, server), s.Get<ILoggerFactory>()))
         .AddScoped(static s => new CommandLearner(
-            s.Get<MonitorClient>(), s.Get<ModuleHost>(), s.Get<TimeProvider>(), s.Logger(), s.Stopping()));
+            s.Get<MonitorClient>(), s.Get<ModuleHost>(), s.Get<DescriptionCache>(), s.Get<TimeProvider>(), s.Logger(), s.Stopping()));
 
     private static IServiceCollection AddLoop(this IServiceCollection services) => services
         .AddScoped(static _ => TermQueue.Create())

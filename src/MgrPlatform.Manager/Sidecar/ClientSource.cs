@@ -33,6 +33,7 @@ internal sealed class ClientSource : IClusterSource
     private readonly ILogger _logger;
     private readonly InputQueue<TermInput> _inputs = TermQueue.Create();
     private readonly ClientCommands _commands;
+    private readonly DescriptionCache _descriptions;
     private readonly TaskCompletionSource _hasMaps = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _hasDigest = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly FetchedStatistics _statistics;
@@ -58,6 +59,7 @@ internal sealed class ClientSource : IClusterSource
         _time = time;
         _logger = logger;
         _commands = new ClientCommands(client, view.State);
+        _descriptions = new DescriptionCache(_commands.SendAsync, new TargetVersions(view.State).Find, () => HasMonitorSession, time);
         var daemons = new FetchedDaemons(view, backend, _commands.QueryAsync);
         _statistics = new FetchedStatistics(view, () => _commands.QueryAsync(new JsonObject { ["prefix"] = "pg getmap" }), time);
         _metadata = new PacedFetch("the daemons' metadata", daemons.FetchMetadataAsync, time);
@@ -132,6 +134,9 @@ internal sealed class ClientSource : IClusterSource
             await (isDevice ? _devices.RefreshAsync(MetadataInterval, cancellationToken) : Task.CompletedTask);
         }
     }
+
+    public Task<CommandTable?> DescribeCommandsAsync(CommandTarget target, CancellationToken cancellationToken) =>
+        _descriptions.FindAsync(target, cancellationToken);
 
     public Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>

@@ -25,6 +25,10 @@ internal interface IClusterSource : IAsyncDisposable
     /// <inheritdoc cref="IModuleBackend.PrepareAsync"/>
     Task PrepareAsync(string name, CancellationToken cancellationToken);
 
+    /// <inheritdoc cref="IModuleBackend.DescribeCommandsAsync"/>
+    Task<CommandTable?> DescribeCommandsAsync(CommandTarget target, CancellationToken cancellationToken) =>
+        Task.FromResult<CommandTable?>(null);
+
     Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken);
 }

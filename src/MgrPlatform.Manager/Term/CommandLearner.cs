@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Backend;
 using MgrPlatform.Modules.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +9,7 @@ namespace MgrPlatform.Manager.Term;
 
 /// <summary>Learns which commands the cluster's clients know, so that a module cannot take a command of the monitors.</summary>
 internal sealed partial class CommandLearner(
-    MonitorClient monitors, ModuleHost host, TimeProvider time, ILogger logger, CancellationToken stopping)
+    MonitorClient monitors, ModuleHost host, DescriptionCache descriptions, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
@@ -33,7 +34,9 @@ internal sealed partial class CommandLearner(
             if (reply.IsSuccess)
             {
                 using var described = JsonDocument.Parse(reply.Output);
-                host.SetClusterCommands(CommandDescriptions.FromJson(described.RootElement).Table);
+                var table = CommandDescriptions.FromJson(described.RootElement).Table;
+                descriptions.Remember(table);
+                host.SetClusterCommands(table);
                 return;
             }
         }

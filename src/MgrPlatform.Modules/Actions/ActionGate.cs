@@ -88,7 +88,7 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
         ModuleText.Cut(reason, MaxErrorLength));
 
     /// <summary>A gateway, such as <c>rest</c>, acts for people and scripts and not on its own.</summary>
-    private static bool IsGateway(ModuleCalls caller) => caller.Plugin.Capabilities is { CallRoutes: true, IsUnrestricted: false };
+    public static bool IsGateway(ModuleCalls caller) => caller.Plugin.Capabilities is { CallRoutes: true, IsUnrestricted: false };
 
     private ModuleCallException NotMade(string module, string effect) => new(
         -Errno.PermissionDenied, $"module '{module}' is in observe mode, so {effect}; to allow changes, run: {modes.ActCommand(module)}");

@@ -68,6 +68,11 @@ public interface IModuleBackend : IClusterStore
     Task<CommandResult> SendCommandAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken);
 
+    /// <summary>The commands that a target declares. It waits a few seconds at most, and not at all for a known target.</summary>
+    /// <returns>Null if the target cannot be asked.</returns>
+    Task<CommandTable?> DescribeCommandsAsync(CommandTarget target, CancellationToken cancellationToken) =>
+        Task.FromResult<CommandTable?>(null);
+
     /// <summary>Replaces the checks that <paramref name="owner"/> (a module's name, or empty for the host itself) raises.</summary>
     void SetHealthChecks(string owner, ImmutableSortedDictionary<string, HealthCheck> checks);
 

@@ -22,7 +22,8 @@ internal sealed class ChangeCalls(
     HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, CommandRouter router, CallerSessions sessions,
     ActionGate gate, ActionTriggers triggers, ModuleRegistry plugins) : IHostFeature
 {
-    private readonly ModuleArguments _arguments = new(modules, commands);
+    private readonly ModuleArguments _arguments = new(env.Backend, modules, commands);
+    private readonly CommandOrder _order = new();
 
     public void Register(FeatureRegistry registry)
     {
@@ -37,29 +38,44 @@ internal sealed class ChangeCalls(
     {
         var request = ReadRequest(caller, parameters);
         var target = new CommandTarget(OptionalText(parameters, "target") ?? "mon", OptionalText(parameters, "id") ?? "");
-        if (parameters.TryGetProperty("is_line", out var isLine) && isLine.ValueKind == JsonValueKind.True)
+        var isLine = parameters.TryGetProperty("is_line", out var flag) && flag.ValueKind == JsonValueKind.True;
+        try
+        {
+            target = isLine ? CommandLineBinder.TargetOf(request.Prefix) : target;
+        }
+        catch (Commands.CommandException error)
+        {
+            return Refuse(error);
+        }
+
+        return await _order.SendAsync(caller.Agent, target, async () =>
         {
             try
             {
-                (target, request) = _arguments.BindLine(request);
+                (target, request) = isLine ? await _arguments.BindLineAsync(target, request, cancellationToken) : (target, request);
             }
             catch (Commands.CommandException error)
             {
-                return writer => Write(writer, CommandResult.Failure(error.Errno, error.Message));
+                return Task.FromResult<Action<Utf8JsonWriter>?>(Refuse(error));
             }
-        }
 
-        ModuleArguments.RestoreUndefined(target, request, parameters);
-        return await SendRequestAsync(caller, target, request, parameters, cancellationToken);
+            ModuleArguments.RestoreUndefined(target, request, parameters);
+            var (converted, misfit) = await _arguments.ValidateAsync(caller, target, request, cancellationToken);
+            return SendRequestAsync(caller, target, converted, misfit, parameters, cancellationToken);
+        });
+
+        static Action<Utf8JsonWriter> Refuse(Commands.CommandException error) =>
+            writer => Write(writer, CommandResult.Failure(error.Errno, error.Message));
     }
 
+    /// <param name="misfit">Why the arguments are invalid, or null.</param>
     private async Task<Action<Utf8JsonWriter>?> SendRequestAsync(
-        ModuleCalls caller, CommandTarget target, CommandRequest request, JsonElement parameters, CancellationToken cancellationToken)
+        ModuleCalls caller, CommandTarget target, CommandRequest request, string? misfit, JsonElement parameters,
+        CancellationToken cancellationToken)
     {
         var (agent, plugin) = (caller.Agent, caller.Plugin);
         var entry = target.IsDaemon ? null : commands.Table.Find(request.Prefix);
         var (declared, owner) = (entry?.Declaration, modules.Find(entry?.Module ?? ""));
-        request = _arguments.Validate(plugin, target, request, out var misfit);
         var isObserved = gate.IsObserved(caller);
         if (owner is not null && isObserved)
         {

@@ -1,6 +1,8 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
@@ -8,7 +10,7 @@ using MgrPlatform.Modules.Lifecycle;
 namespace MgrPlatform.Modules.Calls;
 
 /// <summary>Applies the signature of its target to a command that a module sends.</summary>
-internal sealed class ModuleArguments(ModuleDirectory modules, ModuleCommandTable commands)
+internal sealed class ModuleArguments(IModuleBackend backend, ModuleDirectory modules, ModuleCommandTable commands)
 {
     /// <summary>JavaScript's <c>undefined</c> means absent, except where a value that a module failed to compute would do harm.</summary>
     public static void RestoreUndefined(CommandTarget target, CommandRequest request, JsonElement parameters)
@@ -25,40 +27,114 @@ internal sealed class ModuleArguments(ModuleDirectory modules, ModuleCommandTabl
 
     /// <summary>Replaces a request whose prefix is a whole command line.</summary>
     /// <exception cref="CommandException">The line is invalid.</exception>
-    public (CommandTarget, CommandRequest) BindLine(CommandRequest line)
+    public async Task<(CommandTarget, CommandRequest)> BindLineAsync(
+        CommandTarget target, CommandRequest line, CancellationToken cancellationToken)
     {
-        var (target, command) = CommandLineBinder.Bind(line.Prefix, FindSignature);
+        JsonObject command;
+        try
+        {
+            // A line that the built-in table can parse has the same meaning on every cluster and in a recording.
+            command = CommandLineBinder.Bind(line.Prefix, prefix => FindBuiltIn(target, prefix));
+        }
+        catch (CommandException)
+        {
+            var described = await backend.DescribeCommandsAsync(target, cancellationToken);
+            command = CommandLineBinder.Bind(line.Prefix, prefix => FindSignature(target, prefix, described, addsRequirements: true));
+        }
+
         var request = line with { Command = command };
         return (FindInHost(target, request.Prefix) is null ? target : new CommandTarget("mgr", ""), request);
     }
 
-    /// <param name="error">Why the command must not be sent, or null.</param>
-    public CommandRequest Validate(Plugin sender, CommandTarget target, CommandRequest request, out string? error)
+    /// <returns>The request with converted arguments, and why it must not be sent, or null.</returns>
+    public async Task<(CommandRequest Request, string? Error)> ValidateAsync(
+        ModuleCalls sender, CommandTarget target, CommandRequest request, CancellationToken cancellationToken)
     {
-        error = null;
-        if (FindSignature(target, request.Prefix) is not { } signature)
-        {
-            return request;
-        }
+        var prefix = request.Prefix;
+        var described = sender.Plugin.Capabilities.AllowsCommand(prefix) && NeedsDescriptions(target, request)
+            ? await backend.DescribeCommandsAsync(target, cancellationToken)
+            : null;
 
         // ceph-mgr never checks the declarations of its modules, so those of an unknown one may demand more than it needs.
-        var row = CephCommandTable.Find(target, request.Prefix);
-        var isUnreliable = row is null && FindInHost(target, request.Prefix) is { } entry
-            && modules.Find(entry.Module) is { HasManifest: false };
-        var validator = new CommandValidator(signature.Arguments, row?.Exceptions ?? ArgumentExceptions.None)
+        if (FindBuiltIn(target, prefix) is null && described?.Find(prefix)?.Flags.HasFlag(CommandFlags.Manager) == true)
         {
-            PassesInvalidValues = sender.IsCephPlugin || isUnreliable,
-        };
-        if (validator.Validate(request.Command, !request.Input.IsEmpty, out var problem) is { } converted)
-        {
-            return request with { Command = converted };
+            return (request, null);
         }
 
-        error = isUnreliable ? null : problem;
-        return request;
+        var isUnreliable = CephCommandTable.Find(target, prefix) is null && FindInHost(target, prefix) is { } entry
+            && modules.Find(entry.Module) is { HasManifest: false };
+        var checks = isUnreliable ? ArgumentChecks.Presence : ChecksFor(sender, target, prefix);
+        if (Convert(target, request, described, checks, out var problem) is not { } converted)
+        {
+            return (request, isUnreliable ? null : problem);
+        }
+
+        var isOfOlderLevel = checks < ArgumentChecks.Values && !isUnreliable && !sender.Plugin.IsCephPlugin;
+        if (isOfOlderLevel && Convert(target, request, described, ArgumentChecks.All, out problem) is null)
+        {
+            sender.Agent.Log.UnknownMembers.Note([$"{problem}; the module's level allows this command, but the newest level refuses it"]);
+        }
+
+        return (request with { Command = converted }, null);
     }
 
-    private CommandSignature? FindSignature(CommandTarget target, string prefix) =>
+    private static ArgumentExceptions ExceptionsOf(CommandTarget target, string prefix) =>
+        CephCommandTable.Find(target, prefix)?.Exceptions ?? ArgumentExceptions.None;
+
+    private ArgumentChecks ChecksFor(ModuleCalls sender, CommandTarget target, string prefix)
+    {
+        if (sender.Plugin.IsCephPlugin)
+        {
+            return ArgumentChecks.Presence;
+        }
+
+        if (sender.Plugin.Level.Has(LevelRule.StrictCommandArguments))
+        {
+            // The clients of a gateway have no level, and rely on an empty list doing nothing.
+            return ActionGate.IsGateway(sender) ? ArgumentChecks.Values : ArgumentChecks.All;
+        }
+
+        // This host checks its own commands when it runs them.
+        var isOfCeph = FindInHost(target, prefix) is null && CephCommandTable.Find(target, prefix) is not null;
+        return isOfCeph ? ArgumentChecks.Types : ArgumentChecks.Presence;
+    }
+
+    /// <summary>A known read can do no harm, and a module that polls every OSD must not have to wait for each one twice.</summary>
+    private bool NeedsDescriptions(CommandTarget target, CommandRequest request)
+    {
+        if (FindInHost(target, request.Prefix) is not null)
+        {
+            return false;
+        }
+
+        if (CephCommandTable.Find(target, request.Prefix) is not { AlwaysReads: true } row)
+        {
+            return true;
+        }
+
+        string[] known = ["prefix", "format", .. row.Signature.Arguments.Select(static argument => argument.Name)];
+        return request.Command.Any(argument => !known.Contains(argument.Key))
+            || Convert(target, request, described: null, ArgumentChecks.All, out _) is null;
+    }
+
+    private JsonObject? Convert(
+        CommandTarget target, CommandRequest request, CommandTable? described, ArgumentChecks checks, out string problem)
+    {
+        problem = "";
+        if (FindSignature(target, request.Prefix, described, addsRequirements: checks >= ArgumentChecks.Values) is not { } signature)
+        {
+            return request.Command;
+        }
+
+        var validator = new CommandValidator(signature.Arguments, ExceptionsOf(target, request.Prefix)) { Checks = checks };
+        return validator.Validate(request.Command, !request.Input.IsEmpty, out problem);
+    }
+
+    private CommandSignature? FindSignature(CommandTarget target, string prefix, CommandTable? described, bool addsRequirements) =>
+        FindInHost(target, prefix)?.Signature
+        ?? TargetSignature.Find(described, prefix, FindBuiltIn(target, prefix), ExceptionsOf(target, prefix), addsRequirements);
+
+    private CommandSignature? FindBuiltIn(CommandTarget target, string prefix) =>
         FindInHost(target, prefix)?.Signature
         ?? CephCommandTable.Find(target, prefix)?.Signature
         ?? (target.IsDaemon ? null : ChangeRules.FindBuiltIn(prefix)?.Signature);

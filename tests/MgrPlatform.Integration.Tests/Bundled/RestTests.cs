@@ -92,6 +92,10 @@ public sealed class RestTests
             Assert.Equal(isValid ? HttpStatusCode.OK : HttpStatusCode.BadRequest, response.StatusCode);
             Assert.Equal(!isValid, body.Contains("the argument", StringComparison.Ordinal));
         }
+
+        using var noOsds = new StringContent("""{"prefix": "osd in", "ids": []}""", null, "application/json");
+        using var nothingDone = await fullKey.PostAsync("/api/v2/cluster/command", noOsds, token);
+        Assert.Equal(HttpStatusCode.OK, nothingDone.StatusCode);
     }
 
     private static async Task AssertOnlyAdministratorsGrantAccessAsync(TestCluster cluster, HttpClient fullKey)

@@ -14,7 +14,7 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
 
     public ArgumentConversionTests()
     {
-        _sender = _host.Add("sender", new PluginCapabilities { Commands = ["*"] });
+        _sender = _host.Add("sender", new PluginCapabilities { Commands = ["*"] }, "0.7");
         _host.Backend.Reply = static (_, command) => CommandResult.Success(command.ToJsonString().Replace('"', '\''));
     }
 
@@ -167,13 +167,88 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
         Assert.Empty(_host.Backend.Sent);
     }
 
+    [Theory]
+    [InlineData("osd in", "'ids':[]")]
+    [InlineData("log last", "'level':'warning'")]
+    [InlineData("log last", "'num':0")]
+    [InlineData("osd blocklist", "'blacklistop':'add','addr':'10.0.0.1:0/0'")]
+    [InlineData("osd erasure-code-profile rm", @"'name':'ec2\u002B1'")]
+    public async Task An_older_level_sends_what_only_Cephs_CLI_refuses_and_logs_it_once(string prefix, string given)
+    {
+        var older = AddOlder();
+        await SendAsync("mon.", prefix, given, older);
+
+        Assert.Equal($"{{'prefix':'{prefix}',{given}}}", $"{(await SendAsync("mon.", prefix, given, older))["stdout"]}");
+        Assert.Contains($"of '{prefix}'", Assert.Single(older.Log.Tail(10)).Text, StringComparison.Ordinal);
+        Assert.Equal(-22, (int)(await SendAsync("mon.", prefix, given))["retval"]!);
+    }
+
+    [Theory]
+    [InlineData("'id':0,'weight':'heavy'")]
+    [InlineData("'id':0,'weight':'nan'")]
+    public async Task An_older_level_still_needs_the_right_type(string given) =>
+        Assert.EndsWith("must be a number", $"{(await SendAsync("mon.", "osd reweight", given, AddOlder()))["stderr"]}");
+
+    [Theory]
+    [InlineData("mds.a", "client evict", "'filters':[]")]
+    [InlineData("mds.a", "session evict", "'filters':[null]")]
+    [InlineData("mds.a", "session evict", "'filter':['id=1']")]
+    [InlineData("mon.", "osd reweight-by-pg", "'pools':[]")]
+    [InlineData("mon.", "mgr fail", "'who':''")]
+    [InlineData("mon.", "fs snap-schedule remove", "'path':'/','repeat':''")]
+    [InlineData("mon.", "health unmute", "'code':null")]
+    [InlineData("mon.", "osd reweight", "'id':0")]
+    public async Task No_module_can_send_an_empty_value_that_does_harm(string target, string prefix, string given)
+    {
+        var gateway = _host.Add("gateway", new PluginCapabilities { Commands = ["*"], CallRoutes = true }, "0.7");
+        foreach (var sender in new[] { _sender, AddOlder(), gateway, _host.Add("ceph", PluginCapabilities.Unrestricted) })
+        {
+            Assert.StartsWith("the argument", $"{(await SendAsync(target, prefix, given, sender))["stderr"]}");
+        }
+
+        Assert.Empty(_host.Backend.Sent);
+    }
+
+    [Theory]
+    [InlineData("mon enable_stretch_mode", "name=new_crush_rule,type=CephString", "'new_crush_rule':'a'", 0)]
+    [InlineData("osd pool get", "name=var,type=CephChoices,strings=later", "'pool':'a','var':'later'", 0)]
+    [InlineData("osd pool set", "name=var,type=CephChoices,strings=later", "'pool':'a','var':'pg_num_actual','val':8", 0)]
+    [InlineData("osd pause", "name=reason,type=CephString", "'format':'json'", -22)]
+    [InlineData("a later command", "name=ratio,type=CephFloat,range=0|1", "'ratio':2", -22)]
+    public async Task The_target_decides_but_adds_no_refusal_at_an_older_level(string prefix, string declared, string given, int code)
+    {
+        var table = CommandTable.Empty.With(CommandTable.ClusterOwner, [new CommandDeclaration($"{prefix} {declared}", "", "rw")]).Table;
+        _host.Backend.Descriptions = Task.FromResult<CommandTable?>(table);
+
+        Assert.Equal(code, (int)(await SendAsync("mon.", prefix, given))["retval"]!);
+        Assert.Equal(0, (int)(await SendAsync("mon.", prefix, given, AddOlder()))["retval"]!);
+    }
+
+    [Fact]
+    public async Task Commands_keep_their_order_while_one_waits_for_descriptions_and_other_targets_do_not_wait()
+    {
+        var described = new TaskCompletionSource<CommandTable?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _host.Backend.Descriptions = described.Task;
+        string[] prefixes = ["osd pause", "osd dump", "osd unpause", "status"];
+
+        var replies = Array.ConvertAll(prefixes, prefix => SendAsync("mon.", prefix, "'format':'json'"));
+        await SendAsync("osd.0", "perf dump", "'format':'json'");
+        described.SetResult(null);
+        await Task.WhenAll(replies);
+
+        var sent = _host.Backend.Sent.Select(static sent => $"{sent.Command["prefix"]}");
+        Assert.Equal(["perf dump", .. prefixes], sent);
+    }
+
+    private ModuleAgent AddOlder() => _host.Add("older", new PluginCapabilities { Commands = ["*"] });
+
     private Task<JsonNode> SendLineAsync(ModuleAgent sender, string line) => _host.CallAsync(
         sender, "send_command", new JsonObject { ["cmd"] = new JsonObject { ["prefix"] = line }, ["is_line"] = true }.ToJsonString());
 
-    private Task<JsonNode> SendAsync(string target, string prefix, string arguments)
+    private Task<JsonNode> SendAsync(string target, string prefix, string arguments, ModuleAgent? sender = null)
     {
         var parts = target.Split('.');
         var call = $$"""{'target': '{{parts[0]}}', 'id': '{{parts[1]}}', 'cmd': {'prefix': '{{prefix}}', {{arguments}} } }""";
-        return _host.CallAsync(_sender, "send_command", call.Replace('\'', '"'));
+        return _host.CallAsync(sender ?? _sender, "send_command", call.Replace('\'', '"'));
     }
 }

@@ -25,13 +25,16 @@ public sealed class CephCommandTableTests
             var known = row.Signature.Arguments.Select(static argument => argument.Name).ToHashSet();
             var exceptions = row.Exceptions;
             Assert.Subset(known, new HashSet<string>([.. exceptions.NotNull, .. exceptions.Input, .. exceptions.Unchecked]));
+            Assert.Subset(known, new HashSet<string>(exceptions.Optional));
+            Assert.Empty(exceptions.NotEmpty.Except(exceptions.NotNull));
             var signature = CommandSignature.Parse($"{cells[1]} {cells[3]}");
             foreach (var declared in signature.Arguments.Where(it => (cells[1], it.Name) != ("osd crush set", "prior_version")))
             {
                 var argument = Assert.Single(row.Signature.Arguments, merged => merged.Name == declared.Name);
                 Assert.Equal(declared.IsList, argument.IsList);
                 Assert.Equal(declared.Type == ArgumentType.Float, argument.Type == ArgumentType.Float);
-                Assert.True(declared.IsRequired || !argument.IsRequired);
+                var isSafeguard = cells[1] is "client evict" or "session evict";
+                Assert.True(isSafeguard ? argument.IsRequired : declared.IsRequired || !argument.IsRequired);
                 Assert.Empty(argument.Choices.IsEmpty ? [] : declared.Choices.Except(argument.Choices));
             }
         });

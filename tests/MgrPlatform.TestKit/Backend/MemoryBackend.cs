@@ -25,6 +25,9 @@ public sealed class MemoryBackend : IModuleBackend
 
     public ConcurrentQueue<(CommandTarget Target, JsonObject Command)> Sent { get; } = new();
 
+    /// <summary>What every target declares; by default none can be asked.</summary>
+    public Task<CommandTable?> Descriptions { get; set; } = Task.FromResult<CommandTable?>(null);
+
     public ConcurrentDictionary<string, ProgressEvent> Progress { get; } = new(StringComparer.Ordinal);
 
     public ConcurrentDictionary<string, string> Uris { get; } = new(StringComparer.Ordinal);
@@ -164,6 +167,9 @@ public sealed class MemoryBackend : IModuleBackend
         Sent.Enqueue((target, command));
         return Task.FromResult(Monitors?.Invoke(command, input) ?? Reply(target, command));
     }
+
+    public Task<CommandTable?> DescribeCommandsAsync(CommandTarget target, CancellationToken cancellationToken) =>
+        Descriptions.WaitAsync(cancellationToken);
 
     public void SetHealthChecks(string owner, ImmutableSortedDictionary<string, HealthCheck> checks)
     {

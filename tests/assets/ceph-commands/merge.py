@@ -55,14 +55,15 @@ def common_positions(signatures: list[Signature]) -> list[str]:
     return longest
 
 
-def merge(signatures: list[Signature]) -> str:
+def merge(signatures: list[Signature], not_null: list[str]) -> str:
     # A switch is given by its name, so a new one does not move the arguments after it.
     positions = common_positions([{name: it for name, it in one.items() if "req" not in it or not is_switch(it)} for one in signatures])
     texts = []
     for name in dict.fromkeys([*positions, *(name for signature in signatures for name in signature)]):
         versions = [signature[name] for signature in signatures if name in signature]
         merged = merge_argument(versions)
-        if len(versions) < len(signatures) or any("req" in version for version in versions):
+        is_safeguard = name in not_null and any("req" not in version for version in versions)
+        if not is_safeguard and (len(versions) < len(signatures) or any("req" in version for version in versions)):
             merged["req"] = "false"
         if name not in positions and not is_switch(merged):
             merged["positional"] = "false"
@@ -79,8 +80,10 @@ def main() -> None:
     for row in rows:
         signatures = [signature for target in row[0].split(",") for signature in recorded[target, row[1]]]
         if signatures:
+            exceptions = dict(text.split("=") for text in row[4].split() if text != "-")
+            not_null = exceptions.get("not-null", "").split("|")
             # The row counts as one more release, so a choice that was added by hand stays.
-            row[-1] = merge(signatures if row[-1] == "-" else [*signatures, parse(row[-1])])
+            row[-1] = merge(signatures if row[-1] == "-" else [*signatures, parse(row[-1])], not_null)
     TABLE.write_text("".join("\t".join(row) + "\n" for row in rows))
 
 
