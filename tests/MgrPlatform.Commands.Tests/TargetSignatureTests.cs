@@ -5,13 +5,13 @@ namespace MgrPlatform.Commands.Tests;
 
 public sealed class TargetSignatureTests
 {
-    private const string Schedules = "fs snap-schedule add +snap_schedule, fs snap-schedule list +path";
+    private const string SinceReef = "dump tree +root, fs snap-schedule add +snap_schedule, fs snap-schedule list +path";
 
     /// <summary>Each difference changes what an installed module can send, so a new one needs a decision.</summary>
     [Theory]
-    [InlineData("16.2.15", "client evict -filters, session evict -filters")]
-    [InlineData("18.2.7", $"{Schedules}, orch apply nvmeof +pool")]
-    [InlineData("20.2.4", $"{Schedules}, orch daemon add nvmeof +group")]
+    [InlineData("16.2.15", "client evict -filters, dump tree +root, session evict -filters")]
+    [InlineData("18.2.7", $"{SinceReef}, orch apply nvmeof +pool")]
+    [InlineData("20.2.4", $"{SinceReef}, orch daemon add nvmeof +group")]
     public void A_real_release_keeps_the_values_of_the_table_and_differs_in_few_requirements(string release, string expected)
     {
         var targets = File.ReadLines(RepositoryFolder.File($"tests/assets/ceph-commands/{release}.tsv"))

@@ -13,9 +13,6 @@ public sealed record ArgumentExceptions
     /// <summary>Those of <see cref="NotNull"/> for which the target also reads empty text as absent.</summary>
     public ImmutableArray<string> NotEmpty { get; private init; } = [];
 
-    /// <summary>The target declares them as required, but has a harmless default.</summary>
-    public ImmutableArray<string> Optional { get; private init; } = [];
-
     /// <summary>The command's input can replace them all.</summary>
     public ImmutableArray<string> Input { get; private init; } = [];
 
@@ -30,7 +27,6 @@ public sealed record ArgumentExceptions
         ["-"] => all,
         ["not-null", var names] => all with { NotNull = [.. names.Split('|')] },
         ["not-empty", var names] => all with { NotEmpty = [.. names.Split('|')] },
-        ["optional", var names] => all with { Optional = [.. names.Split('|')] },
         ["input", var names] => all with { Input = [.. names.Split('|')] },
         ["unchecked", var names] => all with { Unchecked = [.. names.Split('|')] },
         ["omitted", var names] => all with { Omitted = [.. names.Split('|')] },

@@ -36,9 +36,7 @@ public static class TargetSignature
                 return usual; // A declaration cannot express that an argument is required unless there is input.
             }
 
-            var mayBecomeRequired = versions.Count() == forms.Count
-                && !exceptions.Optional.Contains(versions.Key)
-                && (addsRequirements || exceptions.NotNull.Contains(versions.Key));
+            var mayBecomeRequired = versions.Count() == forms.Count && (addsRequirements || exceptions.NotNull.Contains(versions.Key));
             var isRequired = versions.All(static version => version.IsRequired) && (usual is { IsRequired: true } || mayBecomeRequired);
             return Widen(versions.Aggregate(Widen), usual) with { IsRequired = isRequired };
         }

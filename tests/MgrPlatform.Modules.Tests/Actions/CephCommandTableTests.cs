@@ -25,7 +25,6 @@ public sealed class CephCommandTableTests
             var known = row.Signature.Arguments.Select(static argument => argument.Name).ToHashSet();
             var exceptions = row.Exceptions;
             Assert.Subset(known, new HashSet<string>([.. exceptions.NotNull, .. exceptions.Input, .. exceptions.Unchecked]));
-            Assert.Subset(known, new HashSet<string>(exceptions.Optional));
             Assert.Empty(exceptions.NotEmpty.Except(exceptions.NotNull));
             var signature = CommandSignature.Parse($"{cells[1]} {cells[3]}");
             foreach (var declared in signature.Arguments.Where(it => (cells[1], it.Name) != ("osd crush set", "prior_version")))
