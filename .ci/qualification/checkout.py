@@ -6,6 +6,8 @@ from pathlib import Path
 
 from . import ROOT
 
+RELEASED_COMMITS = ROOT / '.ci/releases/commits.txt'
+
 
 def git(root: Path, *arguments: str) -> bytes:
     return subprocess.check_output(['git', '-C', str(root), *arguments], timeout=300)
@@ -18,6 +20,11 @@ def list_files(root: Path, *options: str) -> list[str]:
 
 def files() -> list[str]:
     return list_files(ROOT, '--cached', '--others')
+
+
+def releases() -> dict[str, str]:
+    """The commit of each released version, oldest first."""
+    return dict(line.split() for line in RELEASED_COMMITS.read_text().splitlines())
 
 
 def revision(root: Path = ROOT) -> str:

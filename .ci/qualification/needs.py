@@ -72,6 +72,7 @@ C_COMPILER = debian({'gcc': 'cc', 'libc6-dev': '/usr/include/stdio.h'})
 CI = CEPH16 + C_COMPILER + debian({
     'chromium': 'chromium',
     'collectd-core': '/usr/sbin/collectd',
+    'curl': 'curl',
     'debootstrap': '/usr/sbin/debootstrap',
     'jq': 'jq',
     'libjansson-dev': '/usr/include/jansson.h',
@@ -92,7 +93,6 @@ PACKAGING = C_COMPILER + [Need(('micromamba',))] + debian({
 })
 
 FULL = CI + debian({
-    'curl': 'curl',
     'iproute2': 'ip',
     'python3-debugpy': f'{PYTHON}/debugpy',
     'python3-pip': f'{PYTHON}/pip',
@@ -111,6 +111,7 @@ NEEDS: dict[str, list[Need]] = {
     'cc': C_COMPILER,
     'clang': debian({'clang': 'clang'}),
     'ip': debian({'iproute2': 'ip'}),
+    'curl': debian({'curl': 'curl'}),
     'jq': debian({'jq': 'jq'}),
     'lintian': debian({'lintian': 'lintian'}),
     'rpm': debian({'rpm': 'rpmbuild', 'cpio': 'cpio'}),

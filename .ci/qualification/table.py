@@ -1,17 +1,10 @@
 """The steps of the qualification, in the order in which one job runs them."""
-from . import dotnet_steps, suite_steps
+from . import checkout, dotnet_steps, suite_steps
 from .context import Context
 from .needs import CEPH18, CEPH20, TOOLS
 from .step import Row, Step, Uses
 
-RELEASES = {
-    '0.1.0': 'e35ee3b',
-    '0.2.0': '1f0c972',
-    '0.3.0': 'ada096f',
-    '0.4.0': 'd9996b6',
-    '0.5.0': '51c3c19',
-    '0.6.0': '121582b',
-}
+RELEASES = checkout.releases()
 # The manager's upgrade test uses secrets, which these lack.
 ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
 

@@ -16,7 +16,7 @@ RECORDERS = [
     'tests/assets/configuration/record.sh',
     'tests/assets/stores/record-ceph-mon.sh',
 ]
-TEST = re.compile(r'tests/MgrPlatform\.[^/]*Test[^/]*/.*\.cs|(plugins|plugin-sdk)/.*/tests/.*\.py')
+TEST = re.compile(r'tests/MgrPlatform\.[^/]*Test[^/]*/.*\.cs|(plugins|plugin-sdk)/.*/tests/.*\.py|\.ci/releases/.*\.py')
 SCRIPT = re.compile(r'tests/assets/(.*\.sh|[^/]+/[^/]+\.py)')
 COMMENT = re.compile(r'(^|\s)(#|///?) .*|\A(#!.*\n)?"""(?s:.*?)"""', re.MULTILINE)
 

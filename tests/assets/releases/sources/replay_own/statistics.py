@@ -1,0 +1,2 @@
+def worst(values: list[int]) -> int:
+    return max(values)

@@ -1,0 +1,12 @@
+"""Writes a file at each start, through a link in its own directory."""
+from pathlib import Path
+
+from mgr_module import MgrModule
+
+
+class Module(MgrModule):
+    def serve(self) -> None:
+        outbox = Path(__file__).with_name("outbox")
+        starts = len(list(outbox.iterdir()))
+        if starts < 2:  # A manager that reloads the module for each file must not do so forever.
+            (outbox / f"start-{starts + 1}.txt").write_text("started\n")
