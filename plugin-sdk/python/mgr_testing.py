@@ -31,7 +31,7 @@ from mgrp_runtime.replies import to_reply
 from mgrp_runtime.routes import Response
 from mgrp_runtime.runner import _call_command, _construct
 from mgrp_runtime.testing import arguments as _arguments, routing, rules as _rules
-from mgrp_runtime.testing.manifest import Manifest
+from mgrp_runtime.testing.manifest import Manifest, level_rules
 from mgrp_runtime.testing.scheduler import Scheduler, Schedules
 from mgrp_runtime.testing.snapshot import Snapshot, SnapshotError as SnapshotError
 from mgrp_runtime.wire import decode, encode
@@ -172,7 +172,7 @@ class FakeCluster:
         host.clock = lambda: self._scheduler.time
         _host.use(host)
         plugin = Plugin(name, folder, None if manifest is None else manifest.entry)
-        plugin.put_on_path(_SDK)
+        plugin.put_on_path(_SDK, level_rules(folder))
         cls = plugin.find_class(plugin.load(), None)
         declared = Declarations(cls, name)
         host.options.declare(declared.options)

@@ -1,4 +1,5 @@
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Json;
 using MgrPlatform.PluginSdk.Testing;
 
 namespace MgrPlatform.PluginSdk.Tests;
@@ -19,6 +20,18 @@ public sealed class ReleasedJsonTests
         ReleasedValues.Unchanged.Concat(ReleasedValues.Corrected),
         static pair => Assert.Equal(Write(pair.Value), Write(ReadLike(pair.Value, Stored[pair.Key]))));
 
+    [Fact]
+    public void The_plain_form_writes_every_value_as_the_release_did() => Assert.All(
+        ReleasedValues.Unchanged.Concat(ReleasedValues.Replies).Concat(ReleasedValues.Corrected),
+        static pair => Assert.Equal(Stored[pair.Key], ResultText.Format(JsonForm.Plain.Write(pair.Value), "json")));
+
+    [Fact]
+    public void The_plain_form_reads_the_values_of_both_releases() => Assert.All(
+        ReleasedValues.Unchanged.Concat(ReleasedValues.Corrected),
+        static pair => Assert.All(
+            [Stored[pair.Key], Write(pair.Value)],
+            json => Assert.Equal(Write(pair.Value), Write(ReadLike(pair.Value, json, JsonForm.Plain)))));
+
     [Theory]
     [InlineData("date", """{"item1":"2026-01-02","item2":{"2026-03-04":1}}""")]
     [InlineData("converters", """{"speed":"VeryFast","name":"a"}""")]
@@ -32,6 +45,7 @@ public sealed class ReleasedJsonTests
 
     private static string Write(object? value) => ResultText.Format(ModuleJson.From(value), "json");
 
-    private static object? ReadLike(object value, string json) =>
-        typeof(ModuleJson).GetMethod(nameof(ModuleJson.ReadStored))!.MakeGenericMethod(value.GetType()).Invoke(null, [json]);
+    private static object? ReadLike(object value, string json, JsonForm? form = null) =>
+        typeof(StoredJson).GetMethod(nameof(StoredJson.Read))!.MakeGenericMethod(value.GetType())
+            .Invoke(new StoredJson(form ?? JsonForm.Attributes, form ?? JsonForm.Attributes), [json]);
 }

@@ -130,7 +130,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
     /// <param name="body">An object (sent as JSON), a string or a byte array.</param>
     /// <exception cref="ModuleCallException">The handler threw an exception, for which a client would get status 500.</exception>
     public Task<RouteCallResult> RequestAsync(string method, string path, object? body = null) =>
-        CallRouteAsync(TestRoutes.Parse(_setup.ModuleName, method, path, body));
+        CallRouteAsync(TestRoutes.Parse(_setup.ModuleName, method, path, body, Module.Host.Rules.Json));
 
     /// <summary>Like <see cref="RequestAsync"/>, with control over the headers, the caller and its permission.</summary>
     /// <param name="call">The request. Its module is ignored.</param>
@@ -338,6 +338,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
         ["store"] = new JsonObject(setup.Store.Select(static pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value))),
         ["limits"] = new JsonObject { ["metric_series"] = manifest?.MetricSeries },
         ["data_dir"] = directory,
+        ["rules"] = ProtocolJson.From(ManifestRules.FindLevelRules(manifest, typeof(TModule).Assembly)),
     };
 
     // A run may itself have moved the clock past the time.

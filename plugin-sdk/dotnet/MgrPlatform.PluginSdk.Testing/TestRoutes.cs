@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Json;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace MgrPlatform.PluginSdk.Testing;
@@ -27,7 +28,7 @@ internal sealed class TestRoutes
     }
 
     /// <summary>A call for a path that can have a query string.</summary>
-    public static RouteCall Parse(string module, string method, string target, object? body)
+    public static RouteCall Parse(string module, string method, string target, object? body, JsonForm form)
     {
         var parts = target.Split('?', 2);
         var (type, bytes) = body switch
@@ -35,7 +36,7 @@ internal sealed class TestRoutes
             null => (null, []),
             byte[] raw => ("application/octet-stream", raw),
             string text => ("text/plain", Encoding.UTF8.GetBytes(text)),
-            _ => ((string?)"application/json", Encoding.UTF8.GetBytes(ResultText.Format(ModuleJson.From(body), "json"))),
+            _ => ((string?)"application/json", Encoding.UTF8.GetBytes(ResultText.Format(form.Write(body), "json"))),
         };
         return new RouteCall(module, method, parts[0])
         {
@@ -73,7 +74,7 @@ internal sealed class TestRoutes
     private static string[] Split(string path) => path.Trim('/') is { Length: > 0 } inner ? inner.Split('/') : [];
 
     private static RouteCallResult Refusal(int status, string message) =>
-        Encode(RouteJson.Response(new RouteResponse(status, new JsonObject { ["error"] = message })));
+        Encode(RouteJson.Response(new RouteResponse(status, new JsonObject { ["error"] = message }), JsonForm.Plain));
 
     private static RouteCallResult Encode(JsonObject response)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk;
 
@@ -7,8 +8,13 @@ namespace MgrPlatform.PluginSdk;
 public sealed class Job
 {
     private readonly JsonElement _json;
+    private readonly StoredJson _states;
 
-    internal Job(JsonElement json) => _json = json.Clone();
+    internal Job(JsonElement json, StoredJson states)
+    {
+        _json = json.Clone();
+        _states = states;
+    }
 
     /// <summary>The declared name.</summary>
     public string Name => Replies.Text(_json, "name") ?? "";
@@ -45,6 +51,6 @@ public sealed class Job
     /// <returns>A new copy of the state.</returns>
     /// <exception cref="JsonException">The job has no state, or it does not fit the type.</exception>
     public T GetState<T>() => Replies.Member(_json, "state") is { } state
-        ? ModuleJson.ReadStored<T>(state.GetRawText())!
+        ? _states.Read<T>(state.GetRawText())!
         : throw new JsonException($"the job '{Name}' has no state");
 }

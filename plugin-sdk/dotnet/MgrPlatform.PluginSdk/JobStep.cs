@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk;
 
@@ -7,15 +8,22 @@ namespace MgrPlatform.PluginSdk;
 public sealed class JobStep
 {
     private readonly JsonObject _json;
+    private readonly object? _state;
 
-    private JobStep(string result, string message, object? state, double? progress, TimeSpan? after) => _json = new JsonObject
+    private JobStep(string result, string message, object? state, double? progress, TimeSpan? after)
     {
-        ["result"] = result,
-        ["message"] = message,
-        ["state"] = ModuleJson.From(state),
-        ["progress"] = double.IsFinite(progress ?? 0) ? progress : null,
-        ["after_s"] = after?.TotalSeconds,
-    };
+        _json = new JsonObject
+        {
+            ["result"] = result,
+            ["message"] = message,
+            ["state"] = JobTable.CurrentStates?.Write(state),
+            ["progress"] = double.IsFinite(progress ?? 0) ? progress : null,
+            ["after_s"] = after?.TotalSeconds,
+        };
+
+        // Outside a step, as in a static field, the module's level is not known yet.
+        _state = JobTable.CurrentStates is null ? state : null;
+    }
 
     /// <summary>The job continues.</summary>
     /// <param name="state">The new state, stored as JSON of up to 48 KiB. Null keeps the state.</param>
@@ -40,5 +48,10 @@ public sealed class JobStep
     /// <returns>The step's result.</returns>
     public static JobStep Done(string message = "", object? state = null) => new("done", message, state, null, null);
 
-    internal JsonObject ToJson() => _json.DeepClone().AsObject();
+    internal JsonObject ToJson(StoredJson states)
+    {
+        var json = _json.DeepClone().AsObject();
+        json["state"] ??= states.Write(_state)?.DeepClone();
+        return json;
+    }
 }

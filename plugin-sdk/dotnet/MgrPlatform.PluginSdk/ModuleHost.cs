@@ -15,7 +15,8 @@ public sealed class ModuleHost
     private readonly IHostChannel _channel;
     private readonly DocumentCache _documents;
 
-    internal ModuleHost(IHostChannel channel, ModuleIdentity identity, ModuleOptions options, ModuleStore store, TimeProvider time)
+    internal ModuleHost(
+        IHostChannel channel, ModuleIdentity identity, ModuleOptions options, ModuleStore store, ModuleRules rules, TimeProvider time)
     {
         _channel = channel;
         _documents = new DocumentCache(channel);
@@ -25,7 +26,8 @@ public sealed class ModuleHost
         Time = time;
         Health = new ModuleHealth(channel);
         Progress = new ModuleProgress(channel);
-        Jobs = new ModuleJobs(channel);
+        Jobs = new ModuleJobs(channel, rules.Stored);
+        Rules = rules;
     }
 
     /// <summary>The names and directories of the module, the manager and the cluster.</summary>
@@ -48,6 +50,8 @@ public sealed class ModuleHost
 
     /// <summary>The module's jobs.</summary>
     public ModuleJobs Jobs { get; }
+
+    internal ModuleRules Rules { get; }
 
     internal ReplyLimit ReplyLimit { get; init; } = new();
 

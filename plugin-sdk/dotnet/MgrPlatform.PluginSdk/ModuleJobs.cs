@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk;
 
@@ -7,8 +8,13 @@ namespace MgrPlatform.PluginSdk;
 public sealed class ModuleJobs
 {
     private readonly IHostChannel _channel;
+    private readonly StoredJson _states;
 
-    internal ModuleJobs(IHostChannel channel) => _channel = channel;
+    internal ModuleJobs(IHostChannel channel, StoredJson states)
+    {
+        _channel = channel;
+        _states = states;
+    }
 
     /// <summary>Starts a job. It replaces a finished one with the same name and key.</summary>
     /// <param name="name">The declared name.</param>
@@ -20,7 +26,7 @@ public sealed class ModuleJobs
     /// <exception cref="ModuleCallException">A job with this name and key has not finished (-16).</exception>
     public async Task StartAsync(string name, string? key, string? title, object? state, CancellationToken cancellationToken)
     {
-        var parameters = new JsonObject { ["name"] = name, ["key"] = key, ["title"] = title, ["state"] = ModuleJson.From(state) };
+        var parameters = new JsonObject { ["name"] = name, ["key"] = key, ["title"] = title, ["state"] = _states.Write(state) };
         await _channel.CallAsync("start_job", CallTrigger.AddTo(parameters), cancellationToken).ConfigureAwait(false);
     }
 
@@ -30,6 +36,6 @@ public sealed class ModuleJobs
     public async Task<IReadOnlyList<Job>> ListAsync(CancellationToken cancellationToken)
     {
         var result = await _channel.CallAsync("list_jobs", [], cancellationToken).ConfigureAwait(false);
-        return [.. result.GetProperty("jobs").EnumerateArray().Select(static job => new Job(job))];
+        return [.. result.GetProperty("jobs").EnumerateArray().Select(job => new Job(job, _states))];
     }
 }

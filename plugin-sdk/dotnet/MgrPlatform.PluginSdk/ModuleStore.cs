@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk;
 
@@ -21,13 +22,15 @@ namespace MgrPlatform.PluginSdk;
 public sealed class ModuleStore
 {
     private readonly IHostChannel _channel;
+    private readonly StoredJson _json;
     private readonly Lock _gate = new();
     private readonly List<Write> _writing = [];
     private ImmutableSortedDictionary<string, string> _pairs;
 
-    internal ModuleStore(IHostChannel channel, IEnumerable<KeyValuePair<string, string>> pairs)
+    internal ModuleStore(IHostChannel channel, IEnumerable<KeyValuePair<string, string>> pairs, StoredJson json)
     {
         _channel = channel;
+        _json = json;
         _pairs = ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, pairs);
     }
 
@@ -48,7 +51,7 @@ public sealed class ModuleStore
     {
         try
         {
-            return Get(key) is { } json ? ModuleJson.ReadStored<T>(json) : default;
+            return Get(key) is { } json ? _json.Read<T>(json) : default;
         }
         catch (JsonException error)
         {
@@ -62,7 +65,7 @@ public sealed class ModuleStore
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>A task that completes when it is durable; a read sees it from then on.</returns>
     public Task SetJsonAsync(string key, object? value, CancellationToken cancellationToken) =>
-        WriteAsync(key, ResultText.Format(ModuleJson.From(value), "json"), cancellationToken);
+        WriteAsync(key, ResultText.Format(_json.Write(value), "json"), cancellationToken);
 
     /// <summary>All pairs whose keys begin with a prefix.</summary>
     /// <param name="prefix">The prefix.</param>

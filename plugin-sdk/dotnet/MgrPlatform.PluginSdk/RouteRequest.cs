@@ -7,8 +7,11 @@ namespace MgrPlatform.PluginSdk;
 /// <summary>The HTTP request that a route is handling. A route's method can take it as a parameter.</summary>
 public sealed class RouteRequest
 {
-    internal RouteRequest(JsonElement message)
+    private readonly ModuleRules _rules;
+
+    internal RouteRequest(JsonElement message, ModuleRules rules)
     {
+        _rules = rules;
         Method = Replies.Text(message, "method") ?? "";
         Path = Replies.Text(message, "path") ?? "";
         Caller = Replies.Text(message, "caller") ?? "";
@@ -44,7 +47,7 @@ public sealed class RouteRequest
     /// <summary><see cref="Body"/> as UTF-8 text, without a byte order mark.</summary>
     public string Text => Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
 
-    /// <summary>Reads the body as JSON with snake_case names, and applies its validation attributes.</summary>
+    /// <summary>Reads the body as JSON with snake_case names. From level 0.7, it applies the validation attributes.</summary>
     /// <typeparam name="T">A type that <see cref="ModuleStore.GetJson"/> supports.</typeparam>
     /// <returns>The value, which is never null.</returns>
     /// <exception cref="CommandException">The body is not such a value. Unless it is caught, the response has status 400.</exception>
@@ -52,8 +55,12 @@ public sealed class RouteRequest
     {
         try
         {
-            var body = ModuleJson.Read<T>(Text) ?? throw new JsonException("it is null");
-            InputValidation.CheckBody(body);
+            var body = _rules.Json.Read<T>(Text) ?? throw new JsonException("it is null");
+            if (_rules.Validates)
+            {
+                InputValidation.CheckBody(body);
+            }
+
             return body;
         }
         catch (Exception error) when (error is JsonException or NotSupportedException) // The latter if "$type" is missing.

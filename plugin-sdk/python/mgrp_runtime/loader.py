@@ -10,7 +10,7 @@ import sys
 from .databases import MARK
 from .errors import HostError, ProtocolFailure, describe
 from .import_paths import find_ceph_modules, keep_forking, read_pth_files
-from .own_files import OwnFiles
+from .own_files import LIBRARIES_FIRST, OwnFiles
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -72,12 +72,13 @@ class Plugin:
             raise ProtocolFailure("there is no %s in %s; a Python plugin has a module.py (or `entry` in plugin.json)"
                                   % (self._main, self.path), errno=-2)
 
-    def put_on_path(self, sdk: str) -> None:
-        """A package's parent folder comes first, as in ceph-mgr. The SDK and the plugin's own folder come last."""
+    def put_on_path(self, sdk: str, rules: "List[str]") -> None:
+        """A package's parent folder comes first, as in ceph-mgr. The SDK comes after the libraries."""
         front = [os.path.dirname(self.path)] if self.is_package else []
-        back = [sdk, os.path.join(sdk, "standins"), self.path]
-        self.own_files = OwnFiles(self.path, self.name)
+        back = [sdk, os.path.join(sdk, "standins")]
+        self.own_files = OwnFiles(self.path, self.name, LIBRARIES_FIRST in rules)
         self.own_files.install(front)
+        (back if LIBRARIES_FIRST in rules else front).append(self.path)
 
         def arrange() -> None:
             sys.path[:] = front + [p for p in sys.path if p not in front and p not in back] + back

@@ -15,6 +15,7 @@ from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
 from .loader import Plugin, trimmed_traceback
+from .own_files import LIBRARIES_FIRST
 from .replies import failed_reply, refused_reply, to_reply
 from .schedule_runs import ScheduleRuns
 from .settings import stored_texts
@@ -224,7 +225,7 @@ class Runner:
         name = params["module"]
         location = name, params["path"], params.get("entry")
         plugin: Plugin = scope.current().private_plugin(*location) or Plugin(*location)
-        plugin.put_on_path(self._sdk_path)
+        plugin.put_on_path(self._sdk_path, params.get("rules", [LIBRARIES_FIRST]))  # mgrp 0.7 names no rules
         try:
             loaded = plugin.load()
             cls = plugin.find_class(loaded, params.get("class"))
@@ -260,6 +261,8 @@ class Runner:
         self._follow_log_level()
         self._handlers = declared.handlers
         wire = declared.wire(can_run, reason, self._host.metrics.complete())
+        if uses := plugin.own_files.level_uses():
+            wire["level_uses"] = uses
         return dict(wire, runs_anyway=True) if forced and self._module is not None else wire
 
     def _on_import_state(self, number: int, params: "Any") -> None:

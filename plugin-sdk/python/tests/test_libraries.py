@@ -9,6 +9,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fake_host import CallFailed, Plugins, RunnerProcess  # noqa: E402
 from mgrp_runtime.import_hints import explain_missing  # noqa: E402
 from mgrp_runtime.import_paths import pth_directories  # noqa: E402
+from mgrp_runtime.testing.manifest import level_rules  # noqa: E402
 
 MODULE = """
 from mgr_module import CLIReadCommand, MgrModule
@@ -25,12 +26,14 @@ class Module(MgrModule):
 
 
 class Libraries(unittest.TestCase):
+    rules = ["libraries_first"]
+
     def setUp(self):
         self.plugins = Plugins(self)
 
     def show(self, imports, expression, **environment):
         with RunnerProcess(self.plugins.write("sample", MODULE % (imports, expression)), environment=environment) as runner:
-            runner.initialize()
+            self.declared = runner.initialize(rules=self.rules)
             reply = runner.command("show")
             return reply["stdout"] or reply["stderr"]
 
@@ -98,3 +101,27 @@ class Libraries(unittest.TestCase):
         self.assertIn("python3-ceph-common", explain_missing("ceph", self.plugins.root))
         folder = self.plugins.write("listed", {"requirements.txt": "acme"})
         self.assertIn("pip install -t site-packages -r requirements.txt", explain_missing("acme", folder))
+
+    def test_the_level_decides_an_import_that_can_mean_both(self):
+        self.plugins.write("sample", {"statistics.py": "def mean(values): return 'own'"})
+        imports = "import statistics as stats\nfrom .statistics import mean"
+        self.assertEqual("2", self.show(imports, "stats.mean([2])"))
+        self.assertNotIn("level_uses", self.declared)
+        self.rules = []
+        self.assertEqual("own", self.show(imports, "stats.mean([2])"))
+        self.assertEqual({"libraries_first": ["import statistics"]}, self.declared["level_uses"])
+        self.assertEqual("own", self.show("import importlib", "importlib.import_module('statistics').mean([2])"))
+
+    def test_the_first_level_has_the_folder_first_and_still_finds_libraries(self):
+        self.rules = []
+        self.plugins.write("sample", {"calendar.py": "TEXT = 'own'"})
+        self.assertEqual("True", self.show("import os, sys", "sys.path[0] == os.path.dirname(__file__)"))
+        self.assertEqual("ownTrue", self.show("import calendar\nfrom .calendar import TEXT", "TEXT + str(calendar.isleap(2024))"))
+        self.assertNotIn("level_uses", self.declared)
+        self.test_an_own_file_does_not_hide_a_library()
+
+    def test_the_test_host_takes_the_level_from_the_manifest(self):
+        for manifest, expected in [('{}', False), ('{"level": "0.7"}', True), ('{"requires": {"mgrp": "<2, >= 0.7"}}', True),
+                                   ('{"requires": {"mgrp": ">=0.3 < 0.9"}}', False)]:
+            folder = self.plugins.write("sample", {"plugin.json": manifest})
+            self.assertEqual(expected, "libraries_first" in level_rules(folder), manifest)

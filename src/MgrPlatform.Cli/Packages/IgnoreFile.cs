@@ -41,13 +41,9 @@ internal sealed class IgnoreFile
     /// <summary>The last matching pattern decides. The caller does not enter a directory that is excluded.</summary>
     public bool Excludes(string path, bool isDirectory) => Excludes(_rules, path, isDirectory);
 
-    /// <summary>Also excludes what is not part of any package. A negated pattern keeps a data file that is named like a log.</summary>
-    public bool Excludes(string path, FolderEntry entry)
-    {
-        var isKept = entry is { Role: FileRole.Unrelated, IsDirectory: false, Name: not ['.', ..] }
-            && _rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
-        return (entry.Role < FileRole.Generated && !isKept) || Excludes(path, entry.IsDirectory);
-    }
+    /// <summary>A negated pattern keeps a data file that is named like a log.</summary>
+    public bool Requests(string path, FolderEntry entry) => entry is { Role: FileRole.Unrelated, IsDirectory: false, Name: not ['.', ..] }
+        && _rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
 
     /// <summary>
     /// For a file of a dependency, only a pattern that spells out its directory counts. The author's <c>src/</c> or <c>node_modules/</c>

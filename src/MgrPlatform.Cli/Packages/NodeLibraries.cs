@@ -8,7 +8,7 @@ namespace MgrPlatform.Cli.Packages;
 /// Builds a package's <c>node_modules</c> from the dependency graph, as Node.js resolves it. A copy of the directory would not do:
 /// pnpm and workspaces depend on symbolic links, and only npm records which packages are for development.
 /// </summary>
-internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFile ignored)
+internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFile ignored, DefaultExclusions defaults)
 {
     private const string Modules = NodePackage.Modules;
 
@@ -162,9 +162,9 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
         files.Add(folder, path, (inner, entry) =>
             inner == $"{path}/{Modules}"
             || entry.Name is ".bin" or ".cache" or ".git" or ".env" or ".npmrc"
-            || (isAuthors && entry.Role < FileRole.Generated)
             || ignored.ExcludesAsForeign(inner, entry.IsDirectory)
-            || ignored.ExcludesFromLibrary(inner, entry.IsDirectory));
+            || ignored.ExcludesFromLibrary(inner, entry.IsDirectory)
+            || (isAuthors && defaults.Excludes(inner, entry)));
     }
 
     private sealed record Library(string Name, string Folder);

@@ -63,7 +63,10 @@ internal sealed class PackCommand
     private async Task<string> PackAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var plugin = SinglePlugin.Read(parsed.GetRequiredValue(_path));
-        using var files = new PluginFiles(plugin) { Builds = !parsed.GetValue(_noBuild), Version = parsed.GetValue(_version) };
+        using var files = new PluginFiles(plugin)
+        {
+            Builds = !parsed.GetValue(_noBuild), Version = parsed.GetValue(_version), AllowedKeys = parsed.GetValue(_allowed) ?? [],
+        };
         var isChecked = !parsed.GetValue(_noCheck);
         var given = _start.GivenIn(parsed);
         var inspected = LoadResult.Inspect(plugin);
@@ -74,13 +77,14 @@ internal sealed class PackCommand
         }
 
         var found = await files.CollectAsync(_start.Run.PythonOf(parsed), cancellationToken);
-        files.RefuseSecrets(parsed.GetValue(_allowed) ?? []);
+        LoadReport.Print(plugin.Name, new LoadResult(Problem: null) { Notes = [.. files.Warnings] });
+        files.RefuseSecrets();
 
         // An earlier package of this version is replaced only by one that loads.
         var package = PackageWriter.Write(files.Packed, found, files.Scratch);
         if (isChecked)
         {
-            await PackageLoadCheck.RunAsync(package, _start.ClusterFor(parsed, plugin), given, cancellationToken);
+            await PackageLoadCheck.RunAsync(package, files.Packed.Level, _start.ClusterFor(parsed, plugin), given, cancellationToken);
         }
 
         var folder = parsed.GetRequiredValue(_folder);

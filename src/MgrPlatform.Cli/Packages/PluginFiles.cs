@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Cli.Packages;
@@ -19,6 +18,12 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
     /// <summary>The plugin with the manifest that goes into the package, which may have been generated.</summary>
     public Plugin Packed { get => field ?? plugin; private set; }
 
+    /// <summary>Paths in the package that the author has declared harmless.</summary>
+    public IReadOnlyList<string> AllowedKeys { get; init; } = [];
+
+    /// <summary>What the author should know about the files that were collected.</summary>
+    public List<string> Warnings { get; } = [];
+
     /// <summary>A directory that exists until this is disposed.</summary>
     public string Scratch => _scratch.FullName;
 
@@ -35,27 +40,31 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             await BuildTools.RunAsync(plugin, "dotnet", ["publish", project, "--nologo", "-v", "q", "-o", published], cancellationToken);
             _files.Add(published, "", (path, entry) =>
                 ignored.Excludes(path, entry.IsDirectory) || ignored.ExcludesAsForeign(path, entry.IsDirectory));
+            Packed = plugin with { Level = ModuleLevel.Of(plugin.Manifest, Path.Combine(published, plugin.Manifest!.Assembly)) };
         }
         else
         {
             await RunBuildScriptAsync(cancellationToken);
-            _files.Add(plugin.Folder, "", (path, entry) =>
-                path is PythonLibraries.Folder or NodePackage.Modules || ignored.Excludes(path, entry));
+            var defaults = new DefaultExclusions(plugin.Level, ignored, AllowedKeys);
+            _files.Add(plugin.Folder, "", (path, entry) => path is PythonLibraries.Folder or NodePackage.Modules
+                || ignored.Excludes(path, entry.IsDirectory) || defaults.Excludes(path, entry));
             await AddPythonLibrariesAsync(python, ignored, cancellationToken);
-            new NodeLibraries(plugin.Folder, _files, ignored).Add();
+            new NodeLibraries(plugin.Folder, _files, ignored, defaults).Add();
+            Warnings.AddRange(defaults.Warnings());
         }
 
-        _files.Sources[PluginManifest.FileName] = Posix.RealPath(manifest) ?? manifest;
+        var packed = Path.Combine(Scratch, "packed.json");
+        PackedManifest.Write(manifest, Packed.Level, packed);
+        _files.Sources[PluginManifest.FileName] = packed;
         return _files.Sources;
     }
 
     /// <summary>Scans the collected files for Ceph keys and private keys.</summary>
-    /// <param name="allowed">Paths in the package that the author has declared harmless.</param>
     /// <exception cref="CommandLineException">A file contains a key.</exception>
-    public void RefuseSecrets(IEnumerable<string> allowed)
+    public void RefuseSecrets()
     {
         List<string> found = [];
-        foreach (var path in _files.Sources.Keys.Except(allowed).Order(StringComparer.Ordinal))
+        foreach (var path in _files.Sources.Keys.Except(AllowedKeys).Order(StringComparer.Ordinal))
         {
             var source = _files.Sources[path];
             if ((IsLibrary(path) ? SecretScanner.FindInLibrary(source) : SecretScanner.Find(source)) is { } secret)

@@ -147,11 +147,18 @@ internal static class CheckCommand
             problems.AddRange(trial.Problems);
         }
 
+        var moduleLevel = result.Declarations.Level ?? plugin.Level;
+        var uses = result.Declarations.LevelUses;
         foreach (var (level, text) in unknownMembers)
         {
-            if (level >= LogLevel.Warning)
+            if (level >= LogLevel.Warning && moduleLevel.Has(LevelRule.StrictChecks))
             {
                 problems.Add(text);
+            }
+            else if (level >= LogLevel.Warning)
+            {
+                result = result with { Notes = result.Notes.Add(text) };
+                uses = uses.Add(new LevelUse(LevelRule.StrictChecks, "misspelled members"));
             }
             else
             {
@@ -159,7 +166,21 @@ internal static class CheckCommand
             }
         }
 
+        PrintLevel(plugin, moduleLevel, uses, output);
         return (result, problems);
+    }
+
+    private static void PrintLevel(Plugin plugin, ModuleLevel level, IEnumerable<LevelUse> uses, TextWriter output)
+    {
+        if (plugin.Manifest is null || plugin.Manifest.Level == ModuleLevel.Newest)
+        {
+            return;
+        }
+
+        var changes = LevelAdvice.DescribeRaise(plugin, level, uses).ToList();
+        var effect = changes.Count == 0 ? "nothing that this check can find" : "the following";
+        output.WriteLine($"  level    {level.Name} ({level.Reason}); \"level\": \"{ModuleLevel.Newest}\" would change {effect}");
+        changes.ForEach(change => output.WriteLine($"  level    {change}"));
     }
 
     /// <summary>On a busy machine, serve may still be waiting for a CPU. A module that keeps computing is not waited for long.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using MgrPlatform.Modules.Catalog;
 using Scriban;
 using Scriban.Runtime;
 
@@ -94,7 +95,7 @@ internal static partial class PluginScaffold
     {
         var className = Pascal(name);
         var context = new TemplateContext { StrictVariables = true };
-        context.PushGlobal(new ScriptObject { ["name"] = name, ["class"] = className });
+        context.PushGlobal(new ScriptObject { ["name"] = name, ["class"] = className, ["level"] = ModuleLevel.Newest });
         var written = ImmutableArray.CreateBuilder<string>();
         foreach (var (resource, path) in Templates(language == "csharp" ? "dotnet" : language))
         {

@@ -27,6 +27,9 @@ public static partial class FolderFiles
     internal static IEnumerable<FolderEntry> Sources(string folder) =>
         Walk(folder, static entry => entry.Role == FileRole.Source).Take(Limit);
 
+    internal static IEnumerable<FolderEntry> SourcesAndLeftovers(string folder) =>
+        Walk(folder, static entry => entry.Role == FileRole.Source || entry.IsLeftover).Take(Limit);
+
     /// <summary>Everything that the module could load. Each directory's contents appear once, however many links lead to it.</summary>
     internal static IEnumerable<FolderEntry> Loadable(string folder)
     {
@@ -53,6 +56,8 @@ public static partial class FolderFiles
             {
                 IsLoop = isLink && real is not null && ancestors.Any(ancestor => Posix.IsWithin(ancestor, real)),
                 Role = own < role ? own : role,
+                IsLeftover = own == FileRole.Unrelated && info is FileInfo { Name: not (['.', ..] or [.., '~']), Extension: not ".mgrp" },
+                IsLinkedData = info is FileInfo && (real is null || !Posix.IsWithin(real, ancestors[0])) && !IsCode(info),
             };
             if (!includes(entry))
             {
@@ -83,7 +88,24 @@ public static partial class FolderFiles
         _ => FileRole.Source,
     };
 
+    private static bool IsCode(FileSystemInfo file) => CodeFile().IsMatch(file.Name) || IsProgram(file.FullName);
+
+    private static bool IsProgram(string path)
+    {
+        try
+        {
+            return File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false; // The link is broken, or the file was just deleted.
+        }
+    }
+
     private static bool IsVirtualEnvironment(string directory) => File.Exists(Path.Join(directory, "pyvenv.cfg"));
+
+    [GeneratedRegex(@"^(plugin|package)\.json$|\.(py|so|[cm]?[jt]s|node|wasm|dll|cs|csproj|props|targets|resx|sh)$")]
+    private static partial Regex CodeFile();
 
     /// <summary>Of Emacs, Vim, nano, JetBrains and other editors, of <c>patch</c>, logs with their rotations, and packages.</summary>
     [GeneratedRegex("""

@@ -15,7 +15,11 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
 
     public static string Newest => LevelTable.Levels[^1];
 
-    public IEnumerable<string> Rules => LevelChoice.RulesOf(Name);
+    /// <summary>Ceph's own modules are written for ceph-mgr, where a module's file never hides a library.</summary>
+    public static ModuleLevel OfCeph { get; } = new(LevelChoice.LastWithoutField, "part of Ceph", IsAssumed: false);
+
+    /// <summary>An assumption never fails a check, because the module may have been written before that check.</summary>
+    public IEnumerable<string> Rules => LevelChoice.RulesOf(Name).Where(rule => !IsAssumed || rule != LevelRule.StrictChecks);
 
     /// <summary>
     /// The manifest field that records it in a package. A manager that predates <see cref="Field"/> refuses that field, but ignores

@@ -23,7 +23,7 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
 
     public PluginCapabilities Capabilities => Manifest?.Capabilities ?? PluginCapabilities.Unrestricted;
 
-    public ModuleLevel Level { get => field ?? ModuleLevel.Of(Manifest); init; }
+    public ModuleLevel Level { get => field ?? (IsPartOfCeph ? ModuleLevel.OfCeph : ModuleLevel.Of(Manifest)); init; }
 
     public PluginOrigin Origin { get; init; }
 

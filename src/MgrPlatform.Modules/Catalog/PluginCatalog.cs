@@ -98,7 +98,7 @@ public static class PluginCatalog
 
     private static Plugin ReadUnsafe(string folder, string name, PluginOrigin origin)
     {
-        var stamp = FolderStamp.Of(folder);
+        var stamp = FolderStamp.Of(folder, out var linkedData);
         if (FolderTrust.FindProblem(folder, trustsGroup: origin == PluginOrigin.WorkingCopy) is { } distrust)
         {
             return new Plugin(name, folder, null, ModuleText.OneLine(distrust), stamp);
@@ -128,6 +128,7 @@ public static class PluginCatalog
 
         var assembly = manifest.Language == PluginLanguage.DotNet ? Path.Combine(folder, manifest.Assembly) : null;
         var level = ModuleLevel.Of(manifest, assembly);
+        stamp += level.Has(LevelRule.LinkedDataReloads) ? linkedData : 0;
         return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby, Level = level };
     }
 }

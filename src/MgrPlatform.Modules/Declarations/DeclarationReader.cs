@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Options;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
 
@@ -64,9 +65,25 @@ internal static class DeclarationReader
             Json = [.. JsonMarshal.GetRawUtf8Value(json)],
             Items = items,
             Notes = Texts(json, "notes", "", MaximumWarnings),
+            LevelUses = ReadLevelUses(json),
             Misspellings = misspellings.Messages,
             IgnoredProperties = [.. misspellings.Ignored],
         };
+    }
+
+    private static ImmutableArray<LevelUse> ReadLevelUses(JsonElement json)
+    {
+        if (!json.TryGetProperty("level_uses", out var rules) || rules.ValueKind != JsonValueKind.Object)
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from rule in rules.EnumerateObject().Take(MaximumWarnings)
+               from subject in Texts(rules, rule.Name, "level_uses.", MaximumWarnings)
+               select new LevelUse(rule.Name, subject),
+        ];
     }
 
     private static CommandDeclaration ReadCommand(JsonElement command, int index, Misspellings misspellings)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules.Declarations;
@@ -29,6 +30,11 @@ public sealed record ModuleDeclarations(
 
     /// <summary>It accepts the state of the run that it replaces.</summary>
     public bool ImportsState { get; init; }
+
+    /// <summary>The level that it was loaded with. Null if the declarations come from the cache.</summary>
+    public ModuleLevel? Level { get; init; }
+
+    public ImmutableArray<LevelUse> LevelUses { get; init; } = [];
 
     /// <summary>The runner's message; empty if these declarations are not to be stored.</summary>
     internal ImmutableArray<byte> Json { get; init; } = [];

@@ -2,10 +2,14 @@ using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Dispatch;
 
-/// <summary>Keeps the <see cref="ManifestRecord"/> of each running Python module current. Others cannot load without a manifest.</summary>
+/// <summary>
+/// Keeps the <see cref="ManifestRecord"/> of each running Python module current. Others cannot load without a manifest.
+/// It also stores the <see cref="LevelRecord"/> of .NET modules.
+/// </summary>
 internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modules, HostSignals signals) : IHostFeature
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
@@ -16,6 +20,7 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
     public void Register(FeatureRegistry registry)
     {
         registry.Records.Add(ManifestRecord.Records);
+        registry.Records.Add(LevelRecord.Records);
         registry.AddStep("manifests", Record);
         registry.BeforeDrain.Add(() => _writing);
     }
@@ -30,6 +35,11 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
         List<Task> writes = [];
         foreach (var agent in modules.All)
         {
+            if (LevelRecord.FindMissing(agent, env.Backend.Store) is { } level)
+            {
+                writes.Add(WriteAsync(LevelRecord.Records, agent.Name, level));
+            }
+
             if (agent.Current?.Plugin is not { Manifest.Language: PluginLanguage.Python } plugin
                 || Posix.IsWithin(plugin.Folder, env.Options.PackageDirectory))
             {
@@ -40,7 +50,7 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
             var wanted = plugin.IsCephPlugin ? null : new ManifestRecord(ManifestRecord.CurrentFormat, plugin.Folder);
             if (!stored.IsNewer && (stored.Value != wanted || stored.Problem is not null))
             {
-                writes.Add(WriteAsync(agent.Name, wanted));
+                writes.Add(WriteAsync(ManifestRecord.Records, agent.Name, wanted));
             }
         }
 
@@ -49,6 +59,6 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
     }
 
     // A sidecar's store writes a file, which the host's loop must not wait for.
-    private Task WriteAsync(string module, ManifestRecord? record) =>
-        Task.Run(() => ManifestRecord.Records.PutAsync(env.Backend, module, record, signals.Stopping));
+    private Task WriteAsync<T>(RecordSet<T> records, string module, T? record)
+        where T : class => Task.Run(() => records.PutAsync(env.Backend, module, record, signals.Stopping));
 }

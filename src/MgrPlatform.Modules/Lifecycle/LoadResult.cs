@@ -22,6 +22,10 @@ public sealed record LoadResult(string? Problem)
 
     public ModuleDeclarations Declarations { get; init; } = ModuleDeclarations.None;
 
+    /// <summary>Turns the errors that <c>pack</c> accepts without <see cref="LevelRule.StrictChecks"/> into notes.</summary>
+    public LoadResult ForLenientPack() =>
+        this with { Errors = Declarations.Misspellings, Notes = [.. Notes, .. Errors.Except(Declarations.Misspellings)] };
+
     /// <summary>What can be found without running any of the plugin's code.</summary>
     public static LoadResult Inspect(Plugin plugin)
     {

@@ -45,5 +45,6 @@ internal sealed record ManifestRecord(int Format, string Folder)
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(LevelRecord))]
 [JsonSerializable(typeof(ManifestRecord))]
 internal sealed partial class ManifestJson : JsonSerializerContext;

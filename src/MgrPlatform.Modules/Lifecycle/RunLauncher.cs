@@ -24,6 +24,15 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
     /// <summary>Runs that only describe a module have one number, and with it one socket.</summary>
     public SemaphoreSlim DescribeGate { get; } = new(1);
 
+    /// <exception cref="RunnerStartException">The module would have to guess the form of its stored values.</exception>
+    public void RequireLevelRecord(Plugin plugin)
+    {
+        if (plugin.Language == PluginLanguage.DotNet && LevelRecord.Records.FindProblem(env.Backend.Store, plugin.Name) is { } problem)
+        {
+            throw new RunnerStartException($"the form of its stored values is unknown, because {problem}");
+        }
+    }
+
     public IRuntime RuntimeFor(RunnerStart start) => runtimeFor(start);
 
     /// <summary>An upgrade can outlive its term. Disposing <see cref="DescribeGate"/> would leave it waiting there forever.</summary>
@@ -51,6 +60,7 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
         var stored = secrets.GetOptions();
         WritePairs(writer, stored, StoreKey.PrefixOf(plugin.Name));
         NormalizedOptions.Write(writer, stored.Below(StoreKey.PrefixOf(plugin.Name)));
+        WriteLevel(writer, start);
         var remaining = WriteStore(writer, plugin);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         writer.WriteStartObject("limits");
@@ -61,6 +71,21 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
         writer.WriteEndObject();
         writer.WriteString("data_dir", PrivateFolder.Ensure(env.Options.DataFolderOf(plugin.Name)));
         return remaining;
+    }
+
+    private void WriteLevel(Utf8JsonWriter writer, RunnerStart start)
+    {
+        writer.WriteStartArray("rules");
+        foreach (var rule in start.Level.Rules)
+        {
+            writer.WriteStringValue(rule);
+        }
+
+        writer.WriteEndArray();
+        if (LevelRecord.Records.Find(env.Backend.Store, start.Plugin.Name).Value is { } record)
+        {
+            writer.WriteString("stored_json", record.StoredJson);
+        }
     }
 
     /// <summary>A store can be larger than a message. The SDKs then read a file, which other runners may not know about.</summary>

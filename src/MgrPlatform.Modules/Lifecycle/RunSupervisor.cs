@@ -267,6 +267,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                     return;
                 }
 
+                shared.Launcher.RequireLevelRecord(plugin);
                 runner = await runtime.StartAsync(start, cancel.Token);
                 var options = shared.Secrets.GetOptions();
                 var mayLoadAgain = hasPredecessor && !attach && !usesDebugger;
@@ -392,12 +393,17 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             }
 
             var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
+            ImmutableArray<LevelUse> uses = [.. start.LevelUses, .. declarations.LevelUses];
+            var isStrict = start.Level.Has(LevelRule.StrictChecks);
+            string?[] notes = [.. isStrict ? [] : start.Warnings, .. declarations.Notes, LevelAdvice.FindConflict(start.Level, uses)];
             return declarations with
             {
+                Level = start.Level,
+                LevelUses = uses,
                 Reason = agent.Secrets.Apply(declarations.Reason),
                 Json = isPartial ? [] : declarations.Json,
-                Warnings = [.. start.Warnings, .. declarations.Warnings.Select(warning => agent.Secrets.Apply(warning))],
-                Notes = [.. declarations.Notes.Select(note => agent.Secrets.Apply(note))],
+                Warnings = [.. isStrict ? start.Warnings : [], .. declarations.Warnings.Select(warning => agent.Secrets.Apply(warning))],
+                Notes = [.. notes.OfType<string>().Select(note => agent.Secrets.Apply(note))],
                 CompilerWarnings = [.. start.CompilerWarnings],
             };
         }

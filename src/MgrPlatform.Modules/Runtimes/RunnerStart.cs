@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -19,6 +20,9 @@ public sealed record RunnerStart(
     /// <summary>The number of a run that only reads a module's declarations. Regular runs count from 1.</summary>
     public const int DescribingRun = 0;
 
+    // Boxed, because a runtime may set the level on a copy of this record.
+    private readonly StrongBox<ModuleLevel> _level = new(Plugin.Level);
+
     /// <summary>The numbers of the module's runs that still need their files.</summary>
     public IReadOnlyList<int> OtherRuns { get; init; } = [];
 
@@ -32,6 +36,11 @@ public sealed record RunnerStart(
     internal List<string> Warnings { get; } = [];
 
     internal List<string> CompilerWarnings { get; } = [];
+
+    /// <summary>The runtime sets it again after a build, because only the assembly may show the level.</summary>
+    internal ModuleLevel Level { get => _level.Value!; set => _level.Value = value; }
+
+    internal List<LevelUse> LevelUses { get; } = [];
 
     /// <summary>Whether the run is trusted like the manager's own code. A module that is not enabled is never trusted.</summary>
     internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null && !UsesDebugger;

@@ -16,7 +16,7 @@ public sealed class PluginFilesTests : IDisposable
 
     public PluginFilesTests()
     {
-        Write("plugin.json", """{"name": "hello", "version": "1.0.0", "language": "python"}"""u8.ToArray());
+        Write("plugin.json", """{"name": "hello", "version": "1.0.0", "language": "python", "level": "0.7"}"""u8.ToArray());
         Write("module.py", []);
     }
 
@@ -84,7 +84,7 @@ public sealed class PluginFilesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_linked_manifest_is_packed_with_the_size_of_its_target()
+    public async Task A_linked_manifest_is_packed_with_the_content_of_its_target()
     {
         File.Move($"{_folder}/plugin.json", $"{_folder}/.manifest");
         File.CreateSymbolicLink($"{_folder}/plugin.json", ".manifest");
@@ -92,7 +92,8 @@ public sealed class PluginFilesTests : IDisposable
 
         var sources = await files.CollectAsync("python3", TestContext.Current.CancellationToken);
 
-        Assert.Equal(new FileInfo($"{_folder}/.manifest").Length, new FileInfo(sources["plugin.json"]).Length);
+        Assert.Null(new FileInfo(sources["plugin.json"]).LinkTarget);
+        Assert.Equal("1.0.0", ManifestReader.ReadFile(sources["plugin.json"]).Manifest!.Version);
     }
 
     [Fact]
@@ -151,9 +152,9 @@ public sealed class PluginFilesTests : IDisposable
 
     private async Task<IEnumerable<string>> CheckAsync(params string[] allowed)
     {
-        using var files = new PluginFiles(PluginCatalog.Read(_folder));
+        using var files = new PluginFiles(PluginCatalog.Read(_folder)) { AllowedKeys = allowed };
         var found = await files.CollectAsync("python3", TestContext.Current.CancellationToken);
-        files.RefuseSecrets(allowed);
+        files.RefuseSecrets();
         return found.Keys;
     }
 }

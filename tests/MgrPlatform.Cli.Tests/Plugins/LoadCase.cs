@@ -83,7 +83,7 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
         File.WriteAllText(Path.Combine(folder, file), code.Replace("NAME", Name, StringComparison.Ordinal));
         if (Fields is not null)
         {
-            var manifest = $$"""{"name": "{{Name}}", "version": "1.0.0", "language": "{{language}}"{{Fields}} }""";
+            var manifest = $$"""{"name": "{{Name}}", "version": "1.0.0", "level": "0.7", "language": "{{language}}"{{Fields}} }""";
             File.WriteAllText(Path.Combine(folder, "plugin.json"), manifest);
         }
 

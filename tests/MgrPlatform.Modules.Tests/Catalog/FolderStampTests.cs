@@ -12,10 +12,12 @@ public sealed class FolderStampTests : IDisposable
         _folder.Write("lib/part.py", "b = 1");
     }
 
+    private ulong Stamp => FolderStamp.Of(_folder.Path, out _);
+
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void An_unchanged_folder_keeps_its_stamp() => Assert.Equal(FolderStamp.Of(_folder.Path), FolderStamp.Of(_folder.Path));
+    public void An_unchanged_folder_keeps_its_stamp() => Assert.Equal(Stamp, Stamp);
 
     [Theory]
     [InlineData("add")]
@@ -25,7 +27,7 @@ public sealed class FolderStampTests : IDisposable
     [InlineData("touch")]
     public void Every_source_change_updates_the_stamp(string change)
     {
-        var before = FolderStamp.Of(_folder.Path);
+        var before = Stamp;
         var part = _folder.At("lib/part.py");
         switch (change)
         {
@@ -48,7 +50,7 @@ public sealed class FolderStampTests : IDisposable
                 break;
         }
 
-        Assert.NotEqual(before, FolderStamp.Of(_folder.Path));
+        Assert.NotEqual(before, Stamp);
     }
 
     [Theory]
@@ -58,11 +60,11 @@ public sealed class FolderStampTests : IDisposable
     [InlineData("my.log/part.py")]
     public void A_data_file_changes_the_stamp(string file)
     {
-        var before = FolderStamp.Of(_folder.Path);
+        var before = Stamp;
 
         _folder.Write(file, "x");
 
-        Assert.NotEqual(before, FolderStamp.Of(_folder.Path));
+        Assert.NotEqual(before, Stamp);
     }
 
     [Theory]
@@ -74,12 +76,12 @@ public sealed class FolderStampTests : IDisposable
         File.SetLastWriteTimeUtc(_folder.Write($"..v2/{file}", "new"), DateTime.UnixEpoch);
         File.CreateSymbolicLink(_folder.At("..data"), "..v1");
         File.CreateSymbolicLink(_folder.At(link), $"..data/{link}");
-        var before = FolderStamp.Of(_folder.Path);
+        var before = Stamp;
 
         File.Delete(_folder.At("..data"));
         File.CreateSymbolicLink(_folder.At("..data"), "..v2");
 
-        Assert.NotEqual(before, FolderStamp.Of(_folder.Path));
+        Assert.NotEqual(before, Stamp);
     }
 
     [Theory]
@@ -110,10 +112,10 @@ public sealed class FolderStampTests : IDisposable
     [InlineData("hello-1.0.0.mgrp")]
     public void Files_that_are_not_module_source_do_not_change_the_stamp(string file)
     {
-        var before = FolderStamp.Of(_folder.Path);
+        var before = Stamp;
 
         _folder.Write(file, "x");
 
-        Assert.Equal(before, FolderStamp.Of(_folder.Path));
+        Assert.Equal(before, Stamp);
     }
 }

@@ -6,6 +6,8 @@ public sealed class TypeScriptProjectTests : IDisposable
 {
     private readonly PluginFolder _folder = new();
 
+    private ulong Stamp => FolderStamp.Of(_folder.Path, out _);
+
     public void Dispose() => _folder.Dispose();
 
     [Theory]
@@ -22,12 +24,12 @@ public sealed class TypeScriptProjectTests : IDisposable
         _folder.Write("plugin.json", manifest);
         _folder.Write("package.json", package);
         _folder.Write("index.ts", "");
-        var before = FolderStamp.Of(_folder.Path);
+        var before = Stamp;
 
         _folder.Write("index.ts", "export {};");
 
         Assert.Equal(isCompiled, TypeScriptProject.IsCompiled(_folder.Path));
-        Assert.Equal(isCompiled, FolderStamp.Of(_folder.Path) == before);
+        Assert.Equal(isCompiled, Stamp == before);
     }
 
     [Fact]
@@ -35,12 +37,12 @@ public sealed class TypeScriptProjectTests : IDisposable
     {
         _folder.Write("package.json", """{"scripts": {"build": "tsc"}, "main": "dist/index.js"}""");
         _folder.Write("src/index.ts", "");
-        var (plugin, sources) = (FolderStamp.Of(_folder.Path), TypeScriptProject.StampOfSources(_folder.Path));
+        var (plugin, sources) = (Stamp, TypeScriptProject.StampOfSources(_folder.Path));
 
         _folder.Write("dist/index.js", "");
         _folder.Write("dist/index.d.ts", "");
 
-        Assert.NotEqual(plugin, FolderStamp.Of(_folder.Path));
+        Assert.NotEqual(plugin, Stamp);
         Assert.Equal(sources, TypeScriptProject.StampOfSources(_folder.Path));
     }
 }

@@ -4,13 +4,15 @@ using MgrPlatform.Plugins.Rebalance.Planning;
 using MgrPlatform.Plugins.Rebalance.Steps;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Documents;
-using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.Plugins.Rebalance.Tests.Jobs;
 
 /// <summary>What jobs read: options, Ceph's settings and their own stored data.</summary>
 public sealed class JobInputTests
 {
+    private static readonly StoredJson Json = new(JsonForm.Attributes, JsonForm.Attributes);
+
     [Theory]
     [InlineData("night")]
     [InlineData("22:00")]
@@ -50,7 +52,7 @@ public sealed class JobInputTests
     [Fact]
     public void Drained_osds_of_format_1_are_read_without_those_that_were_replaced_or_purged()
     {
-        var stored = ModuleJson.ReadStored<DrainedOsds>("""{"format":1,"osds":{"1":"8e1f6a10","2":"00c0ffee","3":"0badcafe"}}""")!;
+        var stored = Json.Read<DrainedOsds>("""{"format":1,"osds":{"1":"8e1f6a10","2":"00c0ffee","3":"0badcafe"}}""")!;
         var osd = new Osd { Id = 1, Uuid = "2f1b1c52-0d0e-4a5b-9d53-7d3c8e1f6a10" };
         var map = new OsdMapDocument { Osds = [osd, osd with { Id = 2 }] };
 
@@ -66,18 +68,18 @@ public sealed class JobInputTests
                        "are_listed": true, "continuous": true, "has_pending_moves": true, "bytes_left": 7, "progress": 0.5}}
             """);
 
-        var written = JsonElement.Parse(ModuleJson.From(JobRunner.StateOf(new Job(job)))!.ToJsonString());
+        var written = JsonElement.Parse(Json.Write(JobRunner.StateOf(new Job(job, Json)))!.ToJsonString());
 
         Assert.All(
             job.GetProperty("state").EnumerateObject(),
             member => Assert.True(JsonElement.DeepEquals(member.Value, written.GetProperty(member.Name)), $"{written}"));
-        Assert.Throws<CommandException>(static () => JobRunner.StateOf(new Job(JsonElement.Parse("""{"state": {"format": 2}}"""))));
+        Assert.Throws<CommandException>(static () => JobRunner.StateOf(new Job(JsonElement.Parse("""{"state": {"format": 2}}"""), Json)));
     }
 
     [Fact]
     public void A_journal_page_of_format_1_is_read_whole()
     {
-        var page = ModuleJson.ReadStored<Journal.Page>("""{"format":1,"remaps":["1.2f 3,-1,5 4,-1,5 1798600000 cancel"]}""")!;
+        var page = Json.Read<Journal.Page>("""{"format":1,"remaps":["1.2f 3,-1,5 4,-1,5 1798600000 cancel"]}""")!;
 
         var entry = Journal.Entry.Parse(Assert.Single(page.Remaps));
 

@@ -11,12 +11,12 @@ namespace MgrPlatform.PluginSdk.Hosting;
 internal static class AspNetResult
 {
     public static async Task<RouteResponse> ExecuteAsync(
-        object result, RouteRequest request, ReplyLimit limit, CancellationToken cancellationToken)
+        object result, RouteRequest request, ModuleHost host, CancellationToken cancellationToken)
     {
-        using var body = new ReplyBuffer(limit);
+        using var body = new ReplyBuffer(host.ReplyLimit);
         var context = new DefaultHttpContext
         {
-            RequestServices = ResultServices.Instance,
+            RequestServices = host.Rules.Json == JsonForm.Plain ? ResultServices.Plain : ResultServices.Attributes,
             RequestAborted = cancellationToken,
             Request = { Method = request.Method },
             Response = { Body = body },
@@ -44,9 +44,18 @@ internal static class AspNetResult
     {
         private readonly IOptions<JsonOptions> _json = Options.Create(new JsonOptions());
 
-        private ResultServices() => WriteContract.Configure(_json.Value.SerializerOptions);
+        private ResultServices(JsonForm form)
+        {
+            var options = WriteContract.Configure(_json.Value.SerializerOptions);
+            if (form == JsonForm.Plain)
+            {
+                options.Converters.Insert(0, WriteContract.PlainConverter);
+            }
+        }
 
-        public static ResultServices Instance { get; } = new();
+        public static ResultServices Plain { get; } = new(JsonForm.Plain);
+
+        public static ResultServices Attributes { get; } = new(JsonForm.Attributes);
 
         public object? GetService(Type serviceType) => serviceType switch
         {

@@ -14,21 +14,22 @@ internal static class AsyncSequence
         .FirstOrDefault(static one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IAsyncEnumerable<>))
         ?.GenericTypeArguments[0];
 
-    public static Task<JsonNode?> CollectAsync(object sequence, Type itemType, ReplyLimit limit, CancellationToken cancellationToken) =>
+    public static Task<JsonNode?> CollectAsync(object sequence, Type itemType, ModuleHost host, CancellationToken cancellationToken) =>
         (Task<JsonNode?>)typeof(AsyncSequence).GetMethod(nameof(CollectItemsAsync), BindingFlags.NonPublic | BindingFlags.Static)!
-            .MakeGenericMethod(itemType).Invoke(null, [sequence, limit, cancellationToken])!;
+            .MakeGenericMethod(itemType).Invoke(null, [sequence, host, cancellationToken])!;
 
     private static async Task<JsonNode?> CollectItemsAsync<T>(
-        IAsyncEnumerable<T> sequence, ReplyLimit limit, CancellationToken cancellationToken)
+        IAsyncEnumerable<T> sequence, ModuleHost host, CancellationToken cancellationToken)
     {
-        using var buffer = new ReplyBuffer(limit);
+        using var buffer = new ReplyBuffer(host.ReplyLimit);
         using (var writer = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = WriteContract.Options.Encoder }))
         {
             writer.WriteStartArray();
             await foreach (var item in sequence.WithCancellation(cancellationToken).ConfigureAwait(false))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                JsonSerializer.Serialize<object?>(writer, item, WriteContract.Options);
+                var value = host.Rules.Json == JsonForm.Plain ? PlainJson.From(item) : (object?)item;
+                JsonSerializer.Serialize(writer, value, WriteContract.Options);
             }
 
             writer.WriteEndArray();

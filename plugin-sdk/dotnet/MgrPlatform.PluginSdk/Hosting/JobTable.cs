@@ -1,12 +1,15 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
 /// <summary>The methods of a module that are steps and clean-ups of jobs. The host validates names and results.</summary>
 internal sealed class JobTable
 {
+    private static readonly AsyncLocal<StoredJson?> States = new();
+
     private readonly Dictionary<string, (MethodCall Step, MethodCall? Cleanup)> _calls = new(StringComparer.Ordinal);
     private readonly JsonArray _declarations = [];
 
@@ -21,11 +24,16 @@ internal sealed class JobTable
         }
     }
 
+    /// <summary>Lets a <see cref="JobStep"/> copy its state at once, because the module may change the object afterwards.</summary>
+    public static StoredJson? CurrentStates => States.Value;
+
     public JsonNode Declarations() => _declarations.DeepClone();
 
     public async Task<JsonObject> RunAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var job = new Job(parameters.GetProperty("job"));
+        var states = module.Host.Rules.Stored;
+        States.Value = states;
+        var job = new Job(parameters.GetProperty("job"), states);
         if (!_calls.TryGetValue(job.Name, out var calls))
         {
             throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no job '{job.Name}'");
@@ -33,7 +41,7 @@ internal sealed class JobTable
 
         var call = parameters.GetProperty("cleanup").GetBoolean() ? calls.Cleanup : calls.Step;
         var result = call is null ? null : await call.InvokeAsync(module, null, [], job, cancellationToken).ConfigureAwait(false);
-        return result is JobStep step ? step.ToJson() : [];
+        return result is JobStep step ? step.ToJson(states) : [];
     }
 
     private static MethodCall CallOf(MethodInfo method)

@@ -51,7 +51,8 @@ internal sealed class LoadedModule
     public JsonObject Declare(MetricBatch metrics, IEnumerable<string> warnings)
     {
         var reason = Module.AskCanRun();
-        return new JsonObject
+        List<string> mistakes = [.. warnings, .. SignatureCheck.Warnings(Module.GetType())];
+        var declarations = new JsonObject
         {
             ["commands"] = _commands.Declarations(Module.ListCommands()),
             ["options"] = _options.Declarations(),
@@ -65,8 +66,15 @@ internal sealed class LoadedModule
             ["serve"] = HasServe,
             ["exports_state"] = Overrides("ExportStateAsync", typeof(CancellationToken)),
             ["imports_state"] = Overrides("ImportStateAsync", typeof(JsonNode), typeof(CancellationToken)),
-            ["warnings"] = ProtocolJson.From(warnings.Concat(SignatureCheck.Warnings(Module.GetType()))),
+            ["warnings"] = ProtocolJson.From(Host.Rules.HasStrictChecks ? mistakes : []),
         };
+        if (!Host.Rules.HasStrictChecks && mistakes.Count > 0)
+        {
+            declarations["notes"] = ProtocolJson.From(mistakes);
+            declarations["level_uses"] = new JsonObject { [ModuleRules.StrictChecks] = new JsonArray("unsupported signatures") };
+        }
+
+        return declarations;
     }
 
     public async ValueTask<CommandReply> ReplyAsync(JsonElement parameters, CancellationToken cancellationToken)
@@ -85,7 +93,7 @@ internal sealed class LoadedModule
             }
 
             var result = await call.InvokeAsync(Module, null, command, context, cancellationToken).ConfigureAwait(false);
-            return ResultText.Reply(result, context.Format);
+            return ResultText.Reply(result, context.Format, Host.Rules.Json);
         }
         catch (CommandException error)
         {
@@ -138,7 +146,8 @@ internal sealed class LoadedModule
         await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
         var positional = Replies.Member(parameters, "args") is { ValueKind: JsonValueKind.Array } list ? JsonArray.Create(list) : null;
         var named = Replies.Member(parameters, "kwargs") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map) : null;
-        return ModuleJson.From(await call.InvokeAsync(Module, positional, named ?? [], null, cancellationToken).ConfigureAwait(false));
+        var result = await call.InvokeAsync(Module, positional, named ?? [], null, cancellationToken).ConfigureAwait(false);
+        return Host.Rules.Json.Write(result);
     }
 
     /// <summary>

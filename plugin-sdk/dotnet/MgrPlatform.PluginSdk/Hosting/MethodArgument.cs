@@ -101,7 +101,7 @@ internal sealed class MethodArgument
 
     public void Validate(object? value, MgrModule module)
     {
-        if (_hasValidation)
+        if (_hasValidation && module.Host.Rules.Validates)
         {
             InputValidation.CheckArgument(value, _parameter, Name, module);
         }

@@ -68,7 +68,7 @@ internal sealed class MethodCall
         var returned = _method.Invoke(_method.IsStatic ? null : module, BindingFlags.DoNotWrapExceptions, null, values, null);
         var result = await UnwrapAsync(returned).ConfigureAwait(false);
         return result is not null && AsyncSequence.ItemTypeOf(result.GetType()) is { } itemType
-            ? await AsyncSequence.CollectAsync(result, itemType, module.Host.ReplyLimit, cancellationToken).ConfigureAwait(false)
+            ? await AsyncSequence.CollectAsync(result, itemType, module.Host, cancellationToken).ConfigureAwait(false)
             : result;
     }
 

@@ -216,10 +216,9 @@ public sealed class ModuleInstance : IAsyncDisposable
             Replies.Text(parameters, "ceph_version") ?? "",
             Replies.Text(parameters, "release") ?? "");
         var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, StoredOption.Read(parameters, "options"));
-        var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Replies.Store(parameters)), _time)
-        {
-            ReplyLimit = _replyLimit,
-        };
+        var rules = new ModuleRules(parameters);
+        var store = new ModuleStore(_channel, Replies.Store(parameters), rules.Stored);
+        var host = new ModuleHost(_channel, identity, options, store, rules, _time) { ReplyLimit = _replyLimit };
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var loaded = new LoadedModule(Construct(host), host, _log.Logger(identity.Module));
         _metrics = new MetricBatch(_channel, _log.Logger(identity.Module), parameters);

@@ -27,23 +27,8 @@ internal static class ModuleJson
     /// <exception cref="NotSupportedException">No JSON can be read as the type.</exception>
     public static T? Read<T>(string json) => Read<T>(json, ReadContract.Options);
 
-    /// <summary>Also reads a value from an earlier release, which stored it without calling the module's converters.</summary>
-    public static T? ReadStored<T>(string json)
-    {
-        try
-        {
-            return Read<T>(json);
-        }
-        catch (Exception error) when (error is JsonException or NotSupportedException)
-        {
-            if (TryReadWithoutConverters<T>(json, out var value))
-            {
-                return value;
-            }
-
-            throw;
-        }
-    }
+    /// <inheritdoc cref="Read{T}(string)"/>
+    public static T? ReadWithoutConverters<T>(string json) => Read<T>(json, ReadContract.WithoutModuleConverters);
 
     private static T? Read<T>(string json, JsonSerializerOptions options)
     {
@@ -58,20 +43,6 @@ internal static class ModuleJson
         catch (Exception error) when (error is FormatException or OverflowException or InvalidOperationException or ArgumentException)
         {
             throw new JsonException(error.Message, error); // A constructor, setter or converter of the module refused the value.
-        }
-    }
-
-    private static bool TryReadWithoutConverters<T>(string json, out T? value)
-    {
-        try
-        {
-            value = Read<T>(json, ReadContract.WithoutModuleConverters);
-            return true;
-        }
-        catch (Exception error) when (error is JsonException or NotSupportedException)
-        {
-            value = default;
-            return false;
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
@@ -22,7 +23,7 @@ internal static class RouteJson
         new((int)Replies.Integer(result, "status"), Headers(result), Convert.FromBase64String(Replies.Text(result, "body_base64") ?? ""));
 
     /// <summary>The response for what a route's method returned.</summary>
-    public static JsonObject Response(object? returned)
+    public static JsonObject Response(object? returned, JsonForm form)
     {
         var response = returned as RouteResponse ?? new RouteResponse(returned is null ? 204 : 200, returned);
         var (member, body) = response.Body switch
@@ -31,7 +32,7 @@ internal static class RouteJson
             string text => ("body", JsonValue.Create(text)),
             byte[] bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes))),
             ReadOnlyMemory<byte> bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes.Span))),
-            var value => ("json", ModuleJson.From(value)),
+            var value => ("json", form.Write(value)),
         };
         var json = new JsonObject { ["status"] = response.Status, ["headers"] = Headers(response.Headers), [member] = body };
         if (response.Body is ResultFindings findings)

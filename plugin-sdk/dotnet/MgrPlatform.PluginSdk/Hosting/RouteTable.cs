@@ -25,7 +25,8 @@ internal sealed class RouteTable
 
     public async Task<JsonObject> HandleAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var request = new RouteRequest(parameters);
+        var rules = module.Host.Rules;
+        var request = new RouteRequest(parameters, rules);
         var route = $"{request.Method} {Replies.Text(parameters, "route")}";
         var call = _calls.GetValueOrDefault(route)
             ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no route '{route}'");
@@ -34,15 +35,15 @@ internal sealed class RouteTable
             var returned = await call.InvokeAsync(module, null, Arguments(call, request), request, cancellationToken).ConfigureAwait(false);
             if (returned is not null && FrameworkTypes.IsHttpResult(returned.GetType()))
             {
-                returned = await AspNetResult.ExecuteAsync(returned, request, module.Host.ReplyLimit, cancellationToken)
-                    .ConfigureAwait(false);
+                returned = await AspNetResult.ExecuteAsync(returned, request, module.Host, cancellationToken).ConfigureAwait(false);
             }
 
-            return RouteJson.Response(returned);
+            return RouteJson.Response(returned, rules.Json);
         }
         catch (CommandException refused)
         {
-            return RouteJson.Response(new RouteResponse(StatusOf(refused.Errno), new JsonObject { ["error"] = refused.Message }));
+            var response = new RouteResponse(StatusOf(refused.Errno), new JsonObject { ["error"] = refused.Message });
+            return RouteJson.Response(response, rules.Json);
         }
     }
 

@@ -24,9 +24,12 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
 
         // A package's files never change.
         var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, cancellationToken);
+        start.Level = ModuleLevel.Of(plugin.Manifest, assembly);
+        start.LevelUses.AddRange(LevelAdvice.FindInAssembly(assembly));
         if (FrameworkUpgrades.FindConflict(plugin, assembly) is { } conflict)
         {
             start.Warnings.Add(conflict);
+            start.LevelUses.Add(new LevelUse(LevelRule.StrictChecks, "libraries that are newer than the framework"));
         }
 
         return assembly;
@@ -82,7 +85,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         {
             if (project is null)
             {
-                PluginCopy.Make(plugin.Folder, target, start.Confinement);
+                PluginCopy.Make(plugin.Folder, target, start.Confinement, withLeftovers: !plugin.Level.Has(LevelRule.PackSkipsLeftovers));
             }
             else
             {

@@ -42,7 +42,8 @@ internal static class ScalarJson
         var isKey = reader.TokenType == JsonTokenType.PropertyName;
         return type switch
         {
-            { IsEnum: true } => ReadEnum(ref reader, type),
+            { IsEnum: true } =>
+                ParseEnum(reader.TokenType == JsonTokenType.Number ? reader.GetDecimal().ToString(Invariant) : Text(reader), type),
             _ when type == typeof(TimeSpan) =>
                 isKey ? TimeSpan.Parse(Text(reader), Invariant) : TimeSpan.FromSeconds(reader.GetDouble()),
             _ when type == typeof(DateTime) => isKey ? DateTime.Parse(Text(reader), Invariant) : reader.GetDateTime(),
@@ -55,9 +56,8 @@ internal static class ScalarJson
         };
     }
 
-    private static object ReadEnum(ref Utf8JsonReader reader, Type type)
+    public static object ParseEnum(string text, Type type)
     {
-        var text = reader.TokenType == JsonTokenType.Number ? reader.GetDecimal().ToString(Invariant) : Text(reader);
         if (ValueConversion.TryConvert(text, type, out var member))
         {
             return member!;

@@ -13,6 +13,9 @@ internal static class WriteContract
 {
     public static JsonSerializerOptions Options { get; } = Configure(new JsonSerializerOptions());
 
+    /// <summary>Writes a module's own types in the plain form, inside a value that needs the serializer, such as an IResult's.</summary>
+    public static JsonConverter PlainConverter => new PlainWriter();
+
     public static JsonSerializerOptions Configure(JsonSerializerOptions options)
     {
         options.PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower;
@@ -65,6 +68,15 @@ internal static class WriteContract
     {
         public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
             JsonSerializer.Serialize(writer, value, options);
+    }
+
+    private sealed class PlainWriter : Writer
+    {
+        public override bool CanConvert(Type typeToConvert) =>
+            !FrameworkTypes.IsIn(typeToConvert, "System") && !FrameworkTypes.IsIn(typeToConvert, "Microsoft.AspNetCore");
+
+        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
+            PlainJson.From(value)!.WriteTo(writer);
     }
 
     private sealed class NodeWriter : Writer

@@ -1,0 +1,87 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace MgrPlatform.PluginSdk.Hosting.Json;
+
+/// <summary>
+/// Converts stored values and job states, so that each is read in the form that it was written in. The host records the form that a
+/// module began with. A value in the other form is wrapped as <c>["mgrp:json:1", FORM, VALUE]</c>, which an older mgrp fails to read
+/// instead of misreading it.
+/// </summary>
+/// <param name="current">The form of the module's level.</param>
+/// <param name="recorded">The form of the values that are not wrapped.</param>
+internal sealed class StoredJson(JsonForm current, JsonForm recorded)
+{
+    private const string MarkerPrefix = "mgrp:json:";
+    private const string Marker = MarkerPrefix + "1";
+
+    public JsonNode? Write(object? value)
+    {
+        var json = current.Write(value);
+        var needsMarker = current != recorded && value is not null
+            && StoredType.Of(value.GetType()) is { DependsOnForm: true } or { HasUntypedParts: true };
+        return needsMarker ? new JsonArray(Marker, current.Name, json) : json;
+    }
+
+    /// <inheritdoc cref="JsonForm.Read"/>
+    public T? Read<T>(string json)
+    {
+        if (json.Contains(MarkerPrefix, StringComparison.Ordinal) && JsonNode.Parse(json) is JsonArray and [{ } marker, var name, var value]
+            && marker.ToString().StartsWith(MarkerPrefix, StringComparison.Ordinal))
+        {
+            return marker.ToString() == Marker && JsonForm.Find(name?.ToString()) is { } form
+                ? form.Read<T>(value?.ToJsonString() ?? "null")
+                : throw new JsonException("a newer mgrp has stored the value; upgrade mgrp");
+        }
+
+        var type = StoredType.Of(typeof(T));
+        return type.DependsOnForm ? ReadUnmarked<T>(json, type) : current.Read<T>(json);
+    }
+
+    /// <returns>Null if the text cannot be read in this form.</returns>
+    private static Reading<T>? TryRead<T>(JsonForm form, string json)
+    {
+        Reading<T>? reading = null;
+        try
+        {
+            reading = new Reading<T>(form.Read<T>(json), IsExact: false);
+            var written = ResultText.Format(form.Write(reading.Value), "json");
+            return reading with { IsExact = JsonElement.DeepEquals(JsonElement.Parse(written), JsonElement.Parse(json)) };
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return reading; // The module's converters and properties can throw anything.
+        }
+    }
+
+    /// <summary>
+    /// mgrp 0.6 and 0.7 each wrote their own form for every module, so a value can differ from the record. The other form is used only
+    /// if the value itself shows that.
+    /// </summary>
+    private T? ReadUnmarked<T>(string json, StoredType type)
+    {
+        var expected = TryRead<T>(recorded, json);
+        var looksPlain = type.HasNestedExtensionData(JsonNode.Parse(json));
+        if (expected is not null && (looksPlain ? recorded == JsonForm.Plain : expected.IsExact))
+        {
+            return expected.Value;
+        }
+
+        var other = TryRead<T>(recorded == JsonForm.Plain ? JsonForm.Attributes : JsonForm.Plain, json);
+        if ((other is { IsExact: true } ? other : expected) is { } reading)
+        {
+            return reading.Value;
+        }
+
+        if (other is null)
+        {
+            return recorded.Read<T>(json); // This throws the error of the expected form.
+        }
+
+        // The type has changed since the value was stored. The plain reader would hide a missing JsonRequired member.
+        return recorded == JsonForm.Plain ? other.Value : ModuleJson.ReadWithoutConverters<T>(json);
+    }
+
+    /// <summary>A reading is exact if writing its value in the same form gives the stored JSON again.</summary>
+    private sealed record Reading<T>(T? Value, bool IsExact);
+}

@@ -1,0 +1,31 @@
+using System.Text.Json;
+using MgrPlatform.PluginSdk.Hosting.Json;
+
+namespace MgrPlatform.PluginSdk.Hosting;
+
+/// <summary>The rules of the module's level, which the host names in <c>initialize</c>.</summary>
+internal sealed class ModuleRules
+{
+    public const string StrictChecks = "strict_checks";
+
+    public ModuleRules(JsonElement initialize)
+    {
+        // A host that names no rules is mgrp 0.7, which had these three. A rule of a later level must be off without the list.
+        HashSet<string> rules = Replies.Member(initialize, "rules") is null
+            ? [StrictChecks, "json_attributes", "validation_attributes"]
+            : [.. Replies.Texts(initialize, "rules")];
+        HasStrictChecks = rules.Contains(StrictChecks);
+        Validates = rules.Contains("validation_attributes");
+        Json = rules.Contains("json_attributes") ? JsonForm.Attributes : JsonForm.Plain;
+        Stored = new StoredJson(Json, JsonForm.Find(Replies.Text(initialize, "stored_json")) ?? Json);
+    }
+
+    public bool HasStrictChecks { get; }
+
+    public bool Validates { get; }
+
+    /// <summary>The form of replies and request bodies.</summary>
+    public JsonForm Json { get; }
+
+    public StoredJson Stored { get; }
+}

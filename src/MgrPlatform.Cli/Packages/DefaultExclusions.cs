@@ -1,0 +1,67 @@
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Cli.Packages;
+
+/// <summary>Decides which of the author's files stay out of a package although no pattern excludes them, and names them.</summary>
+/// <param name="allowedKeys">Paths in the package that may contain a key.</param>
+internal sealed class DefaultExclusions(ModuleLevel level, IgnoreFile ignored, IReadOnlyList<string> allowedKeys)
+{
+    private readonly SortedSet<string> _leftOut = new(StringComparer.Ordinal);
+    private readonly List<LevelUse> _packedLeftovers = [];
+
+    /// <param name="path">The entry's path in the package.</param>
+    public bool Excludes(string path, FolderEntry entry)
+    {
+        if (entry.Role >= FileRole.Generated || ignored.Requests(path, entry))
+        {
+            return false;
+        }
+
+        if (entry.IsLeftover && !level.Has(LevelRule.PackSkipsLeftovers) && CanPack(path, entry))
+        {
+            _packedLeftovers.Add(new LevelUse(LevelRule.PackSkipsLeftovers, $"packing {path}"));
+            return false;
+        }
+
+        if (!BelongsToTool(entry))
+        {
+            _leftOut.Add(entry.IsDirectory ? path + "/" : path);
+        }
+
+        return true;
+    }
+
+    public IEnumerable<string> Warnings()
+    {
+        if (_leftOut.Count > 0)
+        {
+            yield return $"left out of the package: {string.Join(", ", _leftOut)}. "
+                + $"List them in {IgnoreFile.Name} to confirm this, or add '!NAME' there to pack a log or a backup";
+        }
+
+        if (LevelAdvice.FindConflict(level, _packedLeftovers) is { } conflict)
+        {
+            yield return conflict;
+        }
+    }
+
+    /// <summary>Nearly every plugin has these, and no module reads them.</summary>
+    private static bool BelongsToTool(FolderEntry entry) =>
+        entry.Name is IgnoreFile.Name or ".sdk" or ".vscode" or ".idea" or ".venv" or "__pycache__" or ".pytest_cache" or ".mypy_cache"
+        || entry.Name.StartsWith(".git", StringComparison.Ordinal)
+        || Path.GetExtension(entry.Name) == PackageContents.Extension;
+
+    /// <summary>A backup of a keyring must not fail a build that passed with mgrp 0.7, which left it out.</summary>
+    private bool CanPack(string path, FolderEntry entry)
+    {
+        try
+        {
+            return entry.RealPath is { } file && (allowedKeys.Contains(path) || SecretScanner.Find(file) is null);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

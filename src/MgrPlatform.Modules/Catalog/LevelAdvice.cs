@@ -1,0 +1,81 @@
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.PluginSdk.Testing.Levels;
+
+namespace MgrPlatform.Modules.Catalog;
+
+/// <summary>Tells an author where the level matters for a module.</summary>
+public static class LevelAdvice
+{
+    private const int MaxSubjects = 10;
+
+    /// <summary>A module without a <see cref="LevelUse"/> is not affected by these. Any other rule is always listed.</summary>
+    private static readonly string[] Detected =
+    [
+        LevelRule.StrictChecks, LevelRule.PackSkipsLeftovers, LevelRule.LinkedDataReloads, LevelRule.LibrariesFirst,
+        LevelRule.JsonAttributes, LevelRule.ValidationAttributes, LevelRule.StrictCommandArguments,
+    ];
+
+    /// <summary>One line for each rule of a later level that would affect the module.</summary>
+    /// <param name="loaded">The uses that were found by running it.</param>
+    public static IEnumerable<string> DescribeRaise(Plugin plugin, ModuleLevel level, IEnumerable<LevelUse> loaded)
+    {
+        var uses = loaded.Concat(FindInFolder(plugin)).ToLookup(static use => use.Rule);
+        foreach (var rule in LevelTable.Rules.Where(rule => !level.Has(rule.Name)))
+        {
+            var isOwnLanguage = rule.Language?.Equals(plugin.Language.ToString(), StringComparison.OrdinalIgnoreCase) ?? true;
+            if (uses.Contains(rule.Name))
+            {
+                yield return $"from {rule.Level}: {rule.Change} Affected: {List(uses[rule.Name])}";
+            }
+            else if (isOwnLanguage && !Detected.Contains(rule.Name))
+            {
+                yield return $"from {rule.Level}: {rule.Change}";
+            }
+        }
+    }
+
+    /// <returns>A warning if the level is only assumed, and the module behaved differently in the releases that had no levels.</returns>
+    public static string? FindConflict(ModuleLevel level, IEnumerable<LevelUse> uses)
+    {
+        var released = LevelChoice.RulesOf(LevelChoice.LastWithoutField).Except([LevelRule.StrictChecks]);
+        var conflicts = uses.Where(use => released.Contains(use.Rule)).ToList();
+        if (!level.IsAssumed || conflicts.Count == 0)
+        {
+            return null;
+        }
+
+        var other = level.Name == LevelChoice.First ? LevelChoice.LastWithoutField : LevelChoice.First;
+        return $"level {level.Name} is assumed, but mgrp {other} treated this differently: {List(conflicts)}. "
+            + $"Add \"{ModuleLevel.Field}\": \"{level.Name}\" to {PluginManifest.FileName}, "
+            + $"or \"{ModuleLevel.Field}\": \"{other}\" if the module was written for mgrp {other}";
+    }
+
+    internal static IEnumerable<LevelUse> FindInAssembly(string path)
+    {
+        var facts = AssemblyFacts.Read(path);
+        var json = facts?.JsonUses.Select(static name => new LevelUse(LevelRule.JsonAttributes, name));
+        var validation = facts?.ValidationUses.Select(static name => new LevelUse(LevelRule.ValidationAttributes, name));
+        return [.. json ?? [], .. validation ?? []];
+    }
+
+    private static IEnumerable<LevelUse> FindInFolder(Plugin plugin)
+    {
+        foreach (var command in plugin.IsCephPlugin ? [] : plugin.Capabilities.Commands)
+        {
+            yield return new LevelUse(LevelRule.StrictCommandArguments, $"'{command}'");
+        }
+
+        foreach (var file in FolderFiles.SourcesAndLeftovers(plugin.Folder).Where(static file => file.IsLeftover || file.IsLinkedData))
+        {
+            var rule = file.IsLeftover ? LevelRule.PackSkipsLeftovers : LevelRule.LinkedDataReloads;
+            yield return new LevelUse(rule, Path.GetRelativePath(plugin.Folder, file.Path));
+        }
+    }
+
+    private static string List(IEnumerable<LevelUse> uses)
+    {
+        var subjects = uses.Select(static use => ModuleText.OneLine(use.Subject)).Distinct().Order(StringComparer.Ordinal).ToList();
+        var rest = subjects.Count > MaxSubjects ? $" and {subjects.Count - MaxSubjects} more" : "";
+        return string.Join(", ", subjects.Take(MaxSubjects)) + rest;
+    }
+}

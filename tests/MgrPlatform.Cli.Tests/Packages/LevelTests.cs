@@ -1,0 +1,59 @@
+using MgrPlatform.Cli.Packages;
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Cli.Tests.Packages;
+
+/// <summary>What <c>pack</c> and <c>check</c> do with a module's level.</summary>
+public sealed class LevelTests : IDisposable
+{
+    private const string Module = "from mgr_module import MgrModule, Option\nclass Module(MgrModule):\n    pass\n";
+
+    private readonly PluginFolder _plugin = new("python");
+
+    public void Dispose() => _plugin.Dispose();
+
+    [Theory]
+    [InlineData("0.6", "map.orig plugin.json", ".env, keyring.bak")]
+    [InlineData("0.7", "plugin.json", ".env, keyring.bak, map.orig")]
+    public async Task A_file_is_packed_or_named_and_the_level_is_recorded(string level, string packed, string named)
+    {
+        _plugin.Write("plugin.json", $$"""{"name": "hello", "language": "python", /* why */ "level": "{{level}}",}""");
+        _plugin.Write("keyring.bak", "[client.admin]\n\tkey = AQBSdFhlAAAAABAAq1Yk5cVtOtOZ3Cq0mEhLzw==\n");
+        _plugin.Write(".mgrpignore", "debug.log");
+        Array.ForEach(["map.orig", ".env", "debug.log"], file => _plugin.Write(file));
+        using var files = new PluginFiles(PluginCatalog.Read(_plugin.Path));
+
+        var found = await files.CollectAsync("python3", TestContext.Current.CancellationToken);
+
+        Assert.Equal(packed, string.Join(' ', found.Keys.Order(StringComparer.Ordinal)));
+        Assert.StartsWith($"left out of the package: {named}. ", Assert.Single(files.Warnings), StringComparison.Ordinal);
+        Assert.Equal(level, ManifestReader.ReadFile(found["plugin.json"]).Manifest!.Level);
+
+        // Managers up to 0.7 refuse the field.
+        Assert.DoesNotContain("\"level\"", File.ReadAllText(found["plugin.json"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Pack_only_warns_about_an_error_that_the_first_level_accepts()
+    {
+        _plugin.Write("module.py", Module + "    MODULE_OPTIONS = [Option('size', type='int', default='abc')]");
+
+        var run = await _plugin.PackAsync();
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Matches("warning: .*the default 'abc'", run.Error);
+    }
+
+    [Fact]
+    public async Task Check_names_what_a_higher_level_would_change_and_the_line_to_add()
+    {
+        _plugin.Write("statistics.py", "def mean(values): return 0");
+        _plugin.Write("module.py", "from statistics import mean\nfrom . import statistics\n" + Module);
+
+        var run = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "check", "hello");
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Matches("level    from 0.7: .* Affected: import statistics", run.Output);
+        Assert.Contains("Add \"level\": \"0.6\" to plugin.json", run.Error, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,110 @@
+using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
+using System.Reflection.PortableExecutable;
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Modules.Tests.Catalog;
+
+public sealed class ModuleLevelTests : IDisposable
+{
+    private const string Converter = "System.Text.Json.Serialization.JsonConverterAttribute";
+    private const string Range = "System.ComponentModel.DataAnnotations.RangeAttribute";
+
+    private readonly PluginFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("", "0.6", true)]
+    [InlineData(""" "level": "0.6", "requires": {"mgrp": ">=0.7"} """, "0.6", false)]
+    [InlineData(""" "$schema": "urn:mgrp:level:0.7" """, "0.7", false)]
+    [InlineData(""" "$schema": 7, "requires": {"mgrp": ">=0.3, <0.9, !=0.7"} """, "0.6", true)]
+    [InlineData(""" "requires": {"mgrp": "<2, >0.6"} """, "0.7", false)]
+    [InlineData(""" "requires": {"mgrp": ">=0.12"} """, "0.7", false)]
+    public void The_manifest_gives_the_level(string fields, string expected, bool isAssumed)
+    {
+        var level = Read(fields).Level;
+
+        Assert.Equal((expected, isAssumed), (level.Name, level.IsAssumed));
+    }
+
+    [Theory]
+    [InlineData("0.7")]
+    [InlineData("null")]
+    [InlineData("\"99.0\"")]
+    public void An_unknown_level_is_refused(string json) =>
+        Assert.Contains("level: must be one of the strings", Read($"\"level\": {json}").Problem, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("0.2", "0.6", false)]
+    [InlineData("0.6", "0.6", false, Converter)]
+    [InlineData("0.7", "0.7", false, Converter, "System.Text.Json.JsonSerializer")]
+    [InlineData("0.8", "0.6", false)]
+    [InlineData("0.8", "0.6", true, "System.DateOnly")]
+    [InlineData("0.8", "0.7", true, Converter)]
+    [InlineData("0.8", "0.6", true, Converter, "System.Text.Json.JsonSerializer")]
+    [InlineData("0.8", "0.7", true, Range, "System.Text.Json.JsonSerializer")]
+    [InlineData("0.8", "0.6", true, Range, "System.ComponentModel.DataAnnotations.Validator")]
+    public void An_assembly_gives_the_level_or_a_warning(string sdk, string expected, bool warns, params string[] types)
+    {
+        var path = _folder.Write("a/a.dll", "");
+        File.WriteAllBytes(path, BuildAssembly(sdk, types));
+
+        var level = Read("").Level;
+
+        Assert.Equal((expected, warns), (level.Name, LevelAdvice.FindConflict(level, LevelAdvice.FindInAssembly(path)) is not null));
+    }
+
+    [Fact]
+    public void A_damaged_assembly_does_not_stop_the_scan()
+    {
+        var path = _folder.Write("a/a.dll", "");
+        var intact = BuildAssembly("0.7", [Converter]);
+        for (var index = 0; index < intact.Length; index++)
+        {
+            File.WriteAllBytes(path, [.. intact[..index], 0xFF, .. intact[(index + 1)..]]);
+
+            Assert.True(ModuleLevel.Of(null, path).Name is "0.6" or "0.7");
+        }
+    }
+
+    [Theory]
+    [InlineData("0.6", "started.json", false)]
+    [InlineData("0.6", "lib/part.py", true)]
+    [InlineData("0.7", "started.json", true)]
+    public void The_level_decides_whether_data_behind_a_link_reloads(string level, string file, bool reloads)
+    {
+        var folder = Read($"\"level\": \"{level}\"").Folder;
+        _folder.Write("spool/first", "");
+        Directory.CreateSymbolicLink(_folder.At("a/spool"), _folder.At("spool"));
+        var before = PluginCatalog.Read(folder).Stamp;
+
+        _folder.Write($"spool/{file}", "x");
+
+        Assert.Equal(reloads, before != PluginCatalog.Read(folder).Stamp);
+    }
+
+    /// <summary>An assembly that only refers to a version of the SDK and to some types.</summary>
+    private static byte[] BuildAssembly(string sdk, string[] types)
+    {
+        var metadata = new MetadataBuilder();
+        metadata.AddModule(0, metadata.GetOrAddString("a.dll"), default, default, default);
+        var reference = metadata.AddAssemblyReference(
+            metadata.GetOrAddString("MgrPlatform.PluginSdk"), Version.Parse($"{sdk}.0.0"), default, default, default, default);
+        foreach (var type in types)
+        {
+            var dot = type.LastIndexOf('.');
+            metadata.AddTypeReference(reference, metadata.GetOrAddString(type[..dot]), metadata.GetOrAddString(type[(dot + 1)..]));
+        }
+
+        var image = new BlobBuilder();
+        new ManagedPEBuilder(PEHeaderBuilder.CreateLibraryHeader(), new MetadataRootBuilder(metadata), new BlobBuilder()).Serialize(image);
+        return image.ToArray();
+    }
+
+    private Plugin Read(string fields)
+    {
+        _folder.Write("a/plugin.json", $$"""{"name": "a", "language": "dotnet", {{fields}} }""");
+        return PluginCatalog.Read(_folder.At("a"));
+    }
+}

@@ -1,0 +1,84 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using MgrPlatform.PluginSdk.Hosting.Json;
+
+namespace MgrPlatform.PluginSdk.Tests;
+
+/// <summary>A value is read in the form that it was stored in, whatever the module's level is now.</summary>
+public sealed class StoredFormTests
+{
+    private static readonly TimeSpan Month = TimeSpan.FromDays(30);
+    private static readonly JsonForm[] Forms = [JsonForm.Plain, JsonForm.Attributes];
+
+    [Theory]
+    [InlineData("plain", "plain", """{"time":2592000}""")]
+    [InlineData("attributes", "attributes", """{"time":2592000000}""")]
+    [InlineData("plain", "attributes", """["mgrp:json:1","attributes",{"time":2592000000}]""")]
+    [InlineData("attributes", "plain", """["mgrp:json:1","plain",{"time":2592000}]""")]
+    public void A_value_is_read_after_the_level_is_raised_or_lowered(string recorded, string writer, string json)
+    {
+        var first = JsonForm.Find(recorded)!;
+
+        Assert.Equal(json, new StoredJson(JsonForm.Find(writer)!, first).Write(new Retention(Month))!.ToJsonString());
+        Assert.All(Forms, reader => Assert.Equal(Month, new StoredJson(reader, first).Read<Retention>(json)!.Time));
+    }
+
+    [Theory]
+    [InlineData("""{"time":2592000,"extra":{"owner":"ops"}}""")]
+    [InlineData("""{"time":2592000000,"owner":"ops"}""")]
+    public void A_value_that_shows_its_form_is_read_whatever_the_record_says(string json) => Assert.All(Forms, form =>
+    {
+        var policy = new StoredJson(form, form).Read<Policy[]>($"[{json}]")![0];
+
+        Assert.Equal((Month, "owner"), (policy.Time, policy.Extra.Keys.Single()));
+    });
+
+    [Fact]
+    public void A_removed_member_does_not_change_the_form() => Assert.Equal(
+        Month, new StoredJson(JsonForm.Plain, JsonForm.Plain).Read<Policy>("""{"time":2592000,"removed":1,"extra":{}}""")!.Time);
+
+    [Fact]
+    public void A_member_is_required_only_in_values_that_were_stored_with_attributes()
+    {
+        Assert.All(Forms, static form => Assert.Equal(3, new StoredJson(form, JsonForm.Plain).Read<Grown>("{}")!.Copies));
+        Assert.Throws<JsonException>(static () => new StoredJson(JsonForm.Attributes, JsonForm.Attributes).Read<Grown>("{}"));
+    }
+
+    [Fact]
+    public void A_value_without_attributes_is_never_marked() =>
+        Assert.Equal("""{"count":1}""", new StoredJson(JsonForm.Attributes, JsonForm.Plain).Write(new { Count = 1 })!.ToJsonString());
+
+    [Theory]
+    [InlineData("""["mgrp:json:2","plain",1]""")]
+    [InlineData("""["mgrp:json:1","later",1]""")]
+    public void An_unknown_marker_is_refused(string json) => Assert.Contains(
+        "upgrade mgrp",
+        Assert.Throws<JsonException>(() => new StoredJson(JsonForm.Plain, JsonForm.Plain).Read<int>(json)).Message,
+        StringComparison.Ordinal);
+
+    public sealed record Retention([property: JsonConverter(typeof(Milliseconds))] TimeSpan Time);
+
+    public sealed class Policy
+    {
+        [JsonConverter(typeof(Milliseconds))]
+        public TimeSpan Time { get; set; }
+
+        [JsonExtensionData]
+        public Dictionary<string, JsonElement> Extra { get; set; } = [];
+    }
+
+    public sealed class Grown
+    {
+        [JsonRequired]
+        public int Copies { get; set; } = 3;
+    }
+
+    public sealed class Milliseconds : JsonConverter<TimeSpan>
+    {
+        public override TimeSpan Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            TimeSpan.FromMilliseconds(reader.GetDouble());
+
+        public override void Write(Utf8JsonWriter writer, TimeSpan value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue(value.TotalMilliseconds);
+    }
+}
