@@ -31,6 +31,21 @@ public sealed record CommandDeclaration(string Signature, string Description, st
     /// <summary>The prefix words and the argument declarations, unparsed.</summary>
     internal IEnumerable<string> Parts => Signature.Split(' ', StringSplitOptions.RemoveEmptyEntries).Where(static part => part != "--");
 
+    /// <summary>The arguments that caps may constrain: those of the signature, and the two that every command takes.</summary>
+    public IEnumerable<(string Name, bool IsList)> DeclaredArguments()
+    {
+        const string nameAttribute = "name=";
+        yield return ("prefix", false);
+        yield return ("format", false);
+        foreach (var attributes in Parts.Select(static part => part.Split(',')))
+        {
+            if (attributes.FirstOrDefault(static one => one.StartsWith(nameAttribute, StringComparison.Ordinal)) is { } name)
+            {
+                yield return (name[nameAttribute.Length..], attributes.Contains("n=N"));
+            }
+        }
+    }
+
     /// <summary>Converts a command from a manager's beacon.</summary>
     public static CommandDeclaration From(MonCommand command) =>
         new(command.Signature, command.Help, command.Permissions) { Service = command.Module, Flags = (CommandFlags)command.Flags };

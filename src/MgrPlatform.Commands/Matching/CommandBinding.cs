@@ -13,9 +13,10 @@ public sealed record CommandBinding(CommandEntry? Entry, JsonObject? Command, st
     /// <summary>The error as a command result.</summary>
     public CommandResult Failure => CommandResult.Failure(Errno.Invalid, Error);
 
-    /// <summary>The arguments as text, for caps that constrain them. Valid only if <see cref="IsBound"/> is true.</summary>
+    /// <summary>The declared arguments as text, for caps that constrain them. Valid only if <see cref="IsBound"/> is true.</summary>
     public IReadOnlyDictionary<string, string> Arguments =>
         Command!.Where(static argument => argument.Key != "prefix" && argument.Value is not null)
+            .IntersectBy(Entry!.Declaration.DeclaredArguments().Select(static declared => declared.Name), static argument => argument.Key)
             .ToDictionary(static argument => argument.Key, static argument => argument.Value!.ToString(), StringComparer.Ordinal);
 
     internal static CommandBinding Refuse(CommandEntry? entry, string error) => new(entry, null, error);

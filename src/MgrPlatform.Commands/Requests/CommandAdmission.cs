@@ -35,7 +35,7 @@ public static class CommandAdmission
 
         if (isAdmin && isRelayed)
         {
-            // A monitor relays a command under its own identity, which has all permissions, so the real sender cannot be checked.
+            // A monitor admits a command by its r, w and x alone, so it has not checked for 'allow *'.
             return CommandResult.Failure(
                 Errno.AccessDenied, $"send '{entry.Prefix}' directly to the manager, as the ceph CLI does, not through a monitor");
         }

@@ -17,9 +17,8 @@ public sealed class CommandArguments
         foreach (var member in root.EnumerateObject())
         {
             _values[member.Name] = member.Value.Clone();
+            Strings(member.Name); // An unpaired surrogate must fail now, and not in a handler.
         }
-
-        ToTexts();
     }
 
     /// <summary>The command's prefix, such as <c>osd pool set</c>.</summary>
@@ -113,22 +112,22 @@ public sealed class CommandArguments
     }
 
     /// <summary>
-    /// Returns the arguments as text, for caps that constrain arguments. Each pair in <c>caps</c> becomes a separate argument
-    /// such as <c>caps_mon</c>. The bootstrap profiles constrain those, to limit the keys that they can create.
+    /// Returns the declared arguments as the handler reads them, for caps that constrain arguments. Each pair in <c>caps</c> becomes
+    /// a separate argument such as <c>caps_mon</c>. The bootstrap profiles constrain those, to limit the keys that they can create.
     /// </summary>
-    public IReadOnlyDictionary<string, string> ToTexts()
+    public IReadOnlyDictionary<string, string> ToTexts(CommandDeclaration command)
     {
         var texts = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (name, value) in _values)
+        foreach (var (name, isList) in command.DeclaredArguments().Where(argument => Has(argument.Name)))
         {
-            var words = value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().Select(Text).ToList() : [Text(value)];
-            if (name != "caps" || words.Count % 2 != 0)
+            var words = isList ? Strings(name) : [String(name)];
+            if (name != "caps" || words.Length % 2 != 0)
             {
                 texts[name] = string.Join(' ', words);
                 continue;
             }
 
-            for (var i = 0; i < words.Count; i += 2)
+            for (var i = 0; i < words.Length; i += 2)
             {
                 texts[$"caps_{words[i]}"] = words[i + 1];
             }

@@ -35,6 +35,8 @@ internal sealed class TermFence
         _queue = new ConfirmationQueue(ConfirmAsync, time);
     }
 
+    public MonitorKind Monitors => _monitorKind();
+
     /// <summary>Completes after a round trip to the monitors, which by then have sent what the previous term stored.</summary>
     /// <param name="activation">The map that made this manager active.</param>
     public async Task BeginAsync(MgrMap activation, CancellationToken cancellationToken)

@@ -39,6 +39,9 @@ public sealed partial class DaemonServer(
 
     public ServerCounters Counters { get; } = new();
 
+    /// <summary>Whether all monitors are mgrp's at present.</summary>
+    internal Func<bool> HasMgrpMonitors { get; init; } = static () => false;
+
     /// <summary>The connection on which a daemon reports, or null if it has no open session.</summary>
     public PeerConnection? FindConnection(DaemonKey daemon) =>
         _connections.GetValueOrDefault(daemon) is { Tag: ServerPeer { Session.Key: not null } } connection ? connection : null;
@@ -97,6 +100,7 @@ public sealed partial class DaemonServer(
         connection.Tag ??= new ServerPeer(identity, new DaemonPeer(identity.Name, identity.GlobalId, address), caps)
         {
             SourceIp = peer.SocketAddress.EndPoint?.Address,
+            IsRelay = identity.Name.Type == EntityType.Monitor && peer.Type == EntityType.Monitor && !identity.AllowAll,
         };
         return ValueTask.CompletedTask;
     }
@@ -205,10 +209,10 @@ public sealed partial class DaemonServer(
 
                 break;
             case MMgrCommand command:
-                Begin(connection, peer, incoming.Header.TransactionId, command.Command, command.Data, isTell: false);
+                Begin(connection, peer, incoming.Header.TransactionId, command.Command, command, isTell: false);
                 break;
             case MCommand command:
-                Begin(connection, peer, incoming.Header.TransactionId, command.Command, command.Data, isTell: true);
+                Begin(connection, peer, incoming.Header.TransactionId, command.Command, command, isTell: true);
                 break;
             default:
                 break; // The manager does not need other messages, such as maps and pings.
@@ -294,7 +298,7 @@ public sealed partial class DaemonServer(
     }
 
     private void Begin(
-        PeerConnection connection, ServerPeer peer, ulong transaction, IReadOnlyList<string> words, ReadOnlyMemory<byte> input, bool isTell)
+        PeerConnection connection, ServerPeer peer, ulong transaction, IReadOnlyList<string> words, Message message, bool isTell)
     {
         if (_stopping.IsCancellationRequested)
         {
@@ -319,7 +323,7 @@ public sealed partial class DaemonServer(
             return;
         }
 
-        var command = RunAsync(connection, peer, transaction, words, input, isTell);
+        var command = RunAsync(connection, peer, transaction, words, message, isTell);
         if (!command.IsCompleted)
         {
             _commands[command] = 0;
@@ -339,7 +343,7 @@ public sealed partial class DaemonServer(
     }
 
     private async Task RunAsync(
-        PeerConnection connection, ServerPeer peer, ulong transaction, IReadOnlyList<string> words, ReadOnlyMemory<byte> input, bool isTell)
+        PeerConnection connection, ServerPeer peer, ulong transaction, IReadOnlyList<string> words, Message message, bool isTell)
     {
         var started = time.GetTimestamp();
         var prefix = "";
@@ -350,7 +354,7 @@ public sealed partial class DaemonServer(
             {
                 result = Parse(words) is not { } command
                     ? CommandResult.Failure(Errno.Invalid, "a command must be one JSON object with the key 'prefix'")
-                    : await owner.ExecuteAsync(Request(command, peer, input, out prefix), isTell, _stopping.Token);
+                    : await owner.ExecuteAsync(Request(command, peer, message, out prefix), isTell, _stopping.Token);
             }
             finally
             {
@@ -399,19 +403,13 @@ public sealed partial class DaemonServer(
         }
     }
 
-    private static CommandRequest Request(JsonObject command, ServerPeer peer, ReadOnlyMemory<byte> input, out string prefix)
+    private CommandRequest Request(JsonObject command, ServerPeer peer, Message message, out string prefix)
     {
-        var caller = new CommandCaller(
-            peer.Identity.Name.ToString(),
-            asked => peer.Caps.Allows(new CommandClaim(
-                ServiceOf(asked), asked.Module, asked.Prefix, asked.Arguments, asked.Permission, peer.SourceIp)));
-        var request = new CommandRequest(command, input, caller) { HasClientGone = () => peer.IsClosed };
+        var caller = PeerAccess.CallerOf(peer, (message as MMgrCommand)?.Caller, HasMgrpMonitors());
+        var request = new CommandRequest(command, message.Data, caller) { HasClientGone = () => peer.IsClosed };
         prefix = request.Prefix;
         return request;
     }
-
-    /// <summary>Ceph's name for the handling service. All modules are <c>py</c>, regardless of their language.</summary>
-    private static string ServiceOf(CommandPermission asked) => asked.Module.Length > 0 ? "py" : asked.Service;
 
     private void Reply(PeerConnection connection, ulong transaction, CommandResult result, bool isTell) =>
         _replies.Send(connection, transaction, result, isTell);

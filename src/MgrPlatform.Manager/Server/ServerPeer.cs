@@ -15,6 +15,9 @@ internal sealed class ServerPeer(AuthenticatedPeer identity, DaemonPeer daemon, 
 
     public ManagerCaps Caps { get; } = caps;
 
+    /// <summary>Whether the peer is a monitor, and not a CLI that uses the monitors' key.</summary>
+    public bool IsRelay { get; init; }
+
     /// <summary>Where the connection comes from, for capabilities that name a network.</summary>
     public required IPAddress? SourceIp { get; init; }
 

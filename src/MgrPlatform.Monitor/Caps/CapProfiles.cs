@@ -39,7 +39,7 @@ internal static class CapProfiles
         [
             Of("mgr", All), Of("log", Read | Write), Of("mon", Read | Write), Of("mds", Read | Write), Of("fs", Read | Write),
             Of("osd", Read | Write), Of("auth", All), Of("config-key", Read | Write), Of("config", Read | Write),
-            CapGrant.ForCommand("osd blocklist"), CapGrant.ForCommand("pg force-recovery"), .. Private(request),
+            CapGrant.ForCommand("osd blocklist"), .. Private(request),
             CapGrant.ForCommand("config show"), CapGrant.ForCommand("config diff"), // Tell commands, for 'ceph config show mon.X'.
         ],
         "bootstrap-osd" =>
@@ -47,10 +47,10 @@ internal static class CapProfiles
             Of("mon", Read), Of("osd", Read), CapGrant.ForCommand("mon getmap"), CapGrant.ForCommand("osd new"),
             CapGrant.ForCommand("osd purge-new"),
         ],
-        "bootstrap-mds" => [.. Bootstrap(
+        "bootstrap-mds" => [Of("osd", Read), .. Bootstrap(
             "mds.", "allow profile mds", ("caps_osd", ArgumentConstraint.Is("allow rwx")), ("caps_mds", ArgumentConstraint.Is("allow")))],
-        "bootstrap-mgr" => [.. Bootstrap("mgr.", "allow profile mgr")],
-        "bootstrap-rgw" => [.. Bootstrap("client.rgw.", "allow rw", ("caps_osd", ArgumentConstraint.Is("allow rwx")))],
+        "bootstrap-mgr" => [Of("osd", Read), .. Bootstrap("mgr.", "allow profile mgr")],
+        "bootstrap-rgw" => [Of("osd", Read), .. Bootstrap("client.rgw.", "allow rw", ("caps_osd", ArgumentConstraint.Is("allow rwx")))],
         "bootstrap-rbd" => [.. Bootstrap("client.", "profile rbd", ("caps_osd", RbdOsdCaps))],
         "bootstrap-rbd-mirror" => [.. Bootstrap("client.", "profile rbd-mirror", ("caps_osd", RbdOsdCaps))],
         "fs-client" => [Of("mon", Read), Of("mds", Read), Of("osd", Read), Of("pg", Read)],
@@ -60,7 +60,8 @@ internal static class CapProfiles
             CapGrant.ForCommand("config-key get", ("key", ArgumentConstraint.BeginsWith("cephfs/mirror/peer/"))),
         ],
         "simple-rados-client" => [Of("mon", Read), Of("osd", Read), Of("pg", Read)],
-        "simple-rados-client-with-blocklist" => [.. Rbd()], // Blocklisting lets a client break the lock of a dead client.
+        "simple-rados-client-with-blocklist" => // Blocklisting lets a client break the lock of a dead client.
+            [Of("mon", Read), Of("osd", Read), Of("pg", Read), Blocklisting("blocklist", "blocklistop")],
         "rbd-mirror" =>
             [.. Rbd(), CapGrant.ForCommand("config-key get", ("key", ArgumentConstraint.BeginsWith("rbd/mirror/")))],
         "rbd-mirror-peer" =>
@@ -88,7 +89,7 @@ internal static class CapProfiles
         }
 
         var ownKeys = ("key", ArgumentConstraint.BeginsWith($"daemon-private/{request.Name}/"));
-        return ((string[])["get", "put", "set", "exists", "delete", "rm"])
+        return ((string[])["get", "put", "set", "exists", "delete"])
             .Select(subcommand => CapGrant.ForCommand("config-key " + subcommand, ownKeys));
     }
 
@@ -96,7 +97,6 @@ internal static class CapProfiles
         string entities, string monCaps, params (string Argument, ArgumentConstraint Constraint)[] others) =>
     [
         Of("mon", Read),
-        Of("osd", Read),
         CapGrant.ForCommand("mon getmap"),
         CapGrant.ForCommand(
             "auth get-or-create",

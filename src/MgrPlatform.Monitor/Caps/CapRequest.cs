@@ -14,4 +14,10 @@ namespace MgrPlatform.Monitor.Caps;
 public sealed record CapRequest(EntityName Name, string Service, string Command, CapPermissions Needed, IPAddress? From)
 {
     public IReadOnlyDictionary<string, string> Arguments { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>
+    /// The file system that the action changes, so that grants for other file systems do not count. It is empty for a change that
+    /// needs a grant for all file systems, and null if the action changes none.
+    /// </summary>
+    public string? Filesystem { get; init; }
 }

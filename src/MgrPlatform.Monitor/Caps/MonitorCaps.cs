@@ -61,7 +61,7 @@ public sealed class MonitorCaps
         var allowed = CapPermissions.None;
         foreach (var grant in Grants)
         {
-            if (!grant.Reaches(request.From))
+            if (!grant.Reaches(request.From) || !Covers(grant, request.Filesystem))
             {
                 continue;
             }
@@ -82,6 +82,9 @@ public sealed class MonitorCaps
 
         return false;
     }
+
+    private static bool Covers(CapGrant grant, string? filesystem) =>
+        filesystem is null || grant.Filesystem.Length == 0 || grant.Filesystem == filesystem;
 
     private static bool Applies(CapGrant grant, CapRequest request)
     {

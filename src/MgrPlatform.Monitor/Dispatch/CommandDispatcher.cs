@@ -4,6 +4,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Monitor.Services.Osd;
@@ -80,6 +81,11 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
     {
         try
         {
+            if (write.Service is FsMapService filesystems)
+            {
+                Enforce(write.Call, CommandAccess.CheckChange(write.Command.Declaration, write.Call, filesystems.PendingOrMap));
+            }
+
             Audit(operation, write.Command.Declaration, $"cmd={Text(message)}: dispatch");
             if (write.Command.Declaration.Traits.HasFlag(CommandTraits.Format2))
             {
@@ -216,13 +222,13 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         if (!_table.TryGetValue(prefix, out var found))
         {
             var managerCommand = FindManagerCommand(prefix) ?? throw new CommandException(Errno.Invalid, "command not known");
-            Authorize(operation.Session, managerCommand, call);
+            Enforce(call, CommandAccess.CheckRelayed(managerCommand, call));
             monitor.Activity.Begin(operation, prefix, monitor.Now);
             return new CommandVerdict.ForwardToManager(managerCommand);
         }
 
         var (command, service) = found;
-        Authorize(operation.Session, command.Declaration, call);
+        Enforce(call, CommandAccess.Check(command.Declaration, call));
         monitor.Activity.Begin(operation, prefix, monitor.Now);
         Refuse.If(
             command.Declaration.Flags.HasFlag(CommandFlags.Deprecated) && monitor.Config.Get(MonitorKeys.RefusesDeprecated),
@@ -239,18 +245,12 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
             command, call, service ?? throw new InvalidOperationException($"the command '{prefix}' writes and belongs to no service"));
     }
 
-    private void Authorize(MonitorSession session, CommandDeclaration command, CommandCall call)
+    private void Enforce(CommandCall call, CommandException? denial)
     {
-        var prefix = call.Arguments.Prefix;
-        var needed = CapParser.Needs(command.Permission);
-        var request = new CapRequest(session.Name, command.Service, prefix, needed, session.Socket.EndPoint?.Address)
+        if (denial is not null)
         {
-            Arguments = call.Arguments.ToTexts(),
-        };
-        if (!session.Caps.Allow(request))
-        {
-            monitor.Log(LogLevel.Information, $"{From(session)} cmd='{prefix}': access denied", "audit");
-            throw new CommandException(Errno.AccessDenied, "access denied");
+            monitor.Log(LogLevel.Information, $"{From(call.Session)} cmd='{call.Arguments.Prefix}': access denied", "audit");
+            throw denial;
         }
     }
 
@@ -295,7 +295,8 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
             return "...";
         }
 
-        var text = string.Join(", ", arguments.ToTexts().Where(static pair => pair.Key != "prefix").Select(static pair => pair.Value));
+        var values = arguments.Names.Where(static name => name != "prefix").Select(name => string.Join(' ', arguments.Strings(name)));
+        var text = string.Join(", ", values);
         return text.Length <= AuditedLength ? text : text[..AuditedLength] + "...";
     }
 

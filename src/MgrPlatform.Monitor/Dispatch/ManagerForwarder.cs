@@ -1,6 +1,8 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Messages;
@@ -49,14 +51,15 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
     public void Take(MonitorOperation operation, MMonCommand command)
     {
         var session = operation.Session;
-        var size = command.Command.Sum(static part => (long)part.Length) + command.Data.Length;
+        var caller = new RelayedCaller(ManagerCapsOf(session), session.Socket);
+        var size = command.Command.Sum(static part => (long)part.Length) + command.Data.Length + caller.Caps.Length;
         if (_inFlight.Count >= MaxInFlight || _bytesInFlight + size > MaxBytesInFlight || session.ForwardedToManager >= SessionLimit)
         {
             Reply(operation, command, -Errno.TryAgain, "hit limit on proxied mgr commands", default);
             return;
         }
 
-        var pending = new PendingCommand(operation, command, size);
+        var pending = new PendingCommand(operation, command, caller, size);
         _inFlight.Add(++_lastId, pending);
         _bytesInFlight += size;
         session.ForwardedToManager++;
@@ -130,6 +133,17 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         }
     }
 
+    private string ManagerCapsOf(MonitorSession session)
+    {
+        // The keys of managers, and some admin keys, have no mgr caps. Both may give themselves any.
+        if (session.Caps.IsAllowAll || (session.Type == EntityType.Manager && session.May("auth", CapPermissions.All)))
+        {
+            return "allow *";
+        }
+
+        return monitor.Service<AuthService>().Keys.Entities.GetValueOrDefault(session.Name)?.Caps.GetValueOrDefault("mgr") ?? "";
+    }
+
     private PendingCommand? Remove(ulong id)
     {
         if (_inFlight.Remove(id, out var pending))
@@ -152,12 +166,16 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         }
 
         // An empty fsid makes ceph-mgr treat this as a cluster command, and not as a 'tell' to that manager.
-        var command = new MMgrCommand(Guid.Empty, term is null ? pending.Command.Command : [text]) { Data = pending.Command.Data };
+        var command = new MMgrCommand(Guid.Empty, term is null ? pending.Command.Command : [text])
+        {
+            Data = pending.Command.Data,
+            Caller = pending.Caller,
+        };
         monitor.Effects.Add(new MonitorEffect.SendToManager(command, id));
     }
 
     private void Reply(MonitorOperation operation, MMonCommand command, int code, string status, ReadOnlyMemory<byte> output) =>
         monitor.Reply(operation, new MMonCommandAck(0, code, status, command.Command) { Data = output });
 
-    private sealed record PendingCommand(MonitorOperation Operation, MMonCommand Command, long Size);
+    private sealed record PendingCommand(MonitorOperation Operation, MMonCommand Command, RelayedCaller Caller, long Size);
 }

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Caps;
 
 namespace MgrPlatform.Manager.Tests.Server;
@@ -75,4 +77,14 @@ public sealed class ManagerCapsTests
     public void A_network_grant_does_not_apply_to_a_caller_without_an_address() =>
         Assert.False(ManagerCaps.Parse("allow * network 10.0.0.0/8").Allows(
             new CommandClaim("mgr", "", "fs status", new Dictionary<string, string>(), "r", null)));
+
+    [Fact]
+    public void Caps_see_only_the_declared_arguments()
+    {
+        var command = new JsonObject { ["prefix"] = "osd pool stats", ["pool_name"] = "other", ["pool"] = "own", ["format"] = "json" };
+
+        var binding = CommandMapCheck.Bind(CommandCatalog.Manager.Table.Find("osd pool stats")!, command);
+
+        Assert.Equal(["format", "pool_name"], binding.Arguments.Keys.Order());
+    }
 }

@@ -32,9 +32,14 @@ internal sealed class ServerScene : IDaemonServerOwner, IAsyncDisposable
     {
         _transport = transport ?? Network;
         Index = new DaemonStateIndex(Services);
-        Server = new DaemonServer(Index, options, this, TimeProvider.System, new ListLogger<DaemonServer>(Log));
+        Server = new DaemonServer(Index, options, this, TimeProvider.System, new ListLogger<DaemonServer>(Log))
+        {
+            HasMgrpMonitors = () => HasMgrpMonitors,
+        };
         _endpoint = Endpoint(EntityType.Manager, nonce: 1, _transport, new ListLogger<MessengerEndpoint>(Log));
     }
+
+    public bool HasMgrpMonitors { get; set; }
 
     public MemoryTransport Network { get; } = new();
 

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Tests.Harness;
@@ -91,6 +93,35 @@ public sealed class CallersRightsTests
         });
 
         Assert.Equal(code, reply.Code);
+    }
+
+    [Theory]
+    [InlineData("bootstrap-mgr", """{"prefix":"auth get-or-create","entity":"mgr.q","caps_mon":"allow profile mgr"}""")]
+    [InlineData("bootstrap-mgr", """{"prefix":"auth get-or-create","entity":"mgr.q","caps":["mon","a"],"caps_mon":"allow profile mgr"}""")]
+    [InlineData("osd", """{"prefix":"config-key set","key":["daemon-private/client.x/a"]}""")]
+    [InlineData("osd", """{"prefix":"config-key rm","key":"daemon-private/client.x/a"}""")]
+    [InlineData("bootstrap-rbd", """{"prefix":"osd dump"}""")]
+    [InlineData("bootstrap-rbd-mirror", """{"prefix":"osd dump"}""")]
+    [InlineData("simple-rados-client-with-blocklist", """{"prefix":"osd blacklist","blacklistop":"add","addr":"127.0.0.2:1/99"}""")]
+    [InlineData("role-definer", """{"prefix":"auth used-pending","entity":"client.admin","made":1}""")]
+    public void A_profile_grants_only_its_commands_with_the_arguments_that_the_handler_reads(string profile, string command)
+    {
+        var client = new TestCluster(1).Start().Connect("a", "client.x", $"profile {profile}");
+
+        Assert.Equal(-Errno.AccessDenied, client.Run(JsonNode.Parse(command)!).Code);
+    }
+
+    [Fact]
+    public void A_bootstrap_key_must_confirm_the_purge_of_a_new_osd()
+    {
+        const string create = "osd new 3f6b1b7e-5b3d-4d55-a3f8-0c6a1ac1d0aa";
+        var cluster = new TestCluster(1).Start();
+        var bootstrap = cluster.Connect("a", "client.x", "profile bootstrap-osd");
+        bootstrap.Type(create);
+
+        bootstrap.Type("osd purge-new 0", Errno.PermissionDenied);
+        bootstrap.Type("osd purge-new 0 --yes-i-really-mean-it");
+        cluster.Connect("a").TypeAll(create, "osd purge-new 0");
     }
 
     [Theory]

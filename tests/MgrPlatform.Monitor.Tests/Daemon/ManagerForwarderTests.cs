@@ -181,6 +181,38 @@ public sealed class ManagerForwarderTests
         Assert.Empty(modest.Received);
     }
 
+    [Theory]
+    [InlineData("client.x", "allow rw", "profile rbd pool=p")]
+    [InlineData("client.unknown", "allow rw", "")]
+    [InlineData("client.x", "allow *", "allow *")]
+    [InlineData("mgr.z", "allow r, profile mgr", "allow *")]
+    [InlineData("mgr.z", "allow r", "")]
+    public void A_command_that_waited_for_a_manager_carries_the_mgr_caps_of_its_client(string name, string monCaps, string expected)
+    {
+        string[] caps = ["mon", monCaps, "mgr", "profile rbd pool=p"];
+        Assert.Equal(0, _cluster.Connect(Peon).Run(new { prefix = "auth add", entity = "client.x", caps }).Code);
+        _cluster.Until(() => Monitor.Core.Keys.Entities.ContainsKey(new EntityName(EntityType.Client, "x")));
+
+        _cluster.Connect(Peon, name, monCaps).Ask("pg stat");
+        Activate("x", 6800);
+
+        var caller = Assert.IsType<MMgrCommand>(Assert.Single(Monitor.ToManager).Message).Caller!;
+        Assert.Equal((expected, IPAddress.Loopback), (caller.Caps, caller.Socket.EndPoint!.Address));
+    }
+
+    [Theory]
+    [InlineData("own", 1)]
+    [InlineData("other", 0)]
+    public void A_change_of_a_volume_is_forwarded_only_if_a_grant_covers_it(string volume, int forwarded)
+    {
+        Activate("x", 6800);
+
+        _cluster.Connect(Peon, "client.x", "allow r, allow rw fsname=own").Ask(new { prefix = "fs volume rm", vol_name = volume });
+        _cluster.Settle();
+
+        Assert.Equal(forwarded, Monitor.ToManager.Count);
+    }
+
     private static EntityAddressVector AddressOf(int port) =>
         new([new EntityAddress(EntityAddressType.Msgr2, 77, new IPEndPoint(IPAddress.Loopback, port))]);
 
@@ -205,7 +237,10 @@ public sealed class ManagerForwarderTests
                 Available = isAvailable,
                 ServerAddresses = isAvailable ? AddressOf(port) : EntityAddressVector.Empty,
                 Commands = isAvailable
-                    ? [Command("pg stat", "r"), Command("osd df", "r"), Command("pg scrub name=pgid,type=CephPgid", "rw")]
+                    ? [
+                        Command("pg stat", "r"), Command("osd df", "r"), Command("pg scrub name=pgid,type=CephPgid", "rw"),
+                        Command("fs volume rm name=vol_name,type=CephString", "rw"),
+                    ]
                     : [],
                 Features = Features.Default,
             });

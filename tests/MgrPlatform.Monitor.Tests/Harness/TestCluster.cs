@@ -95,7 +95,8 @@ internal sealed class TestCluster
 
     /// <summary>A client that has logged in at a monitor.</summary>
     public TestClient Connect(
-        string monitor, string name = "client.admin", string caps = "allow *", ulong globalId = 0, EntityAddressVector? address = null)
+        string monitor, string name = "client.admin", string caps = "allow *", ulong globalId = 0, EntityAddressVector? address = null,
+        Features features = Features.Default)
     {
         Assert.True(EntityName.TryParse(name, out var entity));
         var id = ++_connections;
@@ -107,7 +108,7 @@ internal sealed class TestCluster
         _monitors[monitor].Clients[id] = client;
         Give(monitor, new MonitorInput.ClientReady(
             id,
-            new PeerEntity(entity.Type, address, Features.Default, -1, ConnectionMode.Secure, new AuthenticatedPeer(
+            new PeerEntity(entity.Type, address, features, -1, ConnectionMode.Secure, new AuthenticatedPeer(
                 entity, gid, AllowAll: false, caps)),
             address.Legacy));
         Settle();

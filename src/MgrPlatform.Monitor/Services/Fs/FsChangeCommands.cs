@@ -410,8 +410,6 @@ internal sealed class FsChangeCommands(FsWriter writer)
     public static Filesystem Find(PendingFsMap pending, CommandCall call, string argument = "fs_name")
     {
         var name = call.Arguments.String(argument);
-        return FsSubscriptions.VisibleTo(call.Session, pending.Map).Filesystems.FirstOrDefault(
-            filesystem => filesystem.MdsMap.FsName == name)
-            ?? throw new CommandException(Errno.NotFound, $"Filesystem not found: '{name}'");
+        return pending.Find(name) ?? throw new CommandException(Errno.NotFound, $"Filesystem not found: '{name}'");
     }
 }

@@ -156,12 +156,12 @@ internal sealed class FsCommands(FsMapService service)
         });
 
     private CommandResult Stat(CommandCall call) => call.IsPlain
-        ? CommandResult.Success(FsText.Stat(service.Map) + "\n")
+        ? CommandResult.Success(FsText.Stat(Map(call)) + "\n")
         : call.Json(json =>
         {
             json.WriteStartObject();
             json.WritePropertyName("fsmap");
-            service.Map.Dump(json, service.Context.Release);
+            Map(call).Dump(json, service.Context.Release);
             json.WriteNumber("mdsmap_first_committed", service.FirstCommitted);
             json.WriteNumber("mdsmap_last_committed", service.LastCommitted);
             json.WriteEndObject();
@@ -171,7 +171,7 @@ internal sealed class FsCommands(FsMapService service)
     {
         if (call.Arguments.Find("who") is { Length: > 0 } who)
         {
-            var info = PendingFsMap.Resolve(service.Map, who) ?? throw new CommandException(Errno.Invalid, $"mds.{who} does not exist");
+            var info = PendingFsMap.Resolve(Map(call), who) ?? throw new CommandException(Errno.Invalid, $"mds.{who} does not exist");
             return call.Json(json => WriteMetadata(json, info), prettyByDefault: true);
         }
 
@@ -179,7 +179,7 @@ internal sealed class FsCommands(FsMapService service)
             json =>
             {
                 json.WriteStartArray();
-                foreach (var info in PendingFsMap.All(service.Map))
+                foreach (var info in PendingFsMap.All(Map(call)))
                 {
                     WriteMetadata(json, info);
                 }
@@ -204,7 +204,7 @@ internal sealed class FsCommands(FsMapService service)
     private CommandResult Count(CommandCall call, string property)
     {
         var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
-        foreach (var info in PendingFsMap.All(service.Map))
+        foreach (var info in PendingFsMap.All(Map(call)))
         {
             var value = service.FindMetadata(info.Gid)?.GetValueOrDefault(property) ?? "unknown";
             counts[value] = counts.GetValueOrDefault(value) + 1;
@@ -262,7 +262,7 @@ internal sealed class FsCommands(FsMapService service)
 
     private CommandResult OkToStop(CommandCall call)
     {
-        var map = service.Map;
+        var map = service.Map; // In the caller's view, the MDS of a hidden file system would look safe to stop.
         if (map.Filesystems.Any(static filesystem => StandbyChoice.IsDegraded(filesystem.MdsMap)))
         {
             return CommandResult.Failure(Errno.Busy, "one or more filesystems is currently degraded");

@@ -75,6 +75,9 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         Report();
     }
 
+    /// <summary>On the leader: whether a member has reported clients that predate <c>aes256k</c>, or has not reported yet.</summary>
+    internal bool MayHaveOldClients(string member) => _members.GetValueOrDefault(member)?.HasOldClients ?? true;
+
     public override void OnActive() => Report();
 
     public override void OnRestart() => _members.Clear();
@@ -84,7 +87,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         // A change in the age of slow ops alone waits for the next measurement, because each change of a check costs a commit and a
         // log entry.
         var slow = SlowOperations.Of(Monitor);
-        if (slow.Count != _own.Slow.Count || Disk.SyncMilliseconds != _own.SlowSyncMilliseconds)
+        if (slow.Count != _own.Slow.Count || Disk.SyncMilliseconds != _own.SlowSyncMilliseconds || HasOldClients() != _own.HasOldClients)
         {
             _own = _own with { Slow = slow, SlowSyncMilliseconds = Disk.SyncMilliseconds };
             Report();
@@ -191,8 +194,11 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         return check.Summary != mute.Summary ? "summary changed" : null;
     }
 
+    private bool HasOldClients() => Monitor.Sessions.Any(Auth.OldCephxPeers.IsOldClient);
+
     private void Report()
     {
+        _own = _own with { HasOldClients = HasOldClients() };
         if (Monitor.IsLeader)
         {
             _members[Monitor.Name] = _own;

@@ -3,12 +3,11 @@ using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Messages.Commands;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
 /// <summary>A monitor's report of its own health to the leader. It is sent as an internal command that is hidden from clients.</summary>
-internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long SlowSyncMilliseconds)
+internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long SlowSyncMilliseconds, bool HasOldClients = false)
 {
     /// <summary>The name is kept for mgrp 0.1.0 monitors, which send and read only the disk space.</summary>
     private const string Prefix = "mon space";
@@ -19,6 +18,7 @@ internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long 
             ["prefix"] = Prefix, ["rank"] = monitor.Rank, ["store"] = Space.StoreBytes, ["disk"] = Space.DiskBytes,
             ["available"] = Space.AvailableBytes, ["slow"] = Slow.Count, ["oldest"] = Slow.OldestSeconds,
             ["sync_ms"] = SlowSyncMilliseconds,
+            ["old_clients"] = HasOldClients,
         }.ToJsonString(),
     ]);
 
@@ -29,7 +29,7 @@ internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long 
     {
         var arguments = call.Arguments;
         var rank = arguments.Integer("rank");
-        if (call.Session.Type != EntityType.Monitor || !monitor.Quorum.Contains((int)rank))
+        if (!monitor.Quorum.Contains((int)rank))
         {
             throw new CommandException(Errno.AccessDenied, "access denied");
         }
@@ -37,7 +37,8 @@ internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long 
         members[monitor.MonMap.Ranks[(int)rank]] = new MemberReport(
             new StoreSpace(arguments.Integer("store"), arguments.Integer("disk"), arguments.Integer("available")),
             new SlowOperations(arguments.FindInteger("slow") ?? 0, arguments.FindInteger("oldest") ?? 0),
-            arguments.FindInteger("sync_ms") ?? 0);
+            arguments.FindInteger("sync_ms") ?? 0,
+            arguments.Flag("old_clients"));
         return CommandOutcome.Reply(CommandResult.Done);
     }
 }

@@ -61,11 +61,6 @@ internal sealed class MgrSessions(MonitorContext monitor, MgrWriter writer)
 
     private CommandOutcome Take(CommandCall call)
     {
-        if (call.Session.Type != EntityType.Monitor)
-        {
-            throw new CommandException(Errno.AccessDenied, "access denied");
-        }
-
         writer.SessionChanged((ulong)call.Arguments.Integer("gid"), call.Arguments.Flag("open"));
         return CommandOutcome.Reply(CommandResult.Done);
     }

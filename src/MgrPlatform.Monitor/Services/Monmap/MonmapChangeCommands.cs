@@ -20,7 +20,7 @@ internal static class MonmapChangeCommands
         .Write("mon enable-msgr2", call => CommandOutcome.Reply(CommandResult.Done))
         .Write("mon feature set", call => SetFeature(monmap, call.Arguments.String("feature_name")))
         .Write("mon set", call => Set(monmap, call))
-        .Write("auth wipe-rotating-service-keys", call => Wipe(monmap))
+        .Write("auth wipe-rotating-service-keys", call => Wipe(monmap, call))
         .Commands;
 
     private static CommandOutcome Add(MonmapService monmap, CommandCall call)
@@ -168,18 +168,32 @@ internal static class MonmapChangeCommands
         }
 
         var value = call.Arguments.String("value");
-        monmap.Change(call.Arguments.String("name") switch
+        var changed = call.Arguments.String("name") switch
         {
             "auth_allowed_ciphers" => monmap.Pending with { AuthAllowedCiphers = Ciphers(value) },
             "auth_preferred_cipher" => monmap.Pending with { AuthPreferredCipher = Cipher(value) },
             "auth_service_cipher" => monmap.Pending with { AuthServiceCipher = Cipher(value) },
             var other => throw new CommandException(Errno.Invalid, $"unknown setting '{other}'"),
-        });
+        };
+        if (EndsAes(monmap.Pending, changed))
+        {
+            Auth.OldCephxPeers.RequireConfirmation(
+                call, [.. Auth.OldCephxPeers.Daemons(monmap.Context)], "these daemons lack aes256k, and would stop working");
+        }
+
+        monmap.Change(changed);
         auth.OnPolicyChanged();
         return CommandOutcome.AfterCommit(CommandResult.Done);
     }
 
-    private static CommandOutcome Wipe(MonmapService monmap)
+    private static bool EndsAes(MonMap before, MonMap after)
+    {
+        const int aes = (int)KeyType.Aes;
+        return (before.AuthServiceCipher == aes && after.AuthServiceCipher != aes)
+            || (before.AuthAllowedCiphers.Contains(aes) && !after.AuthAllowedCiphers.Contains(aes));
+    }
+
+    private static CommandOutcome Wipe(MonmapService monmap, CommandCall call)
     {
         var auth = monmap.Context.Service<Auth.AuthService>();
         if (!auth.IsWriteable)
@@ -187,11 +201,15 @@ internal static class MonmapChangeCommands
             return CommandOutcome.Retry;
         }
 
+        Auth.OldCephxPeers.RequireConfirmation(
+            call,
+            [.. Auth.OldCephxPeers.Daemons(monmap.Context), .. Auth.OldCephxPeers.Clients(monmap.Context, call.Session)],
+            "these daemons and clients may not notice the wipe, so their I/O can block until you restart all of them");
         auth.WipeRotatingKeys();
         monmap.Change(monmap.Pending with { AuthEpoch = monmap.Map.Epoch + 1 });
         return CommandOutcome.AfterCommit(CommandResult.FromStatus(
             "wiped rotating service keys! Restart each OSD, MDS and ceph-mgr of a release without aes256k, such as 16.2: "
-                + "it refuses new connections until it has the new keys"));
+                + "it refuses new connections until it has the new keys. Then restart the clients of such releases"));
     }
 
     private static int Cipher(string name) => name.Trim() switch

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
@@ -277,7 +278,14 @@ internal sealed class OsdLifecycleCommands(OsdMapWriter writer)
             return CommandOutcome.Reply(CommandResult.FromStatus($"osd.{osd} does not exist."));
         }
 
-        return Pending.StateOf(osd).HasFlag(OsdState.New) || Pending.StateOf(osd).HasFlag(OsdState.Destroyed)
+        // Ceph requires the flag and a new OSD. Earlier versions of mgrp did not, which stays so for keys that may purge any OSD.
+        var mayPurgeAny = call.Session.May("osd", CapPermissions.Read | CapPermissions.Write);
+        if (!mayPurgeAny)
+        {
+            RequireConfirmed(call, $"this removes osd.{osd} and its keys permanently; pass --yes-i-really-mean-it to continue");
+        }
+
+        return Pending.StateOf(osd).HasFlag(OsdState.New) || (mayPurgeAny && Pending.StateOf(osd).HasFlag(OsdState.Destroyed))
             ? PurgeNow(osd)
             : throw new CommandException(Errno.PermissionDenied, "osd is not new");
     }

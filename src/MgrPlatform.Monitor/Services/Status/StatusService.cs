@@ -51,7 +51,7 @@ public sealed class StatusService(MonitorContext monitor) : MonitorService(monit
 
     private PgMapDigest Digest => Monitor.Service<MgrStatService>().Digest ?? new PgMapDigest();
 
-    private ClusterStatus Now()
+    private ClusterStatus Now(MonitorSession caller)
     {
         var health = Monitor.Service<HealthService>();
         var statistics = Monitor.Service<MgrStatService>();
@@ -75,7 +75,7 @@ public sealed class StatusService(MonitorContext monitor) : MonitorService(monit
             MinMonRelease = ReleaseNames.ToName(map.MinMonRelease),
             MgrMap = Monitor.Service<MgrService>().Map,
             OsdMap = Monitor.Service<OsdMapService>().Map,
-            FsMap = Monitor.Service<FsMapService>().Map,
+            FsMap = FsSubscriptions.VisibleTo(caller, Monitor.Service<FsMapService>().Map),
             Digest = Digest,
             Services = statistics.Services,
             Progress = statistics.Progress,
@@ -84,7 +84,7 @@ public sealed class StatusService(MonitorContext monitor) : MonitorService(monit
 
     private CommandResult Status(CommandCall call)
     {
-        var status = Now();
+        var status = Now(call.Session);
         return call.IsPlain ? CommandResult.Success(StatusText.Of(status)) : call.Json(json => StatusJson.Write(json, status));
     }
 
