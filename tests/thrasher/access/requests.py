@@ -19,7 +19,7 @@ _BY_TYPE = {
 }
 
 # A command with one of these arguments is sent once for each tenant's file system or pool.
-_BY_TENANT = {"fs_name": "{}", "fs1_name": "{}", "role": "{}:0", "role_or_gid": "{}:0", "image_spec": "{}/absent"}
+_BY_TENANT = {"fs_name": "{}", "fs1_name": "{}", "fs2_name": "{}", "role": "{}:0", "role_or_gid": "{}:0", "image_spec": "{}/absent"}
 
 _KEYS = [{"key": key} for key in (
     "absent", f"daemon-private/{CALLER}/a", "rbd/mirror/a", "rbd/mirror/peer/a", "cephfs/mirror/peer/a", "iscsi/a", "dm-crypt/osd/1/luks")]
@@ -29,6 +29,7 @@ _VARIANTS: dict[str, list[Request]] = {
     # The generated arguments would disturb the cluster.
     "mgr fail": [{"who": "absent"}],
     "fs volume create": [{"name": "own"}],
+    "mgr set": [{"val": "false"}],
     "quorum exit": [],  # It has no harmless form. 'quorum enter' needs the same caps.
 
     # Caps constrain these arguments.
