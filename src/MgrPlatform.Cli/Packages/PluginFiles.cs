@@ -40,7 +40,8 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             await BuildTools.RunAsync(plugin, "dotnet", ["publish", project, "--nologo", "-v", "q", "-o", published], cancellationToken);
             _files.Add(published, "", (path, entry) =>
                 ignored.Excludes(path, entry.IsDirectory) || ignored.ExcludesAsForeign(path, entry.IsDirectory));
-            Packed = plugin with { Level = ModuleLevel.Of(plugin.Manifest, Path.Combine(published, plugin.Manifest!.Assembly)) };
+            var assembly = Path.Combine(published, plugin.Manifest!.Assembly);
+            Packed = plugin with { Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.Folder) };
         }
         else
         {

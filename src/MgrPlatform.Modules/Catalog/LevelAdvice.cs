@@ -58,6 +58,26 @@ public static class LevelAdvice
         return [.. json ?? [], .. validation ?? []];
     }
 
+    /// <summary>The first data file behind a link, if its changes do not reload the module.</summary>
+    internal static LevelUse[] FindUnwatchedData(Plugin plugin)
+    {
+        if (plugin.Manifest is null || plugin.Level.Has(LevelRule.LinkedDataReloads))
+        {
+            return [];
+        }
+
+        try
+        {
+            return FolderFiles.Sources(plugin.Folder).FirstOrDefault(static entry => entry.IsLinkedData) is { } file
+                ? [new LevelUse(LevelRule.LinkedDataReloads, $"a change of the linked {Path.GetRelativePath(plugin.Folder, file.Path)}")]
+                : [];
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return []; // The next scan reports the folder.
+        }
+    }
+
     private static IEnumerable<LevelUse> FindInFolder(Plugin plugin)
     {
         foreach (var command in plugin.IsCephPlugin ? [] : plugin.Capabilities.Commands)
@@ -65,10 +85,9 @@ public static class LevelAdvice
             yield return new LevelUse(LevelRule.StrictCommandArguments, $"'{command}'");
         }
 
-        foreach (var file in FolderFiles.SourcesAndLeftovers(plugin.Folder).Where(static file => file.IsLeftover || file.IsLinkedData))
+        foreach (var file in FolderFiles.SourcesAndLeftovers(plugin.Folder).Where(static file => file.IsLeftover))
         {
-            var rule = file.IsLeftover ? LevelRule.PackSkipsLeftovers : LevelRule.LinkedDataReloads;
-            yield return new LevelUse(rule, Path.GetRelativePath(plugin.Folder, file.Path));
+            yield return new LevelUse(LevelRule.PackSkipsLeftovers, Path.GetRelativePath(plugin.Folder, file.Path));
         }
     }
 

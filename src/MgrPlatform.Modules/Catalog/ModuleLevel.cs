@@ -29,9 +29,10 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
         Name is LevelChoice.First or LevelChoice.LastWithoutField ? (SchemaField, SchemaPrefix + Name) : (Field, Name);
 
     /// <param name="assembly">The path of a .NET module's assembly, which need not exist.</param>
-    public static ModuleLevel Of(PluginManifest? manifest, string? assembly = null)
+    /// <param name="folder">The plugin's folder, if it is a .NET module.</param>
+    public static ModuleLevel Of(PluginManifest? manifest, string? assembly = null, string? folder = null)
     {
-        var choice = LevelChoice.Of(manifest?.Level, manifest?.Requires.Mgrp?.ToString(), assembly);
+        var choice = LevelChoice.Of(manifest?.Level, manifest?.Requires.Mgrp?.ToString(), assembly, folder);
         return new ModuleLevel(choice.Name, choice.Reason, choice.IsAssumed);
     }
 

@@ -126,8 +126,9 @@ public static class PluginCatalog
             return new Plugin(name, folder, null, $"{file}: name: '{manifest.Name}' must {rule}", stamp);
         }
 
-        var assembly = manifest.Language == PluginLanguage.DotNet ? Path.Combine(folder, manifest.Assembly) : null;
-        var level = ModuleLevel.Of(manifest, assembly);
+        var level = manifest.Language == PluginLanguage.DotNet
+            ? ModuleLevel.Of(manifest, Path.Combine(folder, manifest.Assembly), folder)
+            : ModuleLevel.Of(manifest);
         stamp += level.Has(LevelRule.LinkedDataReloads) ? linkedData : 0;
         return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby, Level = level };
     }

@@ -393,7 +393,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             }
 
             var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
-            ImmutableArray<LevelUse> uses = [.. start.LevelUses, .. declarations.LevelUses];
+            ImmutableArray<LevelUse> uses = [.. start.LevelUses, .. declarations.LevelUses, .. LevelAdvice.FindUnwatchedData(start.Plugin)];
             var isStrict = start.Level.Has(LevelRule.StrictChecks);
             string?[] notes = [.. isStrict ? [] : start.Warnings, .. declarations.Notes, LevelAdvice.FindConflict(start.Level, uses)];
             return declarations with

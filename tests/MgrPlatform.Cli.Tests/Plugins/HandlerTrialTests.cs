@@ -23,7 +23,7 @@ public sealed class HandlerTrialTests
         pager.Start();
         var manifest = $$"""
             {"name": "probe", "language": "python", "capabilities": {"commands": ["osd"], "documents": ["placement"]}, {{sandbox}}
-             "pages": [{"title": "Ratio", "sections": [{"command": "ratio", "args": {"by": 0} }]}]}
+             "level": "0.7", "pages": [{"title": "Ratio", "sections": [{"command": "ratio", "args": {"by": 0} }]}]}
             """;
         var code = $$"""
             import socket

@@ -55,6 +55,20 @@ public sealed class ModuleLevelTests : IDisposable
         Assert.Equal((expected, warns), (level.Name, LevelAdvice.FindConflict(level, LevelAdvice.FindInAssembly(path)) is not null));
     }
 
+    [Theory]
+    [InlineData("0.6", "0.6", Converter)]
+    [InlineData("0.7", "0.7", "System.DateOnly")]
+    [InlineData("0.8", "0.6", "System.DateOnly")]
+    public void The_copy_of_the_SDK_in_a_source_folder_gives_an_assumed_level(string sdk, string expected, string type)
+    {
+        File.WriteAllBytes(_folder.Write("a/a.dll", ""), BuildAssembly("0.8", [type]));
+        File.WriteAllBytes(_folder.Write("a/.sdk/testing/MgrPlatform.PluginSdk.Testing.dll", ""), BuildAssembly(sdk, []));
+
+        var level = Read("").Level;
+
+        Assert.Equal((expected, true), (level.Name, level.IsAssumed));
+    }
+
     [Fact]
     public void A_damaged_assembly_does_not_stop_the_scan()
     {
@@ -82,6 +96,7 @@ public sealed class ModuleLevelTests : IDisposable
         _folder.Write($"spool/{file}", "x");
 
         Assert.Equal(reloads, before != PluginCatalog.Read(folder).Stamp);
+        Assert.Equal(level == "0.6", LevelAdvice.FindUnwatchedData(PluginCatalog.Read(folder)).Length > 0);
     }
 
     /// <summary>An assembly that only refers to a version of the SDK and to some types.</summary>

@@ -15,7 +15,8 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
     /// <param name="declared">The manifest's level, which is one of the table.</param>
     /// <param name="required">The manifest's <c>requires.mgrp</c>.</param>
     /// <param name="assembly">The path of a .NET module's assembly.</param>
-    public static LevelChoice Of(string? declared, string? required, string? assembly)
+    /// <param name="folder">The plugin's folder, if it is a .NET module.</param>
+    public static LevelChoice Of(string? declared, string? required, string? assembly, string? folder = null)
     {
         if (declared is not null)
         {
@@ -39,6 +40,8 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
         return facts switch
         {
             { UsesInjection: true } => new(LastWithoutField, "uses dependency injection"),
+            _ when FindSdkCopy(folder) is { } copy && copy <= last =>
+                new(copy == last ? LastWithoutField : First, $"has SDK {copy} in .sdk", IsAssumed: true),
             { LeavesAttributesToSdk: true } => new(LastWithoutField, "has attributes that it does not apply itself", IsAssumed: true),
             _ => new(First, "the default", IsAssumed: true),
         };
@@ -53,6 +56,10 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
     public static string? FindProblem(string? level) => LevelTable.Levels.Contains(level)
         ? null
         : $"{Field}: must be one of the strings \"{string.Join("\", \"", LevelTable.Levels)}\"; a later level needs a newer mgrp";
+
+    /// <summary>The SDK that the author's editor and tests use. It is weak evidence, because a fresh checkout lacks it.</summary>
+    private static Version? FindSdkCopy(string? folder) =>
+        folder is null ? null : AssemblyFacts.Read(Path.Combine(folder, ".sdk/testing/MgrPlatform.PluginSdk.Testing.dll"))?.Sdk;
 
     private static bool ExcludesFirst(Match bound)
     {

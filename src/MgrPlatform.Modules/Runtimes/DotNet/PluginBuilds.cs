@@ -24,7 +24,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
 
         // A package's files never change.
         var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, cancellationToken);
-        start.Level = ModuleLevel.Of(plugin.Manifest, assembly);
+        start.Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.Folder);
         start.LevelUses.AddRange(LevelAdvice.FindInAssembly(assembly));
         if (FrameworkUpgrades.FindConflict(plugin, assembly) is { } conflict)
         {
