@@ -34,6 +34,7 @@ _MODULES = {
     "progress": "progress json", "rbd_support": "rbd task list", "status": "osd status", "volumes": "fs volume ls",
 }
 _MANAGER_FLAG = 8
+_ATTEMPTS = 20
 _DENIALS = ("permission denied", "insufficient caps", "not authorized", "filesystem not found", "filesystem 'other' not found")
 
 
@@ -107,5 +108,9 @@ class Site:
 def _send(client: rados.Rados, route: str, text: str) -> tuple[int, bytes, str]:
     call = client.mgr_command if route.endswith("mgr") else client.mon_command
     target = {"tell-mon": "a", "tell-mgr": "x"}.get(route)
-    code, output, message = bounded(f"{text} on the route {route}", lambda: call(text, b"", target=target), timeout=60)
+    for _ in range(_ATTEMPTS):
+        code, output, message = bounded(f"{text} on the route {route}", lambda: call(text, b"", target=target), timeout=60)
+        # librados gives up on a tell command during the election that another key's 'quorum enter' has started.
+        if route != "tell-mon" or code != -errno.ENXIO:
+            break
     return code, output, message
