@@ -37,7 +37,7 @@ INTENDED = [
     Difference("mgrp", "mon", "commands", "fs set", "'allow command' also works for a command that changes a file system"),
     Difference("ceph", "mon", "tenant.*", "fs new", "a new file system needs a grant for its name"),
     Difference("ceph", "mon", "tenant.*", "mds (repaired|rmfailed)", "Ceph first reports an invalid role or the missing confirmation"),
-    Difference("ceph", "mon", ".*", "fs compat|osd in", "Ceph admits these changes without 'w'"),
+    Difference("ceph", "mon", ".*", "fs compat|osd in|osd pool clear-availability-status", "Ceph admits these changes without 'w'"),
     Difference("ceph", "tell-mon", "osd", "config set", "Ceph matches a grant against arguments that the command does not declare"),
     Difference("ceph", "relayed", "tenant.*", "fs (subvolume|subvolumegroup|volume|quiesce).*",
                "a relayed change of a volume needs a grant for that file system"),
