@@ -316,7 +316,7 @@ public sealed class MonitorCore
         }
 
         _outsideSince ??= _monitor.Elapsed;
-        _quorum.LogMissingPeers(_monitor.Elapsed - _outsideSince.Value);
+        _quorum.NoQuorumWarning.LogIfDue(_monitor.Elapsed - _outsideSince.Value);
         if (_monitor.Elapsed - _outsideSince > _monitor.Options.OutsideLimit)
         {
             foreach (var session in _monitor.Sessions)

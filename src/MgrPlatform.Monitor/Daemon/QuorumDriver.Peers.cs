@@ -1,4 +1,3 @@
-using System.Globalization;
 using MgrPlatform.Consensus;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Events;
@@ -9,18 +8,16 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Daemon;
 
-/// <summary>Receives messages from other monitors, filters out foreign senders, and logs missing peers.</summary>
+/// <summary>Receives messages from other monitors, and filters out foreign senders.</summary>
 internal sealed partial class QuorumDriver
 {
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
-    // Longer than an election or a monitor's startup takes.
-    private static readonly TimeSpan MissingPeerWarningDelay = TimeSpan.FromSeconds(30);
-
     private readonly MgrpPeers _mgrpPeers = new();
     private long _foreignMessages;
     private TimeSpan _nextWarningAt;
-    private TimeSpan _nextMissingPeersWarningAt;
+
+    public NoQuorumWarning NoQuorumWarning => field ??= new NoQuorumWarning(_monitor, _machine);
 
     public IReadOnlyList<string> ListPingTargets() =>
         _monitor.IsWithdrawn ? [] : [.. _machine.Map.Members.Select(static member => member.Address).Where(_mgrpPeers.IsMgrp)];
@@ -56,38 +53,6 @@ internal sealed partial class QuorumDriver
             _monitor.Effects.Add(
                 new MonitorEffect.Report(LogLevel.Warning, $"cannot decode {message.Kind.Type} from {address}: {error.Message}"));
         }
-    }
-
-    /// <summary>
-    /// Called on every tick without a quorum. Logs a rate-limited warning that names the missing monitors and the remedy.
-    /// </summary>
-    public void LogMissingPeers(TimeSpan outside)
-    {
-        if (outside < MissingPeerWarningDelay || _monitor.Elapsed < _nextMissingPeersWarningAt || _machine.Rank < 0
-            || _machine.Role == QuorumRole.Synchronizing)
-        {
-            return;
-        }
-
-        _nextMissingPeersWarningAt = _monitor.Elapsed + WarningInterval;
-        var broken = string.Join(", and between ", _machine.BrokenLinks.Select(static link => $"mon.{link.One} and mon.{link.Other}"));
-        if (broken.Length > 0)
-        {
-            // The others may have a quorum. The advice below would then split the cluster in two.
-            _monitor.Effects.Add(new MonitorEffect.Report(
-                LogLevel.Warning, $"this monitor is not in a quorum: check the network and the firewall between {broken}"));
-            return;
-        }
-
-        var silent = string.Join(", ", _machine.Silent.Select(static member => $"mon.{member.Name} ({member.Address})"));
-        _monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, string.Create(
-            CultureInfo.InvariantCulture,
-            $"no quorum for {outside.TotalSeconds:0} s: {_machine.Map.Majority} of {_machine.Map.Members.Count} monitors are required. ")
-            + (silent.Length > 0
-                ? $"No response from {silent}; start them"
-                : "All are reachable, but a monitor that lost its store counts only after it has synced from a quorum")
-            + ". If too many stores are permanently lost, stop this monitor, run "
-            + $"'mgrp mon map --data DIR --keep {_monitor.Name}', and start it"));
     }
 
     /// <summary>

@@ -225,7 +225,7 @@ internal sealed partial class QuorumDriver
             _monitor.QuorumSince = _monitor.Elapsed;
             _monitor.Activity.Counters["num_elections"]++;
             _monitor.Activity.Counters[_monitor.IsLeader ? "election_win" : "election_lose"]++;
-            _nextMissingPeersWarningAt = TimeSpan.Zero; // Do not rate-limit the first warning of the next outage.
+            NoQuorumWarning.Reset();
             _requests.RedispatchForwarded();
         }
     }
