@@ -94,6 +94,7 @@ internal sealed class ModuleCommands(
         if (agent.Plugin is { } plugin)
         {
             json["description"] = plugin.Manifest?.Description ?? "";
+            json["level"] = agent.Declarations.Level?.Name;
             json["capabilities"] = plugin.Capabilities.IsUnrestricted
                 ? "unrestricted: a plugin without a manifest, as in ceph-mgr"
                 : new JsonObject

@@ -9,6 +9,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed record LevelRecord(int Format, string StoredJson)
 {
+    public const string Remedy = "restore the key, or remove it if the module's level has never changed";
+
     private const int CurrentFormat = 1;
     private const string Plain = "plain";
     private const string Attributes = "attributes";
@@ -16,7 +18,7 @@ internal sealed record LevelRecord(int Format, string StoredJson)
     public static readonly RecordSet<LevelRecord> Records = new("mgr/.levels/", CurrentFormat, ManifestJson.Default.LevelRecord)
     {
         IsValid = static (_, record) => record.StoredJson is Plain or Attributes,
-        Fallback = "The module does not start; restore the key, or remove it if the module's level has never changed",
+        Fallback = $"The module does not start; {Remedy}",
         IsPurged = true,
     };
 

@@ -29,7 +29,7 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
     {
         if (plugin.Language == PluginLanguage.DotNet && LevelRecord.Records.FindProblem(env.Backend.Store, plugin.Name) is { } problem)
         {
-            throw new RunnerStartException($"the form of its stored values is unknown, because {problem}");
+            throw new RunnerStartException($"the form of its stored values is unknown, because {problem}; {LevelRecord.Remedy}");
         }
     }
 

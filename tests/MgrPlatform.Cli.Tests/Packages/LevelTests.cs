@@ -1,9 +1,12 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using MgrPlatform.Cli.Packages;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 
-/// <summary>What <c>pack</c> and <c>check</c> do with a module's level.</summary>
+/// <summary>What <c>pack</c>, <c>check</c> and <c>sdk</c> do with a module's level.</summary>
 public sealed class LevelTests : IDisposable
 {
     private const string Module = "from mgr_module import MgrModule, Option\nclass Module(MgrModule):\n    pass\n";
@@ -42,6 +45,36 @@ public sealed class LevelTests : IDisposable
 
         Assert.True(run.ExitCode == 0, run.Everything);
         Assert.Matches("warning: .*the default 'abc'", run.Error);
+    }
+
+    [Fact]
+    public async Task Replacing_the_SDK_that_gave_the_level_prints_the_line_to_add()
+    {
+        // Any assembly that refers to SDK 0.6 serves as the old copy.
+        var package = RepositoryFolder.File("tests/assets/releases/0.6.0/replay_cs-1.0.0.mgrp");
+        await using var archive = new GZipStream(File.OpenRead(package), CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(archive, _plugin.Parent, overwriteFiles: false, TestContext.Current.CancellationToken);
+        var assembly = Directory.GetFiles(_plugin.Parent, "replay_cs.dll", SearchOption.AllDirectories).Single();
+        _plugin.Link(".sdk/testing/MgrPlatform.PluginSdk.Testing.dll", assembly);
+        _plugin.Write("plugin.json", """{"name": "hello", "language": "dotnet"}""");
+        _plugin.Write("hello.csproj");
+
+        var first = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "sdk", "hello");
+        var second = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "sdk", "hello");
+
+        Assert.Contains("Add \"level\": \"0.6\" to plugin.json", first.Error, StringComparison.Ordinal);
+        Assert.Equal((0, 0, ""), (first.ExitCode, second.ExitCode, second.Error));
+    }
+
+    [Fact]
+    public async Task Check_does_not_propose_the_level_that_a_module_has()
+    {
+        _plugin.Write("plugin.json", """{"name": "hello", "language": "python", "requires": {"mgrp": ">=0.7"} }""");
+        _plugin.Write("module.py", Module);
+
+        var run = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "check", "hello");
+
+        Assert.Contains("  level    0.7 (requires mgrp >=0.7)\n", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]

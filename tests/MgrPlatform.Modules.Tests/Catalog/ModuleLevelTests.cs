@@ -29,11 +29,13 @@ public sealed class ModuleLevelTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.7")]
-    [InlineData("null")]
-    [InlineData("\"99.0\"")]
-    public void An_unknown_level_is_refused(string json) =>
-        Assert.Contains("level: must be one of the strings", Read($"\"level\": {json}").Problem, StringComparison.Ordinal);
+    [InlineData("0.7", ", with the quotes")]
+    [InlineData("null", ", with the quotes")]
+    [InlineData("\"0.7.0\"", "$")]
+    [InlineData("\"latest\"", "$")]
+    [InlineData("\"99.0\"", "; either \"99.0\" needs a newer mgrp")]
+    public void An_unknown_level_is_refused(string json, string hint) =>
+        Assert.Matches($"level: must be one of the strings [0-9., \"]+{hint}", Read($"\"level\": {json}").Problem);
 
     [Theory]
     [InlineData("0.2", "0.6", false)]

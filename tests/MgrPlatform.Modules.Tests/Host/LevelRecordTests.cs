@@ -60,7 +60,7 @@ public sealed class LevelRecordTests
         await test.Backend.UntilAsync(static backend => backend.Store.GetValueOrDefault(Key) == Plain, "recorded", Timeout);
         test.Backend.SetStore([Key], "{");
         var problem = await test.Host.ReloadAsync("greeter_net", TestContext.Current.CancellationToken);
-        Assert.Contains($"{Key} is damaged", problem, StringComparison.Ordinal);
+        Assert.Contains($"{Key} is damaged; restore the key", problem, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -55,7 +55,19 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
     /// <param name="level">Null if the field is not a string.</param>
     public static string? FindProblem(string? level) => LevelTable.Levels.Contains(level)
         ? null
-        : $"{Field}: must be one of the strings \"{string.Join("\", \"", LevelTable.Levels)}\"; a later level needs a newer mgrp";
+        : $"{Field}: must be one of the strings \"{string.Join("\", \"", LevelTable.Levels)}\"{DescribeMistake(level)}";
+
+    private static string DescribeMistake(string? level)
+    {
+        if (level is null)
+        {
+            return ", with the quotes";
+        }
+
+        var isLater = Version.TryParse(level, out var given)
+            && new Version(given.Major, given.Minor) > Version.Parse(LevelTable.Levels[^1]);
+        return isLater ? $"; either \"{given}\" needs a newer mgrp, or that release added no level" : "";
+    }
 
     /// <summary>The SDK that the author's editor and tests use. It is weak evidence, because a fresh checkout lacks it.</summary>
     private static Version? FindSdkCopy(string? folder) =>
