@@ -17,12 +17,16 @@ internal sealed class MonitorAnalysis : IAnalysis
             ? current.ConvertAll(static name => $"mon.{name}")
             : [.. all.Except(diagnosis.DetailsOf("MON_DOWN").Select(SubjectOf))];
         var probes = (await cluster.FindAsync(QuorumLoss.Document)).Items("monitors").ToList();
+        var links = diagnosis.DetailsOf("MON_NETSPLIT").Select(EndsOf).Where(static ends => ends.Length == 2).ToList();
+        diagnosis.Findings.AddRange(links.Select(DescribeLink));
         foreach (var name in all)
         {
             var probe = probes.Find(monitor => $"mon.{monitor.Text("name")}" == name);
             if (!quorum.Contains(name))
             {
-                diagnosis.Findings.Add(DescribeDown(name, probe, quorum.Count, all.Count));
+                var down = DescribeDown(name, probe, quorum.Count, all.Count);
+                var isCutOff = probe.Text("outcome") == "responds" && links.Exists(ends => ends.Contains(name));
+                diagnosis.Findings.Add(isCutOff ? down with { Advice = "Repair its broken links to the other monitors." } : down);
             }
             else if (probe.Text("outcome") is not ("" or "responds"))
             {
@@ -48,6 +52,16 @@ internal sealed class MonitorAnalysis : IAnalysis
 
     /// <summary>The details of the monitors' health checks start with the monitor's name.</summary>
     public static string SubjectOf(string detail) => detail.Split(' ')[0];
+
+    /// <summary>The ends of a broken link are monitors. With ceph-mon, they can also be locations.</summary>
+    private static string[] EndsOf(string detail) => detail.Split(" between ")[^1].Split(" and ");
+
+    private static Finding DescribeLink(string[] ends) =>
+        new("MON_NETSPLIT", Harm.LostRedundancy, string.Join(',', ends), $"{ends[0]} and {ends[1]} cannot reach each other.")
+        {
+            Advice = $"Check the network and the firewall between {ends[0]} and {ends[1]}.",
+            Explains = ["MON_NETSPLIT"],
+        };
 
     private static Finding DescribeDown(string name, JsonElement probe, int inQuorum, int total)
     {

@@ -33,6 +33,17 @@ public sealed class MonitorAnalysisTests
     }
 
     [Fact]
+    public async Task A_broken_link_is_named_and_explains_why_a_running_monitor_is_left_out()
+    {
+        Probe(serving: true, "responds responds responds");
+        _cluster.Replies["quorum_status"] = """{"quorum_names": ["a", "c"]}""";
+        _cluster.Raise("MON_NETSPLIT", "Netsplit detected between mon.a and mon.b");
+
+        Assert.Equal("MON_NETSPLIT mon.a,mon.b; MON_DOWN mon.b", await RunAsync());
+        Assert.Equal("Repair its broken links to the other monitors.", _cluster.Diagnosis.Findings[1].Advice);
+    }
+
+    [Fact]
     public async Task A_quorum_member_that_does_not_respond_prevents_an_all_clear()
     {
         Probe(serving: true, "responds responds refuses");
