@@ -206,8 +206,11 @@ internal sealed partial class QuorumDriver
         _isActive = false;
         _wasReadable = false;
         UpdateContext();
+
+        // A monitor that a broken link keeps out probes and syncs every second. NoQuorumWarning reports the cause instead.
+        var isRoutine = !wasInQuorum && changed.Role is QuorumRole.Probing or QuorumRole.Synchronizing && _machine.BrokenLinks.Any();
         _monitor.Effects.Add(new MonitorEffect.Report(
-            LogLevel.Information,
+            isRoutine ? LogLevel.Debug : LogLevel.Information,
             $"{_monitor.State}, epoch {changed.Epoch}"
                 + (changed.Quorum.Count > 0 ? $", quorum {string.Join(',', changed.Quorum)}, leader {changed.Leader}" : "")
                 + (changed.Reason.Length > 0 ? $": {changed.Reason}" : "")));

@@ -1,10 +1,12 @@
 using MgrPlatform.Consensus.Messages;
 using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Quorum;
 using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Tests.Daemon;
 
@@ -26,7 +28,37 @@ public sealed class BrokenLinkTests
             StringComparison.Ordinal);
 
         cluster.Cuts.Clear();
-        Assert.DoesNotContain("MON_", HealthAfter(cluster, 5, third), StringComparison.Ordinal);
+        Assert.DoesNotContain("MON_", HealthAfter(cluster, 7, third), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Health_names_a_flapping_link_also_while_it_is_up()
+    {
+        var cluster = new TestCluster(3).Start();
+        for (var flap = 0; flap < 4; flap++)
+        {
+            cluster.Cuts.UnionWith([("a", "b"), ("b", "a")]);
+            cluster.Pass(TimeSpan.FromSeconds(3));
+            cluster.Cuts.Clear();
+            cluster.Pass(TimeSpan.FromSeconds(2));
+        }
+
+        Assert.Contains("Netsplit detected between mon.a and mon.b", HealthAfter(cluster, 0, "c"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_monitor_that_is_left_out_logs_the_link_once()
+    {
+        var cluster = new TestCluster(3).Start();
+        cluster.Cuts.UnionWith([("a", "b"), ("b", "a")]);
+        cluster.Pass(TimeSpan.FromSeconds(15));
+        List<MonitorEffect.Report> log = [];
+        cluster.OnStep = (monitor, effects) => log.AddRange(monitor.Context.IsInQuorum ? [] : effects.OfType<MonitorEffect.Report>());
+
+        cluster.Pass(TimeSpan.FromSeconds(40));
+
+        var line = Assert.Single(log, static line => line.Level >= LogLevel.Information);
+        Assert.EndsWith("check the network and the firewall between mon.a and mon.b", line.Text, StringComparison.Ordinal);
     }
 
     [Fact]

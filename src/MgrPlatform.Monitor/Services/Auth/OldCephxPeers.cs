@@ -46,7 +46,8 @@ internal static class OldCephxPeers
         Refuse.If(
             peers.Count > 0 && !call.Arguments.Flag("yes_i_really_mean_it"),
             Errno.PermissionDenied,
-            $"{harm}: {listed}. Upgrade them to Ceph {TentacleSince} or later, or pass --yes-i-really-mean-it");
+            $"{harm}: {listed}. See 'ceph versions' and 'ceph tell mon.* sessions' for all of them. "
+                + $"Upgrade them to at least Ceph {SquidSince} or {TentacleSince}, or pass --yes-i-really-mean-it");
     }
 
     private static bool IsOldDaemon(IReadOnlyDictionary<string, string> metadata)
