@@ -203,7 +203,8 @@ public sealed class InvariantChecker(Func<TimeSpan> now)
 
     private void CheckReading(MemberProcess member)
     {
-        if (member.IsRunning && member.Member is { } life && life.View.LastCommitted < _acknowledged)
+        // A paused member counts too, because it could resume and serve a read at any moment.
+        if (member.Member is { } life && life.View.LastCommitted < _acknowledged)
         {
             Require(
                 !life.View.IsReadable(member.LocalTime),

@@ -22,6 +22,7 @@ public sealed class SlowLiveness(Cluster cluster, SlowHardware hardware)
             CheckFailover("crash", static leader => leader.Crash(), Limit(5, rounds: 14));
             CheckFailover("pause", static leader => leader.Pause(), Limit(5, rounds: 14));
             CheckFailover("hung disk", leader => hardware.Hung = leader, Limit(15, rounds: 16));
+            CheckFailover("pause while the disks recover", PauseAndRepairDisks, Limit(5, rounds: 14));
         }
 
         cluster.Clients.ForEach(static client => client.IsStopped = true);
@@ -76,6 +77,13 @@ public sealed class SlowLiveness(Cluster cluster, SlowHardware hardware)
         old.Start();
         Pass(Limit(10, rounds: 20));
         Liveness.CheckQuorum(cluster);
+    }
+
+    /// <summary>The next quorum then forms quickly, while the old leader still holds a lease that was sized for slow disks.</summary>
+    private void PauseAndRepairDisks(MemberProcess leader)
+    {
+        leader.Pause();
+        hardware.AreDisksHealthy = true;
     }
 
     private static bool IsReadable(MemberProcess member) => member.Member!.View.IsReadable(member.LocalTime);
