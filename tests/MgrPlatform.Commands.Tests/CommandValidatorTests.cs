@@ -32,6 +32,19 @@ public sealed class CommandValidatorTests
     }
 
     [Theory]
+    [InlineData(ArgumentChecks.Types)]
+    [InlineData(ArgumentChecks.Values)]
+    public void An_empty_list_cannot_erase_the_capabilities_of_a_key(ArgumentChecks checks)
+    {
+        var row = CephCommandTable.Find(CephCommandTable.Cluster, "auth caps")!;
+        var validator = new CommandValidator(row.Signature.Arguments, row.Exceptions) { Checks = checks };
+        var command = new JsonObject { ["prefix"] = "auth caps", ["entity"] = "client.a", ["caps"] = new JsonArray() };
+
+        Assert.Null(validator.Validate(command, false, out var error));
+        Assert.Contains("at least one element", error, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("""{"prefix":"config rm","who":"mgr","key":"mgr/cephadm/registry_url"}""", true)]
     [InlineData("""{"prefix":"osd blocklist","blacklistop":"add","addr":"10.0.0.1:0/500"}""", true)]
     [InlineData("""{"prefix":"auth caps","entity":"client.nfs","caps":[]}""", true)]

@@ -10,7 +10,7 @@ public sealed record ArgumentExceptions
     /// <summary>The command does more or erases something without them, so null or an empty list must not mean absent.</summary>
     public ImmutableArray<string> NotNull { get; private init; } = [];
 
-    /// <summary>Those of <see cref="NotNull"/> for which the target also reads empty text as absent.</summary>
+    /// <summary>The target reads empty text as absent, or erases something if this required list is empty.</summary>
     public ImmutableArray<string> NotEmpty { get; private init; } = [];
 
     /// <summary>The command's input can replace them all.</summary>
