@@ -1,6 +1,6 @@
 #!/bin/bash
 # Prints values.tsv again: for the type and text in each of its rows, the value that ceph-conf reports, or ! if it rejects the text.
-# Needs Ceph 16.2 on the host, and 18.2 and 20.2 in the chroots that CONTRIBUTING.md describes. Run it as root.
+# Needs Ceph 16.2 on the host, and 18.2 and 20.2 in the chroots that tests/README.md describes. Run it as root.
 set -euo pipefail
 roots=${MGRP_CEPH_ROOTS:-/tmp}
 declare -A option=(
