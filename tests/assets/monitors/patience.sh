@@ -10,11 +10,9 @@ done
 for _ in $(seq 30); do while :; do :; done & done
 for name in a b c; do "$mgrp" mon run --id $name --data $name > $name.out 2>&1 & done
 soon says 'quorum 0,1,2' ceph mon stat
+# How many elections lead to that quorum depends on the order in which the monitors start, so only later ones count.
 won=$(cat ./?.out | grep -c 'leader, epoch')
 until=$((SECONDS + 90))
 while [ $SECONDS -lt $until ]; do ceph osd pool create "pool$SECONDS" 1; done
 grep -h epoch a.out
 [ "$(cat ./?.out | grep -c 'leader, epoch')" = "$won" ]
-
-# A new cluster votes once more when its first map is committed.
-[ "$won" -le 2 ]
