@@ -1,14 +1,14 @@
-"""Builds the packages and runs every test on them. A rerun on the same commit runs only the steps that have not passed."""
+"""Builds the packages and tests them. A rerun on the same commit runs only the steps that have not passed."""
 import argparse
 import fcntl
 import os
+import random
 import re
 import signal
 import subprocess
 import sys
-import zlib
 from pathlib import Path
-from typing import Callable
+from typing import Callable, Optional
 
 from . import checkout, network, schedule, summary
 from .context import Context, hash_packages
@@ -28,15 +28,16 @@ def parse_shard(text: str) -> tuple[int, int]:
     return int(match[1]), int(match[2])
 
 
-def parse_options() -> argparse.Namespace:
+def parse_options(fixed_seed: Optional[int]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('steps', nargs='*', metavar='STEP', help='a step, or its name up to a slash; by default all')
     parser.add_argument('--list', action='store_true', help='print the steps with their limits, needs and results')
     parser.add_argument('--jobs', type=int, default=1, metavar='N', help='run up to N steps at a time; by default 1')
     parser.add_argument('--max-load', type=float, metavar='L', help='add no step while L threads are runnable or under 4 GiB are free')
-    parser.add_argument('--results', type=Path, metavar='DIR', help="continue the run in DIR, also if it was another commit's")
     parser.add_argument('--again', action='store_true', help='also run the selected steps that have passed')
-    parser.add_argument('--seed', type=int, help='by default that of the last result, or one derived from the commit')
+    parser.set_defaults(seed=fixed_seed, kind='campaign' if fixed_seed is None else 'gate')
+    if fixed_seed is None:
+        parser.add_argument('--seed', type=int, help="by default that of this commit's last result, or a new one")
     parser.add_argument('--packages', type=Path, metavar='DIR', help='test this output of packaging/build.sh')
     parser.add_argument('--shard', type=parse_shard, metavar='I/N', help='run every Nth step, starting with the Ith')
     parser.add_argument('--no-install', action='store_true', help='fail a step instead of installing what it needs')
@@ -47,8 +48,6 @@ def parse_options() -> argparse.Namespace:
         parser.error('--jobs needs network namespaces; run it as root, or in a privileged container')
     if options.max_load is not None and not options.max_load > 0:
         parser.error('--max-load must be greater than 0')
-    if options.results and not (options.results / 'results.json').is_file():
-        parser.error(f'{options.results} has no results.json; name a folder in artifacts/qualify')
     if options.seed is not None and not 0 <= options.seed <= 10**9:
         parser.error('--seed must be between 0 and 1000000000')
     if options.packages and not (options.packages / 'SHA256SUMS').is_file():
@@ -58,16 +57,16 @@ def parse_options() -> argparse.Namespace:
 
 def create_context(root: Path, options: argparse.Namespace) -> Context:
     revision = checkout.revision(root)
-    name = revision
+    name = f'{options.kind}-{revision}'
     packages = options.packages.resolve() if options.packages else None
     if packages:
         name += '-packages-' + hash_packages(packages)
-    folder = options.results.resolve() if options.results else root / 'artifacts/qualify' / name
+    folder = root / 'artifacts/qualify' / name
     seed = options.seed
     if seed is None:
         # A failed step must not pass only because its rerun got another seed.
         results = Journal(folder).results
-        seed = results[-1].seed if results else zlib.crc32(revision.encode()) % 10**6
+        seed = results[-1].seed if results else random.randrange(10**6)
     return Context(root, revision, folder, seed, packages)
 
 
@@ -103,7 +102,9 @@ def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool
     if again:
         select(rows, selection)  # It exits for a mistyped name.
         # This precedes the builds, which can be interrupted too.
-        runner.journal.mark_outdated(selection.includes_name)
+        # No earlier result holds for packages that are built again.
+        rebuilds = selection.includes_name('packages/build')
+        runner.journal.mark_outdated(lambda name: rebuilds or selection.includes_name(name))
     rows = expand(rows, selection, runner.ensure)
     steps = selection.share_of([row for row in rows if isinstance(row, Step)])
     if not steps and all(runner.outcomes.values()):
@@ -116,9 +117,8 @@ def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool
     passed = sum(runner.outcomes.values())
     failed = len(runner.outcomes) - passed
     scope = 'selected steps' if selection.prefixes or selection.shard else 'all steps'
-    older = sum(runner.journal.attempts(name)[-1].commit != runner.context.revision for name in runner.outcomes)
-    remark = f'; {older} ran on other commits' if older else ''
-    print(f'{runner.context.revision}, {scope}: {passed} passed, {failed} failed{remark}')
+    retried = sum(any(attempt.failure for attempt in runner.journal.attempts(name)[:-1]) for name in runner.outcomes)
+    print(f'{runner.context.revision}, {scope}: {passed} passed, {failed} failed, {retried} retried')
     return passed > 0 and failed == 0
 
 
@@ -142,13 +142,13 @@ def qualify(root: Path, table: Table, options: argparse.Namespace) -> int:
         return 0 if run_steps(table(context), selection, runner, options.again) else 1
 
 
-def main(root: Path, table: Table) -> int:
+def main(root: Path, table: Table, fixed_seed: Optional[int]) -> int:
     # A shell starts background jobs with SIGINT ignored. Steps must not inherit that, because tests send it.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     is_under_nohup = signal.getsignal(signal.SIGHUP) == signal.SIG_IGN
     signal.signal(signal.SIGHUP, (lambda *_: None) if is_under_nohup else signal.default_int_handler)
-    options = parse_options()
+    options = parse_options(fixed_seed)
     try:
         return qualify(root, table, options)
     except KeyboardInterrupt:

@@ -30,7 +30,7 @@ class Step:
     after: Sequence[Step] = ()
     # The command is an xunit executable, whose results are checked as well as its exit code.
     is_xunit: bool = False
-    # False if an earlier pass proves nothing, because other work can overwrite the step's output, or any commit can break it.
+    # False if an earlier pass proves nothing, because other work can overwrite the step's output.
     is_resumable: bool = True
     uses: Uses = Uses.LOOPBACK
 

@@ -1,7 +1,6 @@
 """The end of a run's output: everything that a plain count of passed steps would hide."""
 import calendar
 import time
-from collections import Counter
 from typing import Collection, Iterable, Iterator
 
 from .journal import TIME_FORMAT, Journal, Result
@@ -10,10 +9,6 @@ from .journal import TIME_FORMAT, Journal, Result
 def lines(journal: Journal, steps: Collection[str]) -> Iterator[str]:
     for step in steps:
         yield from remarks(journal, step)
-
-    last_attempts = [journal.attempts(step)[-1] for step in steps]
-    for (commit, packages), count in Counter((result.commit, result.packages) for result in last_attempts).items():
-        yield f'Steps on commit {commit}' + (f' with packages {packages}' if packages else '') + f': {count}'
 
     attempts = [result for result in journal.results if result.step in steps]
     cpu_seconds = sum(result.cpu_seconds for result in attempts)
@@ -25,7 +20,7 @@ def remarks(journal: Journal, step: str) -> Iterator[str]:
     if failed := [attempt for attempt in attempts if attempt.failure]:
         yield f'{step}: {journal.describe(step)}'
         for attempt in failed:
-            yield f'    on commit {attempt.commit} with seed {attempt.seed}: {attempt.failure}; see {attempt.log}'
+            yield f'    with seed {attempt.seed}: {attempt.failure}; see {attempt.log}'
     for skip in attempts[-1].skips:
         yield f'{step}: skipped {skip}'
     for crash in attempts[-1].ceph_crashes:

@@ -1,4 +1,4 @@
-"""The command line of .ci/qualify, with small tables in a temporary repository."""
+"""The command line of .ci/qualify and .ci/campaign, with small tables in a temporary repository."""
 import fcntl
 import json
 import os
@@ -6,7 +6,7 @@ import shutil
 import unittest
 from pathlib import Path
 
-from qualification import checkout, network
+from qualification import ROOT, checkout, network
 from support import PASSED, CommandTests, skipped, trx
 
 PROGRAM = '''
@@ -22,7 +22,7 @@ NEEDS['hidden'] = [Need(('mgrp-hidden-tool',), commands=(('true',),))]
 def step(name, script='', minutes=5, **options):
     return Step(name, ['/bin/sh', '-c', f'cd {root}; echo {name} >> ran; {script}'], minutes, **options)
 
-sys.exit(cli.main(root, lambda context: [ROWS]))
+sys.exit(cli.main(root, lambda context: [ROWS], FIXED))
 '''
 
 # Opening the FIFO waits until the other step holds the port too.
@@ -45,8 +45,8 @@ class QualifyTests(CommandTests):
         identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com']
         checkout.git(self.folder, *identity, 'commit', '-q', '--allow-empty', '--no-gpg-sign', '-m', 'Test')
 
-    def qualify(self, exit_code: int, rows: str, *options: str) -> str:
-        return self.python(exit_code, '-c', PROGRAM.replace('ROWS', rows), *options)
+    def qualify(self, exit_code: int, rows: str, *options: str, fixed_seed=None) -> str:
+        return self.python(exit_code, '-c', PROGRAM.replace('ROWS', rows).replace('FIXED', str(fixed_seed)), *options)
 
     def read(self, name: str = 'ran') -> list[str]:
         return (self.folder / name).read_text().split()
@@ -76,10 +76,12 @@ class QualifyTests(CommandTests):
         output = self.qualify(0, "step('a', 'test $MGRP_SEED = 42'), step('b')")
 
         commit = checkout.revision(self.folder)
-        results = json.loads((self.folder / 'artifacts/qualify' / commit / 'results.json').read_text())
+        results = json.loads((self.folder / 'artifacts/qualify' / f'campaign-{commit}' / 'results.json').read_text())
         self.assertEqual([('a', 'exit code 77'), ('b', ''), ('a', '')], [(each['step'], each['failure']) for each in results])
         self.assertEqual({(commit, 42)}, {(each['commit'], each['seed']) for each in results})
         self.assertIn('failed attempts: 1', output)
+        self.assertIn('with seed 42: exit code 77; see logs/a.1.log', output)
+        self.assertIn('2 passed, 0 failed, 1 retried', output)
 
     def test_a_pass_does_not_count_for_other_sources_or_packages(self) -> None:
         self.qualify(0, "step('a')")
@@ -146,18 +148,34 @@ class QualifyTests(CommandTests):
         self.assertIn('skip: FAILED: a skip is not declared', output)
         self.assertIn('1 passed, 3 failed', output)
 
-    def test_a_run_continues_after_a_fix_and_names_both_commits(self) -> None:
-        first = checkout.revision(self.folder)
-        self.qualify(1, "step('a'), step('b', 'exit 3')", '--seed', '7')
+    def test_the_gate_keeps_its_seed_and_takes_no_result_from_the_campaign(self) -> None:
+        rows = "step('a', 'echo $MGRP_SEED >> seeds')"
+        self.qualify(0, rows, '--seed', '42')
+        self.qualify(0, rows, fixed_seed=7)
         self.commit()
+        self.qualify(0, rows, fixed_seed=7)
+        self.qualify(2, rows, '--seed', '8', fixed_seed=7)
 
-        output = self.qualify(0, "step('a'), step('b')", '--results', f'artifacts/qualify/{first}')
+        self.assertEqual(['42', '7', '7'], self.read('seeds'))
 
-        self.assertEqual(['a', 'b', 'b'], self.read())
-        self.assertIn(f'on commit {first} with seed 7: exit code 3; see logs/b.1.log', output)
-        self.assertIn('2 passed, 0 failed; 1 ran on other commits', output)
-        self.assertIn(f'Steps on commit {first}: 1', output)
-        self.assertIn(f'Steps on commit {checkout.revision(self.folder)}: 1', output)
+    def test_building_the_packages_again_outdates_every_result(self) -> None:
+        rows = "step('packages/build'), step('a')"
+        self.qualify(0, rows)
+        self.qualify(0, rows, '--again', 'packages')
+        self.qualify(0, rows)
+
+        self.assertEqual(['packages/build', 'a'] * 2, self.read())
+
+    def test_only_a_clean_checkout_gets_the_final_version(self) -> None:
+        (self.folder / 'packaging').mkdir()
+        shutil.copy(ROOT / 'packaging/version.sh', self.folder / 'packaging')
+        (self.folder / 'Directory.Build.props').write_text('<Version>1.2.3</Version>')
+        rows = "step('a', 'packaging/version.sh >> versions; MGRP_RELEASE=1 packaging/version.sh >> versions')"
+        self.qualify(0, rows)
+        self.assertEqual(['1.2.3-dev.1', '1.2.3'], self.read('versions'))
+
+        (self.folder / 'source').touch()
+        self.assertIn('uncommitted changes', self.qualify(1, rows))
 
     def test_the_summary_repeats_cephs_own_crashes(self) -> None:
         (self.folder / 'output').write_text("Ceph's own crash: osd.3\n")

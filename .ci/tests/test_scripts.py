@@ -5,7 +5,7 @@ import shutil
 import unittest
 from pathlib import Path, PurePath
 
-from qualification import ROOT, checkout, table
+from qualification import ROOT, campaign, checkout, gate
 from qualification.context import Context
 from qualification.step import Step
 
@@ -55,12 +55,13 @@ class ScriptTests(unittest.TestCase):
     def test_every_script_is_named_by_a_step_or_a_test(self) -> None:
         files = checkout.files()
         callers = {name: (ROOT / name).read_text() for name in files if TEST.fullmatch(name)}
-        for row in table.rows(Context(ROOT, 'revision', Path('/results'), 1)):
+        context = Context(ROOT, 'revision', Path('/results'), 1)
+        for row in [*gate.rows(context), *campaign.rows(context)]:
             if isinstance(row, Step):
                 callers[row.name] = ' '.join(map(str, row.command))
         scripts = {name: (ROOT / name).read_text() for name in files if is_script(name)}
 
-        self.assertEqual(RECORDERS, find_unnamed(callers, scripts), 'add a step to .ci/qualification/table.py')
+        self.assertEqual(RECORDERS, find_unnamed(callers, scripts), 'add a step to .ci/qualification/campaign.py')
 
     def test_a_comment_or_a_script_that_nothing_runs_does_not_name_a_script(self) -> None:
         test = 'Run("tests/assets/a/used.sh"); // Like tests/assets/a/comment.sh.'

@@ -4,7 +4,7 @@ import shutil
 import unittest
 from pathlib import Path
 
-from qualification import ROOT, dotnet_steps, suite_steps, table
+from qualification import ROOT, campaign, dotnet_steps, gate, suite_steps
 from qualification.context import Context
 from qualification.needs import NEEDS
 from qualification.step import Group, Selection, Step
@@ -15,22 +15,36 @@ class TableTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.steps = [dotnet_steps.BUILD]
-        for row in table.rows(Context(ROOT, 'revision', Path('/results'), 1)):
+        context = Context(ROOT, 'revision', Path('/results'), 1)
+        cls.gate = [row for row in gate.rows(context) if isinstance(row, Step)]
+        for row in campaign.rows(context):
             if not isinstance(row, Group):
                 cls.steps.append(row)
             elif not row.after:
                 cls.steps += row.expand()
 
     def test_step_names_are_unique(self) -> None:
-        names = [step.name for step in self.steps]
-        self.assertCountEqual(set(names), names)
+        for steps in (self.steps, self.gate):
+            names = [step.name for step in steps]
+            self.assertCountEqual(set(names), names)
+
+    def test_the_gate_replays_every_stored_history(self) -> None:
+        histories = {str(path.relative_to(ROOT)) for path in ROOT.glob('tests/thrasher/histories/*')}
+        self.assertEqual(set(), histories - {word for step in self.gate for word in step.command})
+
+    def test_the_classes_of_the_gate_have_full_tier_tests(self) -> None:
+        for project, names in gate.CLASSES.items():
+            for name in names:
+                path = ROOT / f'tests/MgrPlatform.{project}.Tests' / name
+                sources = list(path.glob('*.cs')) or [path.with_suffix('.cs')]
+                self.assertTrue(any('"matrix' in source.read_text() for source in sources), name)
 
     def test_every_need_is_defined(self) -> None:
-        lists = [dotnet_steps.NEEDS, *dotnet_steps.BY_METHOD.values(), *(step.needs for step in self.steps)]
+        lists = [dotnet_steps.NEEDS, *dotnet_steps.BY_METHOD.values(), *(step.needs for step in self.steps + self.gate)]
         self.assertEqual(set(), set().union(*lists) - set(NEEDS))
 
     def test_the_script_of_every_step_is_executable(self) -> None:
-        programs = {step.command[0] for step in self.steps}
+        programs = {step.command[0] for step in self.steps + self.gate}
         self.assertEqual([], [name for name in programs if '/' in name and not os.access(ROOT / name, os.X_OK)])
 
     def test_the_classes_and_suites_with_special_rules_exist(self) -> None:

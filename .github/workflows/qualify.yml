@@ -5,6 +5,10 @@ on:
     - cron: '17 2 * * 6'
   workflow_dispatch:
   workflow_call:
+    inputs:
+      release:
+        description: Run the gate on packages with the final version, instead of the campaign.
+        type: boolean
 
 permissions:
   contents: read
@@ -27,6 +31,8 @@ jobs:
       - uses: ./.github/actions/setup
       - run: .ci/install packaging
       - run: packaging/build.sh artifacts/packages amd64 arm64 tool sdks
+        env:
+          MGRP_RELEASE: ${{ inputs.release && '1' || '' }}
       - uses: actions/upload-artifact@v6
         with:
           name: packages
@@ -64,7 +70,10 @@ jobs:
           path: artifacts/qualify/*/results.json
           key: ${{ env.RESULTS }}-${{ github.run_attempt }}
           restore-keys: ${{ env.RESULTS }}-
-      - run: .ci/qualify --packages artifacts/packages --shard "$SHARD" --seed "$((GITHUB_RUN_ID % 1000000))"
+      - if: inputs.release
+        run: .ci/qualify --packages artifacts/packages --shard "$SHARD"
+      - if: ${{ !inputs.release }}
+        run: .ci/campaign --packages artifacts/packages --shard "$SHARD" --seed "$((GITHUB_RUN_ID % 1000000))"
         timeout-minutes: 340
       - if: always()
         uses: actions/cache/save@v5

@@ -1,8 +1,7 @@
 name: Release
 
 on:
-  push:
-    tags: ['v[0-9]*']
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -11,10 +10,16 @@ jobs:
   version:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
+    outputs:
+      tag: ${{ steps.version.outputs.tag }}
     steps:
       - uses: actions/checkout@v5
-      - name: Check that the tag is the version
-        run: test "v$(packaging/version.sh)" = "$GITHUB_REF_NAME"
+        with:
+          fetch-depth: 0 # The tags show whether this version is already released.
+      - id: version
+        run: |
+          version=$(MGRP_RELEASE=1 packaging/version.sh)
+          echo "tag=v$version" >> "$GITHUB_OUTPUT"
 
   ci:
     needs: version
@@ -24,9 +29,11 @@ jobs:
   qualify:
     needs: version
     uses: ./.github/workflows/qualify.yml
+    with:
+      release: true
 
   images:
-    needs: qualify
+    needs: [version, qualify]
     strategy:
       matrix:
         include:
@@ -36,6 +43,7 @@ jobs:
     timeout-minutes: 30
     env:
       ARCH: ${{ matrix.arch }}
+      TAG: ${{ needs.version.outputs.tag }}
     defaults:
       run:
         shell: bash
@@ -52,21 +60,21 @@ jobs:
           mkdir images
       - name: Build and test the image without Ceph
         run: |
-          image=mgrp:$GITHUB_REF_NAME
+          image=mgrp:$TAG
           podman build -t "$image" -f packaging/Containerfile.standalone out
           podman run --rm -v "$PWD/tests/assets:/assets:ro" --workdir /tmp --entrypoint bash "$image" \
             -c '. /assets/packaging/steps.sh; dev_up mgrp; mgrp run checkup; dev_down'
-          podman save "$image" | gzip > "images/mgrp-image-${GITHUB_REF_NAME#v}-$ARCH.tar.gz"
+          podman save "$image" | gzip > "images/mgrp-image-${TAG#v}-$ARCH.tar.gz"
       - name: Build and test the Ceph image
         if: vars.CEPH_IMAGE != ''
         env:
           BASE: ${{ vars.CEPH_IMAGE }}
           ARCHIVE: ${{ matrix.archive }}
         run: |
-          image=mgrp-ceph:$GITHUB_REF_NAME
+          image=mgrp-ceph:$TAG
           podman build --build-arg "BASE=$BASE" --build-arg "ARCH=$ARCHIVE" -t "$image" -f packaging/Containerfile out
-          podman run --rm --entrypoint ceph-mgr "$image" --version | grep -F "${GITHUB_REF_NAME#v}"
-          podman save "$image" | gzip > "images/mgrp-ceph-image-${GITHUB_REF_NAME#v}-$ARCH.tar.gz"
+          podman run --rm --entrypoint ceph-mgr "$image" --version | grep -F "${TAG#v}"
+          podman save "$image" | gzip > "images/mgrp-ceph-image-${TAG#v}-$ARCH.tar.gz"
       - uses: actions/upload-artifact@v6
         with:
           name: images-${{ matrix.arch }}
@@ -74,7 +82,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [ci, qualify, images]
+    needs: [version, ci, qualify, images]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -84,12 +92,13 @@ jobs:
         with:
           pattern: '{packages,images-*}'
           merge-multiple: true
-      - name: Attach the files and their checksums to the release
+      - name: Tag the commit, and publish the files with their checksums
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
+          TAG: ${{ needs.version.outputs.tag }}
         run: |
           rm -r index SHA256SUMS
           files=(*)
           sha256sum -- "${files[@]}" > SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes -- "${files[@]}" SHA256SUMS
+          gh release create "$TAG" --target "$GITHUB_SHA" --generate-notes -- "${files[@]}" SHA256SUMS

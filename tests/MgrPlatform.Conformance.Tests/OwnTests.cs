@@ -70,7 +70,7 @@ public sealed class OwnTests
         }
     }
 
-    /// <summary>The full tier stages all incidents of <c>diagnose</c>. <c>.ci/qualify</c> runs them by class instead.</summary>
+    /// <summary>The full tier stages all incidents of <c>diagnose</c>. <c>.ci/campaign</c> runs them by class instead.</summary>
     private static TimeSpan LimitOf(string folder) =>
         TimeSpan.FromMinutes(folder == "plugins/diagnose/tests" && Environment.GetEnvironmentVariable("MGRP_TESTS") == "full" ? 120 : 10);
 

@@ -4,7 +4,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Manager;
 
-/// <summary>Generated transitions of modules. See <c>tests/thrasher/README.md</c>; <c>.ci/qualify</c> has the long runs.</summary>
+/// <summary>Generated transitions of modules. See <c>tests/thrasher/README.md</c>; <c>.ci/campaign</c> has the long runs.</summary>
 public sealed class TransitionTests
 {
     [Fact]

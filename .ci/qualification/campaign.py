@@ -1,70 +1,28 @@
-"""The steps of the qualification, in the order in which one job runs them."""
-from . import checkout, dotnet_steps, suite_steps
+"""The long and random steps, in the order in which one job runs them."""
+from . import dotnet_steps, package_steps, suite_steps
 from .context import Context
 from .needs import CEPH18, CEPH20, TOOLS
 from .step import Row, Step, Uses
-
-RELEASES = checkout.releases()
-# The manager's upgrade test uses secrets, which these lack.
-ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
 
 THRASH_SECONDS = 1200
 COMPARE_SECONDS = 1800
 VERDICT_COMMANDS = 100
 MINUTES_PER_CEPH_RELEASE = 20
 
-UNPACK = '''
-cd "$1"
-sha256sum --check SHA256SUMS
-rm -rf "$2"
-mkdir "$2"
-tar -xf mgrp-*-linux-x64.tar.gz -C "$2" --strip-components=1
-test -x "$2/mgrp-native"
-'''
-
 
 def rows(context: Context) -> list[Row]:
-    build = Step('packages/build', ['packaging/build.sh', context.packages, 'amd64', 'arm64', 'tool', 'sdks'], 120,
-                 ['dotnet', 'node', 'packaging'], uses=Uses.BUILD)
-    builds = [] if context.prebuilt_packages else [build]
-    unpack = Step('packages/unpack', ['bash', '-exc', UNPACK, '-', context.packages, context.mgrp.parent], 5,
-                  after=builds, is_resumable=False)
+    unpack = package_steps.unpack(context, is_release=False)
     return [
-        Step('lint', ['.ci/lint'], 20, ['node'], uses=Uses.BUILD),
-        Step('module-versions', ['packaging/check-module-versions.sh', list(RELEASES.values())[-1]], 5, ['jq'], is_resumable=False),
-        *builds,
-        unpack,
-        *package_checks(context, unpack),
+        *package_steps.build_and_check(context, unpack),
         *dotnet_steps.rows(context, unpack),
         *suite_steps.rows(context, unpack),
-        *upgrades(context, unpack),
+        *package_steps.upgrades(context, unpack, package_steps.RELEASES),
         *scripts(context, unpack),
         *thrashers(context, unpack),
         *verdicts(context, unpack),
         *incidents(context, unpack),
         *transitions(context, unpack),
     ]
-
-
-def package_checks(context: Context, unpack: Step) -> list[Step]:
-    return [
-        Step('packages/symbols', ['packaging/check_symbols.py', context.mgrp.parent, '2.28'], 5, ['cc'], [unpack]),
-        Step('packages/smoke', ['tests/assets/packaging/published.sh', context.mgrp], 15, ['dotnet', 'node'], [unpack]),
-    ]
-
-
-def upgrades(context: Context, unpack: Step) -> list[Step]:
-    steps = []
-    for version, commit in RELEASES.items():
-        old = TOOLS / f'mgrp-{commit}/mgrp'
-        build = Step(f'build/{version}', ['.ci/build-commit', commit, old.parent], 30, ['dotnet', 'node'],
-                     is_resumable=False, uses=Uses.BUILD)
-        steps.append(Step(f'upgrade/{version}/monitors', ['tests/assets/monitors/rolling.sh', context.mgrp, old], 20,
-                          ['ceph16'], [unpack, build]))
-        if version not in ONLY_MONITOR_UPGRADES:
-            steps.append(Step(f'upgrade/{version}/managers', ['tests/assets/manager/mixed-versions.sh', old, context.mgrp], 20,
-                              ['jq'], [unpack, build]))
-    return steps
 
 
 def scripts(context: Context, unpack: Step) -> list[Step]:

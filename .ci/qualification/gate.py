@@ -1,0 +1,60 @@
+"""The steps that a release must pass. They have fixed seeds, and none judges a rate or a speed."""
+from dataclasses import replace
+
+from . import dotnet_steps, package_steps
+from .context import Context
+from .step import Group, Row, Selection, Step, Uses
+
+SEED = 1
+FAULT_SECONDS = 180
+
+# The full-tier classes that the gate adds to the CI tier, by project.
+CLASSES = {
+    'Interop': ['Packaging', 'Monitors/MigrationTests'],
+    'Simulation': ['ProgressTests', 'SeedTests'],
+}
+
+
+def rows(context: Context) -> list[Row]:
+    unpack = package_steps.unpack(context, is_release=True)
+    oldest, *_, previous = package_steps.RELEASES
+    return [
+        Step('module-versions', ['packaging/check-module-versions.sh', package_steps.RELEASES[previous]], 5, ['jq']),
+        *package_steps.build_and_check(context, unpack),
+        ci_tier(context, unpack),
+        *(classes(context, project, unpack) for project in CLASSES),
+        *package_steps.upgrades(context, unpack, [oldest, previous]),
+        *faults(context, unpack),
+    ]
+
+
+def ci_tier(context: Context, unpack: Step) -> Step:
+    """This includes lint, the stored samples of every format, and the replay of the releases."""
+    full_tier = ['MGRP_TESTS', 'MGRP_CHECK_TYPES', 'MGRP_SEED', 'MGRP_CHAOS_SEED', 'MGRP_FUZZ_SEED']
+    command = ['env', *(f'--unset={name}' for name in full_tier), f'MGRP_PACKAGED={context.mgrp}', '.ci/run']
+    return Step('ci', command, 60, ['dotnet', 'node', 'ci', 'ceph20'], [unpack], uses=Uses.MACHINE)
+
+
+def classes(context: Context, project: str, unpack: Step) -> Group:
+    group = dotnet_steps.group(context, f'MgrPlatform.{project}.Tests', unpack)
+    selection = Selection([f'{group.name}/{name}' for name in CLASSES[project]])
+    return replace(group, expand=lambda: list(filter(selection.includes, group.expand())))
+
+
+def faults(context: Context, unpack: Step) -> list[Step]:
+    def step(name: str, needs: list[str], program: str, *arguments: object) -> Step:
+        return Step(f'faults/{name}', [f'tests/thrasher/{program}', *map(str, arguments)], 20, ['ceph16', *needs], [unpack])
+
+    generated = ['thrash', '--daemons', 'mgrp', '--seed', str(context.seed), '--seconds', str(FAULT_SECONDS)]
+    replay = ['thrash', '--daemons', 'mgrp', '--replay']
+    transitions = ['transitions', '--seed', str(context.seed), '--transitions', '50']
+    return [
+        step('osds/16', [], *generated),
+        step('osds/20', ['ceph20', 'ceph-test'], *generated, '--release', 20),
+        step('services', ['cc', 'ip'], *generated, '--services'),
+        step('cut-link', ['cc', 'ip'], *replay, 'tests/thrasher/histories/cut-link.txt', '--services'),
+        step('trimmed-split', [], *replay, 'tests/thrasher/histories/split-in-trimmed-maps.txt', '--hosts', 2, 1, 1),
+        # Some processes of modules have the lowest CPU priority. Next to other steps, they would look like leftovers.
+        replace(step('modules/manager', ['dotnet', 'node'], *transitions), uses=Uses.MACHINE),
+        replace(step('modules/sidecar', ['dotnet', 'node'], *transitions, '--host', 'sidecar'), uses=Uses.MACHINE),
+    ]

@@ -1,0 +1,57 @@
+"""The steps that build the packages, check them and upgrade to them. The gate and the campaign share these."""
+from typing import Iterable
+
+from . import checkout
+from .context import Context
+from .needs import TOOLS
+from .step import Step, Uses
+
+RELEASES = checkout.releases()
+# The manager's upgrade test uses secrets, which these lack.
+ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
+
+UNPACK = '''
+cd "$1"
+sha256sum --check SHA256SUMS
+rm -rf "$2"
+mkdir "$2"
+tar -xf mgrp-*-linux-x64.tar.gz -C "$2" --strip-components=1
+test -x "$2/mgrp-native"
+if [ "$MGRP_RELEASE" ]; then
+  cd -
+  "$2/mgrp" --version | grep -Fx "mgrp $(packaging/version.sh) ($(git rev-parse HEAD | cut -c -12))"
+fi
+'''
+
+
+def unpack(context: Context, is_release: bool) -> Step:
+    """For a release, the packages must have the final version, and come from this commit."""
+    env = ['env', f'MGRP_RELEASE={"1" if is_release else ""}']
+    build = Step('packages/build', [*env, 'packaging/build.sh', context.packages, 'amd64', 'arm64', 'tool', 'sdks'], 120,
+                 ['dotnet', 'node', 'packaging'], uses=Uses.BUILD)
+    return Step('packages/unpack', [*env, 'bash', '-exc', UNPACK, '-', context.packages, context.mgrp.parent], 5,
+                after=[] if context.prebuilt_packages else [build], is_resumable=False)
+
+
+def build_and_check(context: Context, unpack: Step) -> list[Step]:
+    return [
+        *unpack.after,
+        unpack,
+        Step('packages/symbols', ['packaging/check_symbols.py', context.mgrp.parent, '2.28'], 5, ['cc'], [unpack]),
+        Step('packages/smoke', ['tests/assets/packaging/published.sh', context.mgrp], 15, ['dotnet', 'node'], [unpack]),
+    ]
+
+
+def upgrades(context: Context, unpack: Step, versions: Iterable[str]) -> list[Step]:
+    steps = []
+    for version in versions:
+        commit = RELEASES[version]
+        old = TOOLS / f'mgrp-{commit}/mgrp'
+        build = Step(f'build/{version}', ['.ci/build-commit', commit, old.parent], 30, ['dotnet', 'node'],
+                     is_resumable=False, uses=Uses.BUILD)
+        steps.append(Step(f'upgrade/{version}/monitors', ['tests/assets/monitors/rolling.sh', context.mgrp, old], 20,
+                          ['ceph16'], [unpack, build]))
+        if version not in ONLY_MONITOR_UPGRADES:
+            steps.append(Step(f'upgrade/{version}/managers', ['tests/assets/manager/mixed-versions.sh', old, context.mgrp], 20,
+                              ['jq'], [unpack, build]))
+    return steps
