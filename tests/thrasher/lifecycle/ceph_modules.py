@@ -100,7 +100,10 @@ class Volumes(CephModule):
 
     def sessions(self) -> dict[str, int]:
         reply = bounded("session ls", lambda: ceph_daemon.admin_socket(f"{self._cluster.folder}/{_MDS}.asok", ["session", "ls"], "json"))
-        return {f"the MDS session {session['inst']}": int(session["client_metadata"].get("pid", 0)) for session in json.loads(reply)}
+        # A mounted client always holds a capability for its root directory. One that was killed before it got that could not be
+        # registered, and the manual says that its session stays until the MDS times it out. It blocks no other client.
+        mounted = [session for session in json.loads(reply) if session["num_caps"] > 0]
+        return {f"the MDS session {session['inst']}": int(session["client_metadata"].get("pid", 0)) for session in mounted}
 
     def statistics(self) -> dict[str, float]:
         return {**super().statistics(), "slowest subvolume command (s)": round(self._slowest, 1)}
