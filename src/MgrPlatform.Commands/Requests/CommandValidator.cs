@@ -102,7 +102,7 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
 
         var elements = given is JsonArray list ? list.ToArray() : [given];
         var values = Array.ConvertAll(elements, element => ConvertOne(argument, element));
-        var needsElement = argument.IsRequired && (Checks == ArgumentChecks.All || exceptions.NotEmpty.Contains(argument.Name));
+        var needsElement = argument.IsRequired && (Checks == ArgumentChecks.All || exceptions.Replaces.Contains(argument.Name));
         return values.Contains(null) || (values.Length == 0 && needsElement) ? null : new JsonArray(values);
     }
 

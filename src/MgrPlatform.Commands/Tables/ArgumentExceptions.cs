@@ -10,8 +10,11 @@ public sealed record ArgumentExceptions
     /// <summary>The command does more or erases something without them, so null or an empty list must not mean absent.</summary>
     public ImmutableArray<string> NotNull { get; private init; } = [];
 
-    /// <summary>The target reads empty text as absent, or erases something if this required list is empty.</summary>
+    /// <summary>Those of <see cref="NotNull"/> for which the target also reads empty text as absent.</summary>
     public ImmutableArray<string> NotEmpty { get; private init; } = [];
+
+    /// <summary>Required lists that replace a stored one, so that an empty list would erase it.</summary>
+    public ImmutableArray<string> Replaces { get; private init; } = [];
 
     /// <summary>The command's input can replace them all.</summary>
     public ImmutableArray<string> Input { get; private init; } = [];
@@ -27,6 +30,7 @@ public sealed record ArgumentExceptions
         ["-"] => all,
         ["not-null", var names] => all with { NotNull = [.. names.Split('|')] },
         ["not-empty", var names] => all with { NotEmpty = [.. names.Split('|')] },
+        ["replaces", var names] => all with { Replaces = [.. names.Split('|')] },
         ["input", var names] => all with { Input = [.. names.Split('|')] },
         ["unchecked", var names] => all with { Unchecked = [.. names.Split('|')] },
         ["omitted", var names] => all with { Omitted = [.. names.Split('|')] },
