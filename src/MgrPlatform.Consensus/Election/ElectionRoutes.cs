@@ -248,7 +248,7 @@ internal sealed class ElectionRoutes(
         }
         else if (_admission.TryAdmit(from))
         {
-            // The peons follow only a proposal of their leader, so it starts its own election instead of voting in the outsider's.
+            // The peons ignore the outsider's election, so the leader starts its own instead of voting in that one.
             elector.Supersede(epoch);
             context.RequestTransition(Transition.Elect, $"mon.{context.Map.Members[from].Name} wants to join");
         }

@@ -4,7 +4,7 @@ namespace MgrPlatform.Consensus.Probing;
 
 /// <summary>
 /// Which links work in both directions. <see cref="PeerTracker"/> knows whom this member hears, and each peer reports whom it hears.
-/// A peer without a report, such as one of an older release, is assumed to hear everybody. Only progress depends on this, never safety.
+/// A peer without a report, such as one of an older release, is assumed to hear all peers. Only progress depends on this, never safety.
 /// </summary>
 internal sealed class LinkTable(MachineContext context)
 {
@@ -17,7 +17,7 @@ internal sealed class LinkTable(MachineContext context)
     /// <summary>Whether this member and the peer can talk both ways.</summary>
     public bool IsLinked(int rank)
     {
-        // A peer that has just started has not heard everybody yet, so its report counts only after a ping had time to arrive.
+        // A peer that has just started has not heard all peers yet, so its report counts only after a ping had time to arrive.
         return Find(rank) is { } link
             && (link.DeafSince is not { } since || context.Now - since <= context.Peers.Grace(AddressOf(rank)));
     }

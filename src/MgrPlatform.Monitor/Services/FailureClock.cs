@@ -44,6 +44,6 @@ internal sealed class FailureClock(Func<TimeSpan> timeout, Action restart)
         _pausedAt = null;
     }
 
-    // A quorum that lasts twice the timeout has ample time to detect a failure by itself. The timeout may be TimeSpan.MaxValue.
+    // A quorum that lasts twice the timeout has ample time to detect a failure. The timeout may be TimeSpan.MaxValue.
     private bool IsLong(TimeSpan time) => time / 2 > timeout();
 }
