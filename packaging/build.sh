@@ -20,7 +20,7 @@ version=$(packaging/version.sh)
 here=$(dpkg --print-architecture)
 declare -A triplet=([amd64]=x86_64-linux-gnu [arm64]=aarch64-linux-gnu)
 
-# A build of its own: version and place of the runtime must not get into what is in artifacts/bin. The gate runs the analyzers.
+# A build of its own: version and place of the runtime must not get into what is in artifacts/bin. CI runs the analyzers.
 net() {
   quietly dotnet "$@" -c Release -p:Version="$version" -p:ArtifactsPath="$PWD/artifacts/packaging" -p:RunAnalyzers=false \
     -p:PathMap="$PWD=/mgrp"

@@ -4,9 +4,7 @@ import os
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
-from xml.etree import ElementTree
 
-from . import ROOT
 from .needs import search_path
 
 # Other MGRP_ variables could shorten a test, and CEPH_ variables could point it at a real cluster.
@@ -62,8 +60,3 @@ class Context:
             'MSBUILDDISABLENODEREUSE': '1',
             'PATH': f'{self.folder}/bin:{search_path()}',
         }
-
-    def xunit_environment(self) -> dict[str, str]:
-        """Adds the runtime settings that `dotnet test` uses."""
-        settings = ElementTree.parse(ROOT / 'tests/quick.runsettings').iterfind('.//EnvironmentVariables/*')
-        return {**self.environment(), **{setting.tag: setting.text or '' for setting in settings}}

@@ -49,14 +49,17 @@ def rows(context: Context, unpack: Step) -> list[Group]:
 
 def group(context: Context, project: str, unpack: Step) -> Group:
     name = project.removeprefix('MgrPlatform.').removesuffix('.Tests')
-    # The rows of a theory have their own traits only if they are enumerated in advance.
-    program = [f'{context.root}/artifacts/bin/{project}/release/{project}', '-noColor', '-noLogo', '-preEnumerateTheories']
-    whole = Step(f'tests/{name}', [*program, '-reporter', 'verbose'], MINUTES, NEEDS, [unpack], is_xunit=True)
+    program = f'{context.root}/artifacts/bin/{project}/release/{project}'
+    command = ['dotnet', 'test', f'{program}.dll', '--settings', 'tests/tests.runsettings', '--results-directory', f'{context.folder}/logs']
+    command += ['--blame-hang-timeout', f'{MINUTES - 5}m', '--blame-hang-dump-type', 'none']
+    whole = Step(f'tests/{name}', command, MINUTES, NEEDS, [unpack], is_dotnet_test=True)
     if name in STANDALONE:
         whole = replace(whole, needs=['dotnet'], after=[])
 
     def list_methods(*filters: str) -> list[str]:
-        return json.loads(subprocess.check_output([*program, '-list', 'methods/json', *filters], env=context.environment(), timeout=600))
+        # `dotnet test` has no list for programs to read. The rows of a theory have their own traits only if they are enumerated.
+        listing = [program, '-noColor', '-noLogo', '-preEnumerateTheories', '-list', 'methods/json', *filters]
+        return json.loads(subprocess.check_output(listing, env=context.environment(), timeout=600))
 
     return Group(whole.name, lambda: divide(whole, list_methods(), list_methods('-trait', 'matrix=full')), [BUILD])
 
@@ -66,22 +69,22 @@ def class_of(method: str) -> str:
 
 
 def divide(whole: Step, methods: list[str], full_tier_methods: list[str]) -> list[Step]:
-    def part(name: str, filters: list[str], needs: list[str]) -> Step:
+    def part(name: str, condition: str, needs: list[str]) -> Step:
         name = f'{whole.name}/{name}'
         uses = next((uses for prefix, uses in DOWNLOADING.items() if name.startswith(prefix)), Uses.LOOPBACK)
-        return replace(whole, name=name, command=[*whole.command, *filters], needs=[*whole.needs, *needs], uses=uses)
+        return replace(whole, name=name, command=[*whole.command, '--filter', condition], needs=[*whole.needs, *needs], uses=uses)
 
     separate = sorted(set(map(class_of, full_tier_methods)) - {SUITE_WRAPPER})
     excluded = [*separate, SUITE_WRAPPER]
     steps = []
     if any(class_of(method) not in excluded for method in methods):
-        steps.append(part('other', [word for name in excluded for word in ('-class-', name)], []))
+        steps.append(part('other', '&'.join(f'FullyQualifiedName!~{name}.' for name in excluded), []))
     for test_class in separate:
         name = test_class.split('.Tests.', 1)[-1].replace('.', '/')
         needs = BY_METHOD.get(test_class.rpartition('.')[2])
         if needs is None:
-            steps.append(part(name, ['-class', test_class], []))
+            steps.append(part(name, f'FullyQualifiedName~{test_class}.', []))
         else:
             own = sorted({method for method in methods if class_of(method) == test_class})
-            steps += [part(f'{name}/{method.rpartition(".")[2]}', ['-method', method], needs) for method in own]
+            steps += [part(f'{name}/{method.rpartition(".")[2]}', f'FullyQualifiedName={method}', needs) for method in own]
     return steps

@@ -28,8 +28,8 @@ class Step:
     minutes: float
     needs: Sequence[str] = ()
     after: Sequence[Step] = ()
-    # The command is an xunit executable, whose results are checked as well as its exit code.
-    is_xunit: bool = False
+    # Its test results are checked as well as its exit code.
+    is_dotnet_test: bool = False
     # False if an earlier pass proves nothing, because other work can overwrite the step's output.
     is_resumable: bool = True
     uses: Uses = Uses.LOOPBACK

@@ -1,4 +1,4 @@
-"""Reads the TRX files that xunit writes."""
+"""Reads the TRX files that `dotnet test` writes."""
 from collections import defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path

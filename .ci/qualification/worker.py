@@ -53,13 +53,13 @@ class Worker:
 
     def execute(self, log: TextIO) -> str:
         command = [str(word) for word in self.step.command]
-        if not self.step.is_xunit:
+        if not self.step.is_dotnet_test:
             return call(command, self.step.minutes, self.context.root, self.context.environment(), log)
 
         results = self.log.with_suffix('.trx')
         results.unlink(missing_ok=True)
-        command += ['-trx', str(results)]
-        if failure := call(command, self.step.minutes, Path(command[0]).parent, self.context.xunit_environment(), log):
+        command += ['--logger', f'trx;LogFileName={results}']
+        if failure := call(command, self.step.minutes, self.context.root, self.context.environment(), log):
             return failure
         totals = trx.Totals()
         totals.add(results)

@@ -24,7 +24,7 @@ class CommandTests(unittest.TestCase):
         folder = tempfile.TemporaryDirectory(prefix='mgrp-ci-')
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
-        self.environment = {**os.environ, 'CI': 'true', 'MGRP_TESTS': 'gate', 'PYTHONPATH': str(ROOT / '.ci')}
+        self.environment = {**os.environ, 'CI': 'true', 'MGRP_TESTS': 'ci', 'PYTHONPATH': str(ROOT / '.ci')}
 
     def python(self, exit_code: int, *arguments: object) -> str:
         run = subprocess.run([sys.executable, *map(str, arguments)], cwd=self.folder, env=self.environment, text=True,

@@ -137,12 +137,12 @@ class QualifyTests(CommandTests):
             fcntl.flock(lock, fcntl.LOCK_EX)
             self.assertIn('another run', self.qualify(1, "step('a')"))
 
-    def test_an_xunit_step_passes_only_if_its_tests_ran(self) -> None:
+    def test_a_dotnet_test_step_passes_only_if_its_tests_ran(self) -> None:
         files = {'good': trx(PASSED), 'empty': trx(), 'skip': trx(PASSED, skipped('A.Skips', 'needs root')), 'cut': ''}
         for name, text in files.items():
             (self.folder / name).write_text(text)
 
-        output = self.qualify(1, ', '.join(f"step('{name}', 'cp {name} $1', is_xunit=True)" for name in files))
+        output = self.qualify(1, ', '.join(f"step('{name}', 'cp {name} ${{1#*=}}', is_dotnet_test=True)" for name in files))
 
         self.assertIn('empty: FAILED: no test ran', output)
         self.assertIn('skip: FAILED: a skip is not declared', output)

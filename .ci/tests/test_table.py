@@ -69,8 +69,8 @@ class TableTests(unittest.TestCase):
         steps = dotnet_steps.divide(Step('P', [], 1), full + others, full)
 
         self.assertEqual({
-            'P/other': f'-class- P.Tests.Dir.Long -class- P.Tests.MigrationTests -class- {dotnet_steps.SUITE_WRAPPER}',
-            'P/Dir/Long': '-class P.Tests.Dir.Long',
-            'P/MigrationTests/b': '-method P.Tests.MigrationTests.b',
-            'P/MigrationTests/e': '-method P.Tests.MigrationTests.e',
-        }, {step.name: ' '.join(step.command) for step in steps})
+            'P/other': f'!~P.Tests.Dir.Long.&!~P.Tests.MigrationTests.&!~{dotnet_steps.SUITE_WRAPPER}.',
+            'P/Dir/Long': '~P.Tests.Dir.Long.',
+            'P/MigrationTests/b': '=P.Tests.MigrationTests.b',
+            'P/MigrationTests/e': '=P.Tests.MigrationTests.e',
+        }, {step.name: step.command[-1].replace('FullyQualifiedName', '') for step in steps})
