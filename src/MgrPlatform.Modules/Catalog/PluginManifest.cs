@@ -35,6 +35,9 @@ public sealed record PluginManifest(
     /// <summary>Null if the manifest names none. <see cref="Plugin.Level"/> is the level that applies.</summary>
     public string? Level { get; init; }
 
+    /// <summary>The version of the stored data that this code reads and writes.</summary>
+    public int StoreVersion { get; init; } = 1;
+
     /// <summary>The file name of a .NET module's assembly.</summary>
     public string Assembly => Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal) ? entry : $"{Name}.dll";
 

@@ -62,6 +62,7 @@ internal static class DeclarationReader
             RunsAnyway = Flag(json, "runs_anyway", "", false),
             ExportsState = Flag(json, "exports_state", "", false),
             ImportsState = Flag(json, "imports_state", "", false),
+            MigratesStore = Flag(json, "migrates_store", "", false),
             Json = [.. JsonMarshal.GetRawUtf8Value(json)],
             Items = items,
             Notes = Texts(json, "notes", "", MaximumWarnings),

@@ -31,6 +31,9 @@ public sealed record ModuleDeclarations(
     /// <summary>It accepts the state of the run that it replaces.</summary>
     public bool ImportsState { get; init; }
 
+    /// <summary>It has a step that converts stored data of an earlier version.</summary>
+    public bool MigratesStore { get; init; }
+
     /// <summary>The level that it was loaded with. Null if the declarations come from the cache.</summary>
     public ModuleLevel? Level { get; init; }
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
@@ -19,11 +18,6 @@ internal sealed partial class PluginScanner(
     private readonly Dictionary<string, ulong> _inputRevisions = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
-    private readonly CachedCatalog _folders = new(TimeProvider.System, DirectoryEvents.Shared) // Files have the real time.
-    {
-        HasWorkingCopies = env.Options.HasWorkingCopies,
-    };
-
     private volatile bool _isChanging;
     private ImmutableDictionary<string, string> _packages = [];
     private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
@@ -32,7 +26,7 @@ internal sealed partial class PluginScanner(
     public ImmutableHashSet<string> Coming { get; private set; } = [];
 
     /// <summary>A change is in progress, or the kernel would not report one to an enabled module. Thread-safe.</summary>
-    public bool NeedsScans => _isChanging || _folders.IsSettling || _folders.Unwatched.Any(env.Backend.EnabledModules.Contains);
+    public bool NeedsScans => _isChanging || env.Files.NeedsScans(env.Backend.EnabledModules);
 
     public bool Has(string name) => _catalog.ContainsKey(name);
 
@@ -58,12 +52,7 @@ internal sealed partial class PluginScanner(
         ImmutableSortedDictionary<string, Plugin> found;
         try
         {
-            if (atOnce is not null)
-            {
-                _folders.Clear();
-            }
-
-            found = _folders.Scan([.. packages.Values, .. env.Options.PluginPaths]);
+            found = env.Files.Scan([.. packages.Values, .. env.Options.PluginPaths], readsAll: atOnce is not null);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -13,7 +13,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// A manager's local packages: <c>packages/SHA256/</c> in its state folder holds the package and its plugin folder. Nothing is synced to
 /// disk, because all of it can be fetched again. A folder's checksums are verified before its first use in a term.
 /// </summary>
-internal sealed class PackageCache(ModuleHostOptions options)
+internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
 {
     private const string ArchiveName = "package" + PackageContents.Extension;
 
@@ -22,6 +22,9 @@ internal sealed class PackageCache(ModuleHostOptions options)
     public string ArchiveOf(string sha256) => Path.Combine(options.PackageDirectory, sha256, ArchiveName);
 
     public string FolderOf(string sha256, string module) => Path.Combine(options.PackageDirectory, sha256, module);
+
+    public bool Has(string sha256, string module) =>
+        File.Exists(ArchiveOf(sha256)) && File.Exists(Path.Combine(FolderOf(sha256, module), PluginManifest.FileName));
 
     /// <summary>Makes sure that a package of the cluster is here.</summary>
     /// <exception cref="CommandException">The package cannot be fetched, or cannot run here.</exception>

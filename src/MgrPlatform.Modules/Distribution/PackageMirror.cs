@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// other package. The previous version keeps running until the new one arrives.
 /// </summary>
 internal sealed partial class PackageMirror(
-    HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageCache cache, HostSignals signals) : IHostFeature
+    HostEnvironment env, ModuleDirectory modules, PackageStore store, IPackageFiles cache, HostSignals signals) : IHostFeature
 {
     private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(5);

@@ -134,6 +134,7 @@ public static class HostServices
         .AddSingleton(new PackageOptions())
         .AddScoped(static s => new PackageStore(s.Get<IModuleBackend>(), s.Get<TimeProvider>()))
         .AddScoped(static s => new PackageCache(s.Get<ModuleHostOptions>()))
+        .AddScoped<IPackageFiles>(static s => s.Get<PackageCache>())
         .AddScoped(static s => new InstalledPackages(s.Get<HostEnvironment>(), s.Get<PackageCache>()))
         .AddScoped(static s => new PackageReviewer(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<SandboxPlanner>(), s.Get<PackageCache>()))
@@ -144,7 +145,7 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
             s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>()))
         .AddFeature(static s => new PackageMirror(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<HostSignals>()))
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<IPackageFiles>(), s.Get<HostSignals>()))
         .AddFeature(static s => new UpgradeWatch(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<PackageStore>(),
             s.Get<PackageCache>(), s.Get<PackageMirror>(), s.Get<PackageChanges>(), s.Get<HostSignals>().Stopping))

@@ -348,9 +348,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public void RefreshPlugin()
     {
-        if (Plugin is { } plugin && Directory.Exists(plugin.Folder))
+        if (Plugin is { } plugin && _env.Files.Exists(plugin))
         {
-            var current = RequireManifest(PluginCatalog.ReadAgain(plugin));
+            var current = RequireManifest(_env.Files.ReadAgain(plugin));
             Interlocked.CompareExchange(ref _plugin, current, plugin); // Unless it has moved meanwhile.
         }
     }

@@ -235,7 +235,7 @@ internal sealed class ModuleClients(HostEnvironment env, ModuleDirectory modules
             fenced = Task.WhenAll(_fences.Values.Select(static fence => fence.Work));
         }
 
-        await fenced.WaitAsync(StopTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await fenced.WaitAsync(StopTimeout, env.Options.StallClock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _stopped.CancelAsync();
         await fenced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock)

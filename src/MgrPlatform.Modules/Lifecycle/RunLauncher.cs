@@ -69,7 +69,7 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
         writer.WriteNumber("concurrency", plugin.Limits.Concurrency);
         writer.WriteNumber("metric_series", plugin.Limits.MetricSeries);
         writer.WriteEndObject();
-        writer.WriteString("data_dir", PrivateFolder.Ensure(env.Options.DataFolderOf(plugin.Name)));
+        writer.WriteString("data_dir", env.Files.EnsureDataFolder(env.Options.DataFolderOf(plugin.Name)));
         return remaining;
     }
 

@@ -367,12 +367,9 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     private async Task<ModuleDeclarations> InitializeAsync(
         IRunner runner, RunnerStart start, RunPurpose purpose, CancellationToken cancellationToken)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (!start.Attach && !start.UsesDebugger)
-        {
-            deadline.CancelAfter(start.Plugin.Limits.StartTimeout);
-        }
-
+        var limit = start.Attach || start.UsesDebugger ? Timeout.InfiniteTimeSpan : start.Plugin.Limits.StartTimeout;
+        using var timeout = new CancellationTokenSource(limit, env.Time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
             var entry = (runner as ChildRunner)?.Entry;

@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Settings;
@@ -9,6 +10,8 @@ internal sealed record HostEnvironment(ModuleHostOptions Options, IModuleBackend
     private readonly long _started = Time.GetTimestamp();
 
     public ILogger Logger { get; } = Loggers.CreateLogger("MgrPlatform.Modules");
+
+    public ILocalFiles Files { get; init; } = new LocalFiles(Options.HasWorkingCopies);
 
     /// <summary>The state machines' clock: the time since the host was created.</summary>
     public TimeSpan Clock() => Time.GetElapsedTime(_started);

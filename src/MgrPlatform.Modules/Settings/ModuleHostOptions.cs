@@ -133,7 +133,7 @@ public sealed record ModuleHostOptions
     /// <summary>Replaces the time at which modules' work is due, for the tests of a module. Timeouts do not follow it.</summary>
     public Func<DateTimeOffset>? WorkClock { get; init; }
 
-    /// <summary>Measures stalls. It is separate from the host's clock, because a test may advance that while a step runs.</summary>
+    /// <summary>Measures stalls and the last wait of a stop. A test may advance the host's own clock during a step, or never.</summary>
     public TimeProvider StallClock { get; init; } = TimeProvider.System;
 
     /// <summary>Null in production.</summary>

@@ -1,0 +1,85 @@
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>Checks what the modules do against the promises of the life cycle. It also gets the hosts' logs.</summary>
+internal sealed class History(World world, SortedDictionary<string, int> events, TextWriter? trace) : ILoggerFactory
+{
+    private readonly Dictionary<string, int> _acknowledged = [];
+    private readonly Dictionary<string, int> _storeVersions = [];
+
+    /// <summary>The first violation of each rule.</summary>
+    public SortedDictionary<string, string> Violations { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>All runs, by their ID.</summary>
+    public List<SimulatedRunner> Runs { get; } = [];
+
+    public void Note(string text) => trace?.WriteLine($"{world.Time.Now.TotalSeconds,10:0.000} {text}");
+
+    /// <summary>The counts show that the seeds reach the cases that the rules are about.</summary>
+    public void Count(string what) => events[what] = events.GetValueOrDefault(what) + 1;
+
+    public void Require(bool holds, string rule, object? subject)
+    {
+        if (!holds)
+        {
+            Note($"VIOLATION: {rule}: {subject}");
+            Violations.TryAdd(rule, $"{subject}, at {world.Time.Now.TotalSeconds:0.000} s");
+        }
+    }
+
+    /// <summary>A run has started its work, or the host has passed one of its changes on. The monitors refuse a replaced term.</summary>
+    public void Acted(SimulatedRunner run)
+    {
+        var others = world.Runners.Where(other => other != run && other.Term == run.Term && other.Code.Name == run.Code.Name);
+        var rival = others.FirstOrDefault(other => other.HasStarted || (other.HasActed && other.Id > run.Id));
+        Require(rival is null, "two runs act at once", $"{run} and {rival}");
+        run.HasActed = true;
+    }
+
+    public void Started(SimulatedRunner run)
+    {
+        Acted(run);
+        var name = run.Code.Name;
+        var unfenced = run.Term.Clients.FirstOrDefault(other => other.Code.Name == name && other.HasStarted);
+        Require(unfenced is null, "a run starts before its predecessor is blocklisted", run);
+        if (run.Term.IsActive)
+        {
+            var kept = world.Monitors.FindInstallation(name)?.Packages;
+            Require(kept?.Contains(run.Code.Package) != false || !run.WasDroppedLongAgo, "a version starts that is no longer kept", run);
+            Require(run.Code.StoreVersion >= _storeVersions.GetValueOrDefault(name), "older code starts on newer data", run);
+            _storeVersions[name] = run.Code.StoreVersion;
+        }
+    }
+
+    /// <summary>Each module counts its writes, so a number that appears again shows that a write was lost.</summary>
+    public void Acknowledged(SimulatedRunner run, int number)
+    {
+        Count("writes");
+        Require(number > _acknowledged.GetValueOrDefault(run.Code.Name), "an acknowledged write is lost", run);
+        _acknowledged[run.Code.Name] = number;
+    }
+
+    public ILogger CreateLogger(string categoryName) => new Logger(this, categoryName);
+
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+    }
+
+    private sealed class Logger(History history, string category) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            history.Note($"    {category}: {formatter(state, exception)}");
+            history.Require(exception is null, "the host has an internal error", exception);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>A manager or a sidecar. Like the real ones, it runs a new module host for each term.</summary>
+internal sealed class Manager(World world, string name) : IRuntime
+{
+    public string Name => name;
+
+    public Disk Disk { get; } = new(world);
+
+    public Term? Term { get; private set; }
+
+    public TimeSpan? YieldedAt { get; set; }
+
+    public bool IsFinished { get; set; }
+
+    public async Task RunAsync()
+    {
+        // For what the host writes without ILocalFiles, none of which decides whether a module runs.
+        var state = Directory.CreateTempSubdirectory("mgrp-simulation-");
+        while (!IsFinished)
+        {
+            await RunTermAsync(state.FullName);
+            await world.DelayUpToAsync(3);
+        }
+
+        state.Delete(recursive: true);
+    }
+
+    public string? FindObstacle(RunnerStart start) => null;
+
+    public async Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
+    {
+        await world.DelayUpToAsync(0.2).WaitAsync(cancellationToken);
+        return new SimulatedRunner(world, Term!, start);
+    }
+
+    private async Task RunTermAsync(string stateDirectory)
+    {
+        var term = new Term(world, this);
+        await using (var services = Compose(term, stateDirectory))
+        {
+            term.Host = services.GetRequiredService<ModuleHost>();
+            Term = term;
+            if (!world.IsSidecar)
+            {
+                await term.Host.StandByAsync(CancellationToken.None);
+            }
+
+            world.Monitors.UpdateManagerMap();
+            term.Host.IsFailingOver = await term.Ended;
+            world.History.Require(!term.Host.Running.IsFaulted, "the host has an internal error", term.Host.Running.Exception);
+        }
+
+        var leftover = world.Runners.Find(runner => runner.Term == term);
+        world.History.Require(leftover is null, "a run outlives its host", leftover);
+        world.Monitors.Fail(term);
+    }
+
+    private ServiceProvider Compose(Term term, string stateDirectory)
+    {
+        var options = new ModuleHostOptions
+        {
+            StateDirectory = stateDirectory,
+            SdkDirectory = stateDirectory,
+            PluginPaths = [Disk.PluginPath],
+            IsSidecar = world.IsSidecar,
+            SkipsMissing = !world.IsSidecar,
+            IsMissed = static _ => true,
+            ParallelStarts = 2,
+            StallClock = world.Time,
+        };
+        return new ServiceCollection().AddModuleHost()
+            .AddSingleton(options)
+            .AddSingleton(new HostEnvironment(options, term, world.Time, world.History) { Files = Disk })
+            .AddSingleton(new ContainerMemory("/dev/null", stateDirectory))
+            .AddSingleton<IModuleBackend>(term)
+            .AddSingleton<TimeProvider>(world.Time)
+            .AddSingleton<ILoggerFactory>(world.History)
+            .AddSingleton<IPackageFiles>(Disk)
+            .AddSingleton<Func<RunnerStart, IRuntime>>(_ => _ => this)
+            .BuildServiceProvider();
+    }
+}

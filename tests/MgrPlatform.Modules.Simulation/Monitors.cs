@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>The cluster's store, its enabled modules and its choice of the active manager.</summary>
+internal sealed class Monitors(World world)
+{
+    private Task _lastCommit = Task.CompletedTask;
+
+    public event Action<BackendEvent>? Changed;
+
+    public Outage Outage { get; } = new();
+
+    public DocumentSet Documents { get; } = new();
+
+    public KeySnapshot Store { get; private set; } = KeySnapshot.Empty;
+
+    public ImmutableSortedSet<string> Enabled { get; private set; } = [];
+
+    public Term? Active { get; private set; }
+
+    /// <summary>When each version of a package left its module's record.</summary>
+    public Dictionary<StoredPackage, TimeSpan> Dropped { get; } = [];
+
+    /// <summary>Changes are applied in order. One that was sent is applied even if its sender has stopped waiting.</summary>
+    public Task CommitAsync(Action change)
+    {
+        return _lastCommit = ApplyAsync(_lastCommit);
+
+        async Task ApplyAsync(Task previous)
+        {
+            await world.DelayUpToAsync(0.1);
+            await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Outage.WhenUp;
+            change();
+        }
+    }
+
+    public void Set(string key, string? value)
+    {
+        Store = Store.With(key, value);
+        Changed?.Invoke(new BackendEvent.StoreChanged([key]));
+    }
+
+    public void SetEnabled(string module, bool isEnabled)
+    {
+        Enabled = isEnabled ? Enabled.Add(module) : Enabled.Remove(module);
+        Changed?.Invoke(new BackendEvent.ModulesChanged());
+    }
+
+    public Installation? FindInstallation(string module) => new PackageRecords(Store).Find(module);
+
+    public void Install(Code code, bool isRollback)
+    {
+        var old = FindInstallation(code.Name);
+        if (old?.Previous is { } dropped && !isRollback)
+        {
+            Dropped[dropped] = world.Time.Now;
+        }
+
+        var record = new Installation(Installation.CurrentFormat, code.Package, old?.Current, isRollback);
+        Set(PackageRecords.ModulePrefix + code.Name, PackageRecords.Installations.Encode(record));
+    }
+
+    public void Fail(Term term)
+    {
+        Active = Active == term ? null : Active;
+        term.End(isFailover: true);
+        UpdateManagerMap();
+    }
+
+    public void UpdateManagerMap()
+    {
+        var terms = world.Managers.Select(static manager => manager.Term).OfType<Term>().Where(static term => !term.IsEnding).ToList();
+        if (Active is null && terms.Count > 0 && !Outage.IsDown)
+        {
+            Active = terms[0];
+            Active.Activate();
+        }
+
+        var standbys =
+            from term in terms
+            where term != Active
+            let modules = term.Reported.Select(static module => new { name = module.Name, can_run = module.CanRun })
+            select new { name = term.Manager.Name, available_modules = modules };
+        Documents.Publish("mgr_map", JsonSerializer.SerializeToUtf8Bytes(new { standbys }));
+    }
+
+    public void UpdateHealth()
+    {
+        var json = world.Storage.IsDown ? """{"checks": {"PG_AVAILABILITY": {}}}""" : """{"checks": {}}""";
+        Documents.Publish("health", JsonSerializer.SerializeToUtf8Bytes(new { json }));
+    }
+}

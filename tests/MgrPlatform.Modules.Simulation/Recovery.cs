@@ -1,0 +1,118 @@
+using MgrPlatform.Modules.Lifecycle;
+
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>Checks the modules while a round's obstacles remain, and again a minute after they are gone.</summary>
+internal sealed class Recovery(World world, Operator person)
+{
+    /// <summary>It does not need the storage.</summary>
+    public const string IndependentModule = "plain";
+
+    /// <summary>Long enough for the host to kill a hanging run, restart the module, and yield to a standby.</summary>
+    private const int SettleSeconds = 200;
+
+    private History History => world.History;
+
+    public async Task CheckAsync()
+    {
+        world.Wanted.Values.Where(static code => code.IsBroken).ToList().ForEach(code => person.Publish(code));
+        await world.Time.AdvanceAsync(world.OneIn(100) ? 3 * 3600 : world.AnyOf(SettleSeconds, SettleSeconds, 2 * SettleSeconds));
+        if (world.Monitors.Active is { } active && !world.Monitors.Outage.IsDown && IsSettled(active))
+        {
+            CheckHealth(active);
+            CheckYield(active);
+            await CheckIndependenceAsync(active);
+        }
+
+        var obstacles = RemoveObstacles();
+        await world.Time.AdvanceAsync(60);
+        History.Require(world.Monitors.Active is not null, "no manager is active", obstacles);
+        if (world.Monitors.Active is { } term)
+        {
+            await CheckModulesAsync(term, obstacles);
+        }
+
+        foreach (var (what, reply) in person.Requests)
+        {
+            History.Require(reply.IsCompletedSuccessfully, "a call does not end", $"{what} {reply.Exception}");
+        }
+
+        person.Requests.Clear();
+    }
+
+    private static ModuleStatus? StatusOf(Term term, string module) => term.Host.FindAgent(module)?.Status();
+
+    /// <summary>It has used up its restarts by its own fault, so it rightly waits for an operator.</summary>
+    private static bool HasGivenUp(Term term, string module) => StatusOf(term, module)?.State == ModuleState.Failed
+        && term.OwnFaults.Count(name => name == module) > term.Host.Options.Restarts.Restarts;
+
+    private bool IsSettled(Term term) => world.Time.Now - term.ActiveSince > TimeSpan.FromMinutes(1);
+
+    private void CheckHealth(Term term)
+    {
+        var details = term.Checks.Values.SelectMany(static check => check.Detail).ToList();
+        foreach (var module in world.Monitors.Enabled)
+        {
+            var status = StatusOf(term, module);
+            var isRight = status?.State == ModuleState.Running && status.Version == $"{world.Wanted[module].Version}";
+            var isNamed = details.Exists(line => line.Contains($"'{module}'", StringComparison.Ordinal));
+            History.Require(isRight || isNamed, "health does not name a module that is not running", $"{module} is {status?.State}");
+        }
+    }
+
+    private void CheckYield(Term term)
+    {
+        var disk = term.Manager.Disk;
+        var hasStandby = world.Managers.Exists(static manager => manager.Disk is { WriteError: 0, Missing.Count: 0 });
+        var hasYielded = world.Time.Now - term.Manager.YieldedAt < Term.YieldInterval + TimeSpan.FromMinutes(1);
+        if (disk is { WriteError: not 0, Missing.Count: 0 } && hasStandby && !hasYielded)
+        {
+            var stopped = world.Monitors.Enabled.FirstOrDefault(
+                module => StatusOf(term, module)?.State != ModuleState.Running && !HasGivenUp(term, module));
+            History.Require(stopped is null, "a manager with a bad disk stays active", stopped);
+        }
+    }
+
+    private async Task CheckIndependenceAsync(Term term)
+    {
+        if (term.Manager.Disk is { WriteError: 0, Missing.Count: 0 } && world.Monitors.Enabled.Contains(IndependentModule))
+        {
+            var reload = person.ReloadAsync(term, IndependentModule);
+            await world.Time.AdvanceAsync(3);
+            History.Require(reload.IsCompleted, "a waiting load delays another module", IndependentModule);
+        }
+    }
+
+    /// <returns>Their names, which show the cause of a violation.</returns>
+    private string RemoveObstacles()
+    {
+        var disk = world.Monitors.Active?.Manager.Disk;
+        var obstacles = (world.Storage.IsDown ? " storage" : "") + (world.Monitors.Outage.IsDown ? " monitors" : "")
+            + (disk?.WriteError > 0 ? " disk" : "") + (disk?.Missing.Count > 0 ? " files" : "");
+        History.Note($"removing the obstacles:{obstacles}");
+        foreach (var manager in world.Managers)
+        {
+            manager.Disk.WriteError = 0;
+            manager.Disk.Missing.Clear();
+        }
+
+        world.Storage.End();
+        world.Monitors.Outage.End();
+        world.Monitors.UpdateHealth();
+        world.Monitors.UpdateManagerMap();
+        return obstacles;
+    }
+
+    private async Task CheckModulesAsync(Term term, string obstacles)
+    {
+        var modules = world.Monitors.Enabled.Where(module => !HasGivenUp(term, module));
+        var calls = modules.Select(module => (module, person.CallAsync(term, $"{module} add"))).ToList();
+        await world.Time.AdvanceAsync(1);
+        foreach (var (module, call) in calls)
+        {
+            var reply = call.IsCompletedSuccessfully ? (await call).OutputText + (await call).Status : "no reply";
+            var wanted = $"{world.Wanted[module].Version}";
+            History.Require(reply == wanted, $"no recovery within a minute after [{obstacles.Trim()}]", $"{module} {wanted}: {reply}");
+        }
+    }
+}

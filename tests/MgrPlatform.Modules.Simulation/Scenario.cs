@@ -1,0 +1,177 @@
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>The random transitions of one seed, in rounds that each end with a <see cref="Recovery"/>.</summary>
+internal sealed class Scenario(World world)
+{
+    public const string Transition = "transitions";
+
+    private const int Rounds = 4;
+    private const int TransitionsPerRound = 25;
+
+    private static readonly Code[] Modules =
+    [
+        new(Recovery.IndependentModule, Traits.ChangesStandbyMode | Traits.SavesInShutdown),
+        new("handing", Traits.HandsOverState | Traits.ThrowsWithoutStorage | Traits.SavesInShutdown),
+        new("ported", Traits.Package | Traits.ConvertsWhileLoading | Traits.SavesInShutdown),
+        new("sender", Traits.SendsWhileLoading | Traits.HandsOverState | Traits.WaitsForStorage),
+        new("versioned", Traits.Package | Traits.DeclaresStoreVersion | Traits.ChangesStandbyMode),
+        new("volumes", Traits.PartOfCeph | Traits.WaitsForStorage),
+    ];
+
+    private readonly Operator _operator = new(world);
+
+    private enum Kind
+    {
+        Publish,
+        PublishBroken,
+        RollBack,
+        Reload,
+        Toggle,
+        Crash,
+        Hang,
+        Failover,
+        Restart,
+        LoseFiles,
+        BreakDisk,
+        ToggleStorage,
+        ToggleMonitors,
+    }
+
+    public async Task RunAsync()
+    {
+        foreach (var code in Modules)
+        {
+            _operator.Publish(code);
+            world.Monitors.SetEnabled(code.Name, isEnabled: true);
+        }
+
+        var managers = Task.WhenAll(world.Managers.Select(static manager => manager.RunAsync()));
+        for (var round = 0; round < Rounds; round++)
+        {
+            await RunRoundAsync();
+            await new Recovery(world, _operator).CheckAsync();
+        }
+
+        foreach (var manager in world.Managers)
+        {
+            manager.IsFinished = true;
+            manager.Term?.End(isFailover: false);
+        }
+
+        await world.Time.AdvanceAsync(60);
+        world.History.Require(managers.IsCompletedSuccessfully, "a host does not stop", managers.Exception);
+    }
+
+    /// <summary>A round has only some kinds and mostly one module, so that its transitions overlap instead of hiding each other.</summary>
+    private async Task RunRoundAsync()
+    {
+        Kind[] kinds = [Kind.Publish, Kind.Publish, Kind.Reload, .. Enum.GetValues<Kind>().Where(_ => world.OneIn(2))];
+        var favorite = world.AnyOf(Modules);
+        world.RunsMisbehave = true;
+        for (var done = 0; done < TransitionsPerRound;)
+        {
+            var code = world.Wanted[(world.OneIn(3) ? world.AnyOf(Modules) : favorite).Name];
+            var kind = world.AnyOf(kinds);
+            var manager = world.AnyOf(world.Managers);
+            Call(code);
+            if (TryOperate(kind, code, manager) || TryBreak(kind, code, manager))
+            {
+                world.History.Note($"{kind} ({code.Name}, mgr.{manager.Name})");
+                world.History.Count(Transition);
+                done++;
+            }
+
+            await world.Time.AdvanceAsync(world.Random.NextDouble() * world.AnyOf(0, 0.3, 1));
+            Call(code);
+            await world.Time.AdvanceAsync(world.Random.NextDouble() * world.AnyOf(0, 0.3, 2, 15));
+        }
+
+        world.RunsMisbehave = false;
+    }
+
+    private void Call(Code code)
+    {
+        if (world.Monitors.Active is { IsEnding: false } term && world.OneIn(2))
+        {
+            _ = _operator.CallAsync(term, $"{code.Name} {world.AnyOf("add", "add", "peek")}");
+        }
+    }
+
+    private bool TryOperate(Kind kind, Code code, Manager manager)
+    {
+        var monitors = world.Monitors;
+        var hasQuorum = !monitors.Outage.IsDown;
+        switch (kind)
+        {
+            case Kind.Publish when !code.Has(Traits.PartOfCeph) && (hasQuorum || !code.Has(Traits.Package)):
+            case Kind.PublishBroken when !code.Has(Traits.PartOfCeph) && hasQuorum:
+                _operator.Publish(code, isBroken: kind == Kind.PublishBroken);
+                return true;
+            case Kind.RollBack when hasQuorum:
+                return _operator.RollBack(code);
+            case Kind.Reload when monitors.Active is { IsEnding: false } term:
+                _ = _operator.ReloadAsync(term, code.Name);
+                return true;
+            case Kind.Toggle when hasQuorum && monitors.Enabled.Contains(code.Name):
+                _operator.Disable(code.Name);
+                return true;
+            case Kind.Toggle when hasQuorum:
+                monitors.SetEnabled(code.Name, isEnabled: true);
+                return true;
+            case Kind.Failover when hasQuorum && !world.IsSidecar && monitors.Active is { } term:
+                monitors.Fail(term);
+                return true;
+            case Kind.Restart when manager.Term is { IsEnding: false } term:
+                term.End(isFailover: false);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private bool TryBreak(Kind kind, Code code, Manager manager)
+    {
+        var runners = world.Runners.FindAll(runner => runner.Code.Name == code.Name);
+        switch (kind)
+        {
+            case Kind.Crash when runners.Count > 0:
+                world.AnyOf(runners).Crash();
+                return true;
+            case Kind.Hang when runners.Count > 0:
+                world.AnyOf(runners).Hang();
+                return true;
+            case Kind.LoseFiles when code.Has(Traits.Package):
+                manager.Disk.Keep(new HashSet<string>());
+                return true;
+            case Kind.LoseFiles:
+                manager.Disk.Missing.SymmetricExceptWith([code.Name]);
+                return true;
+            case Kind.BreakDisk:
+                manager.Disk.WriteError = world.AnyOf(0, Disk.Full, Disk.ReadOnly);
+                return true;
+            case Kind.ToggleStorage:
+                Toggle(world.Storage);
+                return true;
+            case Kind.ToggleMonitors:
+                Toggle(world.Monitors.Outage);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private void Toggle(Outage outage)
+    {
+        if (outage.IsDown)
+        {
+            outage.End();
+        }
+        else
+        {
+            outage.Begin();
+        }
+
+        world.Monitors.UpdateHealth();
+        world.Monitors.UpdateManagerMap();
+    }
+}

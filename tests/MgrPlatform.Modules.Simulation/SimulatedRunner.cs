@@ -1,0 +1,173 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>The process of one run. It takes time to respond and to exit, and it can hang or crash in any request.</summary>
+internal sealed class SimulatedRunner : IRunner
+{
+    private readonly World _world;
+    private readonly SimulatedModule _module;
+    private readonly CancellationTokenSource _connection = new();
+    private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isKilled;
+    private bool _hangs;
+
+    public SimulatedRunner(World world, Term term, RunnerStart start)
+    {
+        _world = world;
+        Term = term;
+        Start = start;
+        Code = world.Versions[start.Plugin.Version];
+        IsDisabledByOperator = !world.Monitors.Enabled.Contains(Code.Name);
+        _module = new SimulatedModule(world, this);
+        world.Runners.Add(this);
+        world.History.Runs.Add(this);
+        Id = world.History.Runs.Count;
+    }
+
+    public int Id { get; }
+
+    public Term Term { get; }
+
+    public RunnerStart Start { get; }
+
+    public Code Code { get; }
+
+    public bool HasStarted { get; set; }
+
+    public bool HasActed { get; set; }
+
+    public bool IsDisabledByOperator { get; set; }
+
+    /// <summary>The host decides on a start before the run's hand-over, during which the record can still change.</summary>
+    public bool WasDroppedLongAgo => _world.Monitors.Dropped.TryGetValue(Code.Package, out var time) && time < _module.PreparingSince;
+
+    public int? ProcessId => null;
+
+    public Task<string> Ended => _ended.Task;
+
+    public override string ToString() => $"{Code.Name} {Code.Version} (run {Start.Run} on mgr.{Term.Manager.Name})";
+
+    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters) =>
+        new(RespondAsync(method, Parse(writeParameters)), static () => { }) { IsUnsent = Ended.IsCompleted };
+
+    public void Notify(string method, Action<Utf8JsonWriter> writeParameters)
+    {
+        if (method == PairChanges.Store)
+        {
+            _module.UpdateStore(Parse(writeParameters).GetProperty("set"));
+        }
+    }
+
+    public async Task CallHostAsync(string method, object parameters)
+    {
+        _connection.Token.ThrowIfCancellationRequested();
+        await Start.Calls.CallAsync(method, JsonSerializer.SerializeToElement(parameters), _connection.Token);
+        _connection.Token.ThrowIfCancellationRequested();
+    }
+
+    public void Crash()
+    {
+        Term.OwnFaults.Add(Code.Name);
+        Kill("it crashed");
+    }
+
+    public void Hang()
+    {
+        Term.OwnFaults.Add(Code.Name);
+        _hangs = true;
+    }
+
+    public void DumpStacks()
+    {
+    }
+
+    public void Kill(string reason)
+    {
+        if (!_isKilled)
+        {
+            _isKilled = true;
+            _ = ExitAsync(reason);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Kill("its connection was closed");
+        await Ended;
+    }
+
+    private static JsonElement Parse(Action<Utf8JsonWriter> writeMembers) => JsonElement.Parse(JsonBytes.Write(writer =>
+    {
+        writer.WriteStartObject();
+        writeMembers(writer);
+        writer.WriteEndObject();
+    }).Span);
+
+    private async Task ExitAsync(string reason)
+    {
+        await _world.DelayUpToAsync(_world.OneIn(10) ? 2 : 0.05);
+        _world.Runners.Remove(this);
+        _ended.SetResult(reason);
+        await _connection.CancelAsync();
+    }
+
+    private async Task<JsonElement> RespondAsync(string method, JsonElement parameters)
+    {
+        if (!Ended.IsCompleted)
+        {
+            var response = HandleAsync(method, parameters);
+            await Task.WhenAny(response, Ended);
+            if (!Ended.IsCompleted)
+            {
+                return JsonSerializer.SerializeToElement(await response);
+            }
+        }
+
+        throw new RpcException(await Ended);
+    }
+
+    private async Task<object> HandleAsync(string method, JsonElement parameters)
+    {
+        if (method != "ping")
+        {
+            _world.History.Note($"  {this}: {method}");
+            _module.CheckRequest(method, parameters);
+            await MisbehaveAsync();
+        }
+
+        await (_hangs ? Ended : Task.CompletedTask);
+        try
+        {
+            return Ended.IsCompleted ? new { } : await _module.HandleAsync(method, parameters);
+        }
+        catch (Exception error) when (error is not (ModuleCallException or OperationCanceledException))
+        {
+            _world.History.Require(false, "a call to the host has an internal error", error);
+            throw;
+        }
+    }
+
+    private Task MisbehaveAsync()
+    {
+        switch (_world.RunsMisbehave ? _world.Random.Next(80) : -1)
+        {
+            case 0:
+                Crash();
+                break;
+            case 1:
+                Hang();
+                break;
+            case >= 70:
+                return _world.DelayUpToAsync(20);
+            default:
+                break;
+        }
+
+        return _world.DelayUpToAsync(0.2);
+    }
+}
