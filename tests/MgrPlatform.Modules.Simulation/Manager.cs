@@ -25,7 +25,7 @@ internal sealed class Manager(World world, string name) : IRuntime
     public async Task RunAsync()
     {
         // For what the host writes without ILocalFiles, none of which decides whether a module runs.
-        var state = Directory.CreateTempSubdirectory("mgrp-simulation-");
+        var state = Directory.CreateTempSubdirectory("module-simulation-");
         while (!IsFinished)
         {
             await RunTermAsync(state.FullName);
@@ -76,6 +76,9 @@ internal sealed class Manager(World world, string name) : IRuntime
             SkipsMissing = !world.IsSidecar,
             IsMissed = static _ => true,
             ParallelStarts = 2,
+
+            // A quarter of the real number of idle turns, which are most of a seed's cost.
+            AccountInterval = TimeSpan.FromSeconds(1),
             StallClock = world.Time,
         };
         return new ServiceCollection().AddModuleHost()

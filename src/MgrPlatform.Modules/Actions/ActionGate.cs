@@ -28,8 +28,15 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     /// <param name="parameters">The parameters of the runner's call, which identify its trigger.</param>
     /// <returns>The result of <paramref name="send"/>, or an empty success in observe mode.</returns>
     /// <inheritdoc cref="HoldBack" path="/exception"/>
-    public async Task<CommandResult> PassAsync(ModuleCalls caller, ActionText text, JsonElement parameters, Func<Task<CommandResult>> send)
+    public async Task<CommandResult> PassAsync(
+        ModuleCalls caller, ActionText text, JsonElement parameters, Func<Task<CommandResult>> send, CancellationToken cancellationToken)
     {
+        if (!IsObserved(caller))
+        {
+            await caller.Changes.WaitForTurnAsync("changes the cluster", cancellationToken);
+        }
+
+        // The mode may have changed during that wait.
         if (IsObserved(caller))
         {
             HoldBack(caller, text, parameters);

@@ -157,6 +157,7 @@ internal sealed class ModuleCommands(
         ["mode"] = modes.IsObserved(status.Name) ? ModuleModes.Observe : ModuleModes.Act,
         ["reason"] = status.Reason,
         ["reload_problem"] = status.ReloadProblem,
+        ["blocked_by"] = status.BlockedBy,
         ["since"] = status.Since.ToString("O", CultureInfo.InvariantCulture),
         ["pid"] = status.ProcessId,
         ["cpu_percent"] = Math.Round(status.CpuPercent, 1),
@@ -204,6 +205,7 @@ internal sealed class ModuleCommands(
     {
         var text = status switch
         {
+            { BlockedBy.Length: > 0 } => $"blocked: {status.BlockedBy}",
             { ReloadProblem.Length: > 0 } => $"not reloaded: {status.ReloadProblem}",
             { State: ModuleState.Disabled, Reason.Length: > 0 } => $"would not run: {status.Reason}",
             { State: ModuleState.Running or ModuleState.Disabled } => status.LastError,

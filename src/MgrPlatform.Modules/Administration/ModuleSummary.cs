@@ -55,6 +55,7 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
         yield return ("State:", $"{status.State.ToString().ToLowerInvariant()} since {Time(status.Since)}");
         yield return ("Mode:", modes.IsObserved(status.Name) ? "observe (changes are recorded and not sent)" : "act");
         yield return ("Reason:", status.Reason);
+        yield return ("Blocked:", status.BlockedBy);
         yield return ("Reload failed:", status.ReloadProblem);
         yield return ("Attach:", agent.IsAttaching ? "waiting for a runner to be started by hand" : "");
         if (status.ProcessId is { } id)

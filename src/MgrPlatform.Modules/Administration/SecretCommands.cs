@@ -86,7 +86,7 @@ internal sealed class SecretCommands(HostEnvironment env, ModuleDirectory module
     {
         // A module that has never run may need its secret in order to start.
         if (agent is { Loaded: null, Plugin.Problem: null } && !agent.Declarations.Options.Any(option => option.Name == name)
-            && await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken) is { } problem && agent.Declarations.Options.IsEmpty)
+            && await agent.Describer.DescribeAsync(isUrgent: true, cancellationToken) is { } problem && agent.Declarations.Options.IsEmpty)
         {
             throw new CommandException(Errno.Invalid, $"the options of module '{agent.Name}' are not known: {problem}");
         }

@@ -7,6 +7,9 @@ public sealed class RunnerStartException(string message, bool isPermanent = fals
 {
     public bool IsPermanent { get; } = isPermanent;
 
+    /// <summary>The module did not finish loading in time.</summary>
+    public bool IsTimeout { get; init; }
+
     /// <summary>The run was waiting for a manual start, which did not happen.</summary>
     public bool IsAttachExpired { get; init; }
 }

@@ -135,7 +135,9 @@ internal sealed class ChangeCalls(
         Task<CommandResult> ForwardAsync() => FindHandler(owner, request) is (var module, var trigger)
             ? gate.ForwardAsync(caller, module, trigger, SendAsync)
             : SendAsync();
-        var result = isChange ? await gate.PassAsync(caller, Describe(), parameters, ForwardAsync) : await ForwardAsync();
+        var result = isChange
+            ? await gate.PassAsync(caller, Describe(), parameters, ForwardAsync, cancellationToken)
+            : await ForwardAsync();
         if (result.Code == -Errno.AccessDenied && entry is null && env.Options.AdviseOnDenial is { } advise)
         {
             // An OSD refuses without a message.
@@ -165,7 +167,7 @@ internal sealed class ChangeCalls(
         }
 
         var callee = modules.Find(module);
-        if (callee is not null && agent.Runs.TryFind(caller.Run, out _))
+        if (callee is { TakesCalls: false } && agent.Runs.TryFind(caller.Run, out _))
         {
             // A caller that is still loading does not wait, because the callee may be waiting for it or for its place among the starts.
             await plugins.WaitForStartAsync(callee, cancellationToken);
@@ -176,7 +178,13 @@ internal sealed class ChangeCalls(
             throw new ModuleCallException(-Errno.NotFound, $"there is no module '{module}', or it is not enabled");
         }
 
-        if (gate.IsObserved(caller) && ChangeRules.IsChange(agent.Name, callee.Plugin, method))
+        var isChange = ChangeRules.IsChange(agent.Name, callee.Plugin, method);
+        if (isChange && !gate.IsObserved(caller))
+        {
+            await caller.Changes.WaitForTurnAsync($"calls the module '{module}'", cancellationToken);
+        }
+
+        if (isChange && gate.IsObserved(caller))
         {
             gate.HoldBack(caller, ActionText.OfRemoteCall(module, method), parameters);
             return static writer => writer.WriteNull("value");

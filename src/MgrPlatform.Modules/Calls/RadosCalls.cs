@@ -63,6 +63,7 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
     private async Task<Action<Utf8JsonWriter>?> RegisterClientAsync(ModuleCalls caller, JsonElement parameters, CancellationToken _)
     {
         RequireRados(caller);
+        caller.UsesStorage = true;
         if (Flag(parameters, ConfinedCalls.Marker) || modes.Logins.IsReader(caller.Agent.Name, caller.Run))
         {
             return null; // A reader needs no fencing, and must not be able to have an address of its choice blocklisted.

@@ -88,8 +88,8 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             throw new ModuleCallException(-Errno.TooLong, $"the value of '{key}' is too long");
         }
 
-        caller.LoadedState?.NoteOwnWrite(key, value);
-        await env.Backend.SetStoreAsync(StoreKey.Of(caller.Agent.Name, key), value, cancellationToken);
+        Task WriteAsync() => env.Backend.SetStoreAsync(StoreKey.Of(caller.Agent.Name, key), value, CancellationToken.None);
+        await caller.Changes.WriteAsync(WriteAsync, value?.Length ?? 0, cancellationToken);
         return null;
     }
 
@@ -104,12 +104,17 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         {
             // Like its store, these are the module's own state: 'balancer on' must work in observe mode.
             var isLoading = caller.Agent.Current?.Number != caller.Run;
-            var stored = await SetOptionAsync(module, name, value, localized, isLoading, cancellationToken);
-            if (caller.Agent.Current is { } successor && successor.Number > caller.Run)
+            var stored = value;
+            async Task WriteAsync()
             {
-                successor.Calls?.LoadedState?.NoteOptionOfPredecessor();
+                stored = await SetOptionAsync(module, name, value, localized, isLoading, CancellationToken.None);
+                if (caller.Agent.Current is { } successor && successor.Number > caller.Run)
+                {
+                    successor.Calls?.LoadedState?.NoteOptionOfPredecessor();
+                }
             }
 
+            await caller.Changes.WriteAsync(WriteAsync, name.Length + (value?.Length ?? 0), cancellationToken);
             return writer => writer.WriteString("value", stored);
         }
 
@@ -124,7 +129,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         {
             await SetOptionAsync(module, name, value, localized, isLoading: false, cancellationToken);
             return CommandResult.Done;
-        });
+        }, cancellationToken);
         return null;
     }
 

@@ -21,6 +21,7 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
     {
         registry.Records.Add(ManifestRecord.Records);
         registry.Records.Add(LevelRecord.Records);
+        registry.Records.Add(StoreVersionRecord.Records);
         registry.AddStep("manifests", Record);
         registry.BeforeDrain.Add(() => _writing);
     }

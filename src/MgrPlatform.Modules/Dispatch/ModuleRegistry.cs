@@ -35,10 +35,6 @@ internal sealed partial class ModuleRegistry(
 
     public bool IsKeptWarm(ModuleAgent agent) => agent.Plugin is { Problem: null, Manifest.IsWarm: true } && IsWanted(agent);
 
-    /// <summary>Operators disable this behind a load balancer, where only the active manager should respond.</summary>
-    private bool IsServedOnStandby(ModuleAgent agent) => agent.Plugin is { ServesStandby: true } && IsWanted(agent)
-        && env.Backend.FindCephOption("mgr_standby_modules")?.ToString() != "false";
-
     /// <summary>It is enabled, and its agent has not been notified yet.</summary>
     public bool IsAboutToStart(ModuleAgent agent) => !IsStandby && agent.State == ModuleState.Disabled && IsWanted(agent);
 
@@ -125,29 +121,38 @@ internal sealed partial class ModuleRegistry(
     /// <summary>The input that moves a module towards the state that it should have; null if it needs none.</summary>
     private ModuleInput? NextInputFor(ModuleAgent agent)
     {
-        var isOff = agent.State is ModuleState.Disabled or ModuleState.Draining;
-        var isDown = isOff || agent.State == ModuleState.Discovered;
+        var standing = agent.Standing;
         if (!IsWanted(agent))
         {
-            return isOff ? null : new ModuleInput.Disabled();
+            // A missing file is not an operator's decision, and 'disable' would make the module undo its changes.
+            var isMissing = env.Backend.EnabledModules.Contains(agent.Name) && !Scanner.WasRemoved(agent.Name);
+            if (isMissing && standing.Role != ModuleRole.None)
+            {
+                return new ModuleInput.Unload("its files are missing");
+            }
+
+            return standing.State is ModuleState.Disabled or ModuleState.Draining ? null : new ModuleInput.Disabled();
         }
 
-        if (!IsStandby && (isDown || agent.IsStandby))
+        var role = IsStandby ? StandbyRoleOf(agent) : ModuleRole.Active;
+        return role switch
         {
-            return new ModuleInput.Enabled();
-        }
+            _ when role == standing.Role => null,
+            ModuleRole.Active => new ModuleInput.Enabled(),
+            _ when standing.Role != ModuleRole.None => ModuleInput.Unload.OtherStandbyMode,
+            ModuleRole.Warm => new ModuleInput.Warmed(),
+            _ => new ModuleInput.StandbyServed(),
+        };
+    }
 
-        if (IsStandby && isDown && IsKeptWarm(agent))
-        {
-            return new ModuleInput.Warmed();
-        }
+    private ModuleRole StandbyRoleOf(ModuleAgent agent)
+    {
+        // A manifest that cannot be read changes nothing.
+        var role = agent.Plugin is { Problem: null } plugin ? ModuleAgent.StandbyRoleOf(plugin) : agent.Standing.Role;
 
-        if (IsStandby && isDown && IsServedOnStandby(agent))
-        {
-            return new ModuleInput.StandbyServed();
-        }
-
-        return agent.ServesStandby && !IsServedOnStandby(agent) ? new ModuleInput.Disabled() : null;
+        // Operators disable this behind a load balancer, where only the active manager should respond.
+        var isOff = role == ModuleRole.ServesStandby && env.Backend.FindCephOption("mgr_standby_modules")?.ToString() == "false";
+        return isOff ? ModuleRole.None : role;
     }
 
     // A host that skips nothing keeps an agent without a folder, which reports the folder as missing.

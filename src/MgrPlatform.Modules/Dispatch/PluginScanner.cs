@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -18,6 +19,7 @@ internal sealed partial class PluginScanner(
     private readonly Dictionary<string, ulong> _inputRevisions = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _removed = new(StringComparer.Ordinal);
     private volatile bool _isChanging;
     private ImmutableDictionary<string, string> _packages = [];
     private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
@@ -29,6 +31,9 @@ internal sealed partial class PluginScanner(
     public bool NeedsScans => _isChanging || env.Files.NeedsScans(env.Backend.EnabledModules);
 
     public bool Has(string name) => _catalog.ContainsKey(name);
+
+    /// <summary>The module has no files because an operator has removed its package.</summary>
+    public bool WasRemoved(string name) => _removed.Contains(name);
 
     /// <summary>The result of loading the module's last change on disk: null if it runs, or else the reason.</summary>
     public Task<string?> LoadOf(string name) => _loads.GetValueOrDefault(name) ?? Task.FromResult<string?>(null);
@@ -48,7 +53,8 @@ internal sealed partial class PluginScanner(
     /// <param name="atOnce">A module that is about to be reloaded. Its directory is accepted immediately.</param>
     public void Scan(bool isFirst, string? atOnce = null)
     {
-        var (packages, _, _, coming) = features.FollowPackages();
+        var state = features.FollowPackages();
+        var (packages, _, _, coming) = state;
         ImmutableSortedDictionary<string, Plugin> found;
         try
         {
@@ -60,6 +66,7 @@ internal sealed partial class PluginScanner(
             return;
         }
 
+        found = found.RemoveRange(found.Values.Where(plugin => IsHidden(plugin, state)).Select(static plugin => plugin.Name));
         foreach (var known in _catalog.Values.Where(known => !packages.ContainsKey(known.Name) && !_packages.ContainsKey(known.Name)))
         {
             if (FindRetained(known, found.GetValueOrDefault(known.Name), isRequested: known.Name == atOnce) is { } retained)
@@ -91,12 +98,17 @@ internal sealed partial class PluginScanner(
             }
         }
 
-        foreach (var gone in _catalog.Values.Where(plugin => !found.ContainsKey(plugin.Name)))
+        // A package whose files were deleted is fetched again, and keeps running meanwhile.
+        foreach (var gone in _catalog.Values.Where(plugin => !found.ContainsKey(plugin.Name) && !packages.ContainsKey(plugin.Name)))
         {
             _absentSince.TryAdd(gone.Name, env.Clock());
             if (IsWhole(gone.Name) || env.Clock() - _absentSince[gone.Name] > AbsenceGracePeriod)
             {
                 Withdraw(gone);
+                if (_packages.ContainsKey(gone.Name) && !state.Versions.ContainsKey(gone.Name))
+                {
+                    _removed.Add(gone.Name);
+                }
             }
         }
 
@@ -106,6 +118,10 @@ internal sealed partial class PluginScanner(
         bool IsWhole(string name) =>
             name == atOnce || Coming.Contains(name) || packages.GetValueOrDefault(name) != _packages.GetValueOrDefault(name);
     }
+
+    /// <summary>A directory stands in for a package that this manager lacks only if it is the version before that package.</summary>
+    private static bool IsHidden(Plugin found, MirrorState state) =>
+        state.Folders.TryGetValue(found.Name, out var folder) ? found.Folder != folder : state.Upgraded.Contains(found.Name);
 
     private bool IsSaved(Plugin? known, Plugin found) => env.Options.ReloadsOnSave && found.Problem is null
         && known?.Folder == found.Folder && EditorSave.IsComplete(inputs.ReadVersions(found.Folder));
@@ -159,6 +175,7 @@ internal sealed partial class PluginScanner(
     private void Accept(Plugin plugin, bool isNews)
     {
         _catalog = _catalog.SetItem(plugin.Name, plugin);
+        _removed.Remove(plugin.Name);
         var agent = agentFor(plugin.Name);
         agent.SetPlugin(plugin);
         if (agent.Plugin?.Problem is { } problem)

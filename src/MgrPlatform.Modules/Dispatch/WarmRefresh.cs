@@ -17,9 +17,12 @@ internal sealed class WarmRefresh(HostEnvironment env, ModuleDirectory modules) 
 
     public void Register(FeatureRegistry registry) => registry.AddStep("warm modules", Refresh);
 
+    private static bool IsOutdated(ModuleAgent agent) =>
+        agent.State == ModuleState.Warm && agent.Loaded?.Calls?.LoadedState?.HasChanged() == true;
+
     private void Refresh()
     {
-        foreach (var agent in modules.All.Where(static agent => agent is { State: ModuleState.Warm, Loaded.IsOutdated: true }))
+        foreach (var agent in modules.All.Where(IsOutdated))
         {
             if (!_refreshes.TryGetValue(agent.Name, out var last))
             {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
@@ -15,7 +16,10 @@ internal sealed partial class PackageMirror(
     HostEnvironment env, ModuleDirectory modules, PackageStore store, IPackageFiles cache, HostSignals signals) : IHostFeature
 {
     private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(30);
+
+    /// <summary>For a package that was downloaded and is unusable. Each attempt downloads all of it again.</summary>
+    private static readonly TimeSpan MaxRefusedDelay = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Module, string Sha256), Fetch> _fetches = []; // A record can name another module's package.
@@ -32,6 +36,7 @@ internal sealed partial class PackageMirror(
     public void Register(FeatureRegistry registry)
     {
         registry.FollowPackages = Follow;
+        registry.IsDroppedPackage = IsDropped;
         registry.Records.Add(PackageRecords.Installations);
         registry.AddStep("packages", () => Sweep(modules.All.SelectMany(static agent => agent.Runs.Folders)));
         registry.BeforeDrain.Add(WhenIdleAsync);
@@ -57,10 +62,17 @@ internal sealed partial class PackageMirror(
             {
                 var (chosen, fetch) = (installation.Current, Get(module, installation.Current));
                 _problems.Remove(module);
+                if (_present.TryGetValue(module, out var present) && !MayRun(installation, present))
+                {
+                    _present.Remove(module);
+                }
+
                 if (fetch.Problem is { } problem)
                 {
                     _problems[module] = problem;
-                    if (!_present.ContainsKey(module) && installation.Previous is { } previous)
+
+                    // After a rollback, the previous version is the one that an operator has rejected.
+                    if (!_present.ContainsKey(module) && installation is { RolledBack: false, Previous: { } previous })
                     {
                         (chosen, fetch) = (previous, Get(module, previous));
                     }
@@ -80,7 +92,10 @@ internal sealed partial class PackageMirror(
                 _present.ToImmutableDictionary(static pair => pair.Key, pair => cache.FolderOf(pair.Value, pair.Key)),
                 _wanted.ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value.Current.Version),
                 [.. _problems],
-                [.. coming]);
+                [.. coming])
+            {
+                Upgraded = [.. from pair in _wanted where pair.Value.Previous is not null select pair.Key],
+            };
         }
     }
 
@@ -99,6 +114,18 @@ internal sealed partial class PackageMirror(
             var work = _fetches.GetValueOrDefault((module, sha256))?.Work ?? Task.CompletedTask;
             _fetches[(module, sha256)] = new Fetch { IsThere = true, Work = work };
         }
+    }
+
+    /// <summary>Older code may misread the module's stored data, and no operator has chosen it.</summary>
+    private static bool MayRun(Installation installation, string sha256) =>
+        sha256 == installation.Current.Sha256 || sha256 == installation.Previous?.Sha256;
+
+    private bool IsDropped(Plugin plugin)
+    {
+        var sha256 = Path.GetFileName(Path.GetDirectoryName(plugin.Folder)) ?? "";
+        return plugin.Folder == cache.FolderOf(sha256, plugin.Name)
+            && PackageRecords.Installations.Find(env.Backend.Store, plugin.Name).Value is { } installation
+            && !MayRun(installation, sha256);
     }
 
     /// <summary>Removes from the disk what the cluster has given up and no module runs from.</summary>
@@ -187,6 +214,12 @@ internal sealed partial class PackageMirror(
             _fetches[(module, package.Sha256)] = fetch = new Fetch();
         }
 
+        if (fetch.IsThere && !cache.Has(package.Sha256, module))
+        {
+            fetch.IsThere = false; // Someone has deleted the cache, for example to free disk space.
+            fetch.Pause = InitialRetryDelay;
+        }
+
         if (!fetch.IsThere && fetch.Work.IsCompleted && (env.Clock() >= fetch.Again || fetch.Source != package))
         {
             fetch.Source = package;
@@ -199,6 +232,7 @@ internal sealed partial class PackageMirror(
     private async Task FetchAsync(string module, StoredPackage package, Fetch fetch)
     {
         string? problem = null;
+        var maxDelay = MaxRetryDelay;
         try
         {
             await cache.EnsureAsync(module, package, store, signals.Stopping);
@@ -209,8 +243,10 @@ internal sealed partial class PackageMirror(
         }
         catch (Exception error) when (error is CommandException or IOException or UnauthorizedAccessException)
         {
-            problem = error.Message;
-            NotFetched(env.Logger, module, package.Version, problem, fetch.Pause.TotalSeconds);
+            // A disk error names a temporary file, which would change the health check with each attempt.
+            problem = ObstacleFinder.OfDiskError(error)?.Text ?? error.Message;
+            maxDelay = error is CommandException { Errno: Errno.Invalid } ? MaxRefusedDelay : maxDelay;
+            NotFetched(env.Logger, module, package.Version, error.Message, fetch.Pause.TotalSeconds);
         }
 
         lock (_lock)
@@ -218,7 +254,7 @@ internal sealed partial class PackageMirror(
             fetch.IsThere = problem is null;
             fetch.Problem = problem;
             fetch.Again = env.Clock() + fetch.Pause;
-            fetch.Pause = fetch.Pause * 2 < MaxRetryDelay ? fetch.Pause * 2 : MaxRetryDelay;
+            fetch.Pause = fetch.Pause * 2 < maxDelay ? fetch.Pause * 2 : maxDelay;
         }
 
         signals.Wake();

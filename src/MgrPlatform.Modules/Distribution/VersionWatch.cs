@@ -64,7 +64,10 @@ internal sealed class VersionWatch(
             Writing = env.Backend.SetStoreAsync(key, json, stopping); // One that fails is tried at the next look.
         }
 
-        _since = json is null ? [] : Compare(own, packages).ToDictionary(static text => text, text => _since.GetValueOrDefault(text, now));
+        // The time counts by module, because the text changes with each version and each error.
+        var earlier = _since.ToLookup(static pair => pair.Key.Module, static pair => pair.Value);
+        var differences = json is null ? [] : Compare(own, packages);
+        _since = differences.ToDictionary(static found => found, found => earlier[found.Module].FirstOrDefault(now));
     }
 
     private IEnumerable<(string Module, string Text)> Compare(VersionReport own, MirrorState packages)
@@ -94,7 +97,8 @@ internal sealed class VersionWatch(
         }
     }
 
-    private Dictionary<string, string[]> Standbys()
+    /// <summary>The modules that each standby lists in its beacon.</summary>
+    public Dictionary<string, string[]> Standbys()
     {
         if (!env.Options.IsSidecar && env.Backend.FindDocument("mgr_map") is { } map && map.Version != _standbys.Version)
         {

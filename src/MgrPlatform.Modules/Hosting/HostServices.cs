@@ -59,7 +59,8 @@ public static class HostServices
         .AddScoped(static s => new ModuleRuntimes(
             s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName, s.Get<SharedGroup>(), s.Get<BuildInputs>()))
         .AddScoped(static s => new RunLauncher(
-            s.Get<HostEnvironment>(), s.Get<ModuleSecrets>(), s.Get<DocumentFiles>(), s.Get<Func<RunnerStart, IRuntime>>()))
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleSecrets>(), s.Get<DocumentFiles>(),
+            s.Get<Func<RunnerStart, IRuntime>>()))
         .AddScoped(static s => new LogRouter(s.Get<HostEnvironment>()))
         .AddScoped(static s => new AgentFactory(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CallerSessions>(),
@@ -77,7 +78,7 @@ public static class HostServices
             s.Get<HostSignals>()))
         .AddScoped(static s => new ModuleHost(
             s.Get<HostEnvironment>(), s.GetServices<Action<FeatureRegistry>>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(),
-            s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(), s.Get<AgentFactory>(), s.Get<EventForwarder>(),
+            s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(), s.Get<EventForwarder>(),
             s.Get<HostSignals>(), s.Get<RunFolder>(), s.Get<ModuleClients>()));
 
     private static IServiceCollection AddCalls(this IServiceCollection services) => services
@@ -152,6 +153,9 @@ public static class HostServices
         .AddFeature(static s => new VersionWatch(
             s.Get<HostEnvironment>(), s.Get<PackageOptions>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(),
             s.Get<PackageMirror>(), s.Get<HostSignals>().Stopping))
+        .AddFeature(static s => new StandbyYield(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<PackageMirror>(), s.Get<VersionWatch>(),
+            s.Get<HostSignals>().Stopping))
         .AddFeature(static s => new PackageCommands(
             s.Get<HostEnvironment>(), s.Get<PackageOptions>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageMirror>(),
             s.Get<PackageInstaller>()));

@@ -11,9 +11,6 @@ public sealed partial class ModuleHost
 {
     private static readonly LoadResult NotFound = new("it is not in the plugin paths");
 
-    private Task _describing = Task.CompletedTask;
-    private Task _verifying = Task.CompletedTask; // No command waits for it, because the stored declarations are in use meanwhile.
-
     /// <summary>The modules in the plugin paths with their stored options, for the beacons that precede a host's first report.</summary>
     public static ImmutableArray<ModuleReport> ListStored(ImmutableArray<string> pluginPaths, string stateDirectory)
     {
@@ -32,9 +29,8 @@ public sealed partial class ModuleHost
     }
 
     /// <summary>Completes when the commands of all modules are known, enabled or not.</summary>
-    public Task WhenDescribedAsync(CancellationToken cancellationToken) => _signals.WhenAsync(
-        () => !_env.Options.DescribesDisabled || (_describing.IsCompleted && !_modules.All.Any(static agent => agent.IsUnknown)),
-        cancellationToken);
+    public Task WhenDescribedAsync(CancellationToken cancellationToken) =>
+        _signals.WhenAsync(() => _loop.Disabled.AreDescribed, cancellationToken);
 
     /// <summary>Loads a module without starting it.</summary>
     public async Task<LoadResult> DescribeAsync(string module, CancellationToken cancellationToken) =>
@@ -53,43 +49,5 @@ public sealed partial class ModuleHost
         }
 
         return _modules.Find(module);
-    }
-
-    /// <summary>Starts only when no enabled module is starting, because those have priority.</summary>
-    private void DescribeDisabled()
-    {
-        if (_env.Options.DescribesDisabled && _describing.IsCompleted
-            && !_modules.All.Any(static agent => agent is { State: ModuleState.Starting, IsAttaching: false }))
-        {
-            ModuleAgent[] unknown = [.. _modules.All.Where(static agent => agent.IsUnknown)];
-            if (unknown.Length > 0)
-            {
-                _describing = DescribeAsync(unknown);
-                _ = _describing.ContinueWith(_ => _signals.SignalChange(), TaskScheduler.Default);
-            }
-            else if (_verifying.IsCompleted && _modules.All.Any(static agent => agent.IsUnverified))
-            {
-                _verifying = DescribeAsync([.. _modules.All.Where(static agent => agent.IsUnverified)]);
-            }
-        }
-    }
-
-    /// <summary>Describes the modules sequentially and reports one change, so that the monitors get only one new list.</summary>
-    private async Task DescribeAsync(ModuleAgent[] agents)
-    {
-        try
-        {
-            foreach (var agent in agents.Where(static agent => agent.IsUnknown || agent.IsUnverified))
-            {
-                await agent.Runs.DescribeAsync(isUrgent: false, _signals.Stopping);
-            }
-
-            _commands.OfferCommands(agents);
-            _signals.RequestReport();
-        }
-        catch (OperationCanceledException)
-        {
-            // The host stops.
-        }
     }
 }

@@ -80,30 +80,17 @@ public sealed partial class ModuleHost
         }
     }
 
-    // In this order: a module that goes from disabled to starting between the two checks must fail one of them.
-    private bool AreModulesSettled() =>
-        !_registry.IsFetching && _modules.All.All(agent => !_registry.IsAboutToStart(agent) && agent.IsSettled);
-
-    private void FinishTakeover()
-    {
-        if (_commands.IsTakingOver)
-        {
-            _commands.IsTakingOver = false;
-            _signals.RequestReport(); // The list of commands has changed.
-            _signals.SignalChange();
-        }
-    }
-
     private void Begin()
     {
         _runFolder.RemoveAbandoned((folder, killed) => LeftoversRemoved(_env.Logger, folder, killed));
         _subscription = _env.Backend.Subscribe(_events.Forward);
         _clients.FenceStored();
         _registry.Scan(isFirst: true);
-        _declarations.Synchronize();
+        _loop.Declarations.Synchronize();
     }
 
-    private void StartLoop() => _loop = Task.WhenAny(Task.Run(RunAsync, CancellationToken.None), _stalls.Exit).Unwrap();
+    private void StartLoop() =>
+        _running = Task.WhenAny(Task.Run(() => _loop.RunAsync(_stalls.OnStall), CancellationToken.None), _stalls.Exit).Unwrap();
 
     /// <summary>Sets the commands that the monitors advertise to clients, including those of the previous manager.</summary>
     public void SetClusterCommands(CommandTable commands)

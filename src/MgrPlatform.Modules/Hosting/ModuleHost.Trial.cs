@@ -59,7 +59,7 @@ public sealed partial class ModuleHost
         foreach (var agent in _modules.All)
         {
             await agent.RequestAsync(new ModuleInput.Barrier(), cancellationToken);
-            await _signals.WhenAsync(AreModulesSettled, cancellationToken);
+            await _signals.WhenAsync(_loop.AreModulesSettled, cancellationToken);
             while (agent.Current is { } run && !await IdleWatch.HasCaughtUpAsync(run, cancellationToken))
             {
                 await Task.Delay(pause, _env.Time, cancellationToken);
@@ -67,8 +67,8 @@ public sealed partial class ModuleHost
         }
 
         // Two turns, because one may be in progress.
-        var wanted = Interlocked.Read(ref _checkedTurns) + 2;
-        while (Interlocked.Read(ref _checkedTurns) < wanted)
+        var wanted = _loop.CheckedTurns + 2;
+        while (_loop.CheckedTurns < wanted)
         {
             _signals.Wake();
             await Task.Delay(pause, _env.Time, cancellationToken);

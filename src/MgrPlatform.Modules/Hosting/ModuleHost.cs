@@ -13,31 +13,25 @@ namespace MgrPlatform.Modules.Hosting;
 /// </summary>
 public sealed partial class ModuleHost : IAsyncDisposable
 {
-    /// <summary>A module's change of state wakes the loop. The other causes of health checks can wait for a few turns.</summary>
-    private const int PollsPerCheck = 4;
-
     private readonly HostEnvironment _env;
     private readonly FeatureRegistry _features;
     private readonly ModuleDirectory _modules;
     private readonly ModuleRegistry _registry;
     private readonly ModuleCommandTable _commands;
     private readonly CommandRouter _router;
-    private readonly AgentFactory _factory;
     private readonly EventForwarder _events;
     private readonly HostSignals _signals;
-    private readonly HostReports _reports;
+    private readonly HostLoop _loop;
     private readonly RunFolder _runFolder;
     private readonly ModuleClients _clients;
     private readonly StallPolicy _stalls;
-    private readonly DeclarationCache _declarations;
-    private long _checkedTurns;
     private Task? _stopped;
     private IDisposable? _subscription;
-    private Task _loop = Task.CompletedTask;
+    private Task _running = Task.CompletedTask;
 
     internal ModuleHost(
         HostEnvironment env, IEnumerable<Action<FeatureRegistry>> registrations, FeatureRegistry features, ModuleDirectory modules,
-        ModuleRegistry registry, ModuleCommandTable commands, CommandRouter router, AgentFactory factory, EventForwarder events,
+        ModuleRegistry registry, ModuleCommandTable commands, CommandRouter router, EventForwarder events,
         HostSignals signals, RunFolder runFolder, ModuleClients clients)
     {
         _env = env;
@@ -46,14 +40,12 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _registry = registry;
         _commands = commands;
         _router = router;
-        _factory = factory;
         _events = events;
         _signals = signals;
         _runFolder = runFolder;
         _clients = clients;
-        _reports = new HostReports(env, features, modules, registry);
+        _loop = new HostLoop(env, features, modules, registry, commands, signals);
         _stalls = new StallPolicy(env, modules);
-        _declarations = new DeclarationCache(env, features, modules, commands, signals);
         foreach (var register in registrations)
         {
             register(features);
@@ -74,14 +66,14 @@ public sealed partial class ModuleHost : IAsyncDisposable
     public ModuleHostOptions Options => _env.Options;
 
     /// <summary>The loop that supervises the modules. It ends early only if it fails or stalls, and the process must then exit.</summary>
-    public Task Running => _loop;
+    public Task Running => _running;
 
     /// <summary>Completes when no enabled module is still starting: each runs, or has failed, or cannot run here.</summary>
     public async Task WhenSettledAsync(CancellationToken cancellationToken)
     {
-        await _signals.WhenAsync(AreModulesSettled, cancellationToken);
-        FinishTakeover();
-        _reports.ReportModules(); // The caller may set a module's option next, so the cluster must know it.
+        await _signals.WhenAsync(_loop.AreModulesSettled, cancellationToken);
+        _loop.FinishTakeover();
+        _loop.Reports.ReportModules(); // The caller may set a module's option next, so the cluster must know it.
     }
 
     /// <summary>Carries out a command of the host or of a module.</summary>
@@ -108,8 +100,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
     {
         _stalls.IsServing = false;
         await _signals.StopAsync();
-        await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // The caller has already observed its exception.
-        await Task.WhenAll([_describing, _verifying, .. _features.BeforeDrain.Select(static finish => finish())])
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // The caller has already observed its exception.
+        await Task.WhenAll([_loop.Disabled.WhenIdle, .. _features.BeforeDrain.Select(static finish => finish())])
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var agent in _modules.All)
         {
@@ -137,46 +129,5 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _signals.SignalChange();
         _signals.RequestReport();
         ModuleChanged?.Invoke(agent.Status());
-    }
-
-    /// <summary>The host's only loop. It checks the disk, the desired state, and the modules' resource usage and health.</summary>
-    private async Task RunAsync()
-    {
-        var options = _env.Options;
-        using var guard = new LoopGuard(_env.Backend, options.StallClock, _env.Logger, _stalls.OnStall);
-        using var scans = new ScanPace(_env, _registry, _signals);
-        for (long turn = 0; !_signals.Stopping.IsCancellationRequested; turn++)
-        {
-            var isWoken = await _signals.WaitForTurnAsync(options.AccountInterval, options.IdleInterval);
-            guard.BeginTurn();
-            if (scans.IsDue())
-            {
-                guard.Run("scan", scans.Scan);
-            }
-
-            guard.Run("modules", _registry.Apply);
-            await _registry.ForgetGoneAsync();
-            _features.Steps.ForEach(step => guard.Run(step.Name, step.Run));
-            if (_commands.IsTakingOver && AreModulesSettled())
-            {
-                FinishTakeover();
-            }
-
-            _signals.SignalChange(); // A package that fails to come changes no module.
-            guard.Run("declarations", _declarations.Synchronize);
-            DescribeDisabled();
-            if (isWoken || _signals.WasIdle || turn % PollsPerCheck == 0)
-            {
-                _reports.PublishChecks(guard);
-                Interlocked.Increment(ref _checkedTurns);
-            }
-
-            if (_signals.TakeReportRequest())
-            {
-                _reports.ReportModules();
-            }
-
-            guard.EndTurn();
-        }
     }
 }

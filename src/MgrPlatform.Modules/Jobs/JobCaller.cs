@@ -20,7 +20,7 @@ internal sealed class JobCaller(
 
     private async Task<JobStep?> SendAsync(string module, JobRecord job)
     {
-        if (modules.Find(module) is not { Current: { HasStarted: true } run } agent)
+        if (modules.Find(module) is not { Current: { Phase: RunPhase.Serving } run } agent)
         {
             return null;
         }

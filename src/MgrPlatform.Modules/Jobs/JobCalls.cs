@@ -51,7 +51,9 @@ internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTrigge
 
     private async Task<Action<Utf8JsonWriter>?> StartAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var start = ReadStart(caller, parameters) with { Observed = modes.IsObserved(caller.Agent.Name) };
+        var start = ReadStart(caller, parameters);
+        await caller.Changes.WaitForTurnAsync("starts a job", cancellationToken);
+        start = start with { Observed = modes.IsObserved(caller.Agent.Name) };
         var trigger = triggers.Describe(caller.Agent, caller.Run, parameters);
         var result = await driver.RequestAsync(caller.Agent.Name, start, cancellationToken);
         if (!result.IsSuccess)

@@ -126,7 +126,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     private bool IsEnabled(string module) =>
         !_registry.IsStandby && !_stopping.IsCancellationRequested && _env.Backend.EnabledModules.Contains(module);
 
-    private bool IsRunning(string module) => IsEnabled(module) && _modules.Find(module)?.Current is { HasStarted: true };
+    private bool IsRunning(string module) => IsEnabled(module) && _modules.Find(module)?.Current is { Phase: RunPhase.Serving };
 
     private string? FindObstacle(string module)
     {

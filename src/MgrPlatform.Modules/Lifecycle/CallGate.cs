@@ -1,3 +1,5 @@
+using MgrPlatform.PluginSdk;
+
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>Chooses the run for a call into a module, and holds the call while a run is being replaced. Thread-safe.</summary>
@@ -5,39 +7,54 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
 {
     private static readonly TimeSpan JoinDelay = TimeSpan.FromSeconds(1);
 
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _heldCalls;
 
-    /// <summary>Takes a place in the current run, which the caller must give back with <see cref="ModuleRun.Leave"/>.</summary>
+    /// <summary>The agent's loop calls it after each step, so that the held calls look for a run again.</summary>
+    public void SignalChange() =>
+        Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+
+    /// <summary>Makes a call into the current run.</summary>
     /// <param name="onlyReads">Such a call need not wait for the run's predecessor, unless that has state which the run lacks.</param>
-    /// <returns>Null when there is no run, or it did not open in time; see <see cref="ModuleAgent.WhyUnavailable"/>.</returns>
-    public async ValueTask<ModuleRun?> EnterAsync(Func<ModuleRun, bool> onlyReads, CancellationToken cancellationToken)
+    /// <param name="whenUnavailable">There is no run, or it did not open in time; see <see cref="ModuleAgent.WhyUnavailable"/>.</param>
+    public async Task<T> CallAsync<T>(
+        Func<ModuleRun, bool> onlyReads, Func<ModuleRun, Task<T>> call, Func<T> whenUnavailable, CancellationToken cancellationToken)
     {
-        while (agent.Current is { } run)
+        while (await EnterAsync(onlyReads, cancellationToken) is { } run)
         {
-            var mayEnter = run.IsOpen || (onlyReads(run) && !run.Declarations.ImportsState && !run.IsOutdated);
-            if (!mayEnter && !await HoldAsync(run, cancellationToken))
+            // A call that is declared as a read may still write. That write is refused if the run is replaced before it opens.
+            bool MustRepeat() => run.Calls?.Changes.WasRefusedWithoutActing == true;
+            try
             {
-                return null;
+                var result = await call(run);
+                if (!MustRepeat())
+                {
+                    return result;
+                }
+            }
+            catch (ModuleCallException) when (MustRepeat())
+            {
+                // The refusal has failed the call.
+            }
+            finally
+            {
+                run.Leave();
             }
 
-            if (run == agent.Current && run.TryEnter())
-            {
-                return run;
-            }
-
-            await Task.Yield(); // It is being retired: the route to its successor is set already, or about to be.
+            onlyReads = static _ => false;
         }
 
-        return null;
+        return whenUnavailable();
     }
 
     /// <summary>The predecessor's last command may be waiting for this very call, so a long drain takes the call too.</summary>
+    /// <returns>The run, whose <see cref="ModuleRun.Leave"/> the caller must call, or null.</returns>
     public async ValueTask<ModuleRun?> EnterForModuleAsync(CancellationToken cancellationToken)
     {
-        if (agent.Current is { IsOpen: false } successor && agent.Runs.Succession.Draining is { } predecessor)
+        if (agent.Runs.Draining is { } predecessor)
         {
-            await successor.Opened.WaitAsync(JoinDelay, time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Task exited = predecessor.Runner.Ended.WaitAsync(JoinDelay, time, cancellationToken);
+            await exited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (predecessor.TryEnter(joinsDrain: true))
             {
                 return predecessor;
@@ -47,18 +64,40 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
         return await EnterAsync(static _ => false, cancellationToken);
     }
 
-    /// <summary>Waits until the run opens, is retired or exits. The limit outlasts the deadline of the predecessor's commands.</summary>
-    private async Task<bool> HoldAsync(ModuleRun run, CancellationToken cancellationToken)
+    private async ValueTask<ModuleRun?> EnterAsync(Func<ModuleRun, bool> onlyReads, CancellationToken cancellationToken)
     {
-        var limits = run.Limits;
-        Task decided = Task.WhenAny(run.Opened, run.Closed, run.Runner.Ended);
-        if (Interlocked.Increment(ref _heldCalls) <= limits.QueueLength + limits.Concurrency)
+        var arrived = time.GetTimestamp();
+        while (true)
         {
-            var timeout = RunSuccession.MaxDrainOf(run) + limits.ShutdownTimeout + limits.StartTimeout;
-            await decided.WaitAsync(timeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var changed = Volatile.Read(ref _changed).Task;
+            if (agent.Current is { } run && (run.IsOpen || (onlyReads(run) && agent.Runs.Phases.CanReadEarly(run))) && run.TryEnter())
+            {
+                return run;
+            }
+
+            if (!agent.TakesCalls || !await HoldAsync(changed, arrived, cancellationToken))
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>The limit outlasts the deadline of the predecessor's commands, its shutdown, and a second load.</summary>
+    private async Task<bool> HoldAsync(Task changed, long arrived, CancellationToken cancellationToken)
+    {
+        if ((agent.Current?.Plugin ?? agent.Plugin) is not { } plugin)
+        {
+            return false;
+        }
+
+        var limits = agent.Current?.Limits ?? agent.LimitsOf(plugin, agent.Declarations);
+        var remaining = RunShutdown.MaxDrainOf(limits) + limits.ShutdownTimeout + limits.StartTimeout - time.GetElapsedTime(arrived);
+        if (Interlocked.Increment(ref _heldCalls) <= limits.QueueLength + limits.Concurrency && remaining > TimeSpan.Zero)
+        {
+            await changed.WaitAsync(remaining, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         Interlocked.Decrement(ref _heldCalls);
-        return decided.IsCompleted;
+        return changed.IsCompleted;
     }
 }

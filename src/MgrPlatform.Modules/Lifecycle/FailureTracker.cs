@@ -43,8 +43,8 @@ internal sealed class FailureTracker
             case ModuleInput.RunEnded { IsBlameless: false } ended when ended.Run == current?.Number:
                 Add(current.Plugin.Folder, ended.Reason);
                 break;
-            case ModuleInput.RunBlocked:
-                break; // A full disk is not the module's fault.
+            case ModuleInput.Failure { Obstacle: not null }:
+                break; // The host could not even try the code, for example because its disk is full.
             default:
                 if (_candidate is { } candidate
                     && effects.OfType<ModuleEffect.LoadFailed>().FirstOrDefault(failed => failed.Run == candidate.Run) is { } notLoaded)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -77,6 +78,9 @@ internal sealed class FeatureRegistry
 
     /// <summary>Returns the installed packages, which take precedence over the plugin paths.</summary>
     public Func<MirrorState> FollowPackages { get; set; } = static () => new([], [], [], []);
+
+    /// <summary>Whether a plugin is from a package that is neither the installed nor the previous version.</summary>
+    public Func<Plugin, bool> IsDroppedPackage { get; set; } = static _ => false;
 
     /// <summary>Handles the parameters of <c>call_route</c> for an author's tools, which run no <c>rest</c> module.</summary>
     public Func<JsonElement, CancellationToken, Task<(int Status, byte[] Body)>>? Request { get; set; }

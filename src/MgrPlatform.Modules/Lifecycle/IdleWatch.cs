@@ -15,13 +15,10 @@ internal static class IdleWatch
     /// </summary>
     public static async Task WaitAsync(ModuleAgent agent, TimeProvider time, CancellationToken cancellationToken)
     {
-        var run = agent.Current;
-        while (run is not null && (run.IsSuperseded || run == agent.Current) && !await IsIdleAsync(run, cancellationToken))
+        // A module that is loaded again, as each of Ceph's is in a reload, starts only in its next run.
+        while (agent.Current is { } run ? !await IsIdleAsync(run, cancellationToken) : agent.TakesCalls)
         {
             await Task.Delay(PollInterval, time, cancellationToken);
-
-            // A module that is loaded again, as each of Ceph's is in a reload, starts only in its next run.
-            run = run.IsSuperseded ? agent.Current : run;
         }
 
         await agent.RequestAsync(new ModuleInput.Barrier(), cancellationToken);
@@ -29,11 +26,12 @@ internal static class IdleWatch
 
     /// <summary>Whether the run has handled all notifications, and the host has received everything that it sent meanwhile.</summary>
     public static async Task<bool> HasCaughtUpAsync(ModuleRun run, CancellationToken cancellationToken) =>
-        run.HasStarted && run.Notifications.Oldest() is null && await PingAsync(run, cancellationToken);
+        run.Phase == RunPhase.Serving && run.Notifications.Oldest() is null && await PingAsync(run, cancellationToken);
 
     private static async Task<bool> IsIdleAsync(ModuleRun run, CancellationToken cancellationToken)
     {
-        if (!run.HasStarted || (run.Runner.ProcessId is { } id && ProcessTable.Threads(id).Any(static thread => thread.State != 'S')))
+        if (run.Phase != RunPhase.Serving
+            || (run.Runner.ProcessId is { } id && ProcessTable.Threads(id).Any(static thread => thread.State != 'S')))
         {
             return false;
         }

@@ -58,12 +58,12 @@ public sealed record LoadResult(string? Problem)
             return new LoadResult(agent.Plugin?.Problem ?? "its folder no longer exists");
         }
 
-        var problem = await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken);
+        var problem = await agent.Describer.DescribeAsync(isUrgent: true, cancellationToken);
         var declarations = agent.Declarations;
         var hasDeclined = declarations is { CanRun: false, Json.IsEmpty: false };
         return Combine(plugin, declarations, problem, commands) with
         {
-            IsHostAtFault = problem is not null && (hasDeclined || agent.Runs.FindObstacle(plugin) is not null),
+            IsHostAtFault = problem is not null && (hasDeclined || agent.Describer.FindObstacle(plugin) is not null),
         };
     }
 

@@ -16,6 +16,9 @@ internal sealed class LoadedState(string module, IModuleBackend backend, ModuleS
     private KeySnapshot _options = secrets.GetOptions();
     private bool _comparesOptions = true;
 
+    /// <summary>The code was only imported, to prove that it loads before the predecessor is stopped.</summary>
+    public bool IsImportOnly { get; init; }
+
     public bool HasChanged()
     {
         lock (_lock)
@@ -38,15 +41,6 @@ internal sealed class LoadedState(string module, IModuleBackend backend, ModuleS
         lock (_lock)
         {
             _comparesOptions = true;
-        }
-    }
-
-    /// <summary>The run knows what it has written itself.</summary>
-    public void NoteOwnWrite(string key, string? value)
-    {
-        lock (_lock)
-        {
-            _store = _store.With(_prefix + key, value);
         }
     }
 

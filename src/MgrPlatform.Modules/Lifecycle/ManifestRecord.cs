@@ -47,4 +47,5 @@ internal sealed record ManifestRecord(int Format, string Folder)
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(LevelRecord))]
 [JsonSerializable(typeof(ManifestRecord))]
+[JsonSerializable(typeof(StoreVersionRecord))]
 internal sealed partial class ManifestJson : JsonSerializerContext;

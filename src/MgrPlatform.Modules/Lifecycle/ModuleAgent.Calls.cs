@@ -9,15 +9,17 @@ internal sealed partial class ModuleAgent
     /// <summary>Refers to the running code, if there is any.</summary>
     public bool HasManifest => (Current?.Plugin ?? Plugin) is { IsCephPlugin: false };
 
-    public string WhyUnavailable() => UnavailableModule.Describe(this, Because(Volatile.Read(ref _route).Reason));
+    public string WhyUnavailable() => UnavailableModule.Describe(this, Because(_loop.Route.Reason));
 
     /// <summary>Checks the command and its caller against the declaration of the run that executes it, and executes it.</summary>
-    public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
+    public Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         var listed = _shared.Commands.Table.Find(request.Prefix);
         bool OnlyReads(ModuleRun run) =>
             run.Declarations.Commands.Any(command => command.Permission == "r" && command.Prefix == request.Prefix);
-        if (await Gate.EnterAsync(OnlyReads, cancellationToken) is not { } run)
+        return Gate.CallAsync(OnlyReads, ExecuteInAsync, Refuse, cancellationToken);
+
+        CommandResult Refuse()
         {
             var denied = listed is null ? null : CommandAdmission.Refuse(listed, request, out _, passesMisfits: !HasManifest);
             return denied ?? (!_env.Backend.EnabledModules.Contains(Name)
@@ -25,7 +27,7 @@ internal sealed partial class ModuleAgent
                 : CommandResult.Failure(UnavailableModule.Code(this), WhyUnavailable()));
         }
 
-        try
+        async Task<CommandResult> ExecuteInAsync(ModuleRun run)
         {
             // The table and the current run are not replaced in one step, so during a reload they can differ.
             var declared = run.Declarations.Commands;
@@ -35,10 +37,6 @@ internal sealed partial class ModuleAgent
             return entry is null
                 ? CommandResult.Failure(Errno.TryAgain, $"module '{Name}' is being reloaded and has no command '{request.Prefix}' now")
                 : await ExecuteAsync(run, entry, request, cancellationToken);
-        }
-        finally
-        {
-            run.Leave();
         }
     }
 

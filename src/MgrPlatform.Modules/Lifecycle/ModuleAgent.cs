@@ -5,32 +5,18 @@ using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>
-/// Drives one module: every input passes through one queue into its machine, and every effect is carried out before the next input.
-/// Commands bypass the queue: they go straight to the active run.
-/// </summary>
+/// <summary>One module as the rest of the host sees it. Requests go through its loop, and calls go straight to a run.</summary>
 internal sealed partial class ModuleAgent : IAsyncDisposable
 {
     private readonly AgentFactory _shared;
     private readonly HostEnvironment _env;
-    private readonly ModuleMachine _machine;
     private readonly ModuleInbox _inbox = new();
-    private readonly PendingReplies _replies = new();
-    private readonly Task _loop;
+    private readonly AgentLoop _loop;
+    private readonly Task _running;
     private Plugin? _plugin;
-    private Route _route = new(null, "it has not been started yet");
-    private ModuleRun? _held;
-    private volatile bool _isStandby; // A copy of the machine's state after its last input.
-    private volatile Standing _standing = new(ModuleState.Discovered, "");
-    private int _restarts;
-    private string? _switchedVersion;
-    private DateTimeOffset _since;
-    private (ModuleState, string, string, int, int?, int) _shown;
-    private int _failedReloads;
 
     public ModuleAgent(string name, AgentFactory shared)
     {
@@ -40,11 +26,11 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         Secrets = new SecretMask(() => shared.Secrets.ValuesOf(name, Declarations));
         Account = new ModuleAccount { Mask = Secrets.Apply };
         Log = new ModuleLog(name, logger, _env.Time) { OnLine = line => shared.Logs.Route(this, line), Mask = ForOperator };
-        _machine = new ModuleMachine(_env.Options.Restarts);
-        _since = _env.Time.GetUtcNow();
+        Describer = new ModuleDescriber(this, _env, shared);
         Runs = new RunSupervisor(this, _env, shared);
         Gate = new CallGate(this, _env.Time);
-        _loop = Task.Run(RunAsync);
+        _loop = new AgentLoop(this, shared);
+        _running = Task.Run(() => _loop.RunAsync(_inbox));
     }
 
     public string Name { get; }
@@ -52,6 +38,10 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public ModuleLog Log { get; }
 
     public RunSupervisor Runs { get; }
+
+    public ModuleDescriber Describer { get; }
+
+    public PendingWrites Writes { get; } = new();
 
     public CallGate Gate { get; }
 
@@ -65,34 +55,34 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The version of the loaded code, or else of the code on disk.</summary>
     public string Version => (Loaded?.Plugin ?? Plugin)?.Version ?? "";
 
-    public ModuleState State => _standing.State;
+    public ModuleStanding Standing => _loop.Standing;
+
+    public ModuleState State => Standing.State;
 
     /// <summary>The run that handles commands, or null.</summary>
-    public ModuleRun? Current => Volatile.Read(ref _route).Run;
+    public ModuleRun? Current => _loop.Route.Run;
+
+    /// <summary>It has a current run, or calls wait for one that is about to load.</summary>
+    public bool TakesCalls => _loop.Route is { Run: not null } or { HoldsCalls: true };
 
     /// <summary>The run that gets notifications, or null.</summary>
-    public ModuleRun? NotifiedRun => Runs.Succession.Draining ?? Current;
+    public ModuleRun? NotifiedRun => Runs.Draining ?? Current;
 
     /// <summary>The active run, or the one that will be activated when the manager becomes active.</summary>
-    public ModuleRun? Loaded => Current ?? Volatile.Read(ref _held);
+    public ModuleRun? Loaded => Current ?? _loop.Held;
 
     /// <summary>The manager is a standby, so this module has read-only access.</summary>
-    public bool IsStandby => _isStandby;
-
-    public bool ServesStandby => _machine.ServesStandby;
+    public bool IsStandby => _loop.IsStandby;
 
     /// <summary>Nothing is starting or stopping. A run that is to be started by hand is not waited for.</summary>
-    public bool IsSettled => !_isStandby
+    public bool IsSettled => !IsStandby
         && (IsAttaching || State is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm));
 
     /// <inheritdoc cref="ModuleMachine.IsAttaching"/>
-    public bool IsAttaching => _standing.IsAttaching;
+    public bool IsAttaching => Standing.IsAttaching;
 
     /// <inheritdoc cref="ModuleMachine.AttachLine"/>
-    public string? AttachLine => _standing.AttachLine;
-
-    /// <inheritdoc cref="ModuleMachine.BlockedBy"/>
-    public string BlockedBy => _standing.BlockedBy;
+    public string? AttachLine => Standing.AttachLine;
 
     /// <summary>The folder's limits, but for those that an operator has set.</summary>
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>
@@ -118,9 +108,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public ModuleStatus Status()
     {
-        var restarts = Volatile.Read(ref _restarts); // Read first, so that a restart is never shown together with the state from before it.
-        var standing = _standing;
-        var (state, reason) = standing;
+        var standing = Standing;
+        var (state, reason) = (standing.State, standing.Reason);
         var plugin = Plugin;
         var run = Loaded;
         var (error, time) = Account.LastError;
@@ -133,7 +122,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             state,
             AdaptHints(state == ModuleState.Disabled && reason.Length == 0 ? KnownProblem : reason),
             AdaptHints(standing.ReloadProblem),
-            _since,
+            standing.Since,
             run?.Runner.ProcessId,
             Account.CpuPercent,
             Account.CpuTime,
@@ -147,9 +136,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Account.Latency.Quantile(0.5),
             Account.Latency.Quantile(0.99),
             run?.Waiting ?? 0,
-            restarts,
-            _machine.RestartReason,
-            _machine.LastRun,
+            standing.Restarts,
+            standing.RestartReason,
+            standing.LastRun,
             run?.Number,
             AdaptHints(error),
             time,
@@ -160,191 +149,27 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             run?.Declarations.NotifyTypes ?? [])
         {
             Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, 
-            DataBytes = Account.DataBytes, Declarations = Declarations, FailedReloads = _failedReloads,
+            DataBytes = Account.DataBytes, Declarations = Declarations, FailedReloads = standing.FailedReloads,
+            BlockedBy = standing.BlockedBy?.Text ?? "",
         };
     }
 
     public async ValueTask DisposeAsync()
     {
         _inbox.Close();
-        await _loop;
+        await _running;
         await Runs.DisposeAsync();
     }
 
     public static string Because(string reason) => reason.Length == 0 ? "" : $" ({reason})";
 
-    private async Task RunAsync()
+    /// <summary>The role that a plugin's manifest asks for on a standby.</summary>
+    public static ModuleRole StandbyRoleOf(Plugin plugin) => plugin switch
     {
-        await foreach (var (input, reply) in _inbox.ReadAllAsync())
-        {
-            if (input is ModuleInput.Reload)
-            {
-                _replies.AddReload(_machine.LastRun + 1, reply);
-            }
-            else if (input is ModuleInput.Attach)
-            {
-                _replies.AddAttach(reply);
-            }
-
-            Step(input);
-            if (input is not (ModuleInput.Reload or ModuleInput.Attach))
-            {
-                reply.TrySetResult(null);
-            }
-
-            if (_machine.AttachLine is not null || !_machine.IsAttaching)
-            {
-                _replies.CompleteAttaches(_machine.IsAttaching ? null : WhyNotAttaching());
-            }
-        }
-
-        _replies.CompleteReloads(int.MaxValue, ModuleInbox.Closed);
-        _replies.CompleteAttaches(ModuleInbox.Closed);
-    }
-
-    private void Step(ModuleInput input)
-    {
-        List<ModuleEffect> effects = [];
-        try
-        {
-            if (input is ModuleInput.Reload)
-            {
-                RefreshPlugin();
-                input = Plugin is { Problem: { } problem } ? new ModuleInput.Refused(problem) : input;
-            }
-
-            _machine.Step(input, _env.Clock(), effects);
-            if (!_isStandby)
-            {
-                Runs.Failures.NoteStep(input, Current, effects);
-            }
-
-            // A standby's run stays read-only while it shuts down: the active manager's run owns the store and the cluster.
-            _isStandby = _machine.IsHeld || (_isStandby && _machine.State == ModuleState.Draining);
-            effects.ForEach(Execute);
-            PublishState(); // Last, so that the commands exist once the state is "running".
-        }
-        catch (Exception error)
-        {
-            StepFailed(_env.Logger, error, Name); // A bug fails only this step; the module must still be stoppable.
-        }
-
-        effects.ForEach(CompleteReloads); // After the state is published, so that a caller with the result also sees its state.
-    }
-
-    private void CompleteReloads(ModuleEffect effect)
-    {
-        if (effect is ModuleEffect.LoadDone done)
-        {
-            _replies.CompleteReloads(done.Run, null);
-        }
-        else if (effect is ModuleEffect.LoadFailed failed)
-        {
-            _replies.CompleteReloads(failed.Run, failed.Reason);
-        }
-    }
-
-    private string WhyNotAttaching() =>
-        ((string[])[_machine.ReloadProblem, _machine.Reason]).FirstOrDefault(static reason => reason.Length > 0, "it was cancelled");
-
-    private void PublishState()
-    {
-        var former = State;
-        _standing = new Standing(_machine.State, _machine.Reason)
-        {
-            IsAttaching = _machine.IsAttaching, AttachLine = _machine.AttachLine, BlockedBy = _machine.BlockedBy,
-            ReloadProblem = _machine.ReloadProblem,
-        };
-        if (State != former)
-        {
-            _since = _env.Time.GetUtcNow();
-            Log.WriteState($"{State}{(_machine.Reason.Length > 0 ? $": {_machine.Reason}" : "")}");
-            if (State is ModuleState.Failed or ModuleState.Backoff)
-            {
-                // Omit the description of the module's state, because the error outlives that state.
-                Account.SetLastError(
-                    _machine.RestartReason is { Length: > 0 } cause && _machine.Reason.StartsWith(cause, StringComparison.Ordinal)
-                        ? cause
-                        : _machine.Reason,
-                    _since);
-            }
-        }
-
-        Volatile.Write(ref _restarts, _machine.Restarts);
-        var shown = (State, _machine.Reason, _machine.ReloadProblem, _machine.LastRun, _machine.CurrentRun, _failedReloads);
-        if (shown != _shown)
-        {
-            _shown = shown;
-            _shared.Features.ModuleChanged?.Invoke(this);
-        }
-    }
-
-    private void Execute(ModuleEffect effect)
-    {
-        switch (effect)
-        {
-            case ModuleEffect.StartRun start:
-                Runs.Start(start);
-                break;
-            case ModuleEffect.Hold held:
-                Volatile.Write(ref _held, Runs.TryFind(held.Run, out var warm) ? warm : null);
-                if (warm is not null)
-                {
-                    Remember(new(warm.Plugin.Stamp, warm.Declarations)); // A standby's run ends before the active one begins.
-                }
-
-                break;
-            case ModuleEffect.Switch to when Runs.TryFind(to.Run, out var run):
-                Remember(new(run.Plugin.Stamp, run.Declarations));
-                Volatile.Write(ref _held, null);
-                NoteSwitch(run);
-                _shared.Commands.SwitchCommands(this, run.Declarations);
-                Volatile.Write(ref _route, new Route(run, ""));
-                run.Calls?.LoadedState?.NoteSwitch();
-                break;
-            case ModuleEffect.Withdraw withdraw:
-                Volatile.Write(ref _held, null);
-                Volatile.Write(ref _route, new Route(null, withdraw.Reason));
-                if (_machine.State is ModuleState.Disabled or ModuleState.Stopped or ModuleState.Draining or ModuleState.Unsupported)
-                {
-                    _shared.Commands.WithdrawCommands(this);
-                }
-
-                break;
-            case ModuleEffect.StartServe serve when Runs.TryFind(serve.Run, out var run):
-                Runs.StartServe(run);
-                break;
-            case ModuleEffect.Retire retire:
-                Runs.Retire(retire);
-                break;
-            case ModuleEffect.Kill kill:
-                Runs.Kill(kill);
-                break;
-            case ModuleEffect.ArmBackoff backoff:
-                Runs.Arm(backoff);
-                break;
-            case ModuleEffect.LoadFailed failed when _machine.CurrentRun is not null:
-                _failedReloads++;
-                Account.SetLastError($"not reloaded: {failed.Reason}", _env.Time.GetUtcNow());
-                Log.Write(LogLevel.Error, ModuleLog.ReloadSource, $"the new code failed to load; the old code still runs: {failed.Reason}");
-                break;
-            default:
-                break; // It comes from a run that has exited, and that exit is already queued.
-        }
-    }
-
-    /// <summary>An upgrade or a rollback does not change the state, so it needs its own line, time and clean slate.</summary>
-    private void NoteSwitch(ModuleRun run)
-    {
-        var (previous, version) = (_switchedVersion, run.Plugin.Version);
-        _switchedVersion = version;
-        _since = _env.Time.GetUtcNow();
-        if (previous is not null && previous != version)
-        {
-            Log.Write(LogLevel.Information, ModuleLog.HostSource, $"run {run.Number} has version '{version}', which replaces '{previous}'");
-            Account.SetLastError("", default);
-        }
-    }
+        { Manifest.IsWarm: true } => ModuleRole.Warm,
+        { ServesStandby: true } => ModuleRole.ServesStandby,
+        _ => ModuleRole.None,
+    };
 
     public void RefreshPlugin()
     {
@@ -356,21 +181,4 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     }
 
     private Plugin RequireManifest(Plugin found) => ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store);
-
-    /// <summary>Published together, because the machine already has the next state's reason while its effects are carried out.</summary>
-    private sealed record Standing(ModuleState State, string Reason)
-    {
-        public bool IsAttaching { get; init; }
-
-        public string? AttachLine { get; init; }
-
-        public string BlockedBy { get; init; } = "";
-
-        public string ReloadProblem { get; init; } = "";
-    }
-
-    private sealed record Route(ModuleRun? Run, string Reason);
-
-    [LoggerMessage(EventId = 4003, Level = LogLevel.Error, Message = "Module {Module}: internal error during a state change")]
-    private static partial void StepFailed(ILogger logger, Exception error, string module);
 }

@@ -26,6 +26,11 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
     /// <summary>Set for a run that loads while another one can change the module's state, until it starts.</summary>
     public LoadedState? LoadedState { get; set; }
 
+    public RunChanges Changes { get; init; } = new(agent, run);
+
+    /// <summary>It has connected with librados, so an outage of the storage can make it fail.</summary>
+    public bool UsesStorage { get; set; }
+
     public async ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         if (!features.Calls.TryGetValue(method, out var call))

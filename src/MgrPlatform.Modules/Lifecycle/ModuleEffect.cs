@@ -9,29 +9,24 @@ public abstract record ModuleEffect
     {
     }
 
-    /// <summary>Start a run and report <see cref="ModuleInput.RunReady"/>, RunUnable or RunNotStarted.</summary>
-    public sealed record StartRun(int Run, bool IsStandby = false, bool IsAttached = false) : ModuleEffect;
+    /// <summary>Load a run and report the result. Whatever that is, report <see cref="ModuleInput.RunEnded"/> in the end.</summary>
+    /// <param name="HasPredecessor">Another run may act meanwhile.</param>
+    public sealed record StartRun(int Run, ModuleRole Role, bool HasPredecessor, bool IsAttached) : ModuleEffect;
 
     /// <summary>This run is loaded and waits for the host to become active; it receives no calls.</summary>
     public sealed record Hold(int Run) : ModuleEffect;
 
-    /// <summary>From now on calls go to this run. Those that can act wait for <see cref="StartServe"/>.</summary>
+    /// <summary>From now on calls go to this run. Those that can act wait for <see cref="RunPhase.Starting"/>.</summary>
     public sealed record Switch(int Run) : ModuleEffect;
 
-    /// <summary>No run handles commands. They fail with EAGAIN and this reason.</summary>
-    public sealed record Withdraw(string Reason) : ModuleEffect;
+    /// <summary>No run handles commands. They fail with EAGAIN and this reason, or are held for the next run.</summary>
+    public sealed record Withdraw(string Reason, bool HoldsCalls = false) : ModuleEffect;
 
-    /// <summary>
-    /// Its predecessors have exited. Once they are fenced, let the run work, or report <see cref="ModuleInput.RunOutdated"/>.
-    /// </summary>
-    public sealed record StartServe(int Run) : ModuleEffect;
+    /// <summary>If the phase has work, do it and report <see cref="ModuleInput.PhaseDone"/>.</summary>
+    /// <param name="Reason">Applies from the drain on.</param>
+    public sealed record EnterPhase(int Run, RunPhase Phase, RunPhase Previous, ShutdownReason Reason) : ModuleEffect;
 
-    /// <summary>
-    /// Lets the run finish its calls, asks it to shut down and stops it. Then reports <see cref="ModuleInput.RunEnded"/>.
-    /// </summary>
-    public sealed record Retire(int Run, ShutdownReason Reason) : ModuleEffect;
-
-    /// <summary>Kill the run at once; then report <see cref="ModuleInput.RunEnded"/> if it was active or draining.</summary>
+    /// <summary>Kill the run at once, whatever its phase is.</summary>
     public sealed record Kill(int Run, string Reason) : ModuleEffect;
 
     /// <summary>After the delay report <see cref="ModuleInput.BackoffElapsed"/> with this number.</summary>

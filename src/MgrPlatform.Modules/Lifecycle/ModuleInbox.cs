@@ -63,18 +63,12 @@ internal sealed class ModuleInbox
         }
     }
 
-    private static int? RunOf(ModuleInput input) => input switch
+    /// <summary>What tells apart inputs of one type.</summary>
+    private static (int Number, RunPhase? Phase)? RunOf(ModuleInput input) => input switch
     {
-        ModuleInput.RunReady ready => ready.Run,
-        ModuleInput.RunOutdated outdated => outdated.Run,
-        ModuleInput.RunUnable unable => unable.Run,
-        ModuleInput.RunNotStarted failed => failed.Run,
-        ModuleInput.RunBlocked blocked => blocked.Run,
-        ModuleInput.RunEnded ended => ended.Run,
-        ModuleInput.RunFaulted faulted => faulted.Run,
-        ModuleInput.AttachReady listening => listening.Run,
-        ModuleInput.AttachExpired expired => expired.Run,
-        ModuleInput.BackoffElapsed elapsed => elapsed.Number,
+        ModuleInput.PhaseDone done => (done.Run, done.Phase),
+        ModuleInput.OfRun report => (report.Run, null),
+        ModuleInput.BackoffElapsed elapsed => (elapsed.Number, null),
         _ => null,
     };
 

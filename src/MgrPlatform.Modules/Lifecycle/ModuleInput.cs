@@ -15,7 +15,14 @@ public abstract record ModuleInput
     /// <summary>The module should serve on a standby. At <see cref="Enabled"/>, that run stops and a new one replaces it.</summary>
     public sealed record StandbyServed : ModuleInput;
 
+    /// <summary>An operator has disabled or removed the module, so it should undo its changes to the cluster.</summary>
     public sealed record Disabled : ModuleInput;
+
+    /// <summary>The module is still enabled, but its run cannot stay. It must leave the cluster as it is.</summary>
+    public sealed record Unload(string Reason) : ModuleInput
+    {
+        public static Unload OtherStandbyMode { get; } = new("its standby mode has changed");
+    }
 
     /// <summary>The host is stopping, because its manager exits or is no longer active.</summary>
     public sealed record Stop(bool IsFailover = false) : ModuleInput;
@@ -29,35 +36,50 @@ public abstract record ModuleInput
     /// <summary>Stop waiting for a run that is to be started by hand.</summary>
     public sealed record Detach : ModuleInput;
 
-    /// <summary>The host is listening for this run, which the command line starts.</summary>
-    public sealed record AttachReady(int Run, string CommandLine) : ModuleInput;
-
-    /// <summary>This run was not started manually before the timeout.</summary>
-    public sealed record AttachExpired(int Run) : ModuleInput;
-
-    /// <summary>The run cannot start for a reason that is not the module's and may pass, such as a full disk.</summary>
-    public sealed record RunBlocked(int Run, string Reason) : ModuleInput;
-
     /// <summary>The folder may not be loaded (its manifest is invalid, or another user can write to it).</summary>
     public sealed record Refused(string Reason) : ModuleInput;
 
-    /// <summary>The run is up, has declared itself, and can run.</summary>
-    public sealed record RunReady(int Run) : ModuleInput;
+    /// <summary>A report about one run. It can arrive after the machine has stopped that run.</summary>
+    public abstract record OfRun(int Run) : ModuleInput;
 
-    /// <summary>The run cannot start as it was loaded, because its predecessor has changed the module's state since.</summary>
-    public sealed record RunOutdated(int Run) : ModuleInput;
+    /// <summary>The host is listening for this run, which the command line starts.</summary>
+    public sealed record AttachReady(int Run, string CommandLine) : OfRun(Run);
+
+    /// <summary>This run was not started manually before the timeout.</summary>
+    public sealed record AttachExpired(int Run) : OfRun(Run);
+
+    /// <summary>The run is up, has declared itself, and can run.</summary>
+    public sealed record RunReady(int Run) : OfRun(Run);
+
+    /// <summary>Its constructor waits to change the cluster, which it may not do next to its predecessor.</summary>
+    public sealed record RunMustLoadAlone(int Run) : OfRun(Run);
+
+    /// <summary>The work of a <see cref="ModuleEffect.EnterPhase"/> is over.</summary>
+    public sealed record PhaseDone(int Run, RunPhase Phase) : OfRun(Run);
+
+    /// <summary>The run cannot start as it was loaded, because the module's stored data has changed since.</summary>
+    public sealed record RunOutdated(int Run) : OfRun(Run);
+
+    public abstract record Failure(int Run, string Reason) : OfRun(Run)
+    {
+        /// <summary>With an obstacle, the failure is never permanent and spends no restart budget.</summary>
+        public Obstacle? Obstacle { get; init; }
+    }
 
     /// <summary>The run is up but reports that it cannot run here, or its runtime is missing.</summary>
-    public sealed record RunUnable(int Run, string Reason) : ModuleInput;
+    public sealed record RunUnable(int Run, string Reason) : Failure(Run, Reason);
 
-    /// <summary>The run failed to start. A permanent failure requires a code change.</summary>
-    public sealed record RunNotStarted(int Run, string Reason, bool IsPermanent) : ModuleInput;
+    /// <summary>The run failed to load. A permanent failure requires a code change.</summary>
+    public sealed record RunNotStarted(int Run, string Reason, bool IsPermanent) : Failure(Run, Reason)
+    {
+        public bool IsTimeout { get; init; }
+    }
 
     /// <summary>A run has exited and was cleaned up. It is blameless if another module in its process caused the exit.</summary>
-    public sealed record RunEnded(int Run, string Reason, bool IsBlameless = false) : ModuleInput;
+    public sealed record RunEnded(int Run, string Reason, bool IsBlameless = false) : Failure(Run, Reason);
 
     /// <summary>The run must be stopped: its <c>serve</c> threw, it hangs, or it exceeds a limit.</summary>
-    public sealed record RunFaulted(int Run, string Reason) : ModuleInput;
+    public sealed record RunFaulted(int Run, string Reason) : Failure(Run, Reason);
 
     /// <summary>The time of <see cref="ModuleEffect.ArmBackoff"/> of this number is over; an older one counts no more.</summary>
     public sealed record BackoffElapsed(int Number) : ModuleInput;

@@ -43,12 +43,10 @@ internal sealed class ModuleRun
     private readonly ConcurrentDictionary<long, CommandInFlight> _inFlight = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private long _lastCommand;
     private int _inside;
     private int _waiting;
-    private bool _closed;
     private (Task Response, long SentAt)? _ping;
     private long _hostStalledAt = long.MinValue;
     private bool _stacksDumped;
@@ -103,24 +101,12 @@ internal sealed class ModuleRun
 
     public NotificationPump Notifications { get; }
 
-    /// <summary>Completes when it may act: its predecessor has exited and is fenced, and its own state is current.</summary>
-    public Task Opened => _opened.Task;
+    public RunPhase Phase => Calls?.Changes.Phase ?? RunPhase.Loading;
 
-    public bool IsOpen => Opened.IsCompleted;
+    /// <summary>It takes all calls.</summary>
+    public bool IsOpen => Phase is RunPhase.Starting or RunPhase.Serving;
 
-    /// <summary>Its code was only imported, to prove that it loads before the predecessor is stopped.</summary>
-    public bool IsImportOnly { get; init; }
-
-    /// <summary>The module must be loaded again before it can work.</summary>
-    public bool IsOutdated => IsImportOnly || Calls?.LoadedState?.HasChanged() == true;
-
-    /// <summary>It was found outdated, and never opens.</summary>
-    public bool IsSuperseded { get; set; }
-
-    /// <summary>It has responded to <c>start</c>, which it gets only when its predecessor is gone.</summary>
-    public bool HasStarted { get; set; }
-
-    /// <summary>Completes when its retirement begins.</summary>
+    /// <summary>Completes when its drain begins, for work that must then stop.</summary>
     public Task Closed => _closing.Task;
 
     /// <summary>Why it was shut down with commands still in progress, for their errors.</summary>
@@ -136,20 +122,13 @@ internal sealed class ModuleRun
 
     public int InFlight => _inFlight.Count;
 
-    public void Open()
-    {
-        Calls?.LoadedState = null;
-        _opened.TrySetResult();
-        Notifications.SetPaused(false);
-    }
-
     /// <summary>Registers a call in this run; false when it is being retired and the caller must look for the new one.</summary>
     /// <param name="joinsDrain">Also enters a run that is being retired, as long as that has other calls in progress.</param>
     public bool TryEnter(bool joinsDrain = false)
     {
         lock (_gate)
         {
-            if (_closed && !(joinsDrain && _inside > 0))
+            if (Closed.IsCompleted && !(joinsDrain && _inside > 0))
             {
                 return false;
             }
@@ -163,7 +142,7 @@ internal sealed class ModuleRun
     {
         lock (_gate)
         {
-            if (--_inside == 0 && _closed)
+            if (--_inside == 0 && Closed.IsCompleted)
             {
                 _drained.TrySetResult();
             }
@@ -176,7 +155,6 @@ internal sealed class ModuleRun
     {
         lock (_gate)
         {
-            _closed = true;
             _closing.TrySetResult();
             if (_inside == 0)
             {
@@ -188,7 +166,7 @@ internal sealed class ModuleRun
         return _drained.Task.IsCompleted || _runner.Ended.IsCompleted;
     }
 
-    /// <summary>Sends a command, in its turn. The caller holds a place (<see cref="TryEnter"/>).</summary>
+    /// <summary>Sends a command, in its turn. The caller has called <see cref="TryEnter"/>.</summary>
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, long session, CancellationToken cancellationToken)
     {
         var call = new QueuedCall("command", request.Prefix, writer => CommandMessages.Write(writer, request, session));
@@ -201,7 +179,7 @@ internal sealed class ModuleRun
             : result with { Status = ControlCharacters.ReplaceKeepingLines(_log.Mask(result.Status)) };
     }
 
-    /// <summary>Sends a command or an HTTP request, in its turn. The caller holds a place (<see cref="TryEnter"/>).</summary>
+    /// <summary>Sends a command or an HTTP request, in its turn. The caller has called <see cref="TryEnter"/>.</summary>
     public async Task<CallOutcome> CallAsync(QueuedCall request, CancellationToken cancellationToken)
     {
         var limit = Limits.CommandDeadline;

@@ -3,7 +3,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <summary>A module's lifecycle state; the diagram is in docs/internals/life-cycles.md.</summary>
 public enum ModuleState
 {
-    /// <summary>Found, and not looked at yet.</summary>
+    /// <summary>It has no run and is not disabled: it was just found, or a standby does not load it.</summary>
     Discovered,
 
     /// <summary>Its first runner is coming up.</summary>
@@ -21,7 +21,7 @@ public enum ModuleState
     /// <summary>Stopped because the host is stopping.</summary>
     Stopped,
 
-    /// <summary>Failed recently, and is restarted automatically after a delay.</summary>
+    /// <summary>Failed recently or is blocked, and is restarted automatically after a delay.</summary>
     Backoff,
 
     /// <summary>Failed too often, or its code does not load; waits for a change or for <c>module reload</c>.</summary>

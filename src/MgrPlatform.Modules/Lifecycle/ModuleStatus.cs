@@ -53,6 +53,9 @@ public sealed record ModuleStatus(
     /// <summary>The engine of the loaded code.</summary>
     public string Engine { get; init; } = "";
 
+    /// <summary>The fault around the module that keeps it from running; empty if there is none.</summary>
+    public string BlockedBy { get; init; } = "";
+
     /// <summary>Whether the loaded code runs in mgrp-shared.</summary>
     public bool IsShared { get; init; }
 

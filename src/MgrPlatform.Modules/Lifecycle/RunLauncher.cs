@@ -12,14 +12,16 @@ using MgrPlatform.Modules.Storage;
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>What the starts of all runs share: the runtimes, the limits on parallel starts, and the <c>initialize</c> request.</summary>
-internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, DocumentFiles files, Func<RunnerStart, IRuntime> runtimeFor)
-    : IDisposable
+#pragma warning disable CA1001 // An upgrade can outlive its term. Disposing the semaphore would leave it waiting there forever.
+internal sealed class RunLauncher(
+    HostEnvironment env, FeatureRegistry features, ModuleSecrets secrets, DocumentFiles files, Func<RunnerStart, IRuntime> runtimeFor)
+#pragma warning restore CA1001
 {
     private const int InitializeReserve = 8192; // For the members after 'store'.
 
     private long _lastVersion;
 
-    public SemaphoreSlim StartGate { get; } = new(env.Options.ParallelStarts);
+    public StartSlots Slots { get; } = new(env.Options.ParallelStarts, env.Time);
 
     /// <summary>Runs that only describe a module have one number, and with it one socket.</summary>
     public SemaphoreSlim DescribeGate { get; } = new(1);
@@ -35,8 +37,10 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
 
     public IRuntime RuntimeFor(RunnerStart start) => runtimeFor(start);
 
-    /// <summary>An upgrade can outlive its term. Disposing <see cref="DescribeGate"/> would leave it waiting there forever.</summary>
-    public void Dispose() => StartGate.Dispose();
+    /// <summary>Why code that may well load must not start now; null if it may.</summary>
+    public string? FindVeto(Plugin plugin) => features.IsDroppedPackage(plugin)
+        ? $"this manager has only version {plugin.Version}, which the cluster no longer keeps"
+        : StoreVersionRecord.FindConflict(env.Backend.Store, plugin);
 
     /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
     /// <returns>The stored pairs that must follow as notifications.</returns>

@@ -19,6 +19,10 @@ internal static class UnavailableModule
         ModuleState.Starting when agent.IsAttaching =>
             $"module '{agent.Name}' is waiting for a runner to be started by hand; "
             + $"to start it normally, run 'ceph module detach {agent.Name}'",
+        _ when agent.Standing.BlockedBy is { } obstacle => $"module '{agent.Name}' is blocked and is retried automatically: {obstacle.Text}"
+            + (because.Contains(obstacle.Text, StringComparison.Ordinal) ? "" : because),
+        ModuleState.Running when agent.Current?.Phase == RunPhase.Migrating =>
+            $"module '{agent.Name}' is updating its stored data; try again later",
         ModuleState.Starting or ModuleState.Discovered => $"module '{agent.Name}' is starting; try again in a moment{because}",
         ModuleState.Running => $"module '{agent.Name}' is waiting for its previous run to exit and be fenced; try again later",
         ModuleState.Warm => $"module '{agent.Name}' is waiting for this manager to become active",

@@ -48,9 +48,16 @@ internal sealed class RouteCalls(
                 -Errno.NotFound, $"there is no module '{CallParameters.Line(request.Module)}', or it is not enabled");
         }
 
-        var run = await agent.Gate.EnterAsync(_ => request.Method == "GET", cancellationToken)
-            ?? throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable());
-        try
+        var onlyReads = request.Method == "GET";
+        if (sender is not null && !onlyReads)
+        {
+            await sender.Changes.WaitForTurnAsync("calls a route", cancellationToken);
+        }
+
+        return await agent.Gate.CallAsync(
+            _ => onlyReads, SendAsync, () => throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable()), cancellationToken);
+
+        async Task<RouteReply> SendAsync(ModuleRun run)
         {
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, [.. run.Declarations.All<RouteDeclaration>()], request.Method, request.Path);
@@ -66,10 +73,6 @@ internal sealed class RouteCalls(
             return sender is null
                 ? await HandleAsync()
                 : await gate.ForwardAsync(sender, agent.Name, $"route '{match.Route.Name}'", HandleAsync);
-        }
-        finally
-        {
-            run.Leave();
         }
     }
 

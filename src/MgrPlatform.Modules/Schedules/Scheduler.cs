@@ -186,7 +186,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     {
         var timing = schedule.Resolve(agent.Name, _env.Backend.Options, out var problem);
         var isEnabled = _env.Backend.EnabledModules.Contains(agent.Name);
-        var isReady = isEnabled && !_stopping.IsCancellationRequested && agent.Current is { HasStarted: true };
+        var isReady = isEnabled && !_stopping.IsCancellationRequested && agent.Current is { Phase: RunPhase.Serving };
         var pause = store.Pause;
         var settings = new ScheduleSettings(timing, isReady, pause is { IsPaused: true }, pause?.Since ?? default)
         {
@@ -272,7 +272,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     }
 
     private async Task<ScheduleInput> StartAsync(Entry entry, ScheduleEffect.Start start) =>
-        _modules.Find(entry.Module) is { Current: { HasStarted: true } run } agent && Find(run.Declarations, entry.Name) is { } found
+        _modules.Find(entry.Module) is { Current: { Phase: RunPhase.Serving } run } agent && Find(run.Declarations, entry.Name) is { } found
             ? await new ScheduleCall(_env, _options, _triggers, agent, run, found).RunAsync(start)
             : new ScheduleInput.NotStarted();
 

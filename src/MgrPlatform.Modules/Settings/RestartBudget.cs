@@ -12,8 +12,11 @@ public sealed record RestartBudget
 
     public TimeSpan Window { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How often a start is retried while the manager's disk is full. These attempts are not counted as failures.</summary>
+    /// <summary>The longest delay between the attempts of a module that the manager's disk blocks.</summary>
     public TimeSpan BlockedDelay { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The same for other obstacles. It is longer, because each attempt can cost the cluster a blocklist entry.</summary>
+    public TimeSpan OutageDelay { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>The delay before the restart after <paramref name="failures"/> failures in the window: doubles each time.</summary>
     public TimeSpan DelayAfter(int failures)

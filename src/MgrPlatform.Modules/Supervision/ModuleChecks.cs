@@ -51,10 +51,13 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         {
             yield return $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}";
         }
-        else if (agent.BlockedBy is { Length: > 0 } reason)
+        else if (agent.Standing.BlockedBy is { } obstacle)
         {
-            // Without the file's name, which differs for each attempt.
-            yield return $"Module '{agent.Name}' cannot start: {reason.Split(':')[0]}. It starts automatically when there is space";
+            yield return $"Module '{agent.Name}' cannot start: {obstacle.Text}. It is blocked, and is retried automatically";
+        }
+        else if (agent is { State: ModuleState.Unsupported, Plugin: null })
+        {
+            yield return $"Module '{agent.Name}' cannot start: it is in no plugin path. It starts when its directory is restored";
         }
     }
 

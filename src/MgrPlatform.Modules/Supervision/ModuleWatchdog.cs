@@ -46,7 +46,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             var run = agent.Loaded;
             var usage = run?.Runner.Usage;
             agent.Account.Update(usage, elapsed, now);
-            var candidates = agent.Runs.Candidates;
+            var candidates = agent.Runs.Initializer.Loading;
             if (run is null && candidates.Count == 0)
             {
                 _data.Remove(agent.Name);

@@ -69,7 +69,7 @@ public sealed class CephLifeCycleTests
 
         await test.Host.WhenIdleAsync("volumes", Token);
 
-        Assert.True(test.Host.FindAgent("volumes")!.Current is { Number: 3, HasStarted: true });
+        Assert.True(test.Host.FindAgent("volumes")!.Current is { Number: 3, Phase: RunPhase.Serving });
     }
 
     private static void Write(string plugins, string name, string word) => TestModuleHost.WriteFile(

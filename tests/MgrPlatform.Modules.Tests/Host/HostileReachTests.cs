@@ -78,7 +78,7 @@ public sealed class HostileReachTests
         for (var time = 1; time <= 3; time++)
         {
             // A module that has not responded to 'start' when the process dies is a suspect too.
-            await test.UntilAsync(Neighbour, _ => test.Host.FindAgent(Neighbour)!.Current is { HasStarted: true }, "started");
+            await test.UntilAsync(Neighbour, _ => test.Host.FindAgent(Neighbour)!.Current is { Phase: RunPhase.Serving }, "started");
             Assert.Equal(time < 3, test.Module("evil_py").IsShared);
             Assert.False((await test.CallAsync("evil py fault")).IsSuccess);
             await test.UntilAsync("evil_py", status => status.CurrentRun > time, "back");

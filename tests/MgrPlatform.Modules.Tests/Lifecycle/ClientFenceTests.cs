@@ -35,7 +35,7 @@ public sealed class ClientFenceTests : IAsyncDisposable
         Assert.False(agent.Current!.IsOpen);
         Assert.Single(_host.Backend.Clients);
         _host.Backend.Reply = static (_, _) => CommandResult.Done;
-        await AdvanceUntilAsync(() => agent.Current.HasStarted);
+        await AdvanceUntilAsync(() => agent.Current.Phase == RunPhase.Serving);
         Assert.Empty(_host.Backend.Clients);
         Assert.Empty(Problems);
     }

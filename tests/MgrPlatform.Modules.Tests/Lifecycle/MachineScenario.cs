@@ -7,12 +7,15 @@ namespace MgrPlatform.Modules.Tests.Lifecycle;
 
 /// <summary>
 /// Plays a text file of commands to a machine and rewrites the file with what the machine did: lines that begin with &gt; are commands,
-/// with # comments, all others the trace.
+/// with # comments, all others the trace. Until the command <c>show-phases</c>, the trace has only the first phase of a start or a stop,
+/// and a killed candidate exits at once.
 /// </summary>
 internal sealed class MachineScenario
 {
     private readonly ModuleMachine _machine = new(new RestartBudget());
+    private readonly HashSet<int> _loaded = [];
     private TimeSpan _now;
+    private bool _showsPhases;
 
     public static string Play(string text)
     {
@@ -52,6 +55,10 @@ internal sealed class MachineScenario
             "attach-expired" => new ModuleInput.AttachExpired(Number(words)),
             "refused" => new ModuleInput.Refused(command["refused ".Length..]),
             "ready" => new ModuleInput.RunReady(Number(words)),
+            "unload" => new ModuleInput.Unload(command["unload ".Length..]),
+            "done" => new ModuleInput.PhaseDone(Number(words), Enum.Parse<RunPhase>(reason)),
+            "must-load-alone" => new ModuleInput.RunMustLoadAlone(Number(words)),
+            "blocked" => new ModuleInput.RunNotStarted(Number(words), reason, IsPermanent: true) { Obstacle = new Obstacle(reason) },
             "outdated" => new ModuleInput.RunOutdated(Number(words)),
             "unable" => new ModuleInput.RunUnable(Number(words), reason),
             "not-started" => new ModuleInput.RunNotStarted(Number(words), reason, IsPermanent: false),
@@ -65,15 +72,19 @@ internal sealed class MachineScenario
 
     private static int Number(string[] words) => int.Parse(words[1], CultureInfo.InvariantCulture);
 
-    private static string Show(ModuleEffect effect) => effect switch
+    private string? Show(ModuleEffect effect) => effect switch
     {
         ModuleEffect.StartRun { IsAttached: true } awaited => $"await run {awaited.Run}",
         ModuleEffect.StartRun start => $"start run {start.Run}",
         ModuleEffect.Hold held => $"hold {held.Run}",
         ModuleEffect.Switch to => $"switch to {to.Run}",
         ModuleEffect.Withdraw withdraw => $"withdraw: {withdraw.Reason}",
-        ModuleEffect.StartServe serve => $"start serve of {serve.Run}",
-        ModuleEffect.Retire retire => $"retire {retire.Run} for {retire.Reason.ToString().ToLowerInvariant()}",
+        ModuleEffect.EnterPhase { Phase: RunPhase.ShuttingDown } order when _showsPhases => $"{order.Run}: ShuttingDown ({order.Reason})",
+        ModuleEffect.EnterPhase order when _showsPhases => $"{order.Run}: {order.Phase}",
+        ModuleEffect.EnterPhase { Phase: RunPhase.Fencing } serve => $"start serve of {serve.Run}",
+        ModuleEffect.EnterPhase { Phase: RunPhase.Draining or RunPhase.Dismissed } retire =>
+            $"retire {retire.Run} for {retire.Reason.ToString().ToLowerInvariant()}",
+        ModuleEffect.EnterPhase => null,
         ModuleEffect.Kill kill => $"kill {kill.Run}: {kill.Reason}",
         ModuleEffect.ArmBackoff backoff => $"back off ({backoff.Number}) {backoff.Delay.TotalSeconds:0} s",
         ModuleEffect.LoadDone done => $"loaded {done.Run}",
@@ -90,11 +101,23 @@ internal sealed class MachineScenario
             return;
         }
 
+        if (command == "show-phases")
+        {
+            _showsPhases = true;
+            return;
+        }
+
         List<ModuleEffect> effects = [];
         _machine.Step(Read(command), _now, effects);
-        foreach (var effect in effects)
+        _loaded.UnionWith(effects.OfType<ModuleEffect.LoadDone>().Select(static done => done.Run));
+        foreach (var kill in effects.OfType<ModuleEffect.Kill>().Where(kill => !_showsPhases && !_loaded.Contains(kill.Run)).ToList())
         {
-            trace.Append("    ").Append(Show(effect)).Append('\n');
+            _machine.Step(new ModuleInput.RunEnded(kill.Run, "killed"), _now, effects);
+        }
+
+        foreach (var line in effects.Select(Show).OfType<string>())
+        {
+            trace.Append("    ").Append(line).Append('\n');
         }
 
         trace.Append("  = ").Append(_machine.State.ToString().ToLowerInvariant());

@@ -126,7 +126,9 @@ internal sealed class MachineWalk
             case 20 when _random.Next(2) == 0:
                 return new ModuleInput.Detach();
             case 20 when starting.Count > 0:
-                return new ModuleInput.RunBlocked(Any(starting).Number, "the disk is full");
+                return new ModuleInput.RunNotStarted(Any(starting).Number, "blocked", IsPermanent: false) { Obstacle = new("disk", true) };
+            case 22 when starting.Count > 0 && !_isStandby:
+                return new ModuleInput.RunMustLoadAlone(Any(starting).Number);
             case 21 when up.Find(static run => run.Served) is { } served:
                 return new ModuleInput.RunOutdated(served.Number);
             case 18:
@@ -184,15 +186,6 @@ internal sealed class MachineWalk
             case ModuleInput.RunOutdated outdated:
                 _runs[outdated.Run].IsOutdated = true;
                 break;
-            case ModuleInput.RunUnable unable:
-                _runs[unable.Run].Phase = Phase.Gone;
-                break;
-            case ModuleInput.RunNotStarted failed:
-                _runs[failed.Run].Phase = Phase.Gone;
-                break;
-            case ModuleInput.RunBlocked blocked:
-                _runs[blocked.Run].Phase = Phase.Gone;
-                break;
             case ModuleInput.RunEnded ended:
                 _runs[ended.Run].Phase = Phase.Gone;
                 break;
@@ -224,16 +217,16 @@ internal sealed class MachineWalk
             case ModuleEffect.Withdraw:
                 _route = null;
                 break;
-            case ModuleEffect.StartServe serve:
+            case ModuleEffect.EnterPhase { Phase: RunPhase.Fencing } serve:
                 Require(serve.Run == _machine.CurrentRun, "a serve was started of a run that is not in charge");
                 Require(!_isStandby, "a serve was started of a module that is held back");
                 Require(!_runs[serve.Run].Served, "a serve was started twice");
                 Require(
-                    _runs.Values.All(run => run.Number == serve.Run || run.Phase == Phase.Gone || !run.WasActive),
+                    _runs.Values.All(run => run.Number == serve.Run || run.Phase == Phase.Gone || !(run.WasActive || run.IsKilled)),
                     "a serve was started while a former run is alive");
                 _runs[serve.Run].Served = true;
                 break;
-            case ModuleEffect.Retire retire:
+            case ModuleEffect.EnterPhase { Phase: RunPhase.Draining or RunPhase.Dismissed } retire:
                 Require(
                     _runs[retire.Run] is { WasActive: true, IsRetired: false, IsKilled: false },
                     "a run was retired that was not in charge");
@@ -265,7 +258,7 @@ internal sealed class MachineWalk
     {
         var candidates = _runs.Values.Count(run => run.Phase == Phase.Starting && !run.IsKilled);
         Require(_route == (_isStandby ? null : _machine.CurrentRun), $"commands go to {_route}, but {_machine.CurrentRun} is in charge");
-        Require(_machine.IsHeld == _isStandby, "it does not know whether it is held back");
+        Require(_machine.IsOnStandby == _isStandby, "it does not know whether it is held back");
         Require(_machine.CurrentRun is not { } current || _runs[current].Phase == Phase.Up, "a run that is gone is in charge");
         Require(_route is not { } routed || !_runs[routed].IsOutdated || candidates == 1, "nothing replaces an outdated run");
         Require(candidates <= 1, "two runs are coming up");

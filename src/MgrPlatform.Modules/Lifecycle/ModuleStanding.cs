@@ -1,0 +1,37 @@
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>A copy of a <see cref="ModuleMachine"/> after one step, because only the agent's loop may read the machine itself.</summary>
+internal sealed class ModuleStanding(ModuleMachine machine, DateTimeOffset since, int failedReloads)
+{
+    public ModuleState State { get; } = machine.State;
+
+    public ModuleRole Role { get; } = machine.Role;
+
+    public string Reason { get; } = machine.Reason;
+
+    public string ReloadProblem { get; } = machine.ReloadProblem;
+
+    public Obstacle? BlockedBy { get; } = machine.BlockedBy;
+
+    public int Restarts { get; } = machine.Restarts;
+
+    public string RestartReason { get; } = machine.RestartReason;
+
+    public int LastRun { get; } = machine.LastRun;
+
+    public int? CurrentRun { get; } = machine.CurrentRun;
+
+    public bool IsAttaching { get; } = machine.IsAttaching;
+
+    public string? AttachLine { get; } = machine.AttachLine;
+
+    /// <summary>When the state or the current run last changed.</summary>
+    public DateTimeOffset Since => since;
+
+    /// <inheritdoc cref="ModuleStatus.FailedReloads"/>
+    public int FailedReloads => failedReloads;
+
+    /// <summary>Whether a user would see no difference.</summary>
+    public bool LooksLike(ModuleStanding other) => (State, Reason, ReloadProblem, LastRun, CurrentRun, FailedReloads)
+        == (other.State, other.Reason, other.ReloadProblem, other.LastRun, other.CurrentRun, other.FailedReloads);
+}

@@ -1,0 +1,188 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>Does the work of one <see cref="RunPhase"/> at a time, and reports the result. The machine decides what follows.</summary>
+internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
+{
+    private readonly RunShutdown _shutdown = new(agent, shared.Env);
+    private readonly StoreMigration _migration = new(shared.Env, agent.Log);
+
+    public StateHandOver HandOver { get; } = new(agent.Log, shared.Env.Time);
+
+    /// <summary>Whether a run that is not open yet already has everything that a read needs.</summary>
+    public bool CanReadEarly(ModuleRun run) =>
+        run.Phase is RunPhase.Waiting or RunPhase.Fencing && !run.Declarations.ImportsState && HasCurrentData(run);
+
+    /// <summary>The agent's loop calls it, and runs it up to its first wait.</summary>
+    public async Task RunAsync(ModuleRun run, ModuleEffect.EnterPhase order)
+    {
+        ModuleInput result = new ModuleInput.PhaseDone(run.Number, order.Phase);
+        try
+        {
+            switch (order.Phase)
+            {
+                case RunPhase.Fencing:
+                    result = await FenceAsync(run) ?? result;
+                    break;
+                case RunPhase.Migrating:
+                    result = await MigrateAsync(run) ?? result;
+                    break;
+                case RunPhase.Importing:
+                    await ImportAsync(run);
+                    break;
+                case RunPhase.Starting:
+                    await StartAsync(run);
+                    break;
+                case RunPhase.Draining or RunPhase.Dismissed:
+                    await _shutdown.DrainAsync(run, order.Reason);
+                    break;
+                case RunPhase.ShuttingDown:
+                    await ShutDownAsync(run, order);
+                    break;
+                case RunPhase.Serving:
+                    shared.Features.RunStarted?.Invoke();
+                    return;
+                case RunPhase.Killed:
+                    run.Runner.Kill(run.Interruption ?? "it was stopped");
+                    return;
+                default:
+                    return; // The phase only waits for other runs.
+            }
+        }
+        catch (RpcException)
+        {
+            return; // The run's exit is reported instead.
+        }
+        catch (Exception error) when (error is ModuleCallException or Commands.CommandException)
+        {
+            agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, (error as ModuleCallException)?.Traceback ?? error.Message);
+            var what = order.Phase == RunPhase.Starting ? "serve was not started" : "updating its stored data failed";
+            agent.Fault(run.Number, $"{what}: {error.Message}");
+        }
+        catch (Exception error)
+        {
+            run.Runner.Kill($"internal error in the phase {order.Phase}: {error.Message}"); // The machine must not wait forever.
+            throw;
+        }
+
+        if (!run.Runner.Ended.IsCompleted)
+        {
+            agent.Post(result);
+        }
+    }
+
+    /// <summary>The monitors may not respond for hours, and neither a stop of the host nor a restart may wait for that.</summary>
+    private static async Task UntilExitAsync(ModuleRun run, Task work)
+    {
+        if (await Task.WhenAny(work, run.Runner.Ended) != work)
+        {
+            throw new RpcException(await run.Runner.Ended);
+        }
+
+        await work;
+    }
+
+    private static Task<JsonElement> StartAsync(ModuleRun run)
+    {
+        run.Notifications.SetPaused(false);
+        return run.Runner.Begin("start", static _ => { }).Reply;
+    }
+
+    private bool HasCurrentData(ModuleRun run) =>
+        FindWhyOutdated(run) is null && StoreVersionRecord.FindMigration(shared.Env.Backend.Store, run.Plugin) is null;
+
+    private string? FindWhyOutdated(ModuleRun run) => run.Calls!.LoadedState switch
+    {
+        { IsImportOnly: true } => "its previous run has exited",
+        { } loaded when loaded.HasChanged() => "its store or options have changed since it loaded",
+        _ => shared.Launcher.FindVeto(run.Plugin),
+    };
+
+    private async Task<ModuleInput?> FenceAsync(ModuleRun run)
+    {
+        await Task.WhenAny(Task.WhenAll(agent.Writes.WhenDone, shared.Clients.WhenFenced(agent.Name)), run.Runner.Ended);
+        return FindWhyOutdated(run) is { } cause ? LoadAgain(run, cause) : null;
+    }
+
+    private async Task<ModuleInput?> MigrateAsync(ModuleRun run)
+    {
+        var calls = run.Calls!;
+        if (calls.IsStandbyRun)
+        {
+            return null;
+        }
+
+        // If the run is stopped before it opens, this shows whether the migration has outdated what its constructor has read.
+        calls.LoadedState ??= new LoadedState(agent.Name, shared.Env.Backend, shared.Secrets);
+        try
+        {
+            await UntilExitAsync(run, calls.Changes.StoreDeferredAsync());
+        }
+        catch (Exception error) when (error is ModuleCallException or Commands.CommandException)
+        {
+            // The next constructor has no predecessor, so it gets the error itself and can handle it.
+            return LoadAgain(run, $"a write of its constructor was not stored: {error.Message}");
+        }
+
+        calls.Changes.GiveTurn();
+        var migration = _migration.RunIfDueAsync(run);
+        await UntilExitAsync(run, migration);
+
+        // Another load would end a debugging session.
+        return await migration && !run.IsDebugged ? LoadAgain(run, "its constructor has seen the data before the migration") : null;
+    }
+
+    private ModuleInput.RunOutdated LoadAgain(ModuleRun run, string cause)
+    {
+        agent.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"loading the module again, because {cause}");
+        return new ModuleInput.RunOutdated(run.Number);
+    }
+
+    private async Task ImportAsync(ModuleRun run)
+    {
+        run.Calls!.LoadedState = null;
+
+        // Counting as a call in progress makes a drain wait, so that 'shutdown' never finds half of the state.
+        run.TryEnter();
+        try
+        {
+            await HandOver.ImportAsync(run);
+        }
+        finally
+        {
+            run.Leave();
+        }
+    }
+
+    private async Task ShutDownAsync(ModuleRun run, ModuleEffect.EnterPhase order)
+    {
+        // ceph-mgr never calls 'shutdown' of an active module, and that of 'volumes' cancels all clones.
+        if (run.Plugin.IsPartOfCeph || (order.Previous == RunPhase.Drained && !await PrepareDismissedAsync(run, order.Reason)))
+        {
+            return;
+        }
+
+        // A successor that loads only after this run's exit has not declared yet whether it takes the state.
+        var isStateWanted = agent.Current?.Declarations.ImportsState ?? agent.TakesCalls;
+        var exportsState = order.Reason == ShutdownReason.Reload && run.Declarations.ExportsState && isStateWanted;
+        await _shutdown.CallAsync(run, order.Reason, exportsState ? HandOver : null);
+    }
+
+    /// <returns>False if the run must not get its <c>shutdown</c>, because that could save outdated state over newer data.</returns>
+    private async Task<bool> PrepareDismissedAsync(ModuleRun run, ShutdownReason reason)
+    {
+        var changes = run.Calls!.Changes;
+        var isCurrent = HasCurrentData(run) && agent.Writes.WhenDone.IsCompleted && !changes.HasDeferredWrites;
+        changes.GiveTurn();
+
+        // Saved state would have the new format, which a migration that is still due would not expect.
+        var isMigrationDue = StoreVersionRecord.FindMigration(shared.Env.Backend.Store, run.Plugin) is not null;
+        var hasState = await HandOver.ImportAsync(run) && !isMigrationDue;
+        return hasState || isCurrent || reason == ShutdownReason.Disable;
+    }
+}

@@ -1,0 +1,62 @@
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>The part of <see cref="ModuleMachine"/> that decides whether and when a failed run or load is retried.</summary>
+internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effects)
+{
+    private readonly RecentFailures _failures = new(budget.Window);
+    private readonly RecentFailures _blocks = new(budget.Window);
+    private int _failedReloads;
+    private int _lastNumber;
+    private bool _isArmed;
+
+    public string WhyGivenUp => $"{_failures.Count} failures in {budget.Window.TotalMinutes:0} minutes, "
+        + "so it stays down until it is changed or reloaded ('ceph module reload')";
+
+    public void ForgetFailures()
+    {
+        _failures.Clear();
+        _blocks.Clear();
+    }
+
+    public void ForgetFailedReloads() => _failedReloads = 0;
+
+    public void CountFailure(TimeSpan now) => _failures.Add(now);
+
+    /// <returns>False if the restart budget is spent.</returns>
+    public bool TryArmRestart() => TryArm(_failures.Count);
+
+    /// <summary>New code that crashes while it loads has its own budget, because the old code that still runs is not at fault.</summary>
+    public void ArmReload() => TryArm(++_failedReloads);
+
+    public void ArmBlocked(Obstacle obstacle, TimeSpan now)
+    {
+        _blocks.Add(now);
+        var delay = budget.DelayAfter(_blocks.Count);
+        var limit = obstacle.IsDisk ? budget.BlockedDelay : budget.OutageDelay;
+        Arm(delay < limit ? delay : limit);
+    }
+
+    public void Cancel() => _isArmed = false;
+
+    /// <summary>The driver cancels no timer, so an earlier one can still elapse.</summary>
+    public bool IsArmed(int number) => _isArmed && number == _lastNumber;
+
+    private bool TryArm(int failures)
+    {
+        Cancel();
+        if (failures <= budget.Restarts)
+        {
+            Arm(budget.DelayAfter(failures));
+        }
+
+        return _isArmed;
+    }
+
+    private void Arm(TimeSpan delay)
+    {
+        _isArmed = true;
+        effects.Add(new ModuleEffect.ArmBackoff(++_lastNumber, delay));
+    }
+}

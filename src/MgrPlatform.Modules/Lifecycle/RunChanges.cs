@@ -1,0 +1,173 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Logs;
+using Microsoft.Extensions.Logging;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>
+/// Keeps one run from changing anything before its predecessor is gone, or after it was stopped. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A change simply waits for the run's turn, except in a constructor: the predecessor is stopped only after that has returned. A
+/// constructor's write to its own store or options is therefore deferred, which means that it succeeds at once and is stored later.
+/// A command has a result that the host cannot predict, so that load is given up and repeated after the predecessor's exit.
+/// </remarks>
+internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor = false)
+{
+    private const long MaxDeferredSize = 32 << 20;
+    private const int SizeOfEntry = 1024;
+
+    private readonly Lock _lock = new();
+    private readonly Queue<Func<Task>> _deferred = [];
+
+    // The connection's limit on requests in progress bounds this queue.
+    private readonly Queue<TaskCompletionSource> _waiting = [];
+    private bool _hasTurn = !hasPredecessor;
+    private long _deferredSize;
+    private volatile RunPhase _phase;
+
+    /// <summary>A copy of the machine's value, for other threads.</summary>
+    public RunPhase Phase => _phase;
+
+    /// <summary>Completes when the clients of the runs that had exited before this one loaded are blocklisted.</summary>
+    public Task EarlierFence { get; init; } = Task.CompletedTask;
+
+    public Func<bool> CanReachMonitors { get; init; } = static () => true;
+
+    /// <summary>A change was refused and none was made, so the calls into this run can safely be repeated in the next one.</summary>
+    public bool WasRefusedWithoutActing { get; private set; }
+
+    public bool HasDeferredWrites => _deferredSize > 0;
+
+    private bool IsStopped => _phase is RunPhase.Superseded or RunPhase.Dismissed or RunPhase.Drained or RunPhase.Killed;
+
+    public void SetPhase(RunPhase phase)
+    {
+        TaskCompletionSource[] refused = [];
+        lock (_lock)
+        {
+            _phase = phase;
+            if (IsStopped)
+            {
+                refused = [.. _waiting];
+                _waiting.Clear();
+            }
+        }
+
+        Array.ForEach(refused, waiter => waiter.SetException(Refuse()));
+    }
+
+    /// <summary>Makes a write to the module's own store or options.</summary>
+    /// <param name="write">It must not be cancellable, because the next run needs to know when it is over.</param>
+    /// <param name="size">In characters.</param>
+    public async Task WriteAsync(Func<Task> write, int size, CancellationToken cancellationToken)
+    {
+        if (!TryDefer(write, size))
+        {
+            await WaitForTurnAsync("writes too much to its store", cancellationToken);
+            await agent.Writes.RunAsync(write).WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <param name="what">Completes the sentence "The module …".</param>
+    /// <exception cref="ModuleCallException">The run was stopped first.</exception>
+    public async Task WaitForTurnAsync(string what, CancellationToken cancellationToken)
+    {
+        await EarlierFence.WaitAsync(cancellationToken);
+        TaskCompletionSource turn;
+        lock (_lock)
+        {
+            if (IsStopped)
+            {
+                throw Refuse();
+            }
+
+            if (_hasTurn)
+            {
+                return;
+            }
+
+            if (_phase == RunPhase.Loading && !CanReachMonitors())
+            {
+                // The predecessor would be stopped for a run that cannot start until the outage is over.
+                throw new ModuleCallException(-Errno.TryAgain, "the monitors cannot be reached");
+            }
+
+            // Its continuation runs synchronously, which keeps the changes in their order.
+            turn = new TaskCompletionSource();
+            _waiting.Enqueue(turn);
+        }
+
+        if (_phase == RunPhase.Loading)
+        {
+            var line = $"the module {what} while it loads, so its previous run is stopped first; do that in 'serve' instead";
+            agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, line);
+            agent.Post(new ModuleInput.RunMustLoadAlone(run));
+        }
+
+        await turn.Task.WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Stores the constructor's writes in their order. After a failure, it is as if the constructor had crashed there.</summary>
+    public async Task StoreDeferredAsync()
+    {
+        while (TakeDeferred() is { } write)
+        {
+            await agent.Writes.RunAsync(write);
+        }
+    }
+
+    /// <summary>Lets the changes that wait, and all later ones, proceed.</summary>
+    public void GiveTurn()
+    {
+        while (TakeWaiter() is { } waiter)
+        {
+            waiter.SetResult();
+        }
+    }
+
+    private bool TryDefer(Func<Task> write, int size)
+    {
+        lock (_lock)
+        {
+            if (_hasTurn || _phase != RunPhase.Loading || !CanReachMonitors())
+            {
+                return false;
+            }
+
+            _deferredSize += size + SizeOfEntry;
+            if (_deferredSize > MaxDeferredSize)
+            {
+                return false;
+            }
+
+            _deferred.Enqueue(write);
+            return true;
+        }
+    }
+
+    private Func<Task>? TakeDeferred()
+    {
+        lock (_lock)
+        {
+            return !IsStopped && _deferred.TryDequeue(out var write) ? write : null;
+        }
+    }
+
+    private TaskCompletionSource? TakeWaiter()
+    {
+        lock (_lock)
+        {
+            // Not earlier, or a new change could overtake one that waits.
+            _hasTurn |= _waiting.Count == 0;
+            return _waiting.TryDequeue(out var waiter) ? waiter : null;
+        }
+    }
+
+    private ModuleCallException Refuse()
+    {
+        WasRefusedWithoutActing = !_hasTurn;
+        return new ModuleCallException(-Errno.TryAgain, "this run of the module is being replaced, so nothing was changed");
+    }
+}

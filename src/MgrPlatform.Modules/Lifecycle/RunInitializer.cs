@@ -1,0 +1,122 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>Gives a module's runners their options and store in <c>initialize</c>, and every later change. Thread-safe.</summary>
+internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, AgentFactory shared)
+{
+    // A change that is pushed while a run's 'initialize' is being written must not be sent ahead of it: the runner would ignore it.
+    private readonly Lock _pushOrder = new();
+    private readonly List<IRunner> _runners = [];
+    private ImmutableList<IRunner> _loading = [];
+
+    /// <summary>The runners that have not responded to <c>initialize</c> yet.</summary>
+    public ImmutableList<IRunner> Loading => Volatile.Read(ref _loading);
+
+    public void Push(string method, IEnumerable<KeyValuePair<string, string?>> changes)
+    {
+        lock (_pushOrder)
+        {
+            foreach (var runner in _runners.ToArray())
+            {
+                var withheld = method == PairChanges.Options ? shared.Sandboxes.FindUngrantedOptions(runner.Confinement) : [];
+                PairChanges.Send(runner, method, changes.Where(change => !withheld.Contains(change.Key)));
+            }
+        }
+    }
+
+    public void Forget(IRunner runner)
+    {
+        lock (_pushOrder)
+        {
+            _runners.Remove(runner);
+        }
+    }
+
+    /// <summary>The runner gets changes until <see cref="Forget"/>, also if this throws.</summary>
+    public async Task<ModuleDeclarations> InitializeAsync(
+        IRunner runner, RunnerStart start, RunPurpose purpose, CancellationToken cancellationToken)
+    {
+        var limit = start.Attach || start.UsesDebugger ? Timeout.InfiniteTimeSpan : start.Plugin.Limits.StartTimeout;
+        using var timeout = new CancellationTokenSource(limit, env.Time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        cancellationToken.ThrowIfCancellationRequested();
+        ImmutableInterlocked.Update(ref _loading, runners => runners.Add(runner));
+        try
+        {
+            var entry = (runner as ChildRunner)?.Entry;
+            RunnerCall call;
+            lock (_pushOrder)
+            {
+                _runners.Add(runner);
+                IEnumerable<KeyValuePair<string, string>> remaining = [];
+                call = runner.Begin(
+                    "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start, entry, purpose));
+                PairChanges.Send(runner, PairChanges.Store, remaining!);
+            }
+
+            var declarations = DeclarationReader.Read(await call.WaitAsync(deadline.Token), shared.Features.Sections);
+            if (purpose != RunPurpose.Standby && declarations.CanRun
+                && PageRules.FindMismatch(start.Plugin.Manifest?.Pages ?? [], declarations.Commands) is { } mismatch)
+            {
+                throw new RunnerStartException(mismatch, isPermanent: true);
+            }
+
+            var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
+            ImmutableArray<LevelUse> uses = [.. start.LevelUses, .. declarations.LevelUses, .. LevelAdvice.FindUnwatchedData(start.Plugin)];
+            var isStrict = start.Level.Has(LevelRule.StrictChecks);
+            string?[] notes = [.. isStrict ? [] : start.Warnings, .. declarations.Notes, LevelAdvice.FindConflict(start.Level, uses)];
+            return declarations with
+            {
+                Level = start.Level,
+                LevelUses = uses,
+                Reason = agent.Secrets.Apply(declarations.Reason),
+                Json = isPartial ? [] : declarations.Json,
+                Warnings = [.. isStrict ? start.Warnings : [], .. declarations.Warnings.Select(warning => agent.Secrets.Apply(warning))],
+                Notes = [.. notes.OfType<string>().Select(note => agent.Secrets.Apply(note))],
+                CompilerWarnings = [.. start.CompilerWarnings],
+            };
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            runner.DumpStacks();
+            throw new RunnerStartException($"it did not finish loading within {limit.TotalSeconds:0} s") { IsTimeout = true };
+        }
+        catch (ModuleCallException error)
+        {
+            if (error.Traceback is { Length: > 0 } traceback)
+            {
+                agent.Log.Write(purpose == RunPurpose.Describe ? LogLevel.Debug : LogLevel.Error, "host", traceback);
+                if (purpose == RunPurpose.Active && agent is { Current: null, IsStandby: false })
+                {
+                    shared.Features.Crashed?.Invoke(agent.Name, "load", agent.Secrets.Apply(traceback));
+                }
+            }
+
+            var causes = string.Join("; ", start.Warnings.Prepend(error.Message));
+            throw new RunnerStartException(agent.Secrets.Apply(causes), isPermanent: true);
+        }
+        catch (FormatException error)
+        {
+            throw new RunnerStartException($"its declarations are invalid: {error.Message}", isPermanent: true);
+        }
+        catch (RpcException)
+        {
+            var reason = agent.Secrets.Apply(await runner.Ended);
+            throw new RunnerStartException($"it exited while loading: {reason}");
+        }
+        finally
+        {
+            ImmutableInterlocked.Update(ref _loading, runners => runners.Remove(runner));
+        }
+    }
+}

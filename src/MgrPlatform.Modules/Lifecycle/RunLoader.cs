@@ -1,0 +1,185 @@
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Sandbox;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>The work of <see cref="RunPhase.Loading"/> for one run: it checks the plugin, starts the process, and constructs it.</summary>
+internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEffect.StartRun order)
+{
+    private Confinement? _confinement;
+
+    /// <summary>This and the next two are set as the load proceeds.</summary>
+    public ModuleCalls? Calls { get; private set; }
+
+    /// <summary>The caller disposes it.</summary>
+    public IRunner? Runner { get; private set; }
+
+    public ModuleRun? Run { get; private set; }
+
+    /// <summary>The load has failed because this machine lacks the interpreter.</summary>
+    public bool LacksRuntime { get; private set; }
+
+    private bool UsesDebugger => !order.IsAttached && shared.Env.Options.Debug?.Covers(agent.Name) == true;
+
+    private bool IsDebugged => order.IsAttached || UsesDebugger;
+
+    /// <summary>A run under a debugger is treated as if it were alone, because another load would end the session.</summary>
+    private bool HasPredecessor => order.HasPredecessor && !IsDebugged;
+
+    /// <returns>The input for the machine.</returns>
+    public async Task<ModuleInput> LoadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!order.HasPredecessor)
+            {
+                await WaitForExitedRunsAsync(cancellationToken);
+            }
+
+            // A manual start can take a long time, so it needs no slot.
+            Task<ModuleInput> Load() => CheckAndStartAsync(cancellationToken);
+            return await (order.IsAttached ? Load() : shared.Launcher.Slots.RunAsync(Load, () => Runner, cancellationToken));
+        }
+        catch (RunnerStartException error) when (error.IsAttachExpired)
+        {
+            agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, error.Message);
+            return new ModuleInput.AttachExpired(order.Run);
+        }
+        catch (RunnerStartException error)
+        {
+            var reason = _confinement?.NameDeniedLink(error.Message) ?? error.Message;
+            return new ModuleInput.RunNotStarted(order.Run, reason, error.IsPermanent) { IsTimeout = error.IsTimeout };
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return ObstacleFinder.OfDiskError(error) is { } obstacle
+                ? Blocked(obstacle, $"{obstacle.Text}: {error.Message}")
+                : new ModuleInput.RunNotStarted(order.Run, ModuleText.OneLine(error.Message), IsPermanent: false);
+        }
+    }
+
+    /// <summary>A run without a predecessor is never loaded again, so what its constructor reads must be final.</summary>
+    private async Task WaitForExitedRunsAsync(CancellationToken cancellationToken)
+    {
+        await agent.Writes.WhenDone.WaitAsync(cancellationToken);
+        if (agent.Plugin is { IsPartOfCeph: true })
+        {
+            await shared.Clients.WhenFenced(agent.Name).WaitAsync(cancellationToken); // Its constructor uses librados.
+        }
+    }
+
+    private async Task<ModuleInput> CheckAndStartAsync(CancellationToken cancellationToken)
+    {
+        agent.RefreshPlugin();
+        if (agent.Plugin is not { } plugin)
+        {
+            return new ModuleInput.RunUnable(order.Run, $"there is no plugin '{agent.Name}' in the plugin paths");
+        }
+
+        agent.Runs.Failures.NoteStart(order.Run, plugin.Folder);
+        if (FindRefusal(plugin) is { } refusal)
+        {
+            return refusal;
+        }
+
+        var start = Plan(plugin);
+        var runtime = shared.Launcher.RuntimeFor(start);
+        if (runtime.FindObstacle(start) is { } missing)
+        {
+            LacksRuntime = true;
+            return new ModuleInput.RunUnable(order.Run, ModuleText.OneLine(missing));
+        }
+
+        shared.Launcher.RequireLevelRecord(plugin);
+        Runner = await runtime.StartAsync(start, cancellationToken);
+        return await ConstructAsync(Runner, start, cancellationToken);
+    }
+
+    private ModuleInput.RunNotStarted? FindRefusal(Plugin plugin)
+    {
+        if (plugin.Problem is { } problem)
+        {
+            return new ModuleInput.RunNotStarted(order.Run, problem, IsPermanent: true);
+        }
+
+        // The manifest can change between the machine's decision and this load.
+        var hasOtherRole = order.Role != ModuleRole.Active && order.Role != ModuleAgent.StandbyRoleOf(plugin);
+        var veto = hasOtherRole ? ModuleInput.Unload.OtherStandbyMode.Reason : shared.Launcher.FindVeto(plugin);
+        return veto is null ? null : Blocked(new Obstacle(veto), veto);
+    }
+
+    private ModuleInput.RunNotStarted Blocked(Obstacle obstacle, string reason) =>
+        new(order.Run, ModuleText.OneLine(reason), IsPermanent: false) { Obstacle = obstacle };
+
+    private RunnerStart Plan(Plugin plugin)
+    {
+        Calls = new ModuleCalls(shared.Features, agent, plugin, order.Run)
+        {
+            IsStandbyRun = order.Role == ModuleRole.ServesStandby,
+            Changes = new RunChanges(agent, order.Run, HasPredecessor)
+            {
+                EarlierFence = shared.Clients.WhenFenced(agent.Name),
+
+                // A sidecar has its own store.
+                CanReachMonitors = () => shared.Env.Options.IsSidecar || shared.Env.Backend.HasMonitorSession,
+            },
+        };
+        _confinement = IsDebugged ? null : shared.Sandboxes.Plan(plugin, agent.Log, agent.Account);
+        return new RunnerStart(plugin, order.Run, Calls, agent.Log, order.IsAttached)
+        {
+            ReportAttachLine = line => agent.Post(new ModuleInput.AttachReady(order.Run, line)),
+            OtherRuns = [.. agent.Runs.Loaded.Select(static run => run.Number)],
+            UsesDebugger = UsesDebugger,
+            Confinement = _confinement,
+        };
+    }
+
+    private async Task<ModuleInput> ConstructAsync(IRunner runner, RunnerStart start, CancellationToken cancellationToken)
+    {
+        // The constructors of Ceph's modules act through librados, which the host cannot hold back.
+        var isImportOnly = HasPredecessor && start.Plugin.IsPartOfCeph;
+        var purpose = Calls!.IsStandbyRun ? RunPurpose.Standby : isImportOnly ? RunPurpose.Describe : RunPurpose.Active;
+        if (HasPredecessor)
+        {
+            Calls.LoadedState = new LoadedState(agent.Name, shared.Env.Backend, shared.Secrets) { IsImportOnly = isImportOnly };
+        }
+
+        var options = shared.Secrets.GetOptions();
+        var declarations = await agent.Runs.Initializer.InitializeAsync(runner, start, purpose, cancellationToken);
+        if (!declarations.CanRun && !declarations.RunsAnyway && !isImportOnly)
+        {
+            return new ModuleInput.RunUnable(order.Run, declarations.Reason);
+        }
+
+        foreach (var warning in declarations.Warnings.Concat(declarations.Notes))
+        {
+            agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, warning);
+        }
+
+        agent.Log.UnknownMembers.Note(declarations.IgnoredProperties);
+        ClockMessage.Send(runner, shared.Env.Options);
+        shared.Features.RunLoaded?.Invoke(Calls, declarations);
+        Run = CreateRun(runner, start.Plugin, declarations, options);
+        return new ModuleInput.RunReady(order.Run);
+    }
+
+    private ModuleRun CreateRun(IRunner runner, Plugin plugin, ModuleDeclarations declarations, IReadOnlyDictionary<string, string> options)
+    {
+        var run = new ModuleRun(
+            order.Run, plugin, runner, declarations, agent.Account, agent.Log, shared.Env.Time, () => agent.LimitsOf(plugin, declarations))
+        {
+            IsAttached = order.IsAttached,
+            IsDebugged = IsDebugged,
+            Crashed = (caller, traceback) => shared.Features.Crashed?.Invoke(agent.Name, caller, agent.Secrets.Apply(traceback)),
+            Calls = Calls,
+            OptionsAtLoad = options,
+        };
+        run.Notifications.SetPaused(true);
+        return run;
+    }
+}

@@ -1,0 +1,39 @@
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>The version of a module's stored data. The record's name is the module's, and data without one has version 1.</summary>
+/// <param name="Version">It is raised before a migration begins, because older code cannot read partly converted data either.</param>
+/// <param name="MigratingFrom">Set until the migration has finished.</param>
+internal sealed record StoreVersionRecord(int Format, int Version, int? MigratingFrom = null)
+{
+    public const int CurrentFormat = 1;
+
+    public static readonly RecordSet<StoreVersionRecord> Records =
+        new("mgr/.store-versions/", CurrentFormat, ManifestJson.Default.StoreVersionRecord)
+        {
+            IsValid = static (_, record) => record is { Version: >= 1, MigratingFrom: null or >= 1 },
+            Fallback = "The module does not start; restore the key, or remove it to have the data migrated from version 1",
+            IsPurged = true,
+        };
+
+    public static int VersionOf(Plugin plugin) => plugin.Manifest?.StoreVersion ?? 1;
+
+    /// <summary>Why this code must not start on the stored data; null if it may.</summary>
+    public static string? FindConflict(KeySnapshot store, Plugin plugin) => Records.Find(store, plugin.Name) switch
+    {
+        { Problem: { } problem } => $"the version of its stored data is unknown, because {problem}",
+        { Value.Version: var stored } when stored > VersionOf(plugin) =>
+            $"its stored data has version {stored}, but this code has store_version {VersionOf(plugin)}; install the newer code",
+        _ => null,
+    };
+
+    /// <summary>The version that this code has to migrate from; null if the data is up to date.</summary>
+    public static int? FindMigration(KeySnapshot store, Plugin plugin)
+    {
+        var record = Records.Find(store, plugin.Name).Value;
+        var version = record?.MigratingFrom ?? record?.Version ?? 1;
+        return version < VersionOf(plugin) ? version : null;
+    }
+}

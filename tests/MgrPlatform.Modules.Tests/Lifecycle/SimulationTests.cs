@@ -1,0 +1,42 @@
+using System.Diagnostics;
+using MgrPlatform.TestKit.Processes;
+
+namespace MgrPlatform.Modules.Tests.Lifecycle;
+
+/// <summary>The simulation is a separate program, because it needs a thread pool with a single thread.</summary>
+[Trait("tier", "slow")]
+public sealed class SimulationTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_life_cycle_keeps_its_promises_in_2000_transitions()
+    {
+        var output = await SimulateAsync("1", "20");
+
+        Assert.EndsWith("2000 transitions in 20 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
+        string[] cases = ["commands of constructors", "hand-overs", "migrations", "shutdowns for disable", "writes", "yields"];
+        Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_seed_repeats_exactly() =>
+        Assert.Equal(await SimulateAsync("1", "2", "--trace"), await SimulateAsync("1", "2", "--trace"));
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task The_life_cycle_keeps_its_promises_with_new_seeds()
+    {
+        var first = Environment.GetEnvironmentVariable("MGRP_SEED") ?? $"{Random.Shared.Next(1_000_000)}";
+
+        Assert.EndsWith("of which 0 failed\n", await SimulateAsync(first, "1000"), StringComparison.Ordinal);
+    }
+
+    private static async Task<string> SimulateAsync(params string[] arguments)
+    {
+        var program = Path.Combine(AppContext.BaseDirectory, "MgrPlatform.Modules.Simulation");
+        var run = await ToolRun.RunAsync(new ProcessStartInfo(program, arguments), TimeSpan.FromMinutes(50), Token);
+        Assert.True(run.ExitCode == 0, run.Everything);
+        return run.Output;
+    }
+}
