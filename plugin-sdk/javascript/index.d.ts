@@ -428,6 +428,8 @@ export interface ModuleDefinition<O extends OptionTable, S extends string, X ext
   extends ModuleFunctions<Mgr<O, X>> {
   /** An `OptionDeclaration` for each option's name. */
   options?: O;
+  /** Converts stored data to the manifest's `store_version`, before any command. It can run again. In a class, it is a method. */
+  migrateStore?(fromVersion: number, mgr: Mgr<O, X>): void | Promise<void>;
   /** Exported by the `prometheus` module as `ceph_module_MODULE_NAME`, and updated through `mgr.metrics`. */
   metrics?: X;
   /** Work that the manager starts at intervals or at fixed times, by name. */

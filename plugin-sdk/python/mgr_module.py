@@ -195,6 +195,9 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     A loop over daemons is cheap. After eight daemons in quick succession, the SDK fetches that counter, metadata, status or schema for
     all daemons and serves the rest of the loop from this batch. A batch is kept for 1 s, plus 1 s per 2,500 daemons. A command or
     notification never sees a batch that was fetched before it began.
+
+    Define `migrate_store(self, from_version: int) -> None` to convert stored data to the manifest's `store_version`. It runs before any
+    command, and again if it was interrupted.
     """
 
     COMMANDS: List[Any] = []

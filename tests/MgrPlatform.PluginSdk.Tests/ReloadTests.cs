@@ -27,6 +27,20 @@ public sealed class ReloadTests
         Assert.Equal((false, false), ((bool)host.Declarations["exports_state"]!, (bool)host.Declarations["imports_state"]!));
     }
 
+    [Fact]
+    public async Task A_method_that_only_has_the_name_of_the_migration_step_is_not_declared_as_one()
+    {
+        await using var host = await TestHost.StartAsync<WithOwnMigration>();
+
+        Assert.False((bool)host.Declarations["migrates_store"]!);
+    }
+
+    private sealed class WithOwnMigration : MgrModule
+    {
+        internal new Task MigrateStoreAsync(int fromVersion, CancellationToken cancellationToken) =>
+            Host.Store.RemoveAsync($"v{fromVersion}", cancellationToken);
+    }
+
     private sealed class Keeping : MgrModule
     {
         private int _count;

@@ -46,6 +46,9 @@ public abstract class MgrModule
 
     internal Task RunImportStateAsync(JsonNode state, CancellationToken cancellationToken) => ImportStateAsync(state, cancellationToken);
 
+    internal Task RunMigrateStoreAsync(int fromVersion, CancellationToken cancellationToken) =>
+        MigrateStoreAsync(fromVersion, cancellationToken);
+
     internal IEnumerable<DeclaredCommand> ListCommands() => DeclareCommands();
 
     internal IEnumerable<Metric> ListMetrics() => DeclareMetrics();
@@ -102,6 +105,12 @@ public abstract class MgrModule
     /// <param name="cancellationToken">Cancelled when the manager stops waiting.</param>
     /// <returns>A task; when it fails, the module is restarted without the state.</returns>
     protected virtual Task ImportStateAsync(JsonNode state, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Converts stored data to the manifest's <c>store_version</c>, before any command. It runs again if interrupted.</summary>
+    /// <param name="fromVersion">The version of the data. It is 1 for a first installation, whose store is empty.</param>
+    /// <param name="cancellationToken">Cancelled when the manager stops waiting.</param>
+    /// <returns>A task that completes after all its writes; when it fails, the module is restarted.</returns>
+    protected virtual Task MigrateStoreAsync(int fromVersion, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Declares commands that are known only at run time. <see cref="HandleCommandAsync"/> handles them.</summary>
     /// <returns>The declarations, which are read once, before <see cref="ServeAsync"/>.</returns>

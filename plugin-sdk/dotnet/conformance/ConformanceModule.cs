@@ -328,6 +328,9 @@ public sealed class ConformanceModule : MgrModule
         return Task.CompletedTask;
     }
 
+    protected override async Task MigrateStoreAsync(int fromVersion, CancellationToken cancellationToken) =>
+        await Host.Store.SetAsync("migrated", $"{Host.Store.Get("key")} from {fromVersion}", cancellationToken);
+
     protected override Task<JsonNode?> ExportStateAsync(CancellationToken cancellationToken) =>
         Task.FromResult<JsonNode?>(new JsonObject { ["imported"] = _imported, ["reason"] = _reason });
 

@@ -264,6 +264,8 @@ export default defineModule({
     handedOver.reason = reason;
   },
 
+  migrateStore: (fromVersion, mgr) => mgr.store.set('migrated', `${mgr.store.get('key')} from ${fromVersion}`),
+
   exportState: () => handedOver,
 
   importState(state) {

@@ -69,6 +69,7 @@ class Runner {
   async request(method, params, id) {
     switch (method) {
       case 'initialize': return this.#initialize(params);
+      case 'migrate_store': return this.#migrateStore(params);
       case 'import_state': return this.#importState(params);
       case 'start': return this.#start();
       case 'command': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#command(params, signal)));
@@ -157,6 +158,7 @@ class Runner {
         serve: typeof this.#target[this.#work] === 'function',
         exports_state: typeof this.#target.exportState === 'function',
         imports_state: typeof this.#target.importState === 'function',
+        migrates_store: typeof this.#target.migrateStore === 'function',
         warnings,
       };
     } catch (error) {
@@ -187,6 +189,18 @@ class Runner {
       throw new TypeError(typeof value === 'string' ? `${what}: there is no method ${value}` : `${what} has no handler`);
     }
     return handler.bind(this.#target);
+  }
+
+  async #migrateStore({ from_version: fromVersion }) {
+    await this.#inModule(async () => {
+      await this.#target.migrateStore(fromVersion, this.#mgr);
+      // After the response, the host records the migration as finished and stops this run, which would lose a pending write.
+      await Store.drain(this.#store);
+    });
+    if (this.#faulted) {
+      throw new RpcError(-32000, 'a promise that migrateStore did not await was rejected', { errno: -22 });
+    }
+    return {};
   }
 
   async #importState({ state }) {

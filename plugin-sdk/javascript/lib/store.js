@@ -57,6 +57,14 @@ class Store {
     pushed.forEach((change) => store.apply(change));
   }
 
+  /** Waits for the pending writes, and for those that their continuations begin. Rejects if one of them fails. */
+  static async drain(store) {
+    do {
+      await Promise.all([...store.#writing].map((write) => write.response));
+      await new Promise(setImmediate);
+    } while (store.#writing.size > 0);
+  }
+
   /** Takes over what the host pushed. */
   apply({ set = {}, removed = [] }) {
     this.#whileLoading?.push({ set, removed });
@@ -72,7 +80,8 @@ class Store {
     const write = { key, overtaken: false };
     this.#writing.add(write);
     try {
-      await this.#call('set_store', { key, value });
+      write.response = this.#call('set_store', { key, value });
+      await write.response;
       // The host's echo is the truth, and may have brought a later value already; before it comes, the module must see its own.
       if (!write.overtaken) {
         this.#keep(key, value);

@@ -297,6 +297,9 @@ class Module(MgrModule):
         self._reason = reason
         self._told.set()
 
+    def migrate_store(self, from_version: int) -> None:
+        self.set_store("migrated", "%s from %d" % (self.get_store("key"), from_version))
+
     def export_state(self) -> Any:
         return {"imported": getattr(self, "_imported", None), "reason": self._reason}
 

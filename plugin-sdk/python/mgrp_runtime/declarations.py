@@ -54,6 +54,8 @@ class Declarations:
             "serve": self.serves,
             "exports_state": self._overrides("export_state"),
             "imports_state": self._overrides("import_state"),
+            # MgrModule has no default: it would hide a mixin's method of this name, and close an existing one to other modules.
+            "migrates_store": callable(getattr(self._cls, "migrate_store", None)),
             "warnings": self.warnings,
             **({"notes": self.notes} if self.notes else {}),
         }

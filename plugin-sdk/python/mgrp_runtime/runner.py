@@ -65,6 +65,7 @@ class Runner:
             "job": lambda number, params: self._on_work("job", params["job"]["name"], number, params),
             "route": self._on_route,
             "initialize": self._on_initialize,
+            "migrate_store": self._on_migrate_store,
             "import_state": self._on_import_state,
             "start": self._on_start,
             "shutdown": self._on_shutdown,
@@ -264,6 +265,13 @@ class Runner:
         if uses := plugin.own_files.level_uses():
             wire["level_uses"] = uses
         return dict(wire, runs_anyway=True) if forced and self._module is not None else wire
+
+    def _on_migrate_store(self, number: int, params: "Any") -> None:
+        def job() -> "Dict[str, Any]":
+            self._module.migrate_store(params["from_version"])
+            return {}
+
+        self._work(self._commands, number, job)
 
     def _on_import_state(self, number: int, params: "Any") -> None:
         self._work(self._commands, number, lambda: handover.import_state(self._module, params["state"]))

@@ -66,6 +66,7 @@ internal sealed class LoadedModule
             ["serve"] = HasServe,
             ["exports_state"] = Overrides("ExportStateAsync", typeof(CancellationToken)),
             ["imports_state"] = Overrides("ImportStateAsync", typeof(JsonNode), typeof(CancellationToken)),
+            ["migrates_store"] = OverridesMigrateStore(),
             ["warnings"] = ProtocolJson.From(Host.Rules.HasStrictChecks ? mistakes : []),
         };
         if (!Host.Rules.HasStrictChecks && mistakes.Count > 0)
@@ -112,6 +113,13 @@ internal sealed class LoadedModule
         {
             return CommandReply.Failure(ErrorCode.Invalid, Failures.Traceback(error));
         }
+    }
+
+    public async Task<JsonObject> MigrateStoreAsync(JsonElement parameters, CancellationToken cancellationToken)
+    {
+        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await Module.RunMigrateStoreAsync(parameters.GetProperty("from_version").GetInt32(), cancellationToken).ConfigureAwait(false);
+        return [];
     }
 
     public async Task RunScheduleAsync(JsonElement parameters, CancellationToken cancellationToken)
@@ -168,6 +176,11 @@ internal sealed class LoadedModule
     private bool Overrides(string method, params Type[] parameters) =>
         Module.GetType().GetMethod(method, BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.Instance, parameters)
             ?.DeclaringType != typeof(MgrModule);
+
+    /// <summary>A module that was built with an older SDK can have unrelated methods of this name, which override nothing.</summary>
+    private bool OverridesMigrateStore() => Module.GetType().GetMethods(BindingFlags.NonPublic | BindingFlags.Instance)
+        .Where(static method => method.Name == "MigrateStoreAsync" && method.DeclaringType != typeof(MgrModule))
+        .Any(static method => method.GetBaseDefinition().DeclaringType == typeof(MgrModule));
 
     private IEnumerable<string> NotifyTypes() =>
         Module.GetType().GetCustomAttributes<NotifyTypesAttribute>(inherit: true)

@@ -93,6 +93,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             return method switch
             {
                 "initialize" => Initialize(parameters),
+                "migrate_store" => await Loaded().MigrateStoreAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "import_state" => await ImportStateAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "start" => Start(),
                 "command" => _replyLimit.Apply(await CommandAsync(parameters, cancellationToken).ConfigureAwait(false)),
