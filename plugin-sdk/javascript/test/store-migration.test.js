@@ -15,7 +15,8 @@ const refuse = () => {
 };
 
 test('The response to migrate_store waits for a chain of writes that the step did not await', async (t) => {
-  const host = await FakeHost.start(t, withStep("mgr.store.set('a', '1').then(() => mgr.store.delete('b')).then(() => mgr.store.delete('c'));"));
+  const chain = "mgr.store.set('a', '1').then(() => mgr.store.delete('b')).then(() => mgr.store.delete('c'));";
+  const host = await FakeHost.start(t, withStep(chain));
   await host.initialize();
   await host.request('migrate_store', { from_version: 1 });
   assert.deepEqual(host.calls.filter((call) => call.method === 'set_store').map((call) => call.params.key), ['a', 'b', 'c']);

@@ -166,6 +166,12 @@ internal static class CheckCommand
             }
         }
 
+        if (result.Declarations.MigratesStore && plugin.Manifest is null or { StoreVersion: 1 })
+        {
+            // Only a note, because a module that is older than the step may have an unrelated method of that name.
+            output.WriteLine($"  note     the migration step never runs, because {PluginManifest.FileName} has no store_version above 1");
+        }
+
         PrintLevel(plugin, moduleLevel, uses, output);
         return (result, problems);
     }

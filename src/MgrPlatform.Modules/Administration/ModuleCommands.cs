@@ -31,7 +31,7 @@ internal sealed class ModuleCommands(
     {
         registry.AddCommand("module ls", ListModules);
         registry.AddCommand("module info", request => request.Format == "plain"
-            ? CommandResult.Success(new ModuleSummary(features, sandboxes, modes, packages).Of(modules.NamedBy(request)))
+            ? CommandResult.Success(new ModuleSummary(features, sandboxes, modes, packages).Of(modules.NamedBy(request), env.Backend.Store))
             : Info(modules.NamedBy(request), request.Format));
         registry.AddCommand("module logs", request => Logs(modules.NamedBy(request), request));
         registry.AddCommands("module reload", (request, token) => ReloadAsync(modules.NamedBy(request).Name, token));
@@ -91,6 +91,9 @@ internal sealed class ModuleCommands(
     {
         var json = Describe(agent.Status());
         json["package"] = packages.ToJson(agent.Name);
+        var data = StoreVersionRecord.Records.Find(env.Backend.Store, agent.Name);
+        json["store_version"] = data.Exists ? data.Value?.Version : 1;
+        json["store_migrating_from"] = data.Value?.MigratingFrom;
         if (agent.Plugin is { } plugin)
         {
             json["description"] = plugin.Manifest?.Description ?? "";

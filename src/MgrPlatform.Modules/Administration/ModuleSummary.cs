@@ -8,6 +8,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.Modules.Supervision;
 
 namespace MgrPlatform.Modules.Administration;
@@ -15,11 +16,12 @@ namespace MgrPlatform.Modules.Administration;
 /// <summary><c>module info</c> for a person. Programs read the JSON form.</summary>
 internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages)
 {
-    public string Of(ModuleAgent agent)
+    public string Of(ModuleAgent agent, KeySnapshot store)
     {
         var status = agent.Status();
         var text = new StringBuilder();
-        AppendRows(text, "", [.. Overview(agent, status), .. packages.Describe(agent.Name)]);
+        var data = ("Stored data:", DataVersion(store, agent.Name));
+        AppendRows(text, "", [.. Overview(agent, status), data, .. packages.Describe(agent.Name)]);
         if (agent.Plugin is { Problem: null } plugin)
         {
             AppendSection(text, "Capabilities", Capabilities(plugin.Capabilities));
@@ -75,6 +77,14 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
         yield return ("Last error:", status.LastError.Length > 0 ? $"{Time(status.LastErrorTime)} {status.LastError}" : "");
         yield return ("Notifications:", List(status.NotifyTypes));
     }
+
+    private static string DataVersion(KeySnapshot store, string module) => StoreVersionRecord.Records.Find(store, module) switch
+    {
+        { Problem: { } problem } => $"unknown version ({problem})",
+        { Value: { MigratingFrom: { } from } record } => Invariant($"version {record.Version}; the migration from {from} has not finished"),
+        { Value: { } record } => Invariant($"version {record.Version}"),
+        _ => "",
+    };
 
     private static (string Label, string Value)[] Capabilities(PluginCapabilities granted) => granted.IsUnrestricted
         ? [("unrestricted:", "the module has no manifest, so it may do everything, as in ceph-mgr")]

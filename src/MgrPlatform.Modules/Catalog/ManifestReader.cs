@@ -79,7 +79,8 @@ public static partial class ManifestReader
             RefuseUnknown(
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
-                    "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits", "pages", "compatibility", "level"]);
+                    "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits", "pages", "compatibility", "level",
+                    "store_version"]);
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {
@@ -125,6 +126,7 @@ public static partial class ManifestReader
                 ServesStandby = standby == "serve",
                 Engine = engine,
                 Level = ModuleLevel.Read(root, _problems),
+                StoreVersion = Integer(root, "store_version", 1, int.MaxValue, 1, path: ""),
                 Requires = root.TryGetProperty("requires", out var requires)
                     ? new RequirementsReader(_problems).Read(requires)
                     : PluginRequirements.None,
@@ -346,7 +348,7 @@ public static partial class ManifestReader
             return false;
         }
 
-        private int Integer(JsonElement section, string name, int minimum, int maximum, int otherwise)
+        private int Integer(JsonElement section, string name, int minimum, int maximum, int otherwise, string path = "limits.")
         {
             if (!section.TryGetProperty(name, out var value))
             {
@@ -358,7 +360,7 @@ public static partial class ManifestReader
                 return number;
             }
 
-            _problems.Add($"limits.{name}: must be a whole number from {minimum} to {maximum}{ManifestNumber.Advice(value)}");
+            _problems.Add($"{path}{name}: must be a whole number from {minimum} to {maximum}{ManifestNumber.Advice(value)}");
             return otherwise;
         }
 

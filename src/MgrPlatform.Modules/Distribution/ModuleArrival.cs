@@ -20,12 +20,16 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
             var status = modules.Find(module)?.Status();
             if (env.Clock() > end
                 || status?.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported
-                || (status?.State == ModuleState.Running && await IsAnnouncedAsync(module, cancellationToken)))
+                || (status?.State == ModuleState.Running && !IsMigrating(module) && await IsAnnouncedAsync(module, cancellationToken)))
             {
                 return status;
             }
         }
     }
+
+    /// <summary>This includes the load that follows the migration step, because that load can still fail.</summary>
+    public bool IsMigrating(string module) => modules.Find(module) is { Plugin: { Manifest.StoreVersion: > 1 } plugin } agent
+        && (StoreChange.Of(env.Backend.Store, plugin).IsPending || agent.Current?.Phase is RunPhase.Migrating or RunPhase.Superseded);
 
     /// <summary>Tools look commands up with the monitors, which learn them a moment later.</summary>
     private async Task<bool> IsAnnouncedAsync(string module, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Jobs;
@@ -16,6 +17,9 @@ internal sealed partial class PackageChanges(
     HostEnvironment env, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands, AgentFactory agents,
     ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror)
 {
+    private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
     public PackageLocks Locks { get; } = new();
 
     /// <inheritdoc cref="PackageRecords.Admit"/>
@@ -25,10 +29,13 @@ internal sealed partial class PackageChanges(
         return records.Admit(package);
     }
 
+    /// <param name="sha256">A package in the cache.</param>
+    public Plugin PluginOf(string module, string sha256) => PluginCatalog.Read(cache.FolderOf(sha256, module));
+
     /// <summary>Loads the package once, without starting it, and checks that it has the code of the module's unfinished jobs.</summary>
     public async Task<LoadResult> TryAsync(string module, string sha256, CancellationToken cancellationToken)
     {
-        var plugin = PluginCatalog.Read(cache.FolderOf(sha256, module));
+        var plugin = PluginOf(module, sha256);
         await using var trial = agents.Create(module, plugin);
         var result = await LoadResult.LoadAsync(trial, commands, cancellationToken);
         if (result.Problem is { } problem)
@@ -51,7 +58,8 @@ internal sealed partial class PackageChanges(
     }
 
     /// <summary>Commits the new record and reloads the module. If the old code keeps running, the old record is restored.</summary>
-    public async Task ChangeAsync(string module, Installation? old, Installation wanted, CancellationToken cancellationToken)
+    /// <param name="isForced">The code may start on data of a later version.</param>
+    public async Task ChangeAsync(string module, Installation? old, Installation wanted, bool isForced, CancellationToken cancellationToken)
     {
         var agent = modules.Find(module);
         if (old?.Current.Sha256 != wanted.Current.Sha256)
@@ -60,14 +68,23 @@ internal sealed partial class PackageChanges(
             agent?.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"changing to version {wanted.Current.Version}");
         }
 
+        var replaced = agent?.Plugin;
         await CommitIfTrustedAsync(module, wanted, cancellationToken);
-        var problem = await plugins.FollowPackagesAsync(module, cancellationToken);
+        var data = await CheckDataOrRestoreAsync(PluginOf(module, wanted.Current.Sha256), replaced, old, isForced, cancellationToken);
+        var problem = await LoadAsync(data, cancellationToken);
 
-        // Old code that runs is better than new code that does not, on the next manager too.
+        // Old code that runs is better than new code that does not, on the next manager too. A migration begins only after
+        // the old code has exited, so this never restores it on newer data.
         var isRefused = problem is not null && modules.Find(module)?.Current is { } running
             && running.Plugin.Folder != cache.FolderOf(wanted.Current.Sha256, module);
         if (isRefused)
         {
+            if (data.IsDowngrade)
+            {
+                // The older code never ran, so the restored code must not migrate the data a second time.
+                await StoreVersionRecord.Records.PutAsync(env.Backend, module, data.Record.Value, cancellationToken);
+            }
+
             await RestoreAsync(module, old, cancellationToken);
         }
 
@@ -79,13 +96,14 @@ internal sealed partial class PackageChanges(
     }
 
     /// <summary>Like <see cref="ChangeAsync"/>, but the mode is stored first, so that no manager ever lets the new code act.</summary>
-    public async Task ChangeObservedAsync(string module, Installation? old, Installation wanted, CancellationToken cancellationToken)
+    public async Task ChangeObservedAsync(
+        string module, Installation? old, Installation wanted, bool isForced, CancellationToken cancellationToken)
     {
         var wasObserved = modes.IsObserved(module);
         try
         {
-            await modes.ObserveAsync(PluginCatalog.Read(cache.FolderOf(wanted.Current.Sha256, module)), cancellationToken);
-            await ChangeAsync(module, old, wanted, cancellationToken);
+            await modes.ObserveAsync(PluginOf(module, wanted.Current.Sha256), cancellationToken);
+            await ChangeAsync(module, old, wanted, isForced, cancellationToken);
         }
         catch (CommandException) when (!wasObserved)
         {
@@ -105,6 +123,18 @@ internal sealed partial class PackageChanges(
     {
         await store.CommitAsync(module, installation, cancellationToken);
         await plugins.FollowPackagesAsync(module, cancellationToken);
+    }
+
+    /// <summary>Like <see cref="RestoreAsync"/>, for a record whose code may be older than the stored data.</summary>
+    /// <param name="plugin">The code that runs once <paramref name="wanted"/> is committed.</param>
+    /// <exception cref="CommandException">The data is newer, and <paramref name="old"/> stays in force.</exception>
+    public async Task ReturnToAsync(
+        Plugin plugin, Installation? old, Installation? wanted, bool isForced, CancellationToken cancellationToken)
+    {
+        (await StoreChange.ReadAsync(env.Backend, plugin, cancellationToken)).Enforce(isForced);
+        var replaced = modules.Find(plugin.Name)?.Plugin;
+        await store.CommitAsync(plugin.Name, wanted, cancellationToken);
+        await LoadAsync(await CheckDataOrRestoreAsync(plugin, replaced, old, isForced, cancellationToken), cancellationToken);
     }
 
     /// <summary>Deletes these packages from the monitors, unless a record still refers to them.</summary>
@@ -129,16 +159,78 @@ internal sealed partial class PackageChanges(
             return env.Options.Hints.Adapt($"; 'ceph mgr module enable {module}' starts it{mode}");
         }
 
-        var status = await new ModuleArrival(env, modules, commands).WaitAsync(module, cancellationToken);
+        var arrival = new ModuleArrival(env, modules, commands);
+        var status = await arrival.WaitAsync(module, cancellationToken);
         var isPartial = modules.Find(module) is { } agent && LoadResult.OfStart(agent, commands).HasRefusedCommands;
         var running = isPartial ? $"has started{mode}, but it has commands that cannot be called" : $"runs{mode}";
-        var state = status?.State == ModuleState.Running
+        var state = status?.State == ModuleState.Running && !arrival.IsMigrating(module)
             ? $" and {running}{NoteOnJobsWithoutCode(module)}"
             : $"{mode} but is not running yet{ModuleAgent.Because(status?.Reason ?? "")}; see 'ceph module logs {module}'";
         return env.Options.Hints.Adapt(state);
     }
 
-    /// <summary>A job can start after the trial load, and an automatic rollback is never refused.</summary>
+    /// <summary>Checks the data again after the commit, because the replaced code may have begun a migration meanwhile.</summary>
+    private async Task<StoreChange> CheckDataOrRestoreAsync(
+        Plugin plugin, Plugin? replaced, Installation? old, bool isForced, CancellationToken cancellationToken)
+    {
+        var isOlder = replaced is not null && StoreVersionRecord.VersionOf(plugin) < StoreVersionRecord.VersionOf(replaced);
+        var isSettled = !isOlder || await WaitForReplacedCodeAsync(plugin, cancellationToken);
+        var data = StoreChange.Of(env.Backend.Store, plugin);
+        var refusal = isSettled
+            ? data.FindRefusal(isForced)
+            : new CommandException(Errno.Busy, $"{plugin.Name} is migrating its stored data, so nothing was changed; try again later");
+        if (refusal is not null)
+        {
+            await RestoreAsync(plugin.Name, old, cancellationToken);
+            throw refusal;
+        }
+
+        return data;
+    }
+
+    /// <summary>Waits until no code other than the committed <paramref name="plugin"/> can change the version of the data.</summary>
+    /// <returns>False after a timeout.</returns>
+    private async Task<bool> WaitForReplacedCodeAsync(Plugin plugin, CancellationToken cancellationToken)
+    {
+        // Loads take turns, so after this one the replaced code gets no new run.
+        await plugins.FollowPackagesAsync(plugin.Name, cancellationToken);
+        var end = env.Clock() + MigrationTimeout;
+        while (modules.Find(plugin.Name) is { } agent && MayMigrate(agent))
+        {
+            if (env.Clock() > end)
+            {
+                return false;
+            }
+
+            await Task.Delay(PollInterval, env.Time, cancellationToken);
+        }
+
+        return true;
+
+        // A run's last write of the version can outlive it, but is over before another run opens.
+        bool MayMigrate(ModuleAgent agent) =>
+            agent.Runs.Loaded.Any(run => run.Plugin.Folder != plugin.Folder && run.Phase <= RunPhase.Migrating)
+            || (agent.Current is not { IsOpen: true } && !agent.Writes.WhenDone.IsCompleted);
+    }
+
+    /// <returns>Null when the committed code runs, or else the reason why it does not.</returns>
+    private async Task<string?> LoadAsync(StoreChange data, CancellationToken cancellationToken)
+    {
+        var module = data.Plugin.Name;
+        if (!data.IsDowngrade)
+        {
+            return await plugins.FollowPackagesAsync(module, cancellationToken);
+        }
+
+        // The package is committed first. In the other order, a failover in between would let the newer code migrate again.
+        await StoreVersionRecord.Records.PutAsync(env.Backend, module, data.Lowered, cancellationToken);
+        var news = $"--force lowered the version of the stored data from {data.From} to {data.To}, without converting the data";
+        modules.Find(module)?.Log.Write(LogLevel.Warning, ModuleLog.HostSource, news);
+        env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "warning", $"Module {module}: {news}"));
+        return await plugins.ReloadAsync(module, cancellationToken);
+    }
+
+    /// <summary>A job can start after the trial load, and it never prevents an automatic rollback.</summary>
     private string NoteOnJobsWithoutCode(string module) =>
         modules.Find(module)?.Current is { } run && UnfinishedJobs.MissingFrom(run.Declarations, env.Backend, module) is [_, ..] missing
             ? $", but it has no code for {UnfinishedJobs.Describe(missing)}; see 'ceph module job ls {module}'"

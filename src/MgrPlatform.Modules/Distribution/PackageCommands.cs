@@ -64,17 +64,17 @@ internal sealed class PackageCommands(
 
     private static bool Flag(CommandRequest request, string name) => request.Command[name]?.GetValue<bool>() == true;
 
-    /// <summary>A module may be allowed to roll back, but it must not be able to restore access that an administrator took away.</summary>
-    private static bool IsGranted(CommandRequest request)
+    /// <summary>A module may be allowed to roll back, but not to restore access that was taken away, or to risk stored data.</summary>
+    private static bool AdminFlag(CommandRequest request, string name)
     {
         var upgrade = new CommandPermission("", "module upgrade", ImmutableDictionary<string, string>.Empty, CommandPermission.Everything);
-        if (Flag(request, "grant") && request.Prefix == "module rollback" && !request.Caller.IsAllowed(upgrade))
+        if (Flag(request, name) && request.Prefix == "module rollback" && !request.Caller.IsAllowed(upgrade))
         {
             throw new CommandException(
-                Errno.AccessDenied, $"{request.Caller.Entity} may not use --grant; run the command with the ceph CLI");
+                Errno.AccessDenied, $"{request.Caller.Entity} may not use --{name}; run the command with the ceph CLI");
         }
 
-        return Flag(request, "grant");
+        return Flag(request, name);
     }
 
     private static CommandResult ListTrust(CommandRequest request, PackageRecords records)
@@ -107,37 +107,35 @@ internal sealed class PackageCommands(
         {
             "module install" or "module upgrade" =>
                 await installer.InstallAsync(await OrderAsync(request, client.Token), client, cancellationToken),
-            "module rollback" => await installer.RollBackAsync(Text(request, "module")!, IsGranted(request), client, cancellationToken),
-            "module remove" => new(await installer.RemoveAsync(Text(request, "module")!, client, cancellationToken)),
+            "module rollback" => await installer.RollBackAsync(
+                Text(request, "module")!, AdminFlag(request, "grant"), AdminFlag(request, "force"), client, cancellationToken),
+            "module remove" =>
+                new(await installer.RemoveAsync(Text(request, "module")!, AdminFlag(request, "force"), client, cancellationToken)),
             "module index set" => new(await SetIndexAsync(PackageLocation.Parse(Text(request, "location")!), client, cancellationToken)),
             "module index rm" => new(await RemoveIndexAsync(cancellationToken)),
             _ => new PackageOutcome(await ChangeTrustAsync(request, client, cancellationToken)),
         };
         var line = $"{request.Caller.Entity}, {request.Prefix}: {outcome.ToAuditLine()}";
         env.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", line));
-        return CommandResult.Success(outcome.ToText());
+        return outcome.Failure is { } failure
+            ? CommandResult.Failure(Errno.Invalid, $"{failure}\n{outcome.ToText().TrimEnd()}")
+            : CommandResult.Success(outcome.ToText());
     }
 
     private async Task<CommandResult> PreviewAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         using var held = mirror.Hold();
         var order = await OrderAsync(request, cancellationToken);
-        var (review, effect) = await installer.PreviewAsync(order, cancellationToken);
-        if (review.Refusal is { } refusal)
+        var preview = await installer.PreviewAsync(order, cancellationToken);
+        if (preview.Review.Refusal is { } refusal)
         {
             // Ceph's CLI does not print the output of a command that fails.
-            throw new CommandException(refusal.Errno, $"{refusal.Message}\n\n{review.Report.ToText()}");
+            throw new CommandException(refusal.Errno, $"{refusal.Message}\n\n{preview.Review.Report.ToText()}");
         }
 
-        if (CommandOutput.WantsJson(request))
-        {
-            var json = review.Report.ToJson();
-            json["needs_grant"] = review.NeedsGrant;
-            return CommandOutput.Json(json, request.Format);
-        }
-
-        var grant = review.NeedsGrant && !order.Grants ? "; it requests more access, so the command needs --grant" : "";
-        return CommandResult.Success($"{review.Report.ToText()}\n\nDry run: {effect}{grant}\n");
+        return CommandOutput.WantsJson(request)
+            ? CommandOutput.Json(preview.ToJson(), request.Format)
+            : CommandResult.Success(preview.ToText(order.Grants));
     }
 
     private async Task<string> SetIndexAsync(Uri place, ClientWatch client, CancellationToken cancellationToken)
@@ -215,7 +213,8 @@ internal sealed class PackageCommands(
             Enables: !isUpgrade && !Flag(request, "no_enable"))
         {
             Version = named?.ElementAtOrDefault(1),
-            Grants = IsGranted(request),
+            Grants = AdminFlag(request, "grant"),
+            IsForced = AdminFlag(request, "force"),
             Observes = Flag(request, "observe"),
             WatchSeconds = (int?)request.Command["watch_seconds"]?.GetValue<long>() ?? options.UpgradeWatchSeconds,
         };

@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -50,12 +51,11 @@ internal sealed class PackageInstaller(
             throw failure;
         }
 
-        return outcome with { Summary = outcome.Summary + await changes.StateAsync(module, order.Enables, cancellationToken) };
+        return await ConcludeAsync(outcome, changes.PluginOf(module, sha256), order.Enables, cancellationToken);
     }
 
     /// <summary>Makes the checks of <see cref="InstallAsync"/>, but stores nothing and runs none of the package's code.</summary>
-    /// <returns>The review, and what the real command would do.</returns>
-    public async Task<(PackageReview Review, string Effect)> PreviewAsync(PackageOrder order, CancellationToken cancellationToken)
+    public async Task<PackagePreview> PreviewAsync(PackageOrder order, CancellationToken cancellationToken)
     {
         var (contents, sha256) = await FetchAsync(order, cancellationToken);
         await FetchReplacedAsync(contents.Name, sha256, cancellationToken);
@@ -80,10 +80,18 @@ internal sealed class PackageInstaller(
         var condition = old?.Current.Sha256 != sha256 && UnfinishedJobs.Of(env.Backend, contents.Name) is [_, ..] jobs
             ? $"; it needs the code for {UnfinishedJobs.Describe(jobs)}, which a dry run cannot check"
             : "";
-        return (review, $"{contents.Name} {contents.Version} {effect}{mode}{condition}");
+        var data = await StoreChange.ReadAsync(env.Backend, changes.PluginOf(contents.Name, sha256), cancellationToken);
+        var replaced = old is null ? FindInPluginPaths(contents.Name) : changes.PluginOf(contents.Name, old.Current.Sha256);
+        return new PackagePreview(
+            review with { Refusal = review.Refusal ?? data.FindRefusal(order.IsForced) },
+            $"{contents.Name} {contents.Version} {effect}{mode}{condition}",
+            data,
+            replaced is { Problem: null } ? replaced : null,
+            HasData: env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any());
     }
 
-    public async Task<PackageOutcome> RollBackAsync(string module, bool isGranted, ClientWatch client, CancellationToken cancellationToken)
+    public async Task<PackageOutcome> RollBackAsync(
+        string module, bool isGranted, bool isForced, ClientWatch client, CancellationToken cancellationToken)
     {
         if ((await store.ReadAsync(client.Token)).Find(module)?.Previous is { } expected)
         {
@@ -91,12 +99,19 @@ internal sealed class PackageInstaller(
         }
 
         PackageOutcome outcome;
+        Plugin plugin;
         using (await Locks.LockAsync(module, client.Token))
         {
             var records = await store.ReadAsync(client.Token);
             var old = records.Find(module) ?? throw NotInstalled(module);
             if (old.Previous is not { } previous)
             {
+                if (old.RolledBack && isForced)
+                {
+                    await cache.EnsureAsync(module, old.Current, store, client.Token);
+                    await TryFinishDowngradeAsync(changes.PluginOf(module, old.Current.Sha256), old, cancellationToken);
+                }
+
                 return old.RolledBack
                     ? new PackageOutcome($"{module} was already rolled back to {old.Current.Version}; the cluster keeps no older version")
                     : throw new CommandException(
@@ -116,23 +131,31 @@ internal sealed class PackageInstaller(
 
             var review = reviewer.Review(records, module, previous.Sha256, old.Current);
             review.Enforce(isGranted);
+            plugin = changes.PluginOf(module, previous.Sha256);
+            (await StoreChange.ReadAsync(env.Backend, plugin, client.Token)).Enforce(isForced);
             await changes.TryAsync(module, previous.Sha256, client.Token);
             client.ThrowIfGone();
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true);
-            await changes.ChangeAsync(module, old, wanted, cancellationToken);
+            await changes.ChangeAsync(module, old, wanted, isForced, cancellationToken);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference);
         }
 
-        return outcome with { Summary = outcome.Summary + await changes.StateAsync(module, false, cancellationToken) };
+        return await ConcludeAsync(outcome, plugin, isEnabled: false, cancellationToken);
     }
 
-    public async Task<string> RemoveAsync(string module, ClientWatch client, CancellationToken cancellationToken)
+    public async Task<string> RemoveAsync(string module, bool isForced, ClientWatch client, CancellationToken cancellationToken)
     {
         using var locked = await Locks.LockAsync(module, client.Token);
         var records = await store.ReadAsync(client.Token);
-        var folder = PluginCatalog.Scan(env.Options.PluginPaths).GetValueOrDefault(module)?.Folder;
+        var uncovered = FindInPluginPaths(module);
+        var folder = uncovered?.Folder;
         if (!records.Modules.Contains(module))
         {
+            if (isForced && uncovered is { Problem: null } && await TryFinishDowngradeAsync(uncovered, null, cancellationToken))
+            {
+                return $"{module} is removed; it is now loaded from {folder}";
+            }
+
             return folder is null ? $"no package '{module}' is installed" : throw new CommandException(
                 Errno.Invalid,
                 $"{module} is loaded from the folder {folder}, not a package; stop it with 'ceph mgr module disable {module}'");
@@ -151,7 +174,10 @@ internal sealed class PackageInstaller(
             // It has the name of one that is always on.
         }
 
-        await changes.RestoreAsync(module, null, cancellationToken);
+        var old = PackageRecords.Installations.Find(env.Backend.Store, module).Value; // A damaged record can be removed too.
+        await (uncovered is { Problem: null }
+            ? changes.ReturnToAsync(uncovered, old, wanted: null, isForced, cancellationToken)
+            : changes.RestoreAsync(module, null, cancellationToken));
         await changes.SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
         var outcome = folder is null ? "its options, keys and data are kept" : $"it is now loaded from {folder}";
         var warning = UnfinishedJobs.Of(env.Backend, module) is [_, ..] jobs
@@ -213,6 +239,36 @@ internal sealed class PackageInstaller(
         }
 
         return old.Watch is null ? null : StillWatched(module, old);
+    }
+
+    private Plugin? FindInPluginPaths(string module) => PluginCatalog.Scan(env.Options.PluginPaths).GetValueOrDefault(module);
+
+    /// <summary>Completes a forced command that was interrupted after it had changed the package, but not yet the data's version.</summary>
+    private async Task<bool> TryFinishDowngradeAsync(Plugin plugin, Installation? installed, CancellationToken cancellationToken)
+    {
+        var data = await StoreChange.ReadAsync(env.Backend, plugin, cancellationToken);
+        if (data.IsDowngrade)
+        {
+            await changes.ReturnToAsync(plugin, installed, installed, isForced: true, cancellationToken);
+        }
+
+        return data.IsDowngrade;
+    }
+
+    /// <summary>Waits for the module to start, and adds its state to the reply.</summary>
+    private async Task<PackageOutcome> ConcludeAsync(
+        PackageOutcome outcome, Plugin plugin, bool isEnabled, CancellationToken cancellationToken)
+    {
+        var module = plugin.Name;
+        outcome = outcome with { Summary = outcome.Summary + await changes.StateAsync(module, isEnabled, cancellationToken) };
+        var data = StoreChange.Of(env.Backend.Store, plugin);
+        return outcome with
+        {
+            Warnings = StandbyProblems.Find(env, module),
+            Failure = data.IsPending && env.Backend.EnabledModules.Contains(module)
+                ? $"the migration of the stored data to version {data.To} has not finished; it runs again if the module restarts"
+                : null,
+        };
     }
 
     private async Task<(PackageContents Contents, string Sha256)> FetchAsync(PackageOrder order, CancellationToken cancellationToken)
@@ -295,6 +351,7 @@ internal sealed class PackageInstaller(
         var isSame = old?.Current.Sha256 == sha256;
         var review = Review(order, contents, sha256, records);
         review.Enforce(order.Grants);
+        (await StoreChange.ReadAsync(env.Backend, changes.PluginOf(module, sha256), client.Token)).Enforce(order.IsForced);
         var loaded = await changes.TryAsync(module, sha256, client.Token);
         client.ThrowIfGone();
 
@@ -307,8 +364,8 @@ internal sealed class PackageInstaller(
             ? old! with { Current = package }
             : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old));
         await (order.Observes
-            ? changes.ChangeObservedAsync(module, old, wanted, cancellationToken)
-            : changes.ChangeAsync(module, old, wanted, cancellationToken));
+            ? changes.ChangeObservedAsync(module, old, wanted, order.IsForced, cancellationToken)
+            : changes.ChangeAsync(module, old, wanted, order.IsForced, cancellationToken));
         if (order.Enables)
         {
             await store.SetEnabledAsync(module, isEnabled: true, cancellationToken);

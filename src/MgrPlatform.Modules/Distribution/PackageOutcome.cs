@@ -12,12 +12,19 @@ internal sealed record PackageOutcome(string Summary, AccessDifference? Differen
     /// <inheritdoc cref="Lifecycle.LoadResult.Errors"/>
     public IReadOnlyList<string> Errors { get; init; } = [];
 
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Why the command fails, although its change was made and is audited.</summary>
+    public string? Failure { get; init; }
+
     private string Line => ModuleText.OneLine(Summary);
 
     public string ToText()
     {
         var errors = string.Concat(Errors.Select(static error => $"error: {ModuleText.OneLine(error)}\n"));
-        return Difference is { IsEmpty: false } ? $"{Line}\n{errors}{Difference.ToText()}\n" : $"{Line}\n{errors}";
+        var warnings = string.Concat(Warnings.Select(static warning => $"warning: {ModuleText.OneLine(warning)}\n"));
+        var difference = Difference is { IsEmpty: false } ? $"{Difference.ToText()}\n" : "";
+        return $"{Line}\n{errors}{warnings}{difference}";
     }
 
     public string ToAuditLine()

@@ -193,11 +193,16 @@ internal sealed partial class UpgradeWatch(
 
             if (seen.Failure is { } reason && record.Previous is { } previous)
             {
-                return new Conclusion(await RollBackAsync(entry, record, previous, reason));
+                var failure = await RollBackAsync(entry, record, previous, reason);
+                lock (_lock)
+                {
+                    (entry.Failure, entry.FailedAt) = (failure, env.Clock());
+                }
+
+                return new Conclusion(failure);
             }
 
-            await store.CommitAsync(entry.Module, record with { Watch = null }, stopping);
-            await changes.SweepAsync(() => record.Packages, stopping);
+            await KeepAsync(entry.Module, record);
             return new Conclusion(Error: null);
         }
         catch (Exception error) when (error is CommandException or ModuleCallException or IOException or UnauthorizedAccessException)
@@ -227,22 +232,39 @@ internal sealed partial class UpgradeWatch(
             // The mirror keeps trying to fetch it, and health reports why it cannot.
         }
 
+        var plugin = changes.PluginOf(module, previous.Sha256);
+        if ((await StoreChange.ReadAsync(env.Backend, plugin, stopping)).Conflict is { } conflict)
+        {
+            await KeepAsync(module, record);
+            var cause = plugin.Problem is null ? conflict : $"this manager cannot read the store_version of {previous.Version}";
+            var news = env.Options.Hints.Adapt(
+                $"it was not rolled back, because {cause}; upgrade to a corrected version, "
+                    + $"or run 'ceph module rollback {module} --force' if {previous.Version} can read the data");
+            Report(module, $"{module} {entry.Version} failed after the upgrade: {reason}; {news}");
+            return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{news}");
+        }
+
+        // If a migration begins just now, this throws and keeps the watch, whose next attempt finds the conflict above.
         var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack);
-        await changes.RestoreAsync(module, restored, stopping);
-        var news = $"{module} {entry.Version} failed after the upgrade, so it was rolled back to {previous.Version}: {reason}";
+        await changes.ReturnToAsync(plugin, record, restored, isForced: false, stopping);
+        Report(module, $"{module} {entry.Version} failed after the upgrade, so it was rolled back to {previous.Version}: {reason}");
+        await changes.SweepAsync(() => record.Packages, stopping);
+        var state = await changes.StateAsync(module, isEnabled: false, stopping);
+        return new CommandException(
+            Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{module} {previous.Version} was restored{state}");
+    }
+
+    private async Task KeepAsync(string module, Installation record)
+    {
+        await store.CommitAsync(module, record with { Watch = null }, stopping);
+        await changes.SweepAsync(() => record.Packages, stopping);
+    }
+
+    private void Report(string module, string news)
+    {
         modules.Find(module)?.Log.Write(LogLevel.Warning, ModuleLog.HostSource, news);
         env.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", $"module upgrade: {news}"));
         env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "warning", $"Module {news}"));
-        await changes.SweepAsync(() => record.Packages, stopping);
-        var state = await changes.StateAsync(module, isEnabled: false, stopping);
-        var failure = new CommandException(
-            Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{module} {previous.Version} was restored{state}");
-        lock (_lock)
-        {
-            (entry.Failure, entry.FailedAt) = (failure, env.Clock());
-        }
-
-        return failure;
     }
 
     private static CommandException Undone(Entry entry, string? failure) => new(

@@ -28,6 +28,9 @@ public sealed class CheckCommandTests
                 def osd(self, request):
                     "Show an OSD"
 
+                def migrate_store(self):
+                    "Not the host's step"
+
             """,
             TestContext.Current.CancellationToken);
 
@@ -43,6 +46,7 @@ public sealed class CheckCommandTests
         Assert.Contains("  ran      command hello\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("  skipped  route GET /osds/{id}: it needs arguments\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("notify   osd_map", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  note     the migration step never runs", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]

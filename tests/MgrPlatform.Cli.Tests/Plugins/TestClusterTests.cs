@@ -46,6 +46,23 @@ public sealed class TestClusterTests
     }
 
     [Fact]
+    public async Task A_test_runs_the_migration_step_by_removing_the_version_and_reloading()
+    {
+        const string Step = "\n    def migrate_store(self, old): self.set_store('new', self.get_store('old'))";
+        File.AppendAllText(Path.Combine(_folder, "module.py"), Step);
+        File.WriteAllText(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "probe", "language": "python", "store_version": 2, "capabilities": {"store": ["*"]}}""");
+        await using var cluster = await Cluster.StartAsync(_folder);
+
+        await cluster.CephAsync("config-key set mgr/probe/old value");
+        await cluster.CephAsync("config-key rm mgr/.store-versions/probe");
+        await cluster.CephAsync("module reload probe");
+
+        Assert.Equal("value", await cluster.CephAsync("config-key get mgr/probe/new"));
+    }
+
+    [Fact]
     public async Task Schedules_follow_the_clock_across_a_failover_and_their_failure_fails_the_call()
     {
         await using var cluster = await Cluster.StartAsync(_folder);

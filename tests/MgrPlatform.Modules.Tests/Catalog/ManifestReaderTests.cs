@@ -83,6 +83,8 @@ public sealed class ManifestReaderTests
         "capabilities.documets: unknown field; valid fields are documents, commands, store, remote, options, "
         + "health, progress, cluster_log, rados, call_routes")]
     [InlineData("\"limits\": 5", "limits: must be an object")]
+    [InlineData("\"store_version\": 0", "store_version: must be a whole number from 1 to 2147483647")]
+    [InlineData("\"store_version\": \"2\"", "store_version: must be a whole number from 1 to 2147483647; remove the quotes")]
     [InlineData("\"limits\": {\"memory_mib\": 8}", "limits.memory_mib: must be a whole number from 16 to 1048576")]
     [InlineData("\"limits\": {\"concurrency\": 1.5}", "limits.concurrency: must be a whole number from 1 to 1024")]
     [InlineData("\"limits\": {\"queue_length\": \"5\"}", "limits.queue_length: must be a whole number from 1 to 10000; remove the quotes")]
@@ -94,7 +96,7 @@ public sealed class ManifestReaderTests
     [InlineData(
         "\"lenguage\": \"x\"",
         "lenguage: unknown field; valid fields are name, version, description, language, command, entry, "
-        + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility, level")]
+        + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility, level, store_version")]
     public void Each_error_names_its_field(string field, string problem)
     {
         var json = JsonNode.Parse("""{"name": "a", "language": "python"}""")!.AsObject();

@@ -40,6 +40,9 @@ public sealed class ReviewTests
         var rollback = new JsonObject { ["prefix"] = "module rollback", ["module"] = "hello", ["grant"] = true };
         var refused = await host.Test.Host.ExecuteAsync(new CommandRequest(rollback, default, module), Token);
         Assert.StartsWith("mgr.x.rest may not use --grant", refused.Status, StringComparison.Ordinal);
+        var forced = new JsonObject { ["prefix"] = "module rollback", ["module"] = "hello", ["force"] = true };
+        refused = await host.Test.Host.ExecuteAsync(new CommandRequest(forced, default, module), Token);
+        Assert.StartsWith("mgr.x.rest may not use --force", refused.Status, StringComparison.Ordinal);
         await host.AskAsync("module rollback hello --grant");
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
     }

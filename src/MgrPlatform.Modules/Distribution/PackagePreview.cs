@@ -1,0 +1,49 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>What <c>--dry-run</c> prints.</summary>
+/// <param name="Effect">What the real command would do.</param>
+/// <param name="Replaced">The module's present code; null if there is none, or if it cannot be read.</param>
+/// <param name="HasData">The module has stored keys, which may be left from a package that was removed.</param>
+internal sealed record PackagePreview(PackageReview Review, string Effect, StoreChange Data, Plugin? Replaced, bool HasData)
+{
+    private bool IsIrreversible => Data.To > Data.From && (Replaced is not null || HasData);
+
+    public JsonObject ToJson()
+    {
+        var json = Review.Report.ToJson();
+        json["needs_grant"] = Review.NeedsGrant;
+        json["irreversible"] = IsIrreversible;
+        json["store_version"] = new JsonObject { ["from"] = Data.From, ["to"] = Data.To };
+        json["level"] = new JsonObject { ["from"] = Replaced?.Level.Name, ["to"] = Data.Plugin.Level.Name };
+        return json;
+    }
+
+    public string ToText(bool isGranted)
+    {
+        var remarks = string.Concat(Remarks().Select(static remark => $"{remark}\n"));
+        var grant = Review.NeedsGrant && !isGranted ? "; it requests more access, so the command needs --grant" : "";
+        return $"{Review.Report.ToText()}\n\n{remarks}Dry run: {Effect}{grant}\n";
+    }
+
+    private IEnumerable<string> Remarks()
+    {
+        if (IsIrreversible)
+        {
+            yield return $"warning: this changes the stored data from version {Data.From} to {Data.To}, which cannot be undone; "
+                + "older code will not start on it";
+        }
+
+        if (Data.IsDowngrade)
+        {
+            yield return $"warning: {Data.Conflict}; --force does not convert the data";
+        }
+
+        if (Replaced is not null && Replaced.Level.Name != Data.Plugin.Level.Name)
+        {
+            yield return $"note: the module's level changes from {Replaced.Level.Name} to {Data.Plugin.Level.Name}";
+        }
+    }
+}

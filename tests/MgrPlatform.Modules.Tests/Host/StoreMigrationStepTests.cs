@@ -1,0 +1,104 @@
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Host;
+
+/// <summary>The migration step with real runners. Each module reports what it read from its store while it was loading.</summary>
+public sealed class StoreMigrationStepTests
+{
+    private const string Key = "mgr/.store-versions/keeper";
+
+    // Stored samples of format 1.
+    private const string Unfinished = """{"format":1,"version":3,"migrating_from":2}""";
+    private const string Finished = """{"format":1,"version":3,"migrating_from":null}""";
+
+    private const string Python = """
+        from mgr_module import CLIReadCommand, MgrModule
+        class Module(MgrModule):
+            def __init__(self, *args):
+                super().__init__(*args)
+                self.seen = self.get_store('data', 'none')
+            def migrate_store(self, from_version): self.set_store('data', 'from %d' % from_version)
+            @CLIReadCommand('seen')
+            def show(self): return 0, self.seen, ''
+        """;
+
+    private const string Script = """
+        import { defineModule } from 'mgrp';
+        let seen;
+        export default defineModule({
+          load(mgr) { seen = mgr.store.get('data'); },
+          migrateStore(from, mgr) { mgr.store.set('data', 'begun').then(() => mgr.store.set('data', `from ${from}`)); },
+          commands: { seen: { desc: 'Show', perm: 'r', handler: () => seen } },
+        });
+        """;
+
+    private const string CSharp = """
+        using MgrPlatform.PluginSdk;
+        public sealed class Keeper(ModuleHost host) : MgrModule
+        {
+            private readonly string _seen = host.Store.Get("data") ?? "none";
+            [ModuleCommand("seen", Permission = "r")]
+            public string Seen() => _seen;
+            protected override Task MigrateStoreAsync(int from, CancellationToken ct) => Host.Store.SetAsync("data", $"from {from}", ct);
+        }
+        """;
+
+    private const string Project = """
+        <Project Sdk="Microsoft.NET.Sdk"><Import Project="$(MGRP_SDK)/MgrPlatform.Plugin.props" /></Project>
+        """;
+
+    public static IEnumerable<TheoryDataRow<string, string>> Runtimes =>
+    [
+        new("python", """ "isolation": "child" """),
+        Full("python", """ "isolation": "shared" """),
+        Full("javascript", """ "engine": "node" """),
+        Full("javascript", """ "engine": "jint" """),
+        Full("javascript", """ "isolation": "host" """),
+        Full("dotnet", """ "isolation": "child" """),
+        Full("dotnet", """ "isolation": "shared" """),
+        Full("dotnet", """ "isolation": "host" """),
+    ];
+
+    [Theory]
+    [MemberData(nameof(Runtimes))]
+    public async Task An_unfinished_migration_is_repeated_and_the_module_then_loads_the_new_data(string language, string field)
+    {
+        await using var test = await StartAsync(language, $"{field}, \"store_version\": 3", Unfinished);
+
+        Assert.Equal("from 2", (await test.CallAsync("seen")).OutputText.Trim());
+        Assert.Equal((Finished, 0), (test.Backend.Store[Key], test.Module("keeper").Restarts));
+    }
+
+    [Fact]
+    public async Task Without_a_store_version_the_step_is_not_called()
+    {
+        await using var test = await StartAsync("python", """ "level": "0.7" """, record: null);
+
+        Assert.Equal("none", (await test.CallAsync("seen")).OutputText);
+        Assert.False(test.Backend.Store.ContainsKey(Key));
+    }
+
+    private static TheoryDataRow<string, string> Full(string language, string field) =>
+        new TheoryDataRow<string, string>(language, field).WithTrait("matrix", "full");
+
+    private static async Task<TestModuleHost> StartAsync(string language, string fields, string? record)
+    {
+        (string Name, string Text)[] files = language switch
+        {
+            "python" => [("module.py", Python)],
+            "javascript" => [("index.mjs", Script)],
+            _ => [("Keeper.cs", CSharp), ("keeper.csproj", Project)],
+        };
+        var manifest = $$"""{"name": "keeper", "language": "{{language}}", "capabilities": {"store": ["*"]}, {{fields}} }""";
+        var test = await TestModuleHost.StartAsync((plugins, backend) =>
+        {
+            Array.ForEach(files, file => TestModuleHost.WriteFile(plugins, "keeper", file.Name, file.Text));
+            TestModuleHost.WriteFile(plugins, "keeper", "plugin.json", manifest);
+            backend.SetStore([Key], record);
+            backend.Enable("keeper");
+        });
+        await test.UntilAsync("keeper", static status => status.State == ModuleState.Running, "running", TimeSpan.FromMinutes(2));
+        return test;
+    }
+}
