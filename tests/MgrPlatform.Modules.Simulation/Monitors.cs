@@ -57,12 +57,12 @@ internal sealed class Monitors(World world)
     public void Install(Code code, bool isRollback)
     {
         var old = FindInstallation(code.Name);
-        if (old?.Previous is { } dropped && !isRollback)
+        if ((isRollback ? old?.Current : old?.Previous) is { } dropped)
         {
             Dropped[dropped] = world.Time.Now;
         }
 
-        var record = new Installation(Installation.CurrentFormat, code.Package, old?.Current, isRollback);
+        var record = new Installation(Installation.CurrentFormat, code.Package, isRollback ? null : old?.Current, isRollback);
         Set(PackageRecords.ModulePrefix + code.Name, PackageRecords.Installations.Encode(record));
     }
 

@@ -119,16 +119,19 @@ internal sealed partial class ManagerAnalysis : IAnalysis
         let match = ModulePattern().Match(detail)
         where match.Success
         let module = match.Groups["name"].Value
-        select new Finding("MGR_MODULE_FAILED", Harm.Slowness, module, $"The manager module {module} has failed.")
+        let isBlocked = match.Groups["blocked"].Success
+        let state = isBlocked ? "is blocked" : "has failed"
+        select new Finding("MGR_MODULE_FAILED", Harm.Slowness, module, $"The manager module {module} {state}.")
         {
             Evidence = [detail.ReplaceLineEndings(" ")],
             Affects = "The module's commands and background work do not run. Client I/O continues.",
-            Advice = code == "MGR_MODULE_DEPENDENCY"
+            Advice = isBlocked ? "Fix what blocks it. The manager then starts it automatically."
+                : code == "MGR_MODULE_DEPENDENCY"
                 ? "Install what the module needs on the managers' hosts and restart them, or disable the module."
                 : "The manager's log has the full error. Fix its cause, and then restart the module or the manager.",
             Explains = [code],
         };
 
-    [GeneratedRegex("^Module '(?<name>[^']+)' has failed")]
+    [GeneratedRegex("^Module '(?<name>[^']+)' (has failed|(?<blocked>cannot start))")]
     private static partial Regex ModulePattern();
 }

@@ -70,9 +70,7 @@ internal sealed partial class PackageMirror(
                 if (fetch.Problem is { } problem)
                 {
                     _problems[module] = problem;
-
-                    // After a rollback, the previous version is the one that an operator has rejected.
-                    if (!_present.ContainsKey(module) && installation is { RolledBack: false, Previous: { } previous })
+                    if (!_present.ContainsKey(module) && installation.Previous is { } previous)
                     {
                         (chosen, fetch) = (previous, Get(module, previous));
                     }

@@ -111,11 +111,67 @@ public sealed class SuccessionTests
         Assert.Equal((ModuleState.Running, 2), (test.Module("notes").State, test.Module("notes").Runs));
     }
 
+    [Fact]
+    public async Task New_code_that_writes_and_then_fails_to_load_changes_nothing_and_leaves_the_old_code_running()
+    {
+        await using var test = await StartAsync(Code);
+        const string Statements = "self.set_store('word', 'new'); self.set_module_option('word', 'new'); 1 / 0";
+        test.WriteFile("notes", "module.py", WithConstructor(Statements));
+
+        Assert.Contains("ZeroDivisionError", await test.Host.ReloadAsync("notes", Token), StringComparison.Ordinal);
+
+        Assert.Empty(test.Backend.Store.Below("mgr/notes/").Concat(test.Backend.Options));
+        Assert.Equal("+", (await test.CallAsync("append")).OutputText);
+    }
+
+    [Theory]
+    [InlineData("set_store")]
+    [InlineData("set_module_option")]
+    public async Task A_constructor_reads_its_own_write_which_is_stored_before_the_first_change(string method)
+    {
+        await using var test = await StartAsync(Code);
+        test.WriteFile("notes", "module.py", WithConstructor($"self.{method}('word', 'new')"));
+
+        Assert.Null(await test.Host.ReloadAsync("notes", Token));
+
+        Assert.Equal("new+", (await test.CallAsync("append")).OutputText);
+        Assert.Equal(method == "set_store" ? null : "new", test.Backend.Options.GetValueOrDefault("mgr/notes/word"));
+    }
+
+    [Fact]
+    public async Task A_constructors_command_is_sent_once_and_after_the_shutdown_of_the_old_code()
+    {
+        await using var test = await StartAsync(Code + "    def shutdown(self): self.mon_command({'prefix': 'osd unset', 'key': 'noout'})");
+        test.WriteFile("notes", "module.py", WithConstructor("self.mon_command({'prefix': 'osd set', 'key': 'noout'})"));
+
+        Assert.Null(await test.Host.ReloadAsync("notes", Token));
+
+        Assert.Equal(["osd unset", "osd set"], test.Backend.Sent.Select(static sent => $"{sent.Command["prefix"]}"));
+    }
+
+    [Fact]
+    public async Task A_standby_does_not_construct_a_version_that_is_no_longer_warm()
+    {
+        await using var test = await TestModuleHost.StandByAsync(static (plugins, backend) => Install(plugins, backend, Code));
+        await test.Host.WhenWarmAsync(Token);
+
+        test.WriteFile("notes", "plugin.json", """{"name": "notes", "language": "python"}""");
+
+        var unloaded = await test.UntilAsync("notes", static status => status.State == ModuleState.Discovered, "unloaded");
+        Assert.Equal(1, unloaded.Runs);
+        await test.Host.StartAsync(Token);
+        await test.UntilRunningAsync("notes");
+    }
+
+    private static string WithConstructor(string statements) =>
+        Code.Replace("self.loaded = ", $"{statements}; self.loaded = ", StringComparison.Ordinal);
+
     private static void Install(string plugins, MemoryBackend backend, string code)
     {
         TestModuleHost.WriteFile(plugins, "notes", "module.py", code);
         TestModuleHost.WriteFile(plugins, "notes", "plugin.json", """
-            {"name": "notes", "language": "python", "standby": "warm", "capabilities": {"store": ["*"], "remote": ["*"]}}
+            {"name": "notes", "language": "python", "standby": "warm",
+             "capabilities": {"store": ["*"], "commands": ["osd"], "remote": ["*"]}}
             """);
         backend.Enable("notes");
     }

@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Tests.Services;
@@ -54,6 +55,35 @@ public sealed class StartFaultTests : IAsyncDisposable
             Token);
 
         Assert.Equal(0, (await running).Status().Restarts);
+    }
+
+    [Fact]
+    public async Task A_module_starts_when_its_interpreter_has_been_installed()
+    {
+        _host.MissingRuntime = "python3 was not found";
+        var running = _host.RunAsync("hello", "{}", static _ => { });
+        await _host.UntilAsync(_host.Get<ModuleDirectory>().Find("hello")!, ModuleState.Unsupported);
+
+        _host.MissingRuntime = null;
+        await Eventually.SeeAsync(
+            () =>
+            {
+                _host.Time.Advance(TimeSpan.FromSeconds(10));
+                return running.IsCompleted;
+            },
+            static isOver => isOver,
+            "the module runs",
+            Token);
+
+        Assert.Equal(2, (await running).Status().Runs);
+    }
+
+    [Fact]
+    public void A_disk_record_of_format_1_is_read()
+    {
+        _host.Backend.SetStore(["mgr/.disks/y"], """{"format":1,"problem":"full","yielded_at":"1970-01-01T00:00:00+00:00"}""");
+
+        Assert.Equal(new DiskRecord(1, "full", DateTimeOffset.UnixEpoch), DiskRecord.Records.Find(_host.Backend.Store, "y").Value);
     }
 
     [Fact]

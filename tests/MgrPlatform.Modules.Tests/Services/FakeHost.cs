@@ -47,6 +47,8 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
     /// <summary>Called before each run is started, on the agent's loop; may throw.</summary>
     public Action? Starting { get; set; }
 
+    public string? MissingRuntime { get; set; }
+
     public static ModuleDeclarations Declare(JsonElement json) =>
         DeclarationReader.Read(json, [ScheduleDeclaration.Section, MetricDeclaration.Section, RouteDeclaration.Section]);
 
@@ -108,7 +110,7 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
         return JsonNode.Parse(buffer.ToArray())!;
     }
 
-    public string? FindObstacle(RunnerStart start) => null;
+    public string? FindObstacle(RunnerStart start) => MissingRuntime;
 
     public Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
     {

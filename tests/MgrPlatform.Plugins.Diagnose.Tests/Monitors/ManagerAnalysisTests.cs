@@ -57,6 +57,14 @@ public sealed class ManagerAnalysisTests
     }
 
     [Fact]
+    public async Task A_blocked_module_is_named()
+    {
+        _cluster.Raise("MGR_MODULE_DEPENDENCY", "Module 'mirroring' cannot start: the manager's disk is full. It is blocked");
+
+        Assert.Equal("MGR_MODULE_FAILED mirroring", await _cluster.RunAsync(new ManagerAnalysis()));
+    }
+
+    [Fact]
     public async Task Each_failed_module_is_named()
     {
         _cluster.Raise("MGR_MODULE_ERROR", "Module 'devicehealth' has failed: disk I/O error");
