@@ -36,7 +36,7 @@ internal sealed class HostSimulation
         Pause,
         Stall,
         Disconnect,
-        Reload,
+        CommandChange,
         ManagerCrash,
         CrashAfterJobWrite,
         MonitorCrash,
@@ -138,8 +138,8 @@ internal sealed class HostSimulation
             case Fault.Disconnect:
                 manager.Client.Disconnect();
                 break;
-            case Fault.Reload:
-                manager.Reload();
+            case Fault.CommandChange:
+                manager.ChangeCommand();
                 break;
             case Fault.ManagerCrash:
                 Restart(manager);
@@ -151,7 +151,7 @@ internal sealed class HostSimulation
                 RestartMonitors([Cluster.Monitors.Keys.ElementAt(Random.Next(Cluster.Monitors.Count))], UpTo(3));
                 break;
             case Fault.Outage:
-                manager.Reload();
+                manager.ChangeCommand();
                 RestartMonitors([.. Cluster.Monitors.Keys], UpTo(15));
                 break;
             default:

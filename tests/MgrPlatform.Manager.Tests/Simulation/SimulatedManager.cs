@@ -20,7 +20,7 @@ internal sealed class SimulatedManager
     private readonly RoleMachine _role;
     private readonly ulong _firstGid;
     private MgrMap _map = new();
-    private int _reloads;
+    private int _commandVersion;
 
     public SimulatedManager(HostSimulation world, string name, ulong gid)
     {
@@ -51,8 +51,8 @@ internal sealed class SimulatedManager
     /// <summary>The simulation replaces the process after its current step.</summary>
     public bool HasCrashed { get; set; }
 
-    /// <summary>The module's only command, which differs on each manager and after each reload.</summary>
-    public MonCommand Command => RoleScene.Command($"module {Name}{_firstGid} v{_reloads}");
+    /// <summary>The module's only command, which differs on each manager and after each change.</summary>
+    public MonCommand Command => RoleScene.Command($"module {Name}{_firstGid} v{_commandVersion}");
 
     public bool HasPublished => _role.HasPublished([Command]);
 
@@ -66,12 +66,11 @@ internal sealed class SimulatedManager
         }
     }
 
-    public void Reload() => Thread.Start(async () =>
+    public void ChangeCommand() => Thread.Start(async () =>
     {
         await _world.DelayAsync(1);
-        _reloads++;
+        _commandVersion++;
         Post(new RoleInput.CommandsChanged([Command]));
-        await Term.ReloadAsync();
     });
 
     public async Task<MgrMap> ReadMapAsync()

@@ -26,7 +26,6 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
     private readonly Dictionary<string, int> _newestSeen = [];
     private MgrMap _activation = new();
     private Task _schedule = Task.CompletedTask;
-    private int _reloading;
     private bool _hasStarted;
     private bool _isStopping;
     private bool _hasStopped;
@@ -42,7 +41,7 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
     public KeySnapshot Store => _keys.Store.Current;
 
     /// <summary>A run of a schedule or a step of a job can start.</summary>
-    public bool IsReady => IsWorking && !_isStopping && _reloading == 0;
+    public bool IsReady => IsWorking && !_isStopping;
 
     private bool IsWorking => !_hasStopped && !_world.IsWindingDown;
 
@@ -74,13 +73,6 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
         Repeat(new SimulatedOperator(_world, jobs).ActAsync);
         _manager.Thread.Start(() => _schedule = RunScheduleAsync());
         return true;
-    }
-
-    public async Task ReloadAsync()
-    {
-        _reloading++;
-        await ShutDownModuleAsync();
-        _reloading--;
     }
 
     public async Task StopAsync()
