@@ -23,7 +23,10 @@ public static class Posix
             return null;
         }
 
-        return new FileStat(status.Inode, status.Blocks * 512, status.User, status.Group, status.Mode);
+        return new FileStat(status.Inode, status.Blocks * 512, status.User, status.Group, status.Mode)
+        {
+            Version = new FileVersion(status.Inode, status.Size, status.ChangedSeconds, status.ChangedNanoseconds),
+        };
     }
 
     /// <summary>What changes when a file, its owner or its mode changes. Follows links. The default value if there is no file.</summary>
@@ -76,6 +79,9 @@ public static class Posix
     /// <summary>ENOSPC or EDQUOT: on Linux, .NET puts the errno into the HResult.</summary>
     public static bool IsDiskFull(Exception error) => error is IOException { HResult: 28 or 122 };
 
+    /// <summary>The disk is full, has failed (EIO) or is read-only (EROFS).</summary>
+    public static bool IsDiskUnwritable(Exception error) => IsDiskFull(error) || error is IOException { HResult: 5 or 30 };
+
     /// <summary>Sends a signal; a negative id names a process group. Does nothing if the process has exited.</summary>
     public static void Signal(int processId, int signal) => _ = Libc.Kill(processId, signal);
 
@@ -88,6 +94,8 @@ public static class Posix
 
     public readonly record struct FileStat(ulong Inode, long AllocatedBytes, uint Owner, uint Group, ushort Mode)
     {
+        public FileVersion Version { get; init; }
+
         /// <summary>A regular file. Reading a pipe, socket or device could block.</summary>
         public bool IsFile => (Mode & 0xF000) == 0x8000;
 

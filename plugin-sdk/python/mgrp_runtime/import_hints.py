@@ -44,8 +44,9 @@ def explain_missing(package: str, folder: str) -> str:
         return ("'%s' is one of Ceph's manager modules, not a Python package; install Ceph's modules on this host, "
                 "or add their directory to the plugin paths" % package)
     missing = "the Python package '%s' is not installed for %s" % (package, sys.executable)
-    if os.path.exists(os.path.join(folder, "requirements.txt")) and not os.path.isdir(os.path.join(folder, "site-packages")):
-        return missing + "; if requirements.txt provides it, run 'pip install -t site-packages -r requirements.txt' in " + folder
+    if os.path.exists(os.path.join(folder, "requirements.txt")):
+        hint = missing + "; if requirements.txt provides it, run 'pip install -t site-packages -r requirements.txt' in " + folder
+        return hint + "; otherwise install the system package " + _SYSTEM_PACKAGES[package] if package in _SYSTEM_PACKAGES else hint
     if package in _SYSTEM_PACKAGES:
         return "%s; install the system package %s" % (missing, _SYSTEM_PACKAGES[package])
     return (missing + "; check the module's documentation for the project that provides it, "

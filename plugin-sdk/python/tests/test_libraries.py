@@ -102,6 +102,12 @@ class Libraries(unittest.TestCase):
         folder = self.plugins.write("listed", {"requirements.txt": "acme"})
         self.assertIn("pip install -t site-packages -r requirements.txt", explain_missing("acme", folder))
 
+    def test_a_second_library_also_gets_the_pip_hint(self):
+        folder = self.plugins.write("listed", {"requirements.txt": "first\nsecond"})
+        self.plugins.write("listed/site-packages", {"first.py": ""})
+        self.assertIn("pip install -t site-packages -r requirements.txt", explain_missing("second", folder))
+        self.assertIn("python3-ceph-common", explain_missing("ceph", folder))
+
     def test_the_level_decides_an_import_that_can_mean_both(self):
         self.plugins.write("sample", {"statistics.py": "def mean(values): return 'own'"})
         imports = "import statistics as stats\nfrom .statistics import mean"

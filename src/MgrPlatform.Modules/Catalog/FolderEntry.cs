@@ -1,3 +1,5 @@
+using MgrPlatform.Linux;
+
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>A file or directory of a plugin.</summary>
@@ -17,4 +19,7 @@ public sealed record FolderEntry(string Path, string? RealPath, bool IsDirectory
 
     /// <summary>A file outside the plugin's folder that is not code. The module may write it.</summary>
     public bool IsLinkedData { get; init; }
+
+    /// <summary>The status of the entry itself, also if it is a link; null if it was just deleted.</summary>
+    internal Posix.FileStat? Stat { get; init; }
 }

@@ -42,6 +42,8 @@ public static partial class FolderFiles
             enters: entry => !IsVirtualEnvironment(entry.Path) && entered.Add(entry.RealPath));
     }
 
+    internal static bool IsCodeName(ReadOnlySpan<char> name) => CodeFile().IsMatch(name);
+
     /// <param name="ancestors">The real paths of the directories that are being listed, ending with this one.</param>
     private static IEnumerable<FolderEntry> Walk(
         string directory, FileRole role, ImmutableArray<string> ancestors, Func<FolderEntry, bool> includes,
@@ -49,11 +51,13 @@ public static partial class FolderFiles
     {
         foreach (var info in new DirectoryInfo(directory).EnumerateFileSystemInfos())
         {
-            var isLink = Posix.TryStat(info.FullName) is { IsLink: true };
+            var stat = Posix.TryStat(info.FullName);
+            var isLink = stat is { IsLink: true };
             var real = isLink ? Posix.RealPath(info.FullName) : Path.Join(ancestors[^1], info.Name);
             var own = RoleOf(info);
             var entry = new FolderEntry(info.FullName, real, info is DirectoryInfo, isLink)
             {
+                Stat = stat,
                 IsLoop = isLink && real is not null && ancestors.Any(ancestor => Posix.IsWithin(ancestor, real)),
                 Role = own < role ? own : role,
                 IsLeftover = own == FileRole.Unrelated && info is FileInfo { Name: not (['.', ..] or [.., '~']), Extension: not ".mgrp" },
@@ -88,7 +92,7 @@ public static partial class FolderFiles
         _ => FileRole.Source,
     };
 
-    private static bool IsCode(FileSystemInfo file) => CodeFile().IsMatch(file.Name) || IsProgram(file.FullName);
+    private static bool IsCode(FileSystemInfo file) => IsCodeName(file.Name) || IsProgram(file.FullName);
 
     private static bool IsProgram(string path)
     {

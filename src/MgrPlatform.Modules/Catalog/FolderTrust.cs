@@ -10,12 +10,15 @@ public static class FolderTrust
 {
     /// <summary>Describes which other users can change a file or a directory's entries; null if none can.</summary>
     /// <param name="isParent">Only the entries that exist matter, so the sticky bit protects them.</param>
-    public static string? FindOtherWriter(string path, bool isParent = false) => FindWriter(path, isParent, trustedOwner: 0)?.Description;
+    public static string? FindOtherWriter(string path, bool isParent = false) =>
+        FindWriter(path, Posix.TryStat(path), isParent, trustedOwner: 0)?.Description;
 
     /// <summary>Why a folder is not to be trusted, with what to do; null when it is.</summary>
     /// <param name="installation">The executable's directory. Its owner could replace the executable, and so may own its plugins.</param>
+    /// <param name="visit">Gets each entry, which saves the caller a second walk through large libraries.</param>
     internal static string? FindProblem(
-        string folder, int maxFiles = FolderFiles.LimitOfAll, string? installation = null, bool trustsGroup = false)
+        string folder, int maxFiles = FolderFiles.LimitOfAll, string? installation = null, bool trustsGroup = false,
+        Action<FolderEntry>? visit = null)
     {
         if (Posix.TryStat(folder) is { IsLink: true })
         {
@@ -26,27 +29,41 @@ public static class FolderTrust
         var parent = Path.GetDirectoryName(folder);
         var isBundled = parent == Path.Combine(installation, "plugins");
         var trustedOwner = isBundled ? Posix.TryStat(installation, followLink: true)?.Owner : null;
-        var paths = FolderFiles.Loadable(folder).Select(entry => entry.Path).Prepend(folder);
         var seen = 0;
-        foreach (var path in parent is null ? paths : paths.Prepend(parent))
+        foreach (var (path, stat) in ListPaths())
         {
             if (++seen > maxFiles)
             {
                 return $"{folder} has more than {maxFiles} files, too many for a plugin; keep data in the module's data directory";
             }
 
-            if (FindWriter(path, isParent: path == parent, trustedOwner ?? 0, trustsGroup) is { } writer)
+            if (FindWriter(path, stat, isParent: path == parent, trustedOwner ?? 0, trustsGroup) is { } writer)
             {
                 return $"{writer.Description}, who could change what the manager runs; {writer.Remedy}";
             }
         }
 
         return null;
+
+        IEnumerable<(string Path, Posix.FileStat? Stat)> ListPaths()
+        {
+            if (parent is not null)
+            {
+                yield return (parent, Posix.TryStat(parent));
+            }
+
+            yield return (folder, Posix.TryStat(folder));
+            foreach (var entry in FolderFiles.Loadable(folder))
+            {
+                visit?.Invoke(entry);
+                yield return (entry.Path, entry.Stat);
+            }
+        }
     }
 
-    private static Writer? FindWriter(string path, bool isParent, uint trustedOwner, bool trustsGroup = false)
+    private static Writer? FindWriter(string path, Posix.FileStat? status, bool isParent, uint trustedOwner, bool trustsGroup = false)
     {
-        if (Posix.TryStat(path) is not { } stat)
+        if (status is not { } stat)
         {
             return null; // It was deleted meanwhile, so it cannot be loaded either.
         }

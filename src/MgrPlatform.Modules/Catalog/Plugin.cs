@@ -51,4 +51,6 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     };
 
     public string Version => Manifest?.Version ?? "";
+
+    internal LibraryStamp Libraries { get; init; }
 }

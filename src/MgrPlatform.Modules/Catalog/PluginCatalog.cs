@@ -45,7 +45,9 @@ public static class PluginCatalog
         try
         {
             name ??= origin == PluginOrigin.Discovered ? null : FindDeclaredName(folder);
-            return ReadUnsafe(folder, name ?? Path.GetFileName(folder), origin) with { Origin = origin };
+            var libraries = new LibraryStampBuilder();
+            var plugin = ReadUnsafe(folder, name ?? Path.GetFileName(folder), origin, libraries);
+            return plugin with { Origin = origin, Libraries = libraries.StampOf(plugin.Language) };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -96,10 +98,10 @@ public static class PluginCatalog
         }
     }
 
-    private static Plugin ReadUnsafe(string folder, string name, PluginOrigin origin)
+    private static Plugin ReadUnsafe(string folder, string name, PluginOrigin origin, LibraryStampBuilder libraries)
     {
         var stamp = FolderStamp.Of(folder, out var linkedData);
-        if (FolderTrust.FindProblem(folder, trustsGroup: origin == PluginOrigin.WorkingCopy) is { } distrust)
+        if (FolderTrust.FindProblem(folder, trustsGroup: origin == PluginOrigin.WorkingCopy, visit: libraries.Add) is { } distrust)
         {
             return new Plugin(name, folder, null, ModuleText.OneLine(distrust), stamp);
         }

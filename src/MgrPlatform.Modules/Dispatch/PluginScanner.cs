@@ -17,6 +17,7 @@ internal sealed partial class PluginScanner(
 
     private readonly Dictionary<string, (ulong Stamp, TimeSpan Since)> _changing = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ulong> _inputRevisions = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, LibraryWatch> _libraries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
     private readonly HashSet<string> _removed = new(StringComparer.Ordinal);
@@ -82,6 +83,7 @@ internal sealed partial class PluginScanner(
             if (plugin.Name == atOnce)
             {
                 inputs.RequestRebuild(plugin.Folder);
+                _libraries[plugin.Name] = new LibraryWatch(plugin.Libraries);
             }
 
             var revision = inputs.ReadRevision(plugin.Folder);
@@ -89,6 +91,10 @@ internal sealed partial class PluginScanner(
                 && known.Stamp == plugin.Stamp && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
             {
                 _changing.Remove(plugin.Name);
+                if (!packages.ContainsKey(plugin.Name))
+                {
+                    FollowLibraries(plugin);
+                }
             }
             else if (isFirst || IsWhole(plugin.Name) || IsSaved(known, plugin) || HasSettled(plugin.Name, plugin.Stamp + revision))
             {
@@ -113,7 +119,8 @@ internal sealed partial class PluginScanner(
         }
 
         (_packages, Coming) = (packages, coming);
-        _isChanging = _absentSince.Count > 0 || _changing.Keys.Any(found.ContainsKey);
+        _isChanging = _absentSince.Count > 0 || _changing.Keys.Any(found.ContainsKey)
+            || _libraries.Values.Any(static watch => watch.NeedsScans);
 
         bool IsWhole(string name) =>
             name == atOnce || Coming.Contains(name) || packages.GetValueOrDefault(name) != _packages.GetValueOrDefault(name);
@@ -159,11 +166,40 @@ internal sealed partial class PluginScanner(
         return hasLostManifest && PluginCatalog.ReadAgain(known) is { Stamp: not FolderStamp.Empty } rest ? rest : null;
     }
 
+    private void FollowLibraries(Plugin plugin)
+    {
+        var agent = agentFor(plugin.Name);
+        if (agent.Plugin is not { Problem: null })
+        {
+            return;
+        }
+
+        var hasFailed = agent.Standing is { ReloadProblem.Length: > 0 }
+            or { State: ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported };
+        var decision = _libraries[plugin.Name].Observe(plugin.Libraries, isLoaded: !hasFailed, env.Clock());
+        if (decision == LibraryWatch.Decision.GiveUp)
+        {
+            Log.LibrariesKeepChanging(env.Logger, plugin.Name);
+        }
+        else if (decision == LibraryWatch.Decision.Reload)
+        {
+            Log.LibrariesChanged(env.Logger, plugin.Name);
+            if (agent is { State: ModuleState.Disabled, Description: { } description })
+            {
+                // Until it is inspected again, 'mgr module enable' would refuse it for a library that it now has.
+                agent.Remember(description with { Stamp = null });
+            }
+
+            _loads[plugin.Name] = agent.ReloadAsync(CancellationToken.None);
+        }
+    }
+
     private void Withdraw(Plugin plugin)
     {
         _catalog = _catalog.Remove(plugin.Name);
         _absentSince.Remove(plugin.Name);
         _inputRevisions.Remove(plugin.Name);
+        _libraries.Remove(plugin.Name);
         _loads.TryRemove(plugin.Name, out _);
         agentFor(plugin.Name).SetPlugin(null);
         if (!_packages.ContainsKey(plugin.Name) && env.Backend.EnabledModules.Contains(plugin.Name))
@@ -175,6 +211,7 @@ internal sealed partial class PluginScanner(
     private void Accept(Plugin plugin, bool isNews)
     {
         _catalog = _catalog.SetItem(plugin.Name, plugin);
+        _libraries[plugin.Name] = new LibraryWatch(plugin.Libraries);
         _removed.Remove(plugin.Name);
         var agent = agentFor(plugin.Name);
         agent.SetPlugin(plugin);
@@ -205,5 +242,15 @@ internal sealed partial class PluginScanner(
 
         [LoggerMessage(EventId = 4032, Level = LogLevel.Warning, Message = "The plugin paths cannot be read: {Reason}")]
         internal static partial void ScanFailed(ILogger logger, string reason);
+
+        [LoggerMessage(EventId = 4130, Level = LogLevel.Information, Message = "The libraries of plugin {Plugin} have changed on disk")]
+        internal static partial void LibrariesChanged(ILogger logger, string plugin);
+
+        [LoggerMessage(
+            EventId = 4131,
+            Level = LogLevel.Warning,
+            Message = "The libraries of plugin {Plugin} have changed again after each reload, so they no longer reload it. "
+                + "If the module does not write them itself, use 'module reload'")]
+        internal static partial void LibrariesKeepChanging(ILogger logger, string plugin);
     }
 }
