@@ -6,6 +6,7 @@ from .step import Row, Step, Uses
 
 THRASH_SECONDS = 1200
 COMPARE_SECONDS = 1800
+OUTAGE_SECONDS = 600
 VERDICT_COMMANDS = 100
 MINUTES_PER_CEPH_RELEASE = 20
 
@@ -36,6 +37,7 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
         script('nuget-packages', 'manager/nuget-packages.sh', 15, ['dotnet'], uses=Uses.NETWORK),
         script('alerts', 'manager/alerts.sh', 30, ['ceph16', 'prometheus'], monitoring / 'etc/prometheus/ceph/ceph_default_alerts.yml'),
         script('dashboards', 'manager/expressions.sh', 30, ['ceph16', 'prometheus'], monitoring),
+        script('storage-outage', 'manager/storage-outage.sh', 25, ['ceph16', 'ceph20', 'dotnet'], OUTAGE_SECONDS, CEPH20),
         script('busy-cpu', 'monitors/patience.sh', 15, ['ceph16'], uses=Uses.MACHINE),
         script('kernel/v1', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel'),
         script('kernel/secure', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel', 'ms_mode=secure'),
