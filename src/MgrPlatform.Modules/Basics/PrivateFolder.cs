@@ -1,3 +1,5 @@
+using MgrPlatform.Linux;
+
 namespace MgrPlatform.Modules.Basics;
 
 /// <summary>Folders that only the manager's user may access.</summary>
@@ -9,7 +11,28 @@ internal static class PrivateFolder
     public static string Ensure(string path)
     {
         Directory.CreateDirectory(path, Mode);
-        File.SetUnixFileMode(path, Mode);
+
+        // A read-only file system refuses even a chmod that would change nothing.
+        if (File.GetUnixFileMode(path) != Mode)
+        {
+            File.SetUnixFileMode(path, Mode);
+        }
+
         return path;
+    }
+
+    /// <summary>Like <see cref="Ensure"/>, for a directory that the caller can do without.</summary>
+    /// <returns>False if that needs a write, and the disk is full or read-only.</returns>
+    public static bool TryEnsure(string path)
+    {
+        try
+        {
+            Ensure(path);
+            return true;
+        }
+        catch (IOException error) when (Posix.IsDiskUnwritable(error))
+        {
+            return false;
+        }
     }
 }

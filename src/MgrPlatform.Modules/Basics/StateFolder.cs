@@ -12,14 +12,18 @@ internal static class StateFolder
     public const string Plugins = "plugins";
     public const string Run = "run";
 
-    /// <summary>Creates the directory if it is missing, and returns its full path.</summary>
+    /// <summary>Creates the directory if it is missing and the disk is writable, and returns its full path.</summary>
     /// <exception cref="IOException">Another user has created one of its subdirectories.</exception>
     public static string Prepare(string path)
     {
         path = Path.GetFullPath(path);
         try
         {
-            PrivateFolder.Ensure(path);
+            if (!PrivateFolder.TryEnsure(path)
+                && Posix.TryStat(path, followLink: true) is { OthersMayWrite: true } or { GroupMayWrite: true })
+            {
+                MakeSubfoldersPrivate(path); // It stays open to other users, who may have created them.
+            }
         }
         catch (UnauthorizedAccessException) when (Directory.Exists(path))
         {
@@ -28,6 +32,26 @@ internal static class StateFolder
         }
 
         return path;
+    }
+
+    /// <summary>Deletes a temporary file or directory if that is possible.</summary>
+    public static void RemoveLeftover(string path)
+    {
+        try
+        {
+            if (Directory.Exists(path))
+            {
+                Directory.Delete(path, recursive: true);
+            }
+            else
+            {
+                File.Delete(path);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Its directory is already gone, or the disk is read-only. A later cleanup removes what remains.
+        }
     }
 
     internal static void MakeSubfoldersPrivate(string path)
@@ -40,7 +64,7 @@ internal static class StateFolder
                 throw new IOException($"{folder} is not a directory of user {Posix.EffectiveUser}; change its owner, or remove it");
             }
 
-            PrivateFolder.Ensure(folder);
+            PrivateFolder.TryEnsure(folder);
         }
     }
 }

@@ -52,14 +52,14 @@ internal sealed class RunFolder : IDisposable
         {
             if (!Directory.Exists(Path.Combine(Path.GetDirectoryName(FullName)!, Path.GetFileName(folder))))
             {
-                RemoveFromDisk(folder);
+                StateFolder.RemoveLeftover(folder);
             }
         }
     }
 
     public void Dispose()
     {
-        RemoveFromDisk(OnDisk);
+        StateFolder.RemoveLeftover(OnDisk);
         Directory.Delete(FullName, recursive: true);
         _lock.Dispose();
     }
@@ -73,18 +73,6 @@ internal sealed class RunFolder : IDisposable
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return false;
-        }
-    }
-
-    private static void RemoveFromDisk(string folder)
-    {
-        try
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // It was never needed, or the next host tries again.
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class DocumentFiles(string folder, string diskFolder, TimeProvid
                 if (file.IsWritten && time.GetElapsedTime(file.HandedOut) > file.Grace)
                 {
                     _files.Remove(key);
-                    File.Delete(file.Path.Value);
+                    StateFolder.RemoveLeftover(file.Path.Value);
                 }
             }
         }

@@ -66,6 +66,8 @@ public sealed class Confinement
         set => _isOutdated = value;
     }
 
+    private string DataFolder => Path.GetFullPath(_options.DataFolderOf(Plugin.Name));
+
     private string[] ReadableRoots => field ??=
     [
         .. ((string[])[RuntimePaths.FolderOf(Plugin), .. RuntimePaths.System, .. Sandbox.Read.Paths, .. Sandbox.Write.Paths])
@@ -101,17 +103,19 @@ public sealed class Confinement
         LaunchPlan plan, string runDirectory, ImmutableDictionary<string, string> environment)
     {
         RunDirectory = runDirectory;
-        var data = Path.GetFullPath(_options.DataFolderOf(Plugin.Name));
+        var data = DataFolder;
         var temporary = Path.Combine(data, "tmp");
         if (!Path.Exists(temporary))
         {
-            PrivateFolder.Ensure(data);
-            PrivateFolder.Ensure(temporary);
+            PrivateFolder.TryEnsure(data);
+            PrivateFolder.TryEnsure(temporary);
         }
 
+        // A directory that does not exist gets no rule, so the module must be reloaded once the disk allows creating it.
+        string[] missing = Directory.Exists(data) ? [] : [data];
         var hasNetwork = !Sandbox.Connect.IsEmpty || !Sandbox.Listen.IsEmpty;
         var network = hasNetwork ? RuntimePaths.Network : [];
-        Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network]);
+        Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network, .. missing]);
         Rules.AllowReading([.. RuntimePaths.System, .. RuntimePaths.CodeOf(Plugin, plan, _options)], mayExecute: true);
         var openSsl = new OpenSslFiles(environment);
         Rules.AllowReading([.. RuntimePaths.Settings, .. openSsl.Files, .. network], mayExecute: false);
@@ -132,7 +136,7 @@ public sealed class Confinement
             .RemoveRange(["CEPH_ARGS", "CEPH_KEYRING"]) // They may hold or name the host's key.
             .SetItem("MGRP_SANDBOX", "1")
             .SetItem("HOME", data)
-            .SetItem("TMPDIR", temporary)
+            .SetItem("TMPDIR", Path.Exists(temporary) ? temporary : data)
             .SetItem("DOTNET_EnableDiagnostics", "0") // It would listen on a Unix socket.
             .SetItem("UV_USE_IO_URING", "0");
     }
@@ -144,7 +148,8 @@ public sealed class Confinement
         {
             var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
             var directory = Path.GetDirectoryName(target) ?? "/";
-            return !(Sandbox.Write.Paths.Contains(path) ? Rules.AllowsWriting(directory) : Rules.AllowsReading(directory));
+            var isWritten = path == DataFolder || Sandbox.Write.Paths.Contains(path);
+            return !(isWritten ? Rules.AllowsWriting(directory) : Rules.AllowsReading(directory));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -26,15 +26,10 @@ internal sealed class DocumentLinks(string documents, string onDisk, TimeProvide
     {
         lock (_lock)
         {
-            try
+            // Without the directory, the module can still run, and read the documents that fit in memory.
+            if (PrivateFolder.TryEnsure(onDisk) && PrivateFolder.TryEnsure(DiskFolderOf(runDirectory)))
             {
-                PrivateFolder.Ensure(onDisk);
-                PrivateFolder.Ensure(DiskFolderOf(runDirectory));
                 _runDirectories.Add(runDirectory);
-            }
-            catch (IOException error) when (Posix.IsDiskFull(error))
-            {
-                // The module can still run, and read the documents that fit in memory.
             }
 
             return DiskFolderOf(runDirectory);
@@ -66,20 +61,13 @@ internal sealed class DocumentLinks(string documents, string onDisk, TimeProvide
             foreach (var (link, _) in _handedOut.Where(entry => IsOld(entry.Value.Source, entry.Value.Time)).ToList())
             {
                 _handedOut.Remove(link);
-                try
-                {
-                    File.Delete(link);
-                }
-                catch (DirectoryNotFoundException)
-                {
-                    // The run has ended.
-                }
+                StateFolder.RemoveLeftover(link);
             }
 
             foreach (var ended in _runDirectories.Where(static directory => !Directory.Exists(directory)).ToList())
             {
                 _runDirectories.Remove(ended);
-                Directory.Delete(DiskFolderOf(ended), recursive: true);
+                StateFolder.RemoveLeftover(DiskFolderOf(ended));
             }
         }
     }

@@ -44,6 +44,24 @@ public sealed class OperatorSceneTests
         await ShellScript.RunAsync("tests/assets/manager/metrics-tls.sh", ShellScript.Mgrp, CephInstallation.Of(release).Root);
     }
 
+    [Theory]
+    [InlineData("read-only")]
+    [InlineData("full")]
+    public async Task Modules_run_while_the_state_directory_cannot_be_written(string fault)
+    {
+        ClusterFixture.Need(CephRelease.Pacific);
+        await ShellScript.RunAsync("tests/assets/manager/unwritable-state.sh", ShellScript.Mgrp, fault);
+    }
+
+    [Theory]
+    [InlineData("ceph")]
+    [InlineData("mgrp")]
+    public async Task A_manager_that_cannot_unpack_a_package_yields_once(string monitor)
+    {
+        ClusterFixture.Need(CephRelease.Pacific);
+        await ShellScript.RunAsync("tests/assets/manager/yielding.sh", ShellScript.Mgrp, monitor);
+    }
+
     [Fact]
     public async Task Cephadm_manages_two_hosts()
     {

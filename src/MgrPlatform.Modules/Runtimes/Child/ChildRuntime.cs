@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Confined;
@@ -88,8 +89,8 @@ internal sealed class ChildRuntime(
             throw new RunnerStartException(
                 $"it did not connect to the manager within {timeout.TotalSeconds:0} s{launch.LastOutput}");
         }
-        catch (Exception error) when (error is RpcException or ModuleCallException or IOException or SocketException
-            or System.ComponentModel.Win32Exception)
+        catch (Exception error) when (!Posix.IsDiskUnwritable(error)
+            && error is RpcException or ModuleCallException or IOException or SocketException or System.ComponentModel.Win32Exception)
         {
             await runner.DisposeAsync();
             throw new RunnerStartException($"{error.Message}{launch.LastOutput}");

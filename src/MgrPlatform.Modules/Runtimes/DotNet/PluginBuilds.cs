@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
@@ -78,6 +80,21 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
             return Locate(plugin, plugin.Folder); // This run is brief, and is repeated if the files change.
         }
 
+        try
+        {
+            return await MakeCopyAsync(start, project, cancellationToken);
+        }
+        catch (IOException error) when (project is null && Posix.IsDiskUnwritable(error))
+        {
+            // Overwriting the files can now crash this run, but no other: a process that is shared loads assemblies into memory.
+            start.Log.Write(LogLevel.Warning, "host", $"running directly from {plugin.Folder}, which cannot be copied: {error.Message}");
+            return Locate(plugin, plugin.Folder);
+        }
+    }
+
+    private async Task<string> MakeCopyAsync(RunnerStart start, string? project, CancellationToken cancellationToken)
+    {
+        var plugin = start.Plugin;
         var copies = PrivateFolder.Ensure(Path.GetFullPath(Path.Combine(options.StateDirectory, StateFolder.Plugins, plugin.Name)));
         var target = CopyOf(copies, start.Run);
         RemoveOld(copies, start);
@@ -94,7 +111,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         }
         catch when (Directory.Exists(target))
         {
-            Directory.Delete(target, recursive: true); // On a full disk, a partial copy would hold the last free space.
+            StateFolder.RemoveLeftover(target); // On a full disk, a partial copy would hold the last free space.
             throw;
         }
 
@@ -110,7 +127,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         // The numbers of runs start again in each term.
         foreach (var folder in old.Append(CopyOf(copies, start.Run)).Where(Directory.Exists))
         {
-            Directory.Delete(folder, recursive: true);
+            StateFolder.RemoveLeftover(folder);
         }
     }
 
