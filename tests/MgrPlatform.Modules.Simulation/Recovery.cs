@@ -57,6 +57,10 @@ internal sealed class Recovery(World world, Operator person)
             var isRight = status?.State == ModuleState.Running && status.Version == $"{world.Wanted[module].Version}";
             var isNamed = details.Exists(line => line.Contains($"'{module}'", StringComparison.Ordinal));
             History.Require(isRight || isNamed, "health does not name a module that is not running", $"{module} is {status?.State}");
+
+            // The manager makes a command wait while its module is starting.
+            var waits = term.Host.Commands.Find($"{module} add") is { } command && term.Host.IsStarting(command);
+            History.Require(!waits || status?.BlockedBy.Length == 0, "a command waits for a blocked module", module);
         }
     }
 

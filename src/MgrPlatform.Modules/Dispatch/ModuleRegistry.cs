@@ -39,7 +39,7 @@ internal sealed partial class ModuleRegistry(
     public bool IsAboutToStart(ModuleAgent agent) => !IsStandby && agent.State == ModuleState.Disabled && IsWanted(agent);
 
     /// <summary>It has no run yet, and one is on its way.</summary>
-    public bool IsStarting(ModuleAgent agent) => agent is { Current: null, IsAttaching: false }
+    public bool IsStarting(ModuleAgent agent) => agent is { Current: null, MayTakeLong: false }
         && (IsAboutToStart(agent) || agent.State is ModuleState.Discovered or ModuleState.Starting);
 
     /// <summary>Completes when the module has started or failed, or after its start timeout.</summary>

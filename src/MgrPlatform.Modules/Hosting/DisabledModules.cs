@@ -18,7 +18,7 @@ internal sealed class DisabledModules(HostEnvironment env, ModuleDirectory modul
     public void Step()
     {
         if (env.Options.DescribesDisabled && _describing.IsCompleted
-            && !modules.All.Any(static agent => agent is { State: ModuleState.Starting, IsAttaching: false }))
+            && !modules.All.Any(static agent => agent is { State: ModuleState.Starting, MayTakeLong: false }))
         {
             ModuleAgent[] unknown = [.. modules.All.Where(static agent => agent.IsUnknown)];
             if (unknown.Length > 0)

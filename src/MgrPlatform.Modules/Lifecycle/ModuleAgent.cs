@@ -74,9 +74,12 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The manager is a standby, so this module has read-only access.</summary>
     public bool IsStandby => _loop.IsStandby;
 
-    /// <summary>Nothing is starting or stopping. A run that is to be started by hand is not waited for.</summary>
+    /// <summary>Nothing is starting or stopping that is worth waiting for.</summary>
     public bool IsSettled => !IsStandby
-        && (IsAttaching || State is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm));
+        && (MayTakeLong || State is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm));
+
+    /// <summary>Its next run is to be started by hand, or is another attempt of a blocked module.</summary>
+    public bool MayTakeLong => Standing is { IsAttaching: true } or { BlockedBy: not null };
 
     /// <inheritdoc cref="ModuleMachine.IsAttaching"/>
     public bool IsAttaching => Standing.IsAttaching;
