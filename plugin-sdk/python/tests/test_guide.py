@@ -66,8 +66,15 @@ class Guide(unittest.TestCase):
         self.assertEqual(["1 pools", "report for the time since None"], [record.getMessage() for record in logs.records])
 
     def test_store(self) -> None:
-        module = self.load(in_command(example("cluster-data.md", "set_store") + 'return 0, str(osds), ""'))
+        module = self.load(in_command(example("cluster-data.md", "owned/noout") + 'return 0, str(osds), ""'))
         self.assertEqual("[1, 2]", module.command("run").stdout)
+
+    def test_store_migration_can_be_repeated(self) -> None:
+        module = self.load(in_class(example("cluster-data.md", "migrate_store"))).module
+        module.set_store("hosts", "a,b")
+        module.migrate_store(1)
+        module.migrate_store(1)
+        self.assertEqual({"hosts.json": '["a", "b"]'}, module.get_store_prefix("hosts"))
 
     def test_health_check(self) -> None:
         self.load(in_command(example("health-checks.md") + 'return 0, "", ""')).command("run")
