@@ -178,6 +178,11 @@ internal sealed class ChangeCalls(
             throw new ModuleCallException(-Errno.NotFound, $"there is no module '{module}', or it is not enabled");
         }
 
+        if (method == "migrate_store" && callee.Plugin?.Manifest?.StoreVersion > 1)
+        {
+            throw new ModuleCallException(-Errno.AccessDenied, $"only the host may run the migration step of module '{module}'");
+        }
+
         var isChange = ChangeRules.IsChange(agent.Name, callee.Plugin, method);
         if (isChange && !gate.IsObserved(caller))
         {

@@ -75,7 +75,8 @@ internal sealed partial class EventForwarder(
                 agent.Post(new ModuleInput.Reload()); // The old value may have been the reason.
             }
 
-            agent.Runs.Initializer.Push(method, module.Select(key => KeyValuePair.Create(key.Name, pairs.GetValueOrDefault(key.ToString()))));
+            var changes = module.Select(key => KeyValuePair.Create(key.Name, pairs.GetValueOrDefault(key.ToString())));
+            agent.Runs.Initializer.Push(method, changes);
         }
     }
 

@@ -69,14 +69,17 @@ internal sealed partial class PackageChanges(
         }
 
         var replaced = agent?.Plugin;
+        var wasRunning = agent?.Current?.Plugin;
         await CommitIfTrustedAsync(module, wanted, cancellationToken);
         var data = await CheckDataOrRestoreAsync(PluginOf(module, wanted.Current.Sha256), replaced, old, isForced, cancellationToken);
         var problem = await LoadAsync(data, cancellationToken);
 
         // Old code that runs is better than new code that does not, on the next manager too. A migration begins only after
-        // the old code has exited, so this never restores it on newer data.
-        var isRefused = problem is not null && modules.Find(module)?.Current is { } running
-            && running.Plugin.Folder != cache.FolderOf(wanted.Current.Sha256, module);
+        // the new code has loaded, so this never restores old code on newer data.
+        // A constructor that changes the cluster has the old code stopped before it can fail.
+        var hasFailed = agent?.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported;
+        var working = modules.Find(module)?.Current?.Plugin ?? (hasFailed ? wasRunning : null);
+        var isRefused = problem is not null && working is not null && working.Folder != cache.FolderOf(wanted.Current.Sha256, module);
         if (isRefused)
         {
             if (data.IsDowngrade)

@@ -8,7 +8,7 @@ public sealed partial class ModuleHost
     /// <inheritdoc cref="FirstNotifications.DeliverAsync"/>
     public async Task<IReadOnlyList<string>> DeliverFirstNotificationsAsync(
         string module, Func<string, bool> hasDocument, CancellationToken cancellationToken) =>
-        _modules.Find(module)?.Current is { } run ? await FirstNotifications.DeliverAsync(run, hasDocument, cancellationToken) : [];
+        _modules.Find(module) is { } agent ? await FirstNotifications.DeliverAsync(agent, hasDocument, cancellationToken) : [];
 
     /// <summary>Why the sandbox of a running module is not enforced; null if it is, or if the module has none.</summary>
     public string? FindSandboxWarning(string module) => _modules.Find(module)?.Loaded?.Runner.Confinement?.Kernel.Warning;

@@ -59,7 +59,8 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
 
     private void Feed()
     {
-        if (!_sending.IsCompleted || modules.Find("progress") is not { Current: { Phase: RunPhase.Serving, Plugin.IsCephPlugin: true } run } agent)
+        if (!_sending.IsCompleted
+            || modules.Find("progress") is not { Current: { Phase: RunPhase.Serving, Plugin.IsCephPlugin: true } run } agent)
         {
             return;
         }

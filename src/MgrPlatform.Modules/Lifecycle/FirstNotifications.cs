@@ -19,6 +19,22 @@ internal static class FirstNotifications
 
     /// <returns>The declared types of which the module has handled no notification.</returns>
     public static async Task<IReadOnlyList<string>> DeliverAsync(
+        ModuleAgent agent, Func<string, bool> hasDocument, CancellationToken cancellationToken)
+    {
+        string[] Declared() => [.. Types.Intersect(agent.Current?.Declarations.NotifyTypes ?? [])];
+        if (Declared().Length == 0)
+        {
+            return [];
+        }
+
+        // Only an open run gets notifications. The current one may never open, for example if it migrates the stored data.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(Timeout);
+        return await agent.Gate.CallAsync(
+            static _ => false, run => DeliverToAsync(run, hasDocument, cancellationToken), Declared, limit.Token);
+    }
+
+    private static async Task<string[]> DeliverToAsync(
         ModuleRun run, Func<string, bool> hasDocument, CancellationToken cancellationToken)
     {
         var declared = Types.Intersect(run.Declarations.NotifyTypes).ToList();

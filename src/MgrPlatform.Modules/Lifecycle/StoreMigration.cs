@@ -24,6 +24,11 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
             await StoreAsync(run, migrated with { MigratingFrom = from });
             await CallStepAsync(run, from);
         }
+        else if (StoreVersionRecord.Records.Find(env.Backend.Store, run.Plugin.Name).Value is { MigratingFrom: not null })
+        {
+            throw new ModuleCallException(
+                -Commands.Errno.Invalid, $"the migration from version {from} is unfinished, and this code has no migration step");
+        }
 
         await StoreAsync(run, migrated);
         return run.Declarations.MigratesStore;

@@ -15,6 +15,10 @@ public sealed class StoreMigrationStepTests
     private const string Python = """
         from mgr_module import CLIReadCommand, MgrModule
         class Module(MgrModule):
+            NOTIFY_TYPES = ['osd_map']
+            def notify(self, kind, name): pass
+            @CLIReadCommand('again')
+            def again(self): return self.remote('keeper', 'migrate_store', 1)
             def __init__(self, *args):
                 super().__init__(*args)
                 self.seen = self.get_store('data', 'none')
@@ -79,6 +83,28 @@ public sealed class StoreMigrationStepTests
         Assert.False(test.Backend.Store.ContainsKey(Key));
     }
 
+    [Fact]
+    public async Task The_first_notifications_go_to_the_run_after_the_migration_and_no_module_can_repeat_the_step()
+    {
+        await using var test = await StartAsync("python", """ "store_version": 3 """, Unfinished);
+
+        Assert.Empty(await test.Host.DeliverFirstNotificationsAsync("keeper", static _ => true, TestContext.Current.CancellationToken));
+        Assert.Contains("only the host may run", (await test.CallAsync("again")).Status, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Code_without_a_step_does_not_complete_an_unfinished_migration()
+    {
+        await using var test = await StartAsync("python", """ "store_version": 3 """, Finished);
+        await test.CallAsync("seen");
+        test.Backend.SetStore([Key], Unfinished);
+
+        test.WriteFile("keeper", "module.py", Python.Replace("def migrate_store", "def other", StringComparison.Ordinal));
+
+        await test.UntilAsync("keeper", static status => status.RestartReason.Contains("no migration step"), "refused");
+        Assert.Equal(Unfinished, test.Backend.Store[Key]);
+    }
+
     private static TheoryDataRow<string, string> Full(string language, string field) =>
         new TheoryDataRow<string, string>(language, field).WithTrait("matrix", "full");
 
@@ -90,7 +116,9 @@ public sealed class StoreMigrationStepTests
             "javascript" => [("index.mjs", Script)],
             _ => [("Keeper.cs", CSharp), ("keeper.csproj", Project)],
         };
-        var manifest = $$"""{"name": "keeper", "language": "{{language}}", "capabilities": {"store": ["*"]}, {{fields}} }""";
+        var manifest = $$"""
+            {"name": "keeper", "language": "{{language}}", "capabilities": {"store": ["*"], "remote": ["*"]}, {{fields}} }
+            """;
         var test = await TestModuleHost.StartAsync((plugins, backend) =>
         {
             Array.ForEach(files, file => TestModuleHost.WriteFile(plugins, "keeper", file.Name, file.Text));

@@ -170,6 +170,20 @@ public sealed class StoreVersionTests
         Assert.Matches("and runs\nwarning: the standby mgr.y .*: disk full$", reply);
     }
 
+    [Fact]
+    public async Task The_old_version_is_restored_if_a_constructor_fails_after_it_has_changed_the_cluster()
+    {
+        await using var host = await StartAsync();
+        const string Constructor =
+            "def __init__(self, *a): super().__init__(*a); self.mon_command({'prefix': 'osd set', 'key': 'noout'}); 1 / 0";
+        var broken = host.Package("2.0.0", more: Constructor, fields: """ "store_version": 2, "capabilities": {"commands": ["osd"]} """);
+
+        var result = await host.SayAsync("module upgrade hello --watch-seconds 0 --grant", broken);
+
+        Assert.Contains("the previous version was restored", result.Status, StringComparison.Ordinal);
+        Assert.Equal(("1.0.0", 1, null), await StateAsync(host));
+    }
+
     private static async Task<PackageHost> StartAsync()
     {
         var host = await PackageHost.StartAsync();
