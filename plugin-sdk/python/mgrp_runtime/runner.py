@@ -268,7 +268,9 @@ class Runner:
 
     def _on_migrate_store(self, number: int, params: "Any") -> None:
         def job() -> "Dict[str, Any]":
-            self._module.migrate_store(params["from_version"])
+            result = self._module.migrate_store(params["from_version"])
+            if hasattr(result, "send"):  # A coroutine or a generator, whose body has not run.
+                raise TypeError("migrate_store must be a plain function, without 'async' or 'yield'")
             return {}
 
         self._work(self._commands, number, job)

@@ -184,7 +184,9 @@ internal sealed class ChangeCalls(
         }
 
         var isChange = ChangeRules.IsChange(agent.Name, callee.Plugin, method);
-        if (isChange && !gate.IsObserved(caller))
+
+        // Most methods only read, and the old code must not be stopped for a read of a constructor that can still fail.
+        if (isChange && !gate.IsObserved(caller) && caller.Changes.Phase != RunPhase.Loading)
         {
             await caller.Changes.WaitForTurnAsync($"calls the module '{module}'", cancellationToken);
         }

@@ -16,6 +16,8 @@ namespace MgrPlatform.Modules.Calls;
 /// <summary>A run's calls for options and for its store.</summary>
 internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets, ActionGate gate) : IHostFeature
 {
+    private const int MaxDroppedKeys = 10_000;
+
     public void Register(FeatureRegistry registry)
     {
         registry.AddCall("get_ceph_option", GetCephOption, onStandby: true);
@@ -86,6 +88,18 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         if (value?.Length > env.Options.Connection.MessageBytes / 4)
         {
             throw new ModuleCallException(-Errno.TooLong, $"the value of '{key}' is too long");
+        }
+
+        // A default in the new format would look like converted data to the migration. The constructor runs again after that.
+        if (caller.Changes.Phase == RunPhase.Loading && StoreVersionRecord.FindMigration(env.Backend.Store, caller.Plugin) is not null)
+        {
+            if (caller.DroppedKeys.Count >= MaxDroppedKeys)
+            {
+                throw new ModuleCallException(-Errno.TooLong, $"a module can write at most {MaxDroppedKeys} keys before its migration");
+            }
+
+            caller.DroppedKeys[key] = true;
+            return null;
         }
 
         Task WriteAsync() => env.Backend.SetStoreAsync(StoreKey.Of(caller.Agent.Name, key), value, CancellationToken.None);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
@@ -16,15 +17,31 @@ namespace MgrPlatform.Modules.Distribution;
 internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
 {
     private const string ArchiveName = "package" + PackageContents.Extension;
+    private const int FilesPerCheck = 32;
 
     private readonly Lock _placing = new();
+    private readonly ConcurrentDictionary<string, ConcurrentQueue<string>> _codeFiles = new(StringComparer.Ordinal);
 
     public string ArchiveOf(string sha256) => Path.Combine(options.PackageDirectory, sha256, ArchiveName);
 
     public string FolderOf(string sha256, string module) => Path.Combine(options.PackageDirectory, sha256, module);
 
-    public bool Has(string sha256, string module) =>
-        File.Exists(ArchiveOf(sha256)) && File.Exists(Path.Combine(FolderOf(sha256, module), PluginManifest.FileName));
+    /// <remarks>Each call checks a few of the code files in turn, because a package can have thousands.</remarks>
+    public bool Has(string sha256, string module)
+    {
+        var folder = FolderOf(sha256, module);
+        var files = _codeFiles.GetValueOrDefault(sha256) ?? [];
+        for (var left = Math.Min(files.Count, FilesPerCheck); left > 0 && files.TryDequeue(out var file); left--)
+        {
+            files.Enqueue(file);
+            if (!File.Exists(Path.Combine(folder, file)))
+            {
+                return false;
+            }
+        }
+
+        return File.Exists(ArchiveOf(sha256)) && File.Exists(Path.Combine(folder, PluginManifest.FileName));
+    }
 
     /// <summary>Makes sure that a package of the cluster is here.</summary>
     /// <exception cref="CommandException">The package cannot be fetched, or cannot run here.</exception>
@@ -33,6 +50,7 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
         var contents = FindIntact(package.Sha256) ?? (await AddAsync(
             file => store.DownloadAsync(package, file, cancellationToken), package.Sha256, static _ => { }, cancellationToken)).Contents;
         Check(FolderOf(package.Sha256, module), contents); // The host's Python may be another one than last time.
+        NoteCodeFiles(package.Sha256, contents);
     }
 
     /// <param name="expected">Its checksum, where that is known.</param>
@@ -71,6 +89,7 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
                 }
             }
 
+            NoteCodeFiles(sha256, package.Contents);
             return (package.Contents, sha256);
         }
         finally
@@ -86,6 +105,7 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
         {
             if (!checksums.Contains(Path.GetFileName(folder)))
             {
+                _codeFiles.TryRemove(Path.GetFileName(folder), out _);
                 Delete(folder);
             }
         }
@@ -98,6 +118,10 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
             Directory.Delete(folder, recursive: true);
         }
     }
+
+    /// <summary>A module that deletes one of its own data files must not be unpacked and reloaded for that, again and again.</summary>
+    private void NoteCodeFiles(string sha256, PackageContents contents) => _codeFiles[sha256] =
+        new(contents.Files.Select(static file => file.Path).Where(static path => FolderFiles.IsCodeName(Path.GetFileName(path))));
 
     private void Check(string folder, PackageContents contents)
     {

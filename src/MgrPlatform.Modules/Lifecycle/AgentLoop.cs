@@ -244,7 +244,7 @@ internal sealed partial class AgentLoop
     /// <summary>A person who saves a file gets the error each time. An automatic retry does not repeat it.</summary>
     private void ReportFailedReload(string reason)
     {
-        if (!_isRetrying || reason != _standing.ReloadProblem)
+        if (!_isRetrying || _machine.ReloadProblem != _standing.ReloadProblem)
         {
             _failedReloads++;
             _agent.Account.SetLastError($"not reloaded: {reason}", _env.Time.GetUtcNow());

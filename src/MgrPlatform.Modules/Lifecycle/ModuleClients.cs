@@ -139,11 +139,15 @@ internal sealed class ModuleClients(HostEnvironment env, ModuleDirectory modules
             Entry[] left = [.. Of(module, run)];
             var others = _clients.RemoveRange(left);
 
+            // A host that has begun to stop can still finish a reload, whose new run needs the fence now.
+            var mayRunAgain = modules.Find(module) is { Standing.Role: not ModuleRole.None };
+            var fencedSince = mayRunAgain ? TimeSpan.MinValue : _knownToMonitorsBefore;
+
             // Runs in one process can share a client.
             Entry[] unfenced =
             [
                 .. from entry in left
-                where entry.Since >= _knownToMonitorsBefore && !others.Any(other => other.Client.Addresses == entry.Client.Addresses)
+                where entry.Since >= fencedSince && !others.Any(other => other.Client.Addresses == entry.Client.Addresses)
                 select entry with { Run = Exited },
             ];
             Publish(others.AddRange(unfenced));

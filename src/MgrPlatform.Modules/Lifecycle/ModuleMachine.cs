@@ -357,6 +357,8 @@ public sealed class ModuleMachine
     {
         if (obstacle is not null)
         {
+            var cause = ReloadProblem.Contains(obstacle.Text, StringComparison.Ordinal) ? "" : $", because {obstacle.Text}";
+            ReloadProblem += $"; the reload is retried automatically{cause}";
             _retry.ArmBlocked(obstacle, now);
         }
         else if (!isPermanent)

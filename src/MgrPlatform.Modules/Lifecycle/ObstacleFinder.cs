@@ -60,6 +60,8 @@ internal sealed class ObstacleFinder(HostEnvironment env)
     private static bool BlocksIo(JsonProperty check) => StorageChecks.Contains(check.Name)
         || (check.Name == "OSDMAP_FLAGS" && check.Value.GetRawText().Contains("pause", StringComparison.Ordinal));
 
+    private static string NameOf(JsonProperty check) => check.Name == "OSDMAP_FLAGS" ? "the OSDs are paused" : check.Name;
+
     private Obstacle? FindInStorage()
     {
         if (env.Backend.FindDocument("health") is not { } document)
@@ -70,7 +72,7 @@ internal sealed class ObstacleFinder(HostEnvironment env)
         try
         {
             var health = JsonElement.Parse(JsonElement.Parse(document.Json.Span).GetProperty("json").GetString() ?? "");
-            var codes = health.GetProperty("checks").EnumerateObject().Where(BlocksIo).Select(static check => check.Name).ToList();
+            var codes = health.GetProperty("checks").EnumerateObject().Where(BlocksIo).Select(NameOf).ToList();
             return codes.Count == 0 ? null : new Obstacle($"the storage is unavailable ({string.Join(", ", codes)})");
         }
         catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException)

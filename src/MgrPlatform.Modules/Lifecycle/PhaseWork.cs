@@ -61,7 +61,7 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
         catch (Exception error) when (error is ModuleCallException or Commands.CommandException)
         {
             agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, (error as ModuleCallException)?.Traceback ?? error.Message);
-            var what = order.Phase == RunPhase.Starting ? "serve was not started" : "updating its stored data failed";
+            var what = order.Phase == RunPhase.Starting ? "serve was not started" : "the migration of its stored data failed";
             agent.Fault(run.Number, $"{what}: {error.Message}");
         }
         catch (Exception error)
@@ -129,12 +129,19 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
             return LoadAgain(run, $"a write of its constructor was not stored: {error.Message}");
         }
 
+        // The package can have been replaced while those writes were stored.
+        if (shared.Launcher.FindVeto(run.Plugin) is { } veto)
+        {
+            return LoadAgain(run, veto);
+        }
+
         calls.Changes.GiveTurn();
         var migration = _migration.RunIfDueAsync(run);
         await UntilExitAsync(run, migration);
 
         // Another load would end a debugging session.
-        return await migration && !run.IsDebugged ? LoadAgain(run, "its constructor has seen the data before the migration") : null;
+        var isOutdated = await migration || !calls.DroppedKeys.IsEmpty;
+        return isOutdated && !run.IsDebugged ? LoadAgain(run, "its constructor has seen the data before the migration") : null;
     }
 
     private ModuleInput.RunOutdated LoadAgain(ModuleRun run, string cause)

@@ -71,6 +71,16 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                 throw new RunnerStartException(mismatch, isPermanent: true);
             }
 
+            // Otherwise a misspelled step, or a manifest that is saved before the code, would mark old data as converted.
+            if (purpose != RunPurpose.Standby && declarations is { CanRun: true, MigratesStore: false }
+                && start.Plugin.Manifest is { StoreVersion: > 1 and var version })
+            {
+                throw new RunnerStartException(
+                    $"it has store_version {version}, but no migration step; add migrate_store (Python), migrateStore (JavaScript) "
+                        + "or MigrateStoreAsync (.NET), which may be empty",
+                    isPermanent: true);
+            }
+
             var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
             ImmutableArray<LevelUse> uses = [.. start.LevelUses, .. declarations.LevelUses, .. LevelAdvice.FindUnwatchedData(start.Plugin)];
             var isStrict = start.Level.Has(LevelRule.StrictChecks);

@@ -1,5 +1,7 @@
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
@@ -18,20 +20,20 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         }
 
         var migrated = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, StoreVersionRecord.VersionOf(run.Plugin));
-        if (run.Declarations.MigratesStore)
-        {
-            log.Write(LogLevel.Information, ModuleLog.HostSource, $"migrating its stored data from version {from} to {migrated.Version}");
-            await StoreAsync(run, migrated with { MigratingFrom = from });
-            await CallStepAsync(run, from);
-        }
-        else if (StoreVersionRecord.Records.Find(env.Backend.Store, run.Plugin.Name).Value is { MigratingFrom: not null })
-        {
-            throw new ModuleCallException(
-                -Commands.Errno.Invalid, $"the migration from version {from} is unfinished, and this code has no migration step");
-        }
-
+        log.Write(LogLevel.Information, ModuleLog.HostSource, $"migrating its stored data from version {from} to {migrated.Version}");
+        await StoreAsync(run, migrated with { MigratingFrom = from });
+        RestoreDroppedKeys(run);
+        await CallStepAsync(run, from);
         await StoreAsync(run, migrated);
-        return run.Declarations.MigratesStore;
+        return true;
+    }
+
+    /// <summary>The run's copy of the store still has the values that its constructor wrote.</summary>
+    private void RestoreDroppedKeys(ModuleRun run)
+    {
+        var stored = run.Calls!.DroppedKeys.Keys.Select(
+            key => KeyValuePair.Create(key, env.Backend.Store.GetValueOrDefault(StoreKey.Of(run.Plugin.Name, key))));
+        PairChanges.Send(run.Runner, PairChanges.Store, stored);
     }
 
     private Task StoreAsync(ModuleRun run, StoreVersionRecord record) => run.Calls!.Changes.WriteAsync(
@@ -49,7 +51,7 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         catch (TimeoutException)
         {
             throw new ModuleCallException(
-                -Commands.Errno.TimedOut, $"the step did not finish within {timeout.TotalSeconds:0.#} s (limits.start_timeout_s)");
+                -Commands.Errno.TimedOut, $"it did not finish within {timeout.TotalSeconds:0.#} s (limits.start_timeout_s)");
         }
     }
 }

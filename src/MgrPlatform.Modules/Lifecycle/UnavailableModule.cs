@@ -22,7 +22,7 @@ internal static class UnavailableModule
         _ when agent.Standing.BlockedBy is { } obstacle => $"module '{agent.Name}' is blocked and is retried automatically: {obstacle.Text}"
             + (because.Contains(obstacle.Text, StringComparison.Ordinal) ? "" : because),
         ModuleState.Running when agent.Current?.Phase == RunPhase.Migrating =>
-            $"module '{agent.Name}' is updating its stored data; try again later",
+            $"module '{agent.Name}' is migrating its stored data; try again later",
         ModuleState.Starting or ModuleState.Discovered => $"module '{agent.Name}' is starting; try again in a moment{because}",
         ModuleState.Running => $"module '{agent.Name}' is waiting for its previous run to exit and be fenced; try again later",
         ModuleState.Warm => $"module '{agent.Name}' is waiting for this manager to become active",

@@ -22,7 +22,10 @@ public sealed class StoreMigrationStepTests
             def __init__(self, *args):
                 super().__init__(*args)
                 self.seen = self.get_store('data', 'none')
-            def migrate_store(self, from_version): self.set_store('data', 'from %d' % from_version)
+                self.set_store('data', self.seen)
+            def migrate_store(self, from_version):
+                if self.get_store('data') is None:  # It must not see the constructor's default.
+                    self.set_store('data', 'from %d' % from_version)
             @CLIReadCommand('seen')
             def show(self): return 0, self.seen, ''
         """;
@@ -92,16 +95,18 @@ public sealed class StoreMigrationStepTests
         Assert.Contains("only the host may run", (await test.CallAsync("again")).Status, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Code_without_a_step_does_not_complete_an_unfinished_migration()
+    [Theory]
+    [InlineData("def migrateStore", "no migration step")]
+    [InlineData("async def migrate_store", "must be a plain function")]
+    public async Task A_step_that_cannot_run_does_not_complete_the_migration(string definition, string error)
     {
         await using var test = await StartAsync("python", """ "store_version": 3 """, Finished);
         await test.CallAsync("seen");
         test.Backend.SetStore([Key], Unfinished);
 
-        test.WriteFile("keeper", "module.py", Python.Replace("def migrate_store", "def other", StringComparison.Ordinal));
+        test.WriteFile("keeper", "module.py", Python.Replace("def migrate_store", definition, StringComparison.Ordinal));
 
-        await test.UntilAsync("keeper", static status => status.RestartReason.Contains("no migration step"), "refused");
+        await test.UntilAsync("keeper", status => status.LastError.Contains(error, StringComparison.Ordinal), "refused");
         Assert.Equal(Unfinished, test.Backend.Store[Key]);
     }
 

@@ -19,6 +19,12 @@ public sealed class SimulationTests
         Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("500205")] // A package is dropped while the writes of its constructor are stored.
+    [InlineData("500279")] // A reload finishes while the host begins to stop.
+    public async Task A_seed_with_a_rare_order_of_events_passes(string seed) =>
+        Assert.EndsWith("of which 0 failed\n", await SimulateAsync(seed, "1"), StringComparison.Ordinal);
+
     [Fact]
     public async Task A_seed_repeats_exactly() =>
         Assert.Equal(await SimulateAsync("1", "2", "--trace"), await SimulateAsync("1", "2", "--trace"));

@@ -176,12 +176,24 @@ public sealed class StoreVersionTests
         await using var host = await StartAsync();
         const string Constructor =
             "def __init__(self, *a): super().__init__(*a); self.mon_command({'prefix': 'osd set', 'key': 'noout'}); 1 / 0";
-        var broken = host.Package("2.0.0", more: Constructor, fields: """ "store_version": 2, "capabilities": {"commands": ["osd"]} """);
+        var broken = host.Package("2.0.0", more: Constructor, fields: """ "capabilities": {"commands": ["osd"]} """);
 
         var result = await host.SayAsync("module upgrade hello --watch-seconds 0 --grant", broken);
 
         Assert.Contains("the previous version was restored", result.Status, StringComparison.Ordinal);
         Assert.Equal(("1.0.0", 1, null), await StateAsync(host));
+    }
+
+    [Fact]
+    public async Task A_file_that_was_deleted_from_the_cache_is_fetched_again()
+    {
+        await using var host = await StartAsync();
+        var before = host.Test.Module("hello");
+
+        File.Delete(Path.Combine(before.Folder, "module.py"));
+
+        await host.Test.UntilAsync("hello", status => status.CurrentRun > before.CurrentRun, "reloaded");
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
     }
 
     private static async Task<PackageHost> StartAsync()
