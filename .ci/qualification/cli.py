@@ -29,7 +29,7 @@ def parse_shard(text: str) -> tuple[int, int]:
 
 
 def parse_options(fixed_seed: Optional[int]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(description=__doc__, epilog='See docs/internals/releasing.md.')
     parser.add_argument('steps', nargs='*', metavar='STEP', help='a step, or its name up to a slash; by default all')
     parser.add_argument('--list', action='store_true', help='print the steps with their limits, needs and results')
     parser.add_argument('--jobs', type=int, default=1, metavar='N', help='run up to N steps at a time; by default 1')
@@ -98,7 +98,7 @@ def list_steps(rows: list[Row], selection: Selection, journal: Journal) -> None:
             print(f'{row.name}: {journal.describe(row.name)}; limit {row.minutes:g} min; needs {" ".join(row.needs) or "nothing"}')
 
 
-def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool) -> bool:
+def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool, allows_retries: bool) -> bool:
     if again:
         select(rows, selection)  # It exits for a mistyped name.
         # This precedes the builds, which can be interrupted too.
@@ -119,7 +119,7 @@ def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool
     scope = 'selected steps' if selection.prefixes or selection.shard else 'all steps'
     retried = sum(any(attempt.failure for attempt in runner.journal.attempts(name)[:-1]) for name in runner.outcomes)
     print(f'{runner.context.revision}, {scope}: {passed} passed, {failed} failed, {retried} retried')
-    return passed > 0 and failed == 0
+    return passed > 0 and failed == 0 and (allows_retries or retried == 0)
 
 
 def qualify(root: Path, table: Table, options: argparse.Namespace) -> int:
@@ -128,6 +128,10 @@ def qualify(root: Path, table: Table, options: argparse.Namespace) -> int:
     if options.list:
         list_steps(table(context), selection, Journal(context.folder))
         return 0
+
+    is_gate = options.kind == 'gate'
+    if is_gate and not options.steps and '-modified-' in context.revision:
+        sys.exit("qualify: a release cannot have uncommitted changes; see 'git status'")
 
     context.create_folders()
     with (context.folder.parent / 'lock').open('w') as lock:
@@ -139,7 +143,7 @@ def qualify(root: Path, table: Table, options: argparse.Namespace) -> int:
         installer = None if options.no_install else Installer()
         load = LoadLimit(options.max_load) if options.max_load else None
         runner = Runner(context, installer, options.jobs, load)
-        return 0 if run_steps(table(context), selection, runner, options.again) else 1
+        return 0 if run_steps(table(context), selection, runner, options.again, allows_retries=not is_gate) else 1
 
 
 def main(root: Path, table: Table, fixed_seed: Optional[int]) -> int:

@@ -158,6 +158,12 @@ class QualifyTests(CommandTests):
 
         self.assertEqual(['42', '7', '7'], self.read('seeds'))
 
+    def test_the_gate_fails_if_a_step_passed_only_at_its_second_attempt(self) -> None:
+        rows = "step('a', 'test -e tried || ! touch tried')"
+        self.qualify(1, rows, fixed_seed=7)
+
+        self.assertIn('1 passed, 0 failed, 1 retried', self.qualify(1, rows, fixed_seed=7))
+
     def test_building_the_packages_again_outdates_every_result(self) -> None:
         rows = "step('packages/build'), step('a')"
         self.qualify(0, rows)

@@ -24,5 +24,5 @@ foreach (var seed in Enumerable.Range(first, count))
 }
 
 Console.WriteLine(string.Join(", ", events.Select(static pair => $"{pair.Value} {pair.Key}")));
-Console.WriteLine($"{events[Scenario.Transition]} transitions in {count} seeds, of which {failed} failed");
+Console.WriteLine($"{events.GetValueOrDefault(Scenario.Transition)} transitions in {count} seeds, of which {failed} failed");
 return failed == 0 ? 0 : 1;
