@@ -46,6 +46,16 @@ internal sealed class Scenario(World world)
         }
 
         var managers = Task.WhenAll(world.Managers.Select(static manager => manager.RunAsync()));
+
+        // A client that has waited for a module calls it at the moment at which it is reported as running.
+        var first = world.Monitors.Active!;
+        first.Host.ModuleChanged += status =>
+        {
+            if (status is { Name: Recovery.IndependentModule, State: Lifecycle.ModuleState.Running, Runs: 1 } && world.IsSidecar)
+            {
+                _ = _operator.CallAsync(first, $"{status.Name} peek");
+            }
+        };
         for (var round = 0; round < Rounds; round++)
         {
             await RunRoundAsync();

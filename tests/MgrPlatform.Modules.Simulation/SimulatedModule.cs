@@ -41,6 +41,11 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 var isAllowed = run.Term.ActiveSince is not null || Code.Standby == (_servesStandby ? "serve" : "warm");
                 world.History.Require(isAllowed, "a standby constructs a module against its manifest", run);
                 break;
+            case "command" when !run.HasStarted:
+                var hasPredecessor = world.History.Runs.Exists(
+                    other => other.Id < run.Id && other.Code.Name == Code.Name && (world.IsSidecar || other.Term == run.Term));
+                world.History.Require(hasPredecessor, "a first run gets a command before 'start'", run);
+                break;
             case "import_state":
                 PreparingSince = world.Time.Now;
                 break;

@@ -54,7 +54,7 @@ internal sealed class WorkCall(
                 writeParameters(writer);
                 writer.WriteNumber("deadline_ms", run.IsDebugged ? int.MaxValue : (long)Math.Max(1, work.Timeout.TotalMilliseconds));
             });
-            if (call.Reply.Exception?.InnerException is RpcException)
+            if (call.IsUnsent)
             {
                 return null;
             }

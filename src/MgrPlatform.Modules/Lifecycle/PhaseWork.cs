@@ -15,8 +15,13 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
     public StateHandOver HandOver { get; } = new(agent.Log, shared.Env.Time);
 
     /// <summary>Whether a run that is not open yet already has everything that a read needs.</summary>
-    public bool CanReadEarly(ModuleRun run) =>
-        run.Phase is RunPhase.Waiting or RunPhase.Fencing && !run.Declarations.ImportsState && HasCurrentData(run);
+    /// <remarks>Without a predecessor to wait for, the run opens in a moment, and runners expect <c>start</c> first.</remarks>
+    public bool CanReadEarly(ModuleRun run)
+    {
+        var waitsForOthers = agent.Runs.Loaded.Any(other => other.Number < run.Number)
+            || !agent.Writes.WhenDone.IsCompleted || !shared.Clients.WhenFenced(agent.Name).IsCompleted;
+        return waitsForOthers && run.Phase is RunPhase.Waiting or RunPhase.Fencing && !run.Declarations.ImportsState && HasCurrentData(run);
+    }
 
     /// <summary>The agent's loop calls it, and runs it up to its first wait.</summary>
     public async Task RunAsync(ModuleRun run, ModuleEffect.EnterPhase order)

@@ -58,6 +58,14 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     {
         var entry = _entries[order.Run];
         var run = entry.Loader.Run!;
+        if (order.Phase == RunPhase.Starting)
+        {
+            // Calls enter as soon as they see this phase, and must not overtake 'start'.
+            _work.Add(entry.Work = Phases.RunAsync(run, order));
+            run.Calls!.Changes.SetPhase(order.Phase);
+            return;
+        }
+
         run.Calls!.Changes.SetPhase(order.Phase);
         if (order is { Phase: RunPhase.Draining, Reason: PluginSdk.ShutdownReason.Reload })
         {
