@@ -126,7 +126,7 @@ internal sealed partial class PluginScanner(
             name == atOnce || Coming.Contains(name) || packages.GetValueOrDefault(name) != _packages.GetValueOrDefault(name);
     }
 
-    /// <summary>A directory stands in for a package that this manager lacks only if it is the version before that package.</summary>
+    /// <summary>A directory runs instead of a package that this manager lacks only if it is the version before that package.</summary>
     private static bool IsHidden(Plugin found, MirrorState state) =>
         state.Folders.TryGetValue(found.Name, out var folder) ? found.Folder != folder : state.Upgraded.Contains(found.Name);
 
