@@ -41,6 +41,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
             Name, $"{Version}", "", PluginLanguage.JavaScript, null, null, IsInHost: false, Standby == "warm", capabilities, limits)
         {
             StoreVersion = StoreVersion,
+            HasStoreVersion = true,
         };
         return new Plugin(Name, folder, manifest, null, stamp)
         {

@@ -127,6 +127,7 @@ public static partial class ManifestReader
                 Engine = engine,
                 Level = ModuleLevel.Read(root, _problems),
                 StoreVersion = Integer(root, "store_version", 1, int.MaxValue, 1, path: ""),
+                HasStoreVersion = root.TryGetProperty("store_version", out _),
                 Requires = root.TryGetProperty("requires", out var requires)
                     ? new RequirementsReader(_problems).Read(requires)
                     : PluginRequirements.None,

@@ -38,6 +38,9 @@ public sealed record PluginManifest(
     /// <summary>The version of the stored data that this code reads and writes.</summary>
     public int StoreVersion { get; init; } = 1;
 
+    /// <summary>The manifest has the field <c>store_version</c>, which mgrp 0.7 and earlier refuse.</summary>
+    public bool HasStoreVersion { get; init; }
+
     /// <summary>The file name of a .NET module's assembly.</summary>
     public string Assembly => Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal) ? entry : $"{Name}.dll";
 

@@ -143,6 +143,9 @@ public sealed class SuccessionTests
     {
         await using var test = await StartAsync(Code + "    def shutdown(self): self.mon_command({'prefix': 'osd unset', 'key': 'noout'})");
         test.WriteFile("notes", "module.py", WithConstructor("self.mon_command({'prefix': 'osd set', 'key': 'noout'})"));
+        test.WriteFile("notes", "plugin.json", """
+            {"name": "notes", "language": "python", "store_version": 1, "capabilities": {"commands": ["osd"]}}
+            """);
 
         Assert.Null(await test.Host.ReloadAsync("notes", Token));
 
@@ -161,6 +164,18 @@ public sealed class SuccessionTests
         Assert.Equal(1, unloaded.Runs);
         await test.Host.StartAsync(Token);
         await test.UntilRunningAsync("notes");
+    }
+
+    [Fact]
+    public async Task A_released_module_keeps_its_old_code_if_the_constructor_fails_after_a_command()
+    {
+        await using var test = await StartAsync(Code);
+        test.WriteFile("notes", "module.py", WithConstructor("self.mon_command({'prefix': 'osd set', 'key': 'noout'}); 1 / 0"));
+
+        Assert.Contains("ZeroDivisionError", await test.Host.ReloadAsync("notes", Token), StringComparison.Ordinal);
+
+        Assert.Equal(1, test.Module("notes").CurrentRun);
+        Assert.Equal("+", (await test.CallAsync("append")).OutputText);
     }
 
     private static string WithConstructor(string statements) =>

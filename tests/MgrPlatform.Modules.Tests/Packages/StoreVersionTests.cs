@@ -176,7 +176,7 @@ public sealed class StoreVersionTests
         await using var host = await StartAsync();
         const string Constructor =
             "def __init__(self, *a): super().__init__(*a); self.mon_command({'prefix': 'osd set', 'key': 'noout'}); 1 / 0";
-        var broken = host.Package("2.0.0", more: Constructor, fields: """ "capabilities": {"commands": ["osd"]} """);
+        var broken = host.Package("2.0.0", more: Constructor, fields: """ "store_version": 1, "capabilities": {"commands": ["osd"]} """);
 
         var result = await host.SayAsync("module upgrade hello --watch-seconds 0 --grant", broken);
 
