@@ -23,4 +23,13 @@ public static class LevelRule
 
     /// <summary>Validation attributes apply to parameters and request bodies.</summary>
     public const string ValidationAttributes = "validation_attributes";
+
+    /// <summary>A project runs from the output of `dotnet publish`, which `pack` ships. That is its `PluginPath`.</summary>
+    public const string PublishedFiles = "published_files";
+
+    /// <summary>In its own process, the module's runtime settings, dependencies and base directory apply.</summary>
+    public const string OwnApplication = "own_application";
+
+    /// <summary>A request sets only public members, and other spellings of a name are bound.</summary>
+    public const string RequestBinding = "request_binding";
 }

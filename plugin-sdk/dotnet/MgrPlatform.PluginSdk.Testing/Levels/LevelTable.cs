@@ -3,7 +3,7 @@ namespace MgrPlatform.PluginSdk.Testing.Levels;
 
 internal static class LevelTable
 {
-    public static readonly string[] Levels = ["0.6", "0.7"];
+    public static readonly string[] Levels = ["0.6", "0.7", "0.8"];
 
     public static readonly (string Name, string Level, string? Language, string Change)[] Rules =
     [
@@ -21,5 +21,11 @@ internal static class LevelTable
             "All attributes of System.Text.Json apply, and a 'DateOnly' is written as '2026-01-31'."),
         ("validation_attributes", "0.7", "dotnet",
             "Validation attributes apply to parameters and request bodies."),
+        ("published_files", "0.8", "dotnet",
+            "A project runs from the output of 'dotnet publish', which 'pack' ships. That is its 'PluginPath'."),
+        ("own_application", "0.8", "dotnet",
+            "In its own process, the module's runtime settings, dependencies and base directory apply."),
+        ("request_binding", "0.8", "dotnet",
+            "A request sets only public members, and other spellings of a name are bound."),
     ];
 }

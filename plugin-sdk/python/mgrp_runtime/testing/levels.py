@@ -12,4 +12,11 @@ RULES: dict[str, list[str]] = {
         "linked_data_reloads",
         "libraries_first",
     ],
+    "0.8": [
+        "strict_command_arguments",
+        "strict_checks",
+        "pack_skips_leftovers",
+        "linked_data_reloads",
+        "libraries_first",
+    ],
 }
