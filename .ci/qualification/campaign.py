@@ -34,6 +34,7 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
     return [
         script('dev-starts', 'dev/starts.sh', 60, [], uses=Uses.MACHINE),
         script('openapi', 'manager/openapi.sh', 15, ['dotnet', 'node'], uses=Uses.NETWORK),
+        script('dotnet-application', 'manager/application.sh', 15, ['dotnet'], uses=Uses.NETWORK),
         script('nuget-packages', 'manager/nuget-packages.sh', 15, ['dotnet'], uses=Uses.NETWORK),
         script('alerts', 'manager/alerts.sh', 30, ['ceph16', 'prometheus'], monitoring / 'etc/prometheus/ceph/ceph_default_alerts.yml'),
         script('dashboards', 'manager/expressions.sh', 30, ['ceph16', 'prometheus'], monitoring),

@@ -26,6 +26,7 @@ public sealed class ReferenceTests
             "Threading", "Wire",
         ],
         ["Modules"] = ["Commands", "Configuration", "Contract", "Linux", "PluginSdk", "Script", "Threading"],
+        ["BuildTasks"] = [],
         ["Script"] = [],
         ["Script.Native"] = ["Script"],
         ["SharedRunner"] = ["Linux", "PluginSdk.Runner", "Script"],

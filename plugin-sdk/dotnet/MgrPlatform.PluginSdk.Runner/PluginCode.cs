@@ -8,35 +8,43 @@ using McMaster.NETCore.Plugins;
 namespace MgrPlatform.PluginSdk.Runner;
 
 /// <summary>
-/// A plugin's assemblies: loaded in one way by the runner, mgrp-shared and the host, which compiles this file too. The SDK and the
-/// framework are the loader's own; all else is the plugin's.
+/// A plugin's assemblies, loaded by the runner, mgrp-shared or the host, which compiles this file too. A process that was started with
+/// the plugin's <c>.deps.json</c> resolves them itself. In any other, the plugin gets its own load context, and shares only the SDK and
+/// the framework.
 /// </summary>
 internal sealed class PluginCode
 {
+    /// <summary>The host sets this in the runtime settings of a process in which the module is the application.</summary>
+    public const string ApplicationSwitch = "MgrPlatform.ModuleIsApplication";
+
+    private const string DepsFiles = "APP_CONTEXT_DEPS_FILES";
+
     /// <summary>File names. A plugin's copy of one of these is not loaded a second time.</summary>
-    private static readonly HashSet<string> Shared = FindSharedAssemblies();
+    private static readonly Lazy<HashSet<string>> Shared = new(FindSharedAssemblies);
+
+    private static readonly string? StartDepsFile = Path.GetFileName(((string?)AppContext.GetData(DepsFiles))?.Split(';')[0]);
 
     public PluginCode(string path, bool isUnloadable)
     {
-        // .NET uses ReadyToRun code only from a mapped file, and never in an unloadable context. A file that is overwritten while it is
-        // mapped can crash the process, so code that shares its process is read into memory. The host gives each run a private copy.
-        var config = new PluginConfig(path) { LoadInMemory = isUnloadable, IsUnloadable = isUnloadable };
-        var files = Directory.GetFiles(Path.GetDirectoryName(path)!);
-
-        // Only copies are named, because the loader loads each named assembly with everything that it references.
-        foreach (var copy in files.Where(static file => Shared.Contains(Path.GetFileName(file))))
+        var deps = Path.ChangeExtension(path, ".deps.json");
+        AppContext.TryGetSwitch(ApplicationSwitch, out var isApplication);
+        Assembly = isApplication && StartDepsFile == Path.GetFileName(deps)
+            ? new PluginLoader(new PluginConfig(path) { PreferSharedTypes = true }).LoadAssembly(Path.GetFileNameWithoutExtension(path))
+            : LoadSeparately(path, isUnloadable);
+        Context = AssemblyLoadContext.GetLoadContext(Assembly)!;
+        if (!isApplication)
         {
-            config.SharedAssemblies.Add(new AssemblyName(Path.GetFileNameWithoutExtension(copy)));
+            return;
         }
 
-        Assembly = new PluginLoader(config).LoadDefaultAssembly();
-        Context = AssemblyLoadContext.GetLoadContext(Assembly)!;
-
-        // A library that came with no package is in no deps.json, and code in memory has no folder that .NET would look in.
-        Context.ResolvingUnmanagedDll += (_, name) =>
-            files.FirstOrDefault(file => ((string[])[name, $"{name}.so", $"lib{name}.so"]).Contains(Path.GetFileName(file))) is { } library
-                ? NativeLibrary.Load(library)
-                : 0;
+        Assembly.SetEntryAssembly(Assembly);
+        HideAdditionalDeps();
+        if (Context != AssemblyLoadContext.Default)
+        {
+            // Under a debugger, one process loads each new build, so that the breakpoints survive a reload.
+            AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", Path.GetDirectoryName(path) + '/');
+            AppContext.SetData(DepsFiles, deps);
+        }
     }
 
     public Assembly Assembly { get; }
@@ -62,6 +70,32 @@ internal sealed class PluginCode
         return new WeakReference(Context);
     }
 
+    private static Assembly LoadSeparately(string path, bool isUnloadable)
+    {
+        // .NET uses ReadyToRun code only from a mapped file, and never in an unloadable context. A file that is overwritten while it is
+        // mapped can crash the process, so code that shares its process is read into memory. The host gives each run a private copy.
+        var config = new PluginConfig(path) { LoadInMemory = isUnloadable, IsUnloadable = isUnloadable };
+        var files = Directory.GetFiles(Path.GetDirectoryName(path)!);
+
+        // Only copies are named, because the loader loads each named assembly with everything that it references.
+        foreach (var copy in files.Where(static file => Shared.Value.Contains(Path.GetFileName(file))))
+        {
+            config.SharedAssemblies.Add(new AssemblyName(Path.GetFileNameWithoutExtension(copy)));
+        }
+
+        var assembly = new PluginLoader(config).LoadDefaultAssembly();
+
+        // A library that came with no package is in no deps.json, and code in memory has no folder that .NET would look in.
+        AssemblyLoadContext.GetLoadContext(assembly)!.ResolvingUnmanagedDll += (_, name) =>
+            files.FirstOrDefault(file => ((string[])[name, $"{name}.so", $"lib{name}.so"]).Contains(Path.GetFileName(file))) is { } library
+                ? NativeLibrary.Load(library)
+                : 0;
+        return assembly;
+    }
+
+    /// <summary>They do not apply to the .NET programs that the module starts.</summary>
+    private static void HideAdditionalDeps() => Environment.SetEnvironmentVariable("DOTNET_ADDITIONAL_DEPS", null);
+
     private static HashSet<string> FindSharedAssemblies()
     {
         HashSet<string> names = ["MgrPlatform.PluginSdk.dll"];
@@ -80,9 +114,7 @@ internal sealed class PluginCode
         if (upgrades is not null)
         {
             AssemblyLoadContext.Default.Resolving += (context, name) => LoadDependency(context, name.Name, upgrades);
-
-            // It does not apply to the .NET programs that the module starts.
-            Environment.SetEnvironmentVariable("DOTNET_ADDITIONAL_DEPS", null);
+            HideAdditionalDeps();
         }
 
         return names;

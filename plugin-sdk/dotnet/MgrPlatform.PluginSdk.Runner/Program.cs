@@ -10,4 +10,9 @@ if (settings is null)
     return 2;
 }
 
+if (args is [WarmUp.Flag])
+{
+    _ = Task.Run(WarmUp.RunAsync);
+}
+
 return RunnerProcess.Run(settings);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using System.Runtime.Loader;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
@@ -28,6 +29,7 @@ internal sealed partial class RunnerProcess : IDisposable
     private int _waitingCommands;
     private ModuleInstance? _instance;
     private PluginCode? _code;
+    private Assembly? _typeScope;
 
     private RunnerProcess(RunnerSettings settings, Connection connection)
     {
@@ -147,6 +149,7 @@ internal sealed partial class RunnerProcess : IDisposable
             return;
         }
 
+        using var scope = EnterTypeScope();
         lock (_beforeInstance)
         {
             if (_instance is { } instance)
@@ -190,6 +193,7 @@ internal sealed partial class RunnerProcess : IDisposable
     {
         try
         {
+            using var scope = EnterTypeScope();
             var result = method switch
             {
                 "initialize" => await InitializeAsync(parameters, cancellation.Token).ConfigureAwait(false),
@@ -253,7 +257,11 @@ internal sealed partial class RunnerProcess : IDisposable
             _commandSlots = new SemaphoreSlim((int)concurrency);
         }
 
-        var instance = ModuleInstance.Create(LoadPlugin(Replies.Text(parameters, "entry")), _connection);
+        var assembly = LoadPlugin(Replies.Text(parameters, "entry"));
+        var hasOwnContext = AssemblyLoadContext.GetLoadContext(assembly) != AssemblyLoadContext.Default;
+        _typeScope = hasOwnContext && Replies.Texts(parameters, "rules").Contains("own_application") ? assembly : null;
+        using var scope = EnterTypeScope();
+        var instance = ModuleInstance.Create(assembly, _connection);
         lock (_beforeInstance)
         {
             _beforeInstance.ForEach(change => instance.HandleNotification(change.Method, change.Parameters));
@@ -263,6 +271,10 @@ internal sealed partial class RunnerProcess : IDisposable
 
         return await instance.HandleAsync("initialize", parameters, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Lets the framework find a type of the plugin by its name, as it does for a <c>[TypeConverter]</c>.</summary>
+    private AssemblyLoadContext.ContextualReflectionScope EnterTypeScope() =>
+        _typeScope is null ? default : AssemblyLoadContext.EnterContextualReflection(_typeScope);
 
     private Assembly LoadPlugin(string? entry)
     {

@@ -8,8 +8,6 @@ namespace MgrPlatform.PluginSdk;
 /// constructor must not start any work, because the old code is still active during a reload.
 /// <para>The constructor can take <see cref="ModuleHost"/>, <c>ILogger&lt;T&gt;</c>, <c>TimeProvider</c>, and the services that the class
 /// registers in <c>public static void ConfigureServices(IServiceCollection services)</c>. They are disposed when the run ends.</para>
-/// <para>A module can create a named culture such as <c>en-US</c>. The runtime has no ICU data, so every culture formats values like the
-/// invariant culture.</para>
 /// </summary>
 public abstract class MgrModule
 {

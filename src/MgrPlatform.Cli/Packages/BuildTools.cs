@@ -13,14 +13,22 @@ internal static class BuildTools
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, program)));
 
     /// <exception cref="CommandLineException">The program is missing, fails or times out.</exception>
-    public static async Task RunAsync(Plugin plugin, string program, string[] arguments, CancellationToken cancellationToken)
+    public static Task RunAsync(Plugin plugin, string program, string[] arguments, CancellationToken cancellationToken)
     {
         var info = new ProcessStartInfo(program.Contains('/', StringComparison.Ordinal) ? Path.GetFullPath(program) : program, arguments)
         {
             WorkingDirectory = plugin.Folder,
-            Environment = { ["MGRP_SDK"] = SdkDirectory.Of("dotnet"), ["MSBUILDDISABLENODEREUSE"] = "1" },
+            Environment = { ["MGRP_SDK"] = SdkDirectory.Of("dotnet") },
         };
-        await Console.Error.WriteLineAsync($"{program} {string.Join(' ', arguments)}");
+        return RunAsync(plugin, info, cancellationToken);
+    }
+
+    /// <exception cref="CommandLineException">The program is missing, fails or times out.</exception>
+    public static async Task RunAsync(Plugin plugin, ProcessStartInfo info, CancellationToken cancellationToken)
+    {
+        var program = info.FileName;
+        info.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+        await Console.Error.WriteLineAsync($"{program} {string.Join(' ', info.ArgumentList)}");
         try
         {
             using var process = Process.Start(info)!;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Packages;
 

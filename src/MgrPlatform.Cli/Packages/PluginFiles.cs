@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runtimes.DotNet;
 
 namespace MgrPlatform.Cli.Packages;
 
@@ -32,16 +34,10 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
     public async Task<IReadOnlyDictionary<string, string>> CollectAsync(string python, CancellationToken cancellationToken)
     {
         var manifest = FindManifest();
-        var ignored = IgnoreFile.Read(plugin.Folder);
-        if (plugin.Language == PluginLanguage.DotNet && Directory.GetFiles(plugin.Folder, "*.csproj") is [var first, ..])
+        var ignored = ReadIgnoreFile();
+        if (plugin.Language == PluginLanguage.DotNet && ProjectBuild.FindProject(plugin) is { } project)
         {
-            var project = File.Exists(In($"{plugin.Name}.csproj")) ? In($"{plugin.Name}.csproj") : first;
-            var published = Path.Combine(Scratch, "published");
-            await BuildTools.RunAsync(plugin, "dotnet", ["publish", project, "--nologo", "-v", "q", "-o", published], cancellationToken);
-            _files.Add(published, "", (path, entry) =>
-                ignored.Excludes(path, entry.IsDirectory) || ignored.ExcludesAsForeign(path, entry.IsDirectory));
-            var assembly = Path.Combine(published, plugin.Manifest!.Assembly);
-            Packed = plugin with { Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.Folder) };
+            await PublishAsync(project, ignored, cancellationToken);
         }
         else
         {
@@ -114,6 +110,32 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         var (manifest, problems) = ManifestReader.ReadFile(file);
         Packed = plugin with { Manifest = manifest ?? throw Failure($"cannot pack {plugin.Folder}: {string.Join("; ", problems)}") };
         return file;
+    }
+
+    private IgnoreFile ReadIgnoreFile()
+    {
+        try
+        {
+            return IgnoreFile.Read(plugin.Folder);
+        }
+        catch (InvalidDataException error)
+        {
+            throw Failure(error.Message);
+        }
+    }
+
+    private async Task PublishAsync(string project, IgnoreFile ignored, CancellationToken cancellationToken)
+    {
+        var build = new ProjectBuild(project, Path.Combine(Scratch, "build"), Publishes: true)
+        {
+            KeepsProjectDefaults = !plugin.Level.Has(LevelRule.PublishedFiles),
+        };
+        await BuildTools.RunAsync(plugin, build.Prepare("dotnet", SdkDirectory.Of("dotnet")), cancellationToken);
+        _files.Add(build.Output, "", (path, entry) => build.LeavesOut(ignored, path, entry.IsDirectory));
+        Warnings.AddRange(build.FindUnshippedFiles(ignored) is { } warning ? [warning] : []);
+
+        var assembly = Path.Combine(build.Output, plugin.Manifest!.Assembly);
+        Packed = plugin with { Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.Folder) };
     }
 
     private async Task RunBuildScriptAsync(CancellationToken cancellationToken)

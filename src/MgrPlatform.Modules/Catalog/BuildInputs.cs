@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Catalog;
@@ -21,17 +22,19 @@ internal sealed class BuildInputs
     }
 
     /// <summary>Replaces the known inputs after a build.</summary>
+    /// <param name="wildcards">Patterns of the form <c>DIRECTORY/NAME</c> or <c>DIRECTORY/**/NAME</c>.</param>
+    /// <param name="files">They need not exist.</param>
     /// <param name="before">From the start of the build.</param>
     /// <returns>The versions that the build has read.</returns>
-    public FileVersions Watch(string folder, IEnumerable<string> projectDirectories, IEnumerable<string> files, FileVersions before)
+    public FileVersions Watch(string folder, IEnumerable<string> wildcards, IEnumerable<string> files, FileVersions before)
     {
         lock (_lock)
         {
             var inputs = _plugins[folder] = _plugins.GetValueOrDefault(folder) ?? new Inputs();
-            inputs.Directories = [.. projectDirectories.Distinct().Where(directory => !Posix.IsWithin(directory, folder))];
+            inputs.Wildcards = [.. wildcards.Distinct().Where(pattern => !Posix.IsWithin(pattern, folder))];
             inputs.Files = [.. files.Distinct()];
             inputs.Outside = before.Backdate(OutsideOf(folder, inputs));
-            StartWatching(inputs.Outside);
+            StartWatching(inputs);
             return before.Backdate(FilesOf(folder));
         }
     }
@@ -51,7 +54,7 @@ internal sealed class BuildInputs
             {
                 inputs.Revision++;
                 inputs.Outside = current;
-                StartWatching(current);
+                StartWatching(inputs);
             }
 
             return inputs.Revision;
@@ -79,21 +82,32 @@ internal sealed class BuildInputs
     }
 
     /// <summary>If the kernel cannot watch them, the scans of an idle host find the changes.</summary>
-    private static void StartWatching(FileVersions versions) =>
-        FolderWatch.TryStart(DirectoryEvents.Shared, versions.Files.Select(static file => Path.GetDirectoryName(file)!).Distinct());
+    private static void StartWatching(Inputs inputs)
+    {
+        // Not for missing files: a build looks for some in every directory above it, and /tmp or a home directory changes all the time.
+        var directories = inputs.Outside.Files.Where(File.Exists).Concat(inputs.Wildcards).Select(DirectoryOf);
+        FolderWatch.TryStart(DirectoryEvents.Shared, directories.Distinct());
+    }
 
-    private static IEnumerable<string> OutsideOf(string folder, Inputs inputs) => inputs.Directories.SelectMany(List)
-        .Where(static file => Path.GetExtension(file) is ".cs" or ".resx" or ".props" or ".targets")
+    /// <summary>The inputs that the folder's own stamp does not cover. That includes its hidden files.</summary>
+    private static IEnumerable<string> OutsideOf(string folder, Inputs inputs) => inputs.Wildcards
+        .SelectMany(Expand)
         .Concat(inputs.Files)
-        .Where(file => !Posix.IsWithin(file, folder));
+        .Where(file => !Posix.IsWithin(file, folder) || (Path.GetFileName(file) is ['.', ..] && DirectoryOf(file) == folder));
 
-    private static List<string> List(string directory)
+    private static string DirectoryOf(string pattern) => Path.GetDirectoryName(pattern.Replace("/**/", "/", StringComparison.Ordinal))!;
+
+    private static IEnumerable<string> Expand(string pattern) =>
+        List(DirectoryOf(pattern), isRecursive: pattern.Contains("/**/", StringComparison.Ordinal))
+            .Where(file => FileSystemName.MatchesSimpleExpression(Path.GetFileName(pattern), Path.GetFileName(file)));
+
+    private static List<string> List(string directory, bool isRecursive = true)
     {
         try
         {
             // An IDE's builds and test runs are not inputs.
-            var entries = FolderFiles.Walk(
-                directory, static entry => entry is { Role: FileRole.Source, Name: not ("bin" or "TestResults") });
+            var entries = FolderFiles.Walk(directory, entry =>
+                entry is { Role: FileRole.Source, Name: not ("bin" or "TestResults") } && (isRecursive || !entry.IsDirectory));
             return [.. from entry in entries.Take(FolderFiles.Limit) where !entry.IsDirectory select entry.Path];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -108,7 +122,7 @@ internal sealed class BuildInputs
 
     private sealed class Inputs
     {
-        public string[] Directories { get; set; } = [];
+        public string[] Wildcards { get; set; } = [];
 
         public string[] Files { get; set; } = [];
 

@@ -84,7 +84,8 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
             var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
             ImmutableArray<LevelUse> uses = [.. start.LevelUses, .. declarations.LevelUses, .. LevelAdvice.FindUnwatchedData(start.Plugin)];
             var isStrict = start.Level.Has(LevelRule.StrictChecks);
-            string?[] notes = [.. isStrict ? [] : start.Warnings, .. declarations.Notes, LevelAdvice.FindConflict(start.Level, uses)];
+            string?[] notes =
+                [.. isStrict ? [] : start.Warnings, .. start.Notes, .. declarations.Notes, LevelAdvice.FindConflict(start.Level, uses)];
             return declarations with
             {
                 Level = start.Level,
@@ -112,7 +113,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                 }
             }
 
-            var causes = string.Join("; ", start.Warnings.Prepend(error.Message));
+            var causes = string.Join("; ", [error.Message, .. start.Warnings, .. start.Notes]);
             throw new RunnerStartException(agent.Secrets.Apply(causes), isPermanent: true);
         }
         catch (FormatException error)

@@ -51,7 +51,7 @@ internal sealed class RunLauncher(
         var identity = env.Backend.Identity;
         writer.WriteNumber("protocol", 1);
         writer.WriteString("module", plugin.Name);
-        writer.WriteString("path", plugin.Folder);
+        writer.WriteString("path", start.Folder);
         writer.WriteString("entry", entry);
         writer.WriteNull("class");
         writer.WriteBoolean("describe", purpose == RunPurpose.Describe);

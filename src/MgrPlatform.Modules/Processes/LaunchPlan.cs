@@ -20,6 +20,9 @@ public sealed record LaunchPlan(
     /// <summary>A runner that has any cannot join a process that is already running.</summary>
     internal ImmutableArray<LaunchFile> Files { get; init; } = [];
 
+    /// <summary>The process may start before this has completed, but must not be told to load the module.</summary>
+    internal Task Build { get; init; } = Task.CompletedTask;
+
     /// <summary>Launches an mgrp program installed next to the SDKs, directly if its executable needs no <c>dotnet</c>.</summary>
     /// <param name="program">Its path below the SDKs' folder, without <c>.dll</c>.</param>
     internal static LaunchPlan OfOwn(ModuleHostOptions options, string program, params string[] arguments)
@@ -28,5 +31,25 @@ public sealed record LaunchPlan(
         return !File.Exists(path + ".dll") || Directory.Exists(Path.Combine(options.SdkDirectory, "..", "runtime"))
             ? new LaunchPlan(path, [.. arguments], [], null, CanDumpStacks: false)
             : new LaunchPlan(options.DotNet, ["exec", path + ".dll", .. arguments], [], null, CanDumpStacks: false);
+    }
+
+    /// <summary>Adds an option of <c>dotnet exec</c>. A .NET program's own executable takes the same options.</summary>
+    internal LaunchPlan WithDotNetOption(string name, string value) =>
+        this with { Arguments = Arguments.InsertRange(Arguments is ["exec", ..] ? 1 : 0, name, value) };
+
+    /// <summary>Writes the <see cref="Files"/>, and returns the plan with their paths.</summary>
+    internal LaunchPlan WriteFiles(string directory)
+    {
+        var plan = this;
+        foreach (var file in Files)
+        {
+            var path = Path.Combine(directory, file.Name);
+            File.WriteAllText(path, file.Text);
+            plan = file.Variable is null
+                ? plan with { Arguments = plan.Arguments.Replace(file.Name, path) }
+                : plan with { Environment = plan.Environment.SetItem(file.Variable, path) };
+        }
+
+        return plan;
     }
 }

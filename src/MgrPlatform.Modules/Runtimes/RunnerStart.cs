@@ -20,8 +20,9 @@ public sealed record RunnerStart(
     /// <summary>The number of a run that only reads a module's declarations. Regular runs count from 1.</summary>
     public const int DescribingRun = 0;
 
-    // Boxed, because a runtime may set the level on a copy of this record.
+    // Boxed, because a runtime may set them on a copy of this record.
     private readonly StrongBox<ModuleLevel> _level = new(Plugin.Level);
+    private readonly StrongBox<string> _folder = new(Plugin.Folder);
 
     /// <summary>The numbers of the module's runs that still need their files.</summary>
     public IReadOnlyList<int> OtherRuns { get; init; } = [];
@@ -35,7 +36,13 @@ public sealed record RunnerStart(
     /// <summary>The runtime adds the mistakes that it finds while it prepares the run. They do not prevent the start.</summary>
     internal List<string> Warnings { get; } = [];
 
+    /// <summary>Like <see cref="Warnings"/>, but they never fail a check.</summary>
+    internal List<string> Notes { get; } = [];
+
     internal List<string> CompilerWarnings { get; } = [];
+
+    /// <summary>The directory that the module sees as its own. The runtime sets it to a project's published files.</summary>
+    internal string Folder { get => _folder.Value!; set => _folder.Value = value; }
 
     /// <summary>The runtime sets it again after a build, because only the assembly may show the level.</summary>
     internal ModuleLevel Level { get => _level.Value!; set => _level.Value = value; }

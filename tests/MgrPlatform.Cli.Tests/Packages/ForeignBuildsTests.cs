@@ -1,4 +1,4 @@
-using MgrPlatform.Cli.Packages;
+using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 

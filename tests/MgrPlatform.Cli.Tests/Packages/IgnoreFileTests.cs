@@ -1,4 +1,4 @@
-using MgrPlatform.Cli.Packages;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Packages;
@@ -43,5 +43,5 @@ public sealed class IgnoreFileTests
 
     [Fact]
     public void An_invalid_pattern_is_named_by_its_line() => Assert.Contains(
-        ".mgrpignore, line 2", Assert.Throws<CommandLineException>(() => new IgnoreFile("a\n[z-a]")).Message, StringComparison.Ordinal);
+        ".mgrpignore, line 2", Assert.Throws<InvalidDataException>(() => new IgnoreFile("a\n[z-a]")).Message, StringComparison.Ordinal);
 }

@@ -27,6 +27,22 @@ internal sealed class ChildRuntime(
     public async Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         var plan = await planner.PlanAsync(start, cancellationToken);
+        var launching = LaunchAsync(start, plan, cancellationToken);
+        await Task.WhenAll(launching, plan.Build).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (launching.IsCompletedSuccessfully && !plan.Build.IsCompletedSuccessfully)
+        {
+            var unused = await launching;
+            unused.Kill("its build has failed");
+            await unused.DisposeAsync();
+        }
+
+        // If both have failed, the compiler's error is the one to report.
+        await plan.Build;
+        return await launching;
+    }
+
+    private async Task<IRunner> LaunchAsync(RunnerStart start, LaunchPlan plan, CancellationToken cancellationToken)
+    {
         var timeout = start.Attach ? AttachTimeout : start.Plugin.Limits.StartTimeout;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(start.UsesDebugger ? Timeout.InfiniteTimeSpan : timeout);
@@ -34,8 +50,8 @@ internal sealed class ChildRuntime(
         var folder = Path.Combine(runDirectory, $"{start.Plugin.Name}.{start.Run}");
         CreatePrivate(folder);
         var (path, token) = (Path.Combine(folder, "s"), Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
-        var files = plan.Files.Select(file => file.WriteTo(folder)).ToList();
-        var environment = OwnProcess.Inherited.SetItems(plan.Environment).SetItems(files);
+        plan = plan.WriteFiles(folder);
+        var environment = OwnProcess.Inherited.SetItems(plan.Environment);
         if (start.Plugin.Capabilities.Rados)
         {
             environment = environment.SetItems(OwnProcess.ClusterAccess);
@@ -49,7 +65,7 @@ internal sealed class ChildRuntime(
 
         var launch = new RunLaunch(start, plan, environment
             .SetItem("MGRP_SOCKET", path).SetItem("MGRP_TOKEN", token)
-            .SetItem("MGRP_MODULE", start.Plugin.Name).SetItem("MGRP_PATH", start.Plugin.Folder)
+            .SetItem("MGRP_MODULE", start.Plugin.Name).SetItem("MGRP_PATH", start.Folder)
             .SetItem(ChildFamily.Mark, ChildFamily.MarkOf(runDirectory, Path.GetFileName(folder))));
         var runner = new ChildRunner(launch, folder);
         try
@@ -63,7 +79,8 @@ internal sealed class ChildRuntime(
             {
                 start.Log.Write(
                     LogLevel.Information, "host", $"waiting {AttachTimeout.TotalMinutes:0} minutes for a runner that is started by hand");
-                var variables = string.Concat(files.Select(static file => $"{file.Key}={ShellWords.Quote(file.Value)} "));
+                var names = plan.Files.Select(static file => file.Variable).OfType<string>();
+                var variables = string.Concat(names.Select(name => $"{name}={ShellWords.Quote(plan.Environment[name])} "));
                 start.ReportAttachLine?.Invoke(variables + AttachLine(start, plan, path, token));
             }
             else
@@ -114,5 +131,5 @@ internal sealed class ChildRuntime(
 
     private static string AttachLine(RunnerStart start, LaunchPlan plan, string socket, string token) =>
         $"MGRP_SOCKET={ShellWords.Quote(socket)} MGRP_TOKEN={token} MGRP_MODULE={start.Plugin.Name} "
-        + $"MGRP_PATH={ShellWords.Quote(start.Plugin.Folder)} {ShellWords.Join(plan.Arguments.Prepend(plan.Program))}";
+        + $"MGRP_PATH={ShellWords.Quote(start.Folder)} {ShellWords.Join(plan.Arguments.Prepend(plan.Program))}";
 }

@@ -57,7 +57,7 @@ internal sealed class OwnProcess : IRunProcess
 
     public static OwnProcess Start(RunLaunch launch)
     {
-        var folder = launch.Start.HasHostIsolation ? "" : launch.Start.Plugin.Folder; // Empty is the manager's working directory.
+        var folder = launch.Start.HasHostIsolation ? "" : launch.Start.Folder; // Empty is the manager's working directory.
         var process = Spawn(launch.Plan.Program, launch.Plan.Arguments, launch.Environment, folder);
         process.StandardInput.Close();
         var (id, output, errors) = (process.Id, process.StandardOutput.BaseStream, process.StandardError.BaseStream);

@@ -45,7 +45,10 @@ internal sealed class RunOutput(Action<string> write)
                 var text = Encoding.UTF8.GetString(_line.WrittenSpan);
                 _line.ResetWrittenCount();
                 write(text);
-                _last = string.IsNullOrWhiteSpace(text) ? _last : [.. _last.TakeLast(2), text[..Math.Min(text.Length, 300)]];
+
+                // .NET prints the reason for a crash first, such as a missing ICU library. Its stack trace would displace that line.
+                var isSkipped = string.IsNullOrWhiteSpace(text) || text.StartsWith("   at ", StringComparison.Ordinal);
+                _last = isSkipped ? _last : [.. _last.TakeLast(2), text[..Math.Min(text.Length, 300)]];
             }
         }
     }

@@ -60,7 +60,7 @@ internal sealed class ConfinedProcess
         try
         {
             using var spawn = new SpawnArguments(
-                ["/bin/sh", "-c", Gate, "mgrp-sandbox", _launch.Start.Plugin.Folder, _launch.Plan.Program, .. _launch.Plan.Arguments],
+                ["/bin/sh", "-c", Gate, "mgrp-sandbox", _launch.Start.Folder, _launch.Plan.Program, .. _launch.Plan.Arguments],
                 _launch.Environment.Select(static variable => $"{variable.Key}={variable.Value}"),
                 [DescriptorOf(input), DescriptorOf(output), DescriptorOf(errors)]);
             ruleset = _confinement.Rules.Create();

@@ -20,7 +20,7 @@ internal sealed class ModuleDebugger(ModuleHostOptions options, DebugOptions deb
 
     private Launcher? _launcher;
     private InspectorProxy? _inspector;
-    private FrameworkUpgrades? _upgrades;
+    private string? _dotNetNeeds;
 
     public async Task<IRunProcess> StartAsync(RunLaunch launch, CancellationToken cancellationToken)
     {
@@ -42,10 +42,10 @@ internal sealed class ModuleDebugger(ModuleHostOptions options, DebugOptions deb
             };
         }
 
-        if (launch.Plan is { Engine: "dotnet", Entry: { } assembly } && FrameworkUpgrades.Of(assembly).Identity != _upgrades?.Identity)
+        if (launch.Plan.Engine == "dotnet" && DotNetNeedsOf(launch) != _dotNetNeeds)
         {
             throw new RunnerStartException(
-                "the project now needs other versions of framework assemblies than the debugged process has loaded; restart mgrp",
+                "the project now needs other runtime settings or framework assemblies than the debugged process has; restart mgrp",
                 isPermanent: true);
         }
 
@@ -57,6 +57,10 @@ internal sealed class ModuleDebugger(ModuleHostOptions options, DebugOptions deb
         await (_launcher?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_inspector?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
+
+    /// <summary>What a .NET process cannot change once it has started.</summary>
+    private static string DotNetNeedsOf(RunLaunch launch) => FrameworkUpgrades.Of(launch.Plan.Entry!).Identity
+        + (RuntimeSettings.ApplyTo(launch.Start.Plugin) ? new RuntimeSettings(launch.Plan.Entry!).Identity : "");
 
     private static TcpListener Listen(int port)
     {
@@ -134,21 +138,26 @@ internal sealed class ModuleDebugger(ModuleHostOptions options, DebugOptions deb
     private Launcher StartDotNet(RunLaunch launch)
     {
         var plan = LaunchPlan.OfOwn(options, "shared/mgrp-shared");
-        _upgrades = FrameworkUpgrades.Of(launch.Plan.Entry!);
-        if (!_upgrades.IsEmpty)
+        var shared = Path.Combine(options.SdkDirectory, "shared");
+        var folder = Directory.CreateDirectory(Path.Combine(runDirectory, "debugged.assemblies")).FullName;
+        _dotNetNeeds = DotNetNeedsOf(launch);
+        if (FrameworkUpgrades.Of(launch.Plan.Entry!) is { IsEmpty: false } upgrades)
         {
             // The process outlives the copy of its first run.
-            var folder = Directory.CreateDirectory(Path.Combine(runDirectory, "debugged.assemblies")).FullName;
             foreach (var file in Directory.GetFiles(Path.GetDirectoryName(launch.Plan.Entry)!, "*.dll").Except([launch.Plan.Entry!]))
             {
                 File.Copy(file, Path.Combine(folder, Path.GetFileName(file)), overwrite: true);
             }
 
-            var variable = _upgrades.ToLaunchFile(Path.Combine(options.SdkDirectory, "shared"), folder).WriteTo(folder);
-            plan = plan with { Environment = plan.Environment.SetItems([variable]) };
+            plan = plan with { Files = [upgrades.ToLaunchFile(shared, folder)] };
         }
 
-        var launcher = new Launcher(plan, runDirectory, new(debug.Report));
+        if (RuntimeSettings.ApplyTo(launch.Start.Plugin))
+        {
+            plan = new RuntimeSettings(launch.Plan.Entry!).Apply(plan, Path.Combine(shared, "mgrp-shared.dll"), heapLimit: null);
+        }
+
+        var launcher = new Launcher(plan.WriteFiles(folder), runDirectory, new(debug.Report));
         Announce(launch, $"a .NET debugger to process {launcher.Id}");
         return launcher;
     }

@@ -1,21 +1,23 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Basics;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>Runs the programs of one build, and collects their errors and warnings.</summary>
-internal sealed class BuildOutput
+internal sealed partial class BuildOutput
 {
     public const string LogSource = "build";
 
     private const int MaxErrors = 100;
     private const int MaxWarnings = 20;
+    private const int MaxFirstLines = 20;
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly List<string> _errors = [];
     private readonly List<string> _warnings = [];
-    private string _lastLine = "";
+    private readonly List<string> _firstLines = [];
     private int _exitCode;
 
     public bool HasFailed => _exitCode != 0;
@@ -23,6 +25,9 @@ internal sealed class BuildOutput
     /// <summary>The code may be right: the compiler has crashed, or has missed a file, as after <c>dotnet clean</c>.</summary>
     public bool IsInconclusive =>
         HasFailed && (_errors.Count == 0 || _errors.Exists(static error => error.StartsWith("error ", StringComparison.Ordinal)));
+
+    /// <summary>A project that cannot be evaluated records no inputs, so only its errors show which file will be fixed.</summary>
+    public IEnumerable<string> FilesWithErrors => _errors.Select(static error => FileOfError().Match(error).Value).Where(File.Exists);
 
     public async Task RunAsync(ProcessStartInfo info, CancellationToken cancellationToken)
     {
@@ -54,7 +59,7 @@ internal sealed class BuildOutput
         _errors.ForEach(error => start.Log.Write(LogLevel.Error, LogSource, error));
         if (HasFailed)
         {
-            var reason = _errors.Count == 0 ? $"dotnet build exited with {_exitCode}: {_lastLine}" : string.Join(" | ", _errors.Take(3));
+            var reason = _errors.Count == 0 ? ReportOtherFormat(start) : string.Join(" | ", _errors.Take(3));
             throw new RunnerStartException($"the build failed: {reason}", isPermanent: true);
         }
     }
@@ -68,6 +73,19 @@ internal sealed class BuildOutput
         }
     }
 
+    [GeneratedRegex(@"^/.+?(?=(\([0-9,]+\)| ): error )")]
+    private static partial Regex FileOfError();
+
+    /// <summary>For a failure before MSBuild starts, such as a missing SDK.</summary>
+    private string ReportOtherFormat(RunnerStart start)
+    {
+        _firstLines.ForEach(line => start.Log.Write(LogLevel.Error, LogSource, line));
+
+        // The dotnet command first guesses that "build" may be a mistyped application. The cause follows that guess.
+        var cause = _firstLines.FindLastIndex(static line => line.StartsWith("* You intended to", StringComparison.Ordinal)) + 1;
+        return $"dotnet exited with {_exitCode}: {string.Join(" | ", _firstLines.Skip(cause))}";
+    }
+
     private async Task ReadAsync(StreamReader output, CancellationToken cancellationToken)
     {
         while (await output.ReadLineAsync(cancellationToken) is { } line)
@@ -77,7 +95,11 @@ internal sealed class BuildOutput
             var message = (end < 0 ? line : line[..end]).Trim();
             lock (_errors)
             {
-                _lastLine = message.Length > 0 ? message : _lastLine;
+                if (message.Length > 0 && _firstLines.Count < MaxFirstLines)
+                {
+                    _firstLines.Add(message);
+                }
+
                 Collect(_errors, MaxErrors, "error", message);
                 Collect(_warnings, MaxWarnings, "warning", message);
             }

@@ -1,6 +1,8 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Globalization;
+using MgrPlatform.Linux;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Settings;
@@ -11,6 +13,13 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds builds) : ILaunchPlanner
 {
     private static readonly Version Oldest = new(10, 0);
+
+    /// <summary>What the runner adds to a module's dependencies. Its SDK must win over any copy that the module has.</summary>
+    private static readonly Dictionary<string, Version> RunnerDependencies = new()
+    {
+        ["MgrPlatform.PluginSdk"] = new(ushort.MaxValue, 0),
+        ["McMaster.NETCore.Plugins"] = new(2, 0),
+    };
 
     private string Runner => Path.Combine(options.SdkDirectory, "dotnet", "MgrPlatform.PluginSdk.Runner.dll");
 
@@ -27,20 +36,56 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
 
     public async Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
     {
-        var assembly = await builds.PrepareAsync(start, cancellationToken);
-        var upgrades = FrameworkUpgrades.Of(assembly);
-        var plan = Plan(start) with
+        // A new process starts while the compiler runs. An author who starts it by hand needs the finished build.
+        TaskCompletionSource<string> compiling = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var startsEarly = !start.Attach && !start.UsesDebugger && start.Plugin.Manifest is not { IsShared: true };
+        var prepared = builds.PrepareAsync(start, startsEarly ? path => compiling.TrySetResult(path) : null, cancellationToken);
+        var assembly = await Task.WhenAny(prepared, compiling.Task).Unwrap();
+
+        var plan = AddDependencies(Plan(start), start.Plugin, assembly) with { Entry = assembly, Engine = "dotnet", Build = prepared };
+        plan = AddSettings(plan, start, assembly);
+        return prepared.IsCompleted ? plan : plan with { Arguments = plan.Arguments.Add("--warm-up") };
+    }
+
+    private static ImmutableDictionary<string, string> ManagerEnvironment() => Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+        .ToImmutableDictionary(static variable => (string)variable.Key, static variable => (string)variable.Value!);
+
+    /// <returns>The real path of the module's <c>.deps.json</c>; null if .NET cannot start an application with it.</returns>
+    private static string? FindDepsFile(string assembly)
+    {
+        var file = Posix.RealPath(Path.ChangeExtension(assembly, ".deps.json"));
+        var isNextToAssembly = Path.GetDirectoryName(file) == Path.GetDirectoryName(Posix.RealPath(assembly));
+
+        // .NET keeps lists of paths with these separators, and cannot escape them.
+        return isNextToAssembly && !file.AsSpan().ContainsAny(':', ';') ? file : null;
+    }
+
+    private LaunchPlan AddDependencies(LaunchPlan plan, Plugin plugin, string assembly)
+    {
+        var sdk = Path.GetDirectoryName(Runner)!;
+        if (RuntimeSettings.ApplyTo(plugin) && FindDepsFile(assembly) is { } deps)
         {
-            Entry = assembly,
-            Engine = "dotnet",
-            Files = upgrades.IsEmpty ? [] : [upgrades.ToLaunchFile(Path.GetDirectoryName(Runner)!, Path.GetDirectoryName(assembly)!)],
-        };
+            var runner = AdditionalDeps.Of(Path.GetDirectoryName(deps)!, sdk, RunnerDependencies);
+            return plan.WithDotNetOption("--depsfile", deps) with { Files = [runner] };
+        }
+
+        var upgrades = FrameworkUpgrades.Of(assembly);
+        return upgrades.IsEmpty ? plan : plan with { Files = [upgrades.ToLaunchFile(sdk, Path.GetDirectoryName(assembly)!)] };
+    }
+
+    private LaunchPlan AddSettings(LaunchPlan plan, RunnerStart start, string assembly)
+    {
         if (start.HasHostIsolation)
         {
             return plan with { Environment = ManagerEnvironment() };
         }
 
         var limit = (long)start.Plugin.Limits.MemoryMib * 1024 * 1024 * 9 / 10;
+        if (RuntimeSettings.ApplyTo(start.Plugin))
+        {
+            return new RuntimeSettings(assembly).Apply(plan, Runner, start.Attach ? null : limit);
+        }
+
         var environment = ImmutableDictionary<string, string>.Empty
             .Add("DOTNET_GCHeapHardLimit", limit.ToString("X", CultureInfo.InvariantCulture))
             .Add("DOTNET_gcServer", "0")
@@ -48,9 +93,6 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
             .Add("DOTNET_NOLOGO", "1");
         return plan with { Environment = environment };
     }
-
-    private static ImmutableDictionary<string, string> ManagerEnvironment() => Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
-        .ToImmutableDictionary(static variable => (string)variable.Key, static variable => (string)variable.Value!);
 
     private LaunchPlan Plan(RunnerStart start)
     {

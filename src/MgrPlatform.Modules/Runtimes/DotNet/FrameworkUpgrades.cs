@@ -8,7 +8,8 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>
 /// The assemblies of a built plugin that are newer than their copies in the shared framework. As in an application, they must replace
-/// those copies in the whole process, or the SDK and the module would have two different <c>ILogger</c> types.
+/// those copies in the whole process, or the SDK and the module would have two different <c>ILogger</c> types. This is only for a
+/// module that is not the application: .NET does the same for one that is.
 /// </summary>
 internal sealed class FrameworkUpgrades
 {
@@ -70,28 +71,7 @@ internal sealed class FrameworkUpgrades
 
     /// <summary>A <c>.deps.json</c> that makes a runner start with these assemblies.</summary>
     /// <param name="folder">The directory that has them.</param>
-    internal LaunchFile ToLaunchFile(string runnerDirectory, string folder)
-    {
-        // .NET accepts only a path that is relative to the application.
-        var relative = Path.GetRelativePath(Posix.RealPath(runnerDirectory) ?? runnerDirectory, Posix.RealPath(folder) ?? folder);
-        var assets = new JsonObject();
-        foreach (var (name, version) in _assemblies)
-        {
-            assets[$"{name}.dll"] = new JsonObject { ["assemblyVersion"] = version.ToString(), ["localPath"] = $"{relative}/{name}.dll" };
-        }
-
-        const string Library = "upgrades/1.0.0";
-        var deps = new JsonObject
-        {
-            ["runtimeTarget"] = new JsonObject { ["name"] = "module" },
-            ["targets"] = new JsonObject { ["module"] = new JsonObject { [Library] = new JsonObject { ["runtime"] = assets } } },
-            ["libraries"] = new JsonObject
-            {
-                [Library] = new JsonObject { ["type"] = "project", ["serviceable"] = false, ["sha512"] = "" },
-            },
-        };
-        return new LaunchFile("DOTNET_ADDITIONAL_DEPS", "upgrades.deps.json", deps.ToJsonString());
-    }
+    internal LaunchFile ToLaunchFile(string runnerDirectory, string folder) => AdditionalDeps.Of(runnerDirectory, folder, _assemblies);
 
     /// <summary>The list is made during the build, because a NativeAOT manager has no framework to look at.</summary>
     private static Dictionary<string, Version> ReadFramework()

@@ -15,7 +15,7 @@ internal sealed class HostedRuntime(PluginBuilds builds, Action<string> reportLe
                 "a module inside the host cannot be attached; set \"isolation\": \"child\" to debug it", isPermanent: true);
         }
 
-        var assembly = await builds.PrepareAsync(start, cancellationToken);
+        var assembly = await builds.PrepareAsync(start, onCompiling: null, cancellationToken);
         return await Task.Run(() => HostedRunner.Load(start, assembly, reportLeak), cancellationToken);
     }
 }

@@ -16,16 +16,17 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
 {
     private const int KeptCopies = 3;
     private readonly SemaphoreSlim _oneBuild = new(1);
-    private readonly ConcurrentDictionary<(string Project, string Configuration), SourceBuild> _builds = new();
+    private readonly ConcurrentDictionary<(string Plugin, string Configuration), SourceBuild> _builds = new();
 
     /// <summary>Makes the run's copy and returns the path of the plugin's assembly in it.</summary>
-    public async Task<string> PrepareAsync(RunnerStart start, CancellationToken cancellationToken)
+    /// <param name="onCompiling">May get that path earlier. A process can then start, but must not load the module yet.</param>
+    public async Task<string> PrepareAsync(RunnerStart start, Action<string>? onCompiling, CancellationToken cancellationToken)
     {
         var plugin = start.Plugin;
         var isPackage = plugin.Folder.StartsWith(options.PackageDirectory + "/", StringComparison.Ordinal);
 
         // A package's files never change.
-        var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, cancellationToken);
+        var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, onCompiling, cancellationToken);
         start.Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.Folder);
         start.LevelUses.AddRange(LevelAdvice.FindInAssembly(assembly));
         if (FrameworkUpgrades.FindConflict(plugin, assembly) is { } conflict)
@@ -34,13 +35,18 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
             start.LevelUses.Add(new LevelUse(LevelRule.StrictChecks, "libraries that are newer than the framework"));
         }
 
+        if (!RuntimeSettings.ApplyTo(plugin))
+        {
+            new RuntimeSettings(assembly).ReportIgnored(start);
+        }
+
         return assembly;
     }
 
     /// <summary>The project file of a .NET plugin that is source code; null for any other plugin.</summary>
     public static string? FindUnbuiltProject(Plugin plugin) =>
         plugin.Language == PluginLanguage.DotNet && !File.Exists(Path.Combine(plugin.Folder, AssemblyOf(plugin)))
-            ? FindProject(plugin)
+            ? ProjectBuild.FindProject(plugin)
             : null;
 
     public void Dispose() => _oneBuild.Dispose();
@@ -58,20 +64,9 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
                 isPermanent: true);
     }
 
-    private static string? FindProject(Plugin plugin)
-    {
-        var projects = Directory.GetFiles(plugin.Folder, "*.csproj");
-        return projects.Length switch
-        {
-            0 => null,
-            1 => projects[0],
-            _ => projects.FirstOrDefault(path => Path.GetFileNameWithoutExtension(path) == plugin.Name) ?? projects[0],
-        };
-    }
-
     private static string CopyOf(string copies, int run) => Path.Combine(copies, $"{Environment.ProcessId}-{run}");
 
-    private async Task<string> CopyAsync(RunnerStart start, CancellationToken cancellationToken)
+    private async Task<string> CopyAsync(RunnerStart start, Action<string>? onCompiling, CancellationToken cancellationToken)
     {
         var plugin = start.Plugin;
         var project = FindUnbuiltProject(plugin);
@@ -82,7 +77,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
 
         try
         {
-            return await MakeCopyAsync(start, project, cancellationToken);
+            return await MakeCopyAsync(start, project, onCompiling, cancellationToken);
         }
         catch (IOException error) when (project is null && Posix.IsDiskUnwritable(error))
         {
@@ -92,7 +87,8 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         }
     }
 
-    private async Task<string> MakeCopyAsync(RunnerStart start, string? project, CancellationToken cancellationToken)
+    private async Task<string> MakeCopyAsync(
+        RunnerStart start, string? project, Action<string>? onCompiling, CancellationToken cancellationToken)
     {
         var plugin = start.Plugin;
         var copies = PrivateFolder.Ensure(Path.GetFullPath(Path.Combine(options.StateDirectory, StateFolder.Plugins, plugin.Name)));
@@ -106,10 +102,10 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
             }
             else
             {
-                await BuildAsync(start, project, target, cancellationToken);
+                await BuildAsync(start, project, target, onCompiling, cancellationToken);
             }
         }
-        catch when (Directory.Exists(target))
+        catch (Exception error) when (Directory.Exists(target) && (project is null || error is IOException))
         {
             StateFolder.RemoveLeftover(target); // On a full disk, a partial copy would hold the last free space.
             throw;
@@ -121,7 +117,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
     private void RemoveOld(string copies, RunnerStart start)
     {
         // A run loads its dependencies when it first needs them, which can be after many failed reloads.
-        var needed = start.OtherRuns.Select(run => CopyOf(copies, run)).Concat(_builds.Values.SelectMany(static build => build.Needed));
+        var needed = start.OtherRuns.Select(run => CopyOf(copies, run)).Concat(_builds.Values.Select(static each => each.Build.Workspace));
         var old = Directory.GetDirectories(copies).OrderByDescending(Directory.GetCreationTimeUtc).Skip(KeptCopies - 1).Except(needed);
 
         // The numbers of runs start again in each term.
@@ -131,7 +127,8 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         }
     }
 
-    private async Task BuildAsync(RunnerStart start, string project, string target, CancellationToken cancellationToken)
+    private async Task BuildAsync(
+        RunnerStart start, string project, string target, Action<string>? onCompiling, CancellationToken cancellationToken)
     {
         if (!options.BuildSources)
         {
@@ -151,8 +148,18 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         try
         {
             var configuration = start.UsesDebugger ? "Debug" : "Release";
-            var build = _builds.GetOrAdd((project, configuration), _ => new SourceBuild(options, inputs, project, configuration));
-            await build.BuildAsync(start, target, cancellationToken);
+            var workspace = Path.Combine(Path.GetDirectoryName(target)!, $"{Environment.ProcessId}-{configuration}");
+            var publishes = start.Plugin.Level.Has(LevelRule.PublishedFiles);
+            var wanted = new ProjectBuild(project, workspace, publishes) { Configuration = configuration };
+            var key = (start.Plugin.Name, configuration);
+            if (_builds.GetValueOrDefault(key)?.Build != wanted)
+            {
+                _builds[key] = new SourceBuild(options, inputs, wanted);
+            }
+
+            start.Folder = publishes ? target : start.Folder;
+            var assembly = Path.Combine(target, AssemblyOf(start.Plugin));
+            await _builds[key].BuildAsync(start, target, () => onCompiling?.Invoke(assembly), cancellationToken);
         }
         finally
         {

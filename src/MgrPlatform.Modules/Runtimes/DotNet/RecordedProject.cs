@@ -20,6 +20,7 @@ internal sealed class RecordedProject
         _record = ReadPairs(file);
         _compilation = ReadPairs(Path.Combine(Directory, Value("compilation").Replace('\\', '/')));
         Sources = [.. _record["source"]];
+        OtherInputs = [.. _record["input"]];
 
         var built = Path.Combine(output, Assembly);
         IsRepeatable = Arguments.Any() && File.Exists(Value("compiler")) && File.Exists(Value("dotnet")) && File.Exists(built)
@@ -34,7 +35,16 @@ internal sealed class RecordedProject
     public HashSet<string> Sources { get; }
 
     /// <summary>The files that MSBuild itself reads or copies.</summary>
-    public IEnumerable<string> OtherInputs => _record["input"];
+    public HashSet<string> OtherInputs { get; }
+
+    public IEnumerable<string> Wildcards => _record["wildcard"];
+
+    public IEnumerable<string> DataFiles => _record["data"];
+
+    public IEnumerable<string> StateFiles => _record["state"];
+
+    /// <summary>The reasons why the build may read more than is recorded.</summary>
+    public IEnumerable<string> UnknownInputs => _record["unknown"];
 
     /// <summary>The compiler alone produces the assembly. No later step rewrites or merges it.</summary>
     public bool IsRepeatable { get; }
@@ -62,8 +72,20 @@ internal sealed class RecordedProject
     /// <param name="recompiled">The projects whose current assemblies are only in <paramref name="output"/>.</param>
     public ProcessStartInfo PrepareCompiler(string output, IEnumerable<RecordedProject> recompiled, string responseFile)
     {
-        // Source generators still run. Analyzers would take several times as long as the compilation.
-        List<string> lines = ["/nologo", "/skipanalyzers+", $"/out:\"{Path.Combine(output, Assembly)}\""];
+        var assembly = Path.Combine(output, Assembly);
+        List<string> lines = ["/nologo", $"/out:\"{assembly}\""];
+        if (Path.ChangeExtension(assembly, ".xml") is var documentation && File.Exists(documentation)
+            && Arguments.Any(static argument => argument.StartsWith("/doc:", StringComparison.Ordinal)))
+        {
+            lines.Add($"/doc:\"{documentation}\"");
+        }
+
+        // Analyzers take several times as long as the compilation, so they run only if their warnings fail the build.
+        if (!Arguments.Contains("/warnaserror+"))
+        {
+            lines.Add("/skipanalyzers+");
+        }
+
         foreach (var argument in Arguments.Where(static argument => argument != "/noconfig" && !IsOutput(argument)))
         {
             if (recompiled.FirstOrDefault(project => project.IsReferencedBy(argument)) is { } referenced)

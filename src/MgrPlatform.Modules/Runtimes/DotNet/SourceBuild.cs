@@ -1,66 +1,83 @@
 using System.Diagnostics;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>
-/// Builds one project repeatedly. MSBuild runs first, and records the compiler's arguments. While only the text of source files changes,
-/// the compiler runs alone, on a copy of the previous result. Not thread-safe.
+/// Builds one project repeatedly. MSBuild runs first, and records its inputs and the compiler's arguments. While only the text of source
+/// files changes, the compiler alone updates the output. Each run gets a copy of that output. Not thread-safe.
 /// </summary>
-internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs, string project, string configuration)
+internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs, ProjectBuild build)
 {
-    private readonly string _folder = Path.GetDirectoryName(project)!;
     private readonly HashSet<RecordedProject> _recompiled = [];
     private RecordedProject[] _projects = [];
 
-    /// <summary>The inputs of <see cref="_latest"/>; null if MSBuild must run.</summary>
+    /// <summary>The watched inputs of the output; null if MSBuild must run.</summary>
     private FileVersions? _versions;
 
-    private string _first = "";
-    private string _latest = "";
+    private FileVersions _unwatched = new([]);
+    private IgnoreFile _ignored = new("");
+    private string? _unshipped;
 
-    /// <summary>The earlier results that the next build reads.</summary>
-    public string[] Needed => [_first, _latest];
+    public ProjectBuild Build => build;
 
-    public async Task BuildAsync(RunnerStart start, string target, CancellationToken cancellationToken)
+    private IEnumerable<string> UnwatchedFiles => _projects
+        .SelectMany(each => each.Directory == build.Folder ? each.StateFiles : each.StateFiles.Concat(each.DataFiles))
+        .Where(MayAffectMsBuild);
+
+    /// <param name="onCompiling">Called if the copy is complete except for the assemblies that are being compiled.</param>
+    public async Task BuildAsync(RunnerStart start, string target, Action onCompiling, CancellationToken cancellationToken)
     {
         var watch = Stopwatch.StartNew();
 
         // Before the build, so that a file that is saved meanwhile is built again.
-        var versions = inputs.ReadVersions(_folder);
+        var versions = inputs.ReadVersions(build.Folder);
         var changed = versions.ChangedSince(_versions ?? new FileVersions([])).ToList();
-        foreach (var edited in _projects.Where(recorded => recorded.Sources.Overlaps(changed)))
+        foreach (var edited in _projects.Where(recorded => recorded.Sources.Overlaps(changed) || recorded.OtherInputs.Overlaps(changed)))
         {
             edited.MarkOutdated();
         }
 
-        var outdated = inputs.TakeRebuildRequest(_folder) ? null : FindOutdated(versions, changed);
-        if (outdated is null || !await TryCompileAsync(start, outdated, target, cancellationToken))
+        var outdated = inputs.TakeRebuildRequest(build.Folder) ? null : FindOutdated(versions, changed);
+        if (outdated is null || !await TryCompileAsync(start, outdated, target, onCompiling, cancellationToken))
         {
-            start.Log.Write(LogLevel.Information, BuildOutput.LogSource, $"building {project}");
-            versions = await RunMsBuildAsync(start, versions, target, cancellationToken);
-            start.Log.Write(LogLevel.Information, BuildOutput.LogSource, $"built in {watch.Elapsed.TotalSeconds:0.0} s");
+            start.Log.Write(LogLevel.Information, BuildOutput.LogSource, $"building {build.Project}");
+            versions = await RunMsBuildAsync(start, versions, cancellationToken);
+            CopyOutput(target, static _ => true);
+            var remark = FindUnknownInput() is { } reason ? $"; every save needs a full build, because {reason}" : "";
+            start.Log.Write(LogLevel.Information, BuildOutput.LogSource, $"built in {watch.Elapsed.TotalSeconds:0.0} s{remark}");
         }
         else if (outdated.Count > 0)
         {
             start.Log.Write(LogLevel.Information, BuildOutput.LogSource, $"compiled in {watch.Elapsed.TotalSeconds:0.0} s");
         }
 
+        start.Notes.AddRange(_unshipped is null ? [] : [_unshipped]);
         _versions = versions;
-        _latest = target;
     }
+
+    private string? FindUnknownInput() => _projects.SelectMany(static each => each.UnknownInputs).FirstOrDefault();
 
     /// <returns>The projects to compile, each after those that it references; null if MSBuild must run.</returns>
     private List<RecordedProject>? FindOutdated(FileVersions versions, List<string> changed)
     {
-        if (_versions is null || _projects.Length == 0 || !versions.HasSameFiles(_versions) || !Needed.All(Directory.Exists))
+        if (_versions is null || _projects.Length == 0 || !versions.HasSameFiles(_versions) || !Directory.Exists(build.Output))
         {
             return null;
         }
 
-        if (changed.Exists(MayAffectMsBuild))
+        // Without any change this is a restart, for example after a crash, and the module should get the same code again.
+        if (changed.Count == 0)
+        {
+            return [];
+        }
+
+        var hasUnwatchedChange = new FileVersions(UnwatchedFiles).ChangedSince(_unwatched).Any();
+        if (FindUnknownInput() is not null || hasUnwatchedChange || changed.Exists(MayAffectMsBuild))
         {
             return null;
         }
@@ -89,68 +106,93 @@ internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs,
 
     /// <summary>A referenced project that is not used as a library, such as a code generator, affects the build in other ways.</summary>
     private bool CanCompileAlone(RecordedProject candidate) => candidate.IsRepeatable
-        && (candidate.Directory == _folder || _projects.Any(other => other.References(candidate)))
+        && (candidate.Directory == build.Folder || _projects.Any(other => other.References(candidate)))
         && !_projects.Any(other => other.UsesOtherwise(candidate));
 
     private async Task<bool> TryCompileAsync(
-        RunnerStart start, List<RecordedProject> outdated, string target, CancellationToken cancellationToken)
+        RunnerStart start, List<RecordedProject> outdated, string target, Action onCompiling, CancellationToken cancellationToken)
     {
-        PluginCopy.Make(_latest, target);
+        CopyOutput(target, static _ => true);
         var output = new BuildOutput();
         foreach (var next in outdated.TakeWhile(_ => !output.HasFailed))
         {
-            await output.RunAsync(next.PrepareCompiler(target, _recompiled, Path.Combine(target, ".csc.rsp")), cancellationToken);
+            var compiler = next.PrepareCompiler(build.Output, _recompiled, Path.Combine(build.Workspace, "csc.rsp"));
+            var compiling = output.RunAsync(compiler, cancellationToken);
+            onCompiling();
+            await compiling;
             _recompiled.Add(next);
         }
 
         if (output.IsInconclusive)
         {
-            Directory.Delete(target, recursive: true);
             return false;
         }
 
         output.Report(start);
+        CopyOutput(target, path => outdated.Exists(compiled => Path.ChangeExtension(path, ".dll") == compiled.Assembly));
         return true;
     }
 
     /// <returns>The versions of the inputs that it has built, including those that were not known before.</returns>
-    private async Task<FileVersions> RunMsBuildAsync(
-        RunnerStart start, FileVersions before, string target, CancellationToken cancellationToken)
+    private async Task<FileVersions> RunMsBuildAsync(RunnerStart start, FileVersions before, CancellationToken cancellationToken)
     {
         _versions = null;
-        _first = target;
         _recompiled.Clear();
-
-        var records = Directory.CreateDirectory(Path.Combine(target, ".records")).FullName;
-        var targets = Path.Combine(records, "RecordBuild.targets");
-        using (var reader = new StreamReader(typeof(SourceBuild).Assembly.GetManifestResourceStream(Path.GetFileName(targets))!))
-        {
-            await File.WriteAllTextAsync(targets, await reader.ReadToEndAsync(cancellationToken), cancellationToken);
-        }
-
-        File.SetLastWriteTimeUtc(targets, DateTime.UnixEpoch); // A new import would make every project look changed.
-        var info = new ProcessStartInfo(options.DotNet, ["build", project, "--nologo", "-v", "q", "-c", configuration, "-o", target])
-        {
-            WorkingDirectory = _folder,
-            Environment =
-            {
-                ["MGRP_SDK"] = Path.Combine(options.SdkDirectory, "dotnet"),
-                ["MgrpRecords"] = records,
-                ["CustomAfterMicrosoftCSharpTargets"] = targets,
-            },
-        };
         var output = new BuildOutput();
-        await output.RunAsync(info, cancellationToken);
+        await output.RunAsync(build.Prepare(options.DotNet, Path.Combine(options.SdkDirectory, "dotnet")), cancellationToken);
 
         // A build that has failed may not have reached every project.
-        RecordedProject[] recorded = [.. Directory.GetFiles(records, "*.project").Select(file => new RecordedProject(file, target))];
+        var recorded = build.ReadRecords();
         _projects = output.HasFailed ? [.. recorded.UnionBy(_projects, static each => each.Directory)] : recorded;
-        var versions = inputs.Watch(
-            _folder,
-            _projects.Select(static each => each.Directory),
-            _projects.SelectMany(static each => each.Sources.Concat(each.OtherInputs)),
-            before);
+        _unwatched = before.Backdate(UnwatchedFiles);
+        string[] files =
+        [
+            .. _projects.SelectMany(static each => each.Sources.Concat(each.OtherInputs)),
+            .. output.FilesWithErrors,
+            Path.Combine(build.Folder, IgnoreFile.Name),
+        ];
+        var versions = inputs.Watch(build.Folder, _projects.SelectMany(static each => each.Wildcards), files, before);
         output.Report(start);
+        _ignored = ReadIgnoreFile();
+        _unshipped = UnshippedFiles.Describe(build, _projects, _ignored);
         return versions;
+    }
+
+    private IgnoreFile ReadIgnoreFile()
+    {
+        try
+        {
+            return IgnoreFile.Read(build.Folder);
+        }
+        catch (InvalidDataException error)
+        {
+            return build.Publishes ? throw new RunnerStartException(error.Message, isPermanent: true) : new IgnoreFile("");
+        }
+    }
+
+    /// <param name="isWanted">Selects files by their relative paths.</param>
+    private void CopyOutput(string target, Func<string, bool> isWanted)
+    {
+        string PathOf(FolderEntry entry) => Path.GetRelativePath(build.Output, entry.Path);
+        Directory.CreateDirectory(build.Output); // A project with IsPublishable=false writes nothing.
+        var shipped = FolderFiles.Walk(build.Output, entry => !build.LeavesOut(_ignored, PathOf(entry), entry.IsDirectory));
+        foreach (var path in shipped.Where(static entry => !entry.IsDirectory).Select(PathOf).Where(isWanted))
+        {
+            Replace(Path.Combine(build.Output, path), Path.Combine(target, path));
+        }
+
+        if (build.Publishes)
+        {
+            Replace(Path.Combine(build.Folder, PluginManifest.FileName), Path.Combine(target, PluginManifest.FileName));
+        }
+    }
+
+    /// <summary>In one step, because the run's process may already be reading its directory.</summary>
+    private void Replace(string source, string destination)
+    {
+        var temporary = Path.Combine(build.Workspace, "copy");
+        File.Copy(source, temporary, overwrite: true);
+        Directory.CreateDirectory(Path.GetDirectoryName(destination)!);
+        File.Move(temporary, destination, overwrite: true);
     }
 }

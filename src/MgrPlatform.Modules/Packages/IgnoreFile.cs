@@ -2,10 +2,10 @@ using System.Text;
 using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Catalog;
 
-namespace MgrPlatform.Cli.Packages;
+namespace MgrPlatform.Modules.Packages;
 
 /// <summary>The patterns of a plugin's <c>.mgrpignore</c>, in the syntax of <c>.gitignore</c>.</summary>
-internal sealed class IgnoreFile
+public sealed class IgnoreFile
 {
     public const string Name = ".mgrpignore";
 
@@ -13,7 +13,7 @@ internal sealed class IgnoreFile
 
     private readonly List<Rule> _rules = [];
 
-    /// <exception cref="CommandLineException">A pattern is invalid.</exception>
+    /// <exception cref="InvalidDataException">A pattern is invalid.</exception>
     public IgnoreFile(string text)
     {
         foreach (var (index, line) in text.ReplaceLineEndings("\n").Split('\n').Index())
@@ -24,17 +24,17 @@ internal sealed class IgnoreFile
             }
             catch (Exception error) when (error is ArgumentException or NotSupportedException)
             {
-                throw new CommandLineException($"{Name}, line {index + 1}: the pattern is invalid or too long", ExitCode.Failure);
+                throw new InvalidDataException($"{Name}, line {index + 1}: the pattern is invalid or too long");
             }
         }
     }
 
-    /// <exception cref="CommandLineException">The file is too long, or a pattern is invalid.</exception>
+    /// <exception cref="InvalidDataException">The file is too long, or a pattern is invalid.</exception>
     public static IgnoreFile Read(string folder)
     {
         var file = new FileInfo(Path.Combine(folder, Name));
         return file is { Exists: true, Length: > MaximumLength }
-            ? throw new CommandLineException($"{file.FullName} is longer than {MaximumLength} bytes", ExitCode.Failure)
+            ? throw new InvalidDataException($"{file.FullName} is longer than {MaximumLength} bytes")
             : new IgnoreFile(file.Exists ? File.ReadAllText(file.FullName) : "");
     }
 

@@ -1,16 +1,16 @@
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Cli.Packages;
+namespace MgrPlatform.Modules.Packages;
 
 /// <summary>Recognizes the directories in which NuGet and npm libraries ship builds for platforms that mgrp does not run on.</summary>
-internal static partial class ForeignBuilds
+public static partial class ForeignBuilds
 {
     /// <param name="path">A directory of a library or of the output of <c>dotnet publish</c>, by its path in the package.</param>
     public static bool Contains(string path)
     {
         var parts = path.Split('/');
-        if (parts is not (["runtimes", _] or [NodePackage.Modules, _, .., "prebuilds", _]))
+        if (parts is not (["runtimes", _] or ["node_modules", _, .., "prebuilds", _]))
         {
             return false;
         }

@@ -1,0 +1,80 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Modules.Runtimes.DotNet;
+
+/// <summary>
+/// How MSBuild is run for a plugin's project, and which of its results are the module. The host and <c>mgrp module pack</c> both use
+/// it, so that a package has the files that were tested.
+/// </summary>
+/// <param name="Workspace">A directory for this build alone.</param>
+/// <param name="Publishes">It runs <c>dotnet publish</c> and not <c>dotnet build</c>.</param>
+public sealed partial record ProjectBuild(string Project, string Workspace, bool Publishes)
+{
+    public string Configuration { get; init; } = "Release";
+
+    /// <summary>The project's own configuration and <c>bin</c> directory are used. Its targets may rely on them.</summary>
+    public bool KeepsProjectDefaults { get; init; }
+
+    public string Output => Path.Combine(Workspace, "output");
+
+    internal string Folder => Path.GetDirectoryName(Project)!;
+
+    private string Records => Path.Combine(Workspace, "records");
+
+    /// <returns>Null if the plugin has no project.</returns>
+    public static string? FindProject(Plugin plugin)
+    {
+        var projects = Directory.GetFiles(plugin.Folder, "*.csproj");
+        return projects.FirstOrDefault(path => Path.GetFileNameWithoutExtension(path) == plugin.Name) ?? projects.FirstOrDefault();
+    }
+
+    /// <summary>Empties the workspace, because MSBuild leaves the outputs of deleted files behind.</summary>
+    /// <param name="sdk">The directory of the .NET module SDK.</param>
+    /// <returns>The command to run.</returns>
+    public ProcessStartInfo Prepare(string dotnet, string sdk)
+    {
+        if (Directory.Exists(Workspace))
+        {
+            Directory.Delete(Workspace, recursive: true);
+        }
+
+        Directory.CreateDirectory(Records);
+        List<string> arguments = [Publishes ? "publish" : "build", Project, "--nologo", "-v", "q", "-o", Output];
+        if (!KeepsProjectDefaults)
+        {
+            arguments.AddRange(["-c", Configuration]);
+
+            // Files in the plugin's bin directory would count as a change, and reload the module again.
+            arguments.AddRange(Publishes ? [$"-p:OutputPath={Escape(Workspace)}/bin/"] : []);
+        }
+
+        return new ProcessStartInfo(dotnet, arguments)
+        {
+            WorkingDirectory = Folder,
+            Environment =
+            {
+                ["MGRP_SDK"] = sdk,
+                ["MgrpRecords"] = Records,
+                ["CustomAfterMicrosoftCSharpTargets"] = Path.Combine(sdk, "build", "RecordBuild.targets"),
+            },
+        };
+    }
+
+    /// <param name="path">Relative to <see cref="Output"/>.</param>
+    public bool LeavesOut(IgnoreFile ignored, string path, bool isDirectory) =>
+        Publishes && (ignored.Excludes(path, isDirectory) || ignored.ExcludesAsForeign(path, isDirectory));
+
+    /// <returns>A warning about data files that the finished build has neither used nor copied; null if there are none.</returns>
+    public string? FindUnshippedFiles(IgnoreFile ignored) => UnshippedFiles.Describe(this, ReadRecords(), ignored);
+
+    internal RecordedProject[] ReadRecords() =>
+        [.. Directory.GetFiles(Records, "*.project").Select(file => new RecordedProject(file, Output))];
+
+    private static string Escape(string value) => SpecialInProperty().Replace(value, static match => $"%{(int)match.Value[0]:X2}");
+
+    [GeneratedRegex("""[%;,"]""")]
+    private static partial Regex SpecialInProperty();
+}
