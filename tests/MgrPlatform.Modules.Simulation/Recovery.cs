@@ -40,10 +40,34 @@ internal sealed class Recovery(World world, Operator person)
         person.Requests.Clear();
     }
 
+    /// <summary>The storage blocks while health shows nothing. To the host, that is a constructor that hangs by its own fault.</summary>
+    public async Task CheckUnexplainedHangAsync(string module)
+    {
+        if (world.Monitors.Active is not { } term || StatusOf(term, module)?.State != ModuleState.Running)
+        {
+            return;
+        }
+
+        world.Storage.Begin();
+        world.Runners.FindAll(runner => runner.Code.Name == module).ForEach(static runner => runner.Crash());
+        await world.Time.AdvanceAsync(400 + world.Random.Next(60));
+        if (!HasGivenUp(term, module))
+        {
+            var errors = term.Checks.GetValueOrDefault("MGR_MODULE_ERROR")?.Detail ?? [];
+            var isNamed = errors.Any(line => line.Contains($"'{module}'", StringComparison.Ordinal));
+            History.Require(isNamed && StatusOf(term, module)?.State == ModuleState.Failed, "a load that always hangs is no error", module);
+            History.Count("unexplained hangs");
+        }
+
+        world.Storage.End();
+        await world.Time.AdvanceAsync(60);
+        await CheckModulesAsync(term, "an unexplained hang");
+    }
+
     private static ModuleStatus? StatusOf(Term term, string module) => term.Host.FindAgent(module)?.Status();
 
     /// <summary>It has used up its restarts by its own fault, so it rightly waits for an operator.</summary>
-    private static bool HasGivenUp(Term term, string module) => StatusOf(term, module)?.State == ModuleState.Failed
+    private static bool HasGivenUp(Term term, string module) => StatusOf(term, module) is { State: ModuleState.Failed, BlockedBy: "" }
         && term.OwnFaults.Count(name => name == module) > term.Host.Options.Restarts.Restarts;
 
     private bool IsSettled(Term term) => world.Time.Now - term.ActiveSince > TimeSpan.FromMinutes(1);

@@ -62,6 +62,11 @@ internal sealed class Scenario(World world)
             await new Recovery(world, _operator).CheckAsync();
         }
 
+        if (world.OneIn(4))
+        {
+            await new Recovery(world, _operator).CheckUnexplainedHangAsync("sender");
+        }
+
         foreach (var manager in world.Managers)
         {
             manager.IsFinished = true;

@@ -112,7 +112,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public ModuleStatus Status()
     {
         var standing = Standing;
-        var (state, reason) = (standing.State, standing.Reason);
+        var (state, reason) = standing.IsReportedAsFailed
+            ? (ModuleState.Failed, $"{standing.BlockedBy!.Text}; it is retried automatically")
+            : (standing.State, standing.Reason);
         var plugin = Plugin;
         var run = Loaded;
         var (error, time) = Account.LastError;

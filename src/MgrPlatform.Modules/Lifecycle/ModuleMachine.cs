@@ -39,6 +39,9 @@ public sealed class ModuleMachine
     /// <summary>Why it has no run, although it may not be at fault. This remains set during the next attempt.</summary>
     public Obstacle? BlockedBy { get; private set; }
 
+    /// <summary>A constructor that always hangs must raise an error. It is still retried, in case it waits for another service.</summary>
+    public bool IsReportedAsFailed => BlockedBy is { IsSuspected: true } && _retry.HasTooManySuspectedBlocks;
+
     /// <summary>How many runs have ended in failure over the module's lifetime.</summary>
     public int Restarts { get; private set; }
 
@@ -377,6 +380,7 @@ public sealed class ModuleMachine
     private void Fail(ModuleInput.Failure failure, TimeSpan now)
     {
         ReloadProblem = "";
+        _retry.CountBlock(BlockedBy, failure.Obstacle);
         BlockedBy = failure.Obstacle;
         _effects.Add(new ModuleEffect.Withdraw(failure.Reason));
         if (BlockedBy is null)

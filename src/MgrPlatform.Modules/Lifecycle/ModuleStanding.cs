@@ -13,6 +13,8 @@ internal sealed class ModuleStanding(ModuleMachine machine, DateTimeOffset since
 
     public Obstacle? BlockedBy { get; } = machine.BlockedBy;
 
+    public bool IsReportedAsFailed { get; } = machine.IsReportedAsFailed;
+
     public int Restarts { get; } = machine.Restarts;
 
     public string RestartReason { get; } = machine.RestartReason;

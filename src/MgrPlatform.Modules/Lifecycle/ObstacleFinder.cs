@@ -13,7 +13,8 @@ internal sealed class ObstacleFinder(HostEnvironment env)
 {
     private const int ReadOnlyFileSystem = 30;
 
-    private static readonly Obstacle SlowLoad = new("its load keeps timing out, so it may be waiting for the storage or another service");
+    private static readonly Obstacle SlowLoad =
+        new("its load keeps timing out, so it may be waiting for the storage or another service", IsSuspected: true);
 
     private static readonly string[] StorageChecks =
         ["PG_AVAILABILITY", "OSD_ROOT_DOWN", "OSD_FULL", "POOL_FULL", "MDS_ALL_DOWN", "FS_DEGRADED"];

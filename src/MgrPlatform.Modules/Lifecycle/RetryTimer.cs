@@ -8,14 +8,23 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
     private readonly RecentFailures _failures = new(budget.Window);
     private readonly RecentFailures _blocks = new(budget.Window);
     private int _failedReloads;
+    private int _suspectedBlocks;
     private int _lastNumber;
     private bool _isArmed;
 
     public string WhyGivenUp => $"{_failures.Count} failures in {budget.Window.TotalMinutes:0} minutes, "
         + "so it stays down until it is changed or reloaded ('ceph module reload')";
 
+    /// <summary>The attempts that only a suspected obstacle excuses would have spent the restart budget.</summary>
+    public bool HasTooManySuspectedBlocks => _suspectedBlocks > budget.Restarts;
+
+    /// <summary>Counts consecutive failures with a suspected obstacle.</summary>
+    public void CountBlock(Obstacle? previous, Obstacle? current) =>
+        _suspectedBlocks = current is { IsSuspected: true } && current == previous ? _suspectedBlocks + 1 : 1;
+
     public void ForgetFailures()
     {
+        _suspectedBlocks = 0;
         _failures.Clear();
         _blocks.Clear();
     }

@@ -51,7 +51,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         {
             yield return $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}";
         }
-        else if (agent.Standing.BlockedBy is { } obstacle)
+        else if (agent.Standing is { BlockedBy: { } obstacle, IsReportedAsFailed: false })
         {
             yield return $"Module '{agent.Name}' cannot start: {obstacle.Text}. It is blocked, and is retried automatically";
         }

@@ -15,7 +15,8 @@ public sealed class SimulationTests
         var output = await SimulateAsync("1", "20");
 
         Assert.EndsWith("2000 transitions in 20 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
-        string[] cases = ["commands of constructors", "hand-overs", "migrations", "shutdowns for disable", "writes", "yields"];
+        string[] cases =
+            ["commands of constructors", "hand-overs", "migrations", "shutdowns for disable", "unexplained hangs", "writes", "yields"];
         Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
     }
 
