@@ -1,5 +1,5 @@
 #!/bin/bash
-# check-module-versions.sh COMMIT: fails if a bundled module or an example changed since that release, but kept its version.
+# check-module-versions.sh COMMIT: fails if a bundled module or an example changed since that release, but has no higher version.
 # They are also released as packages, and a cluster refuses a changed package with a version that it already has.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -13,7 +13,11 @@ for manifest in plugins/*/plugin.json plugin-sdk/examples/*/plugin.json; do
   sources=("$folder")
   # A .NET module's assembly records the version of the SDK.
   [ "$(jq -r .language "$manifest")" != dotnet ] || sources+=(Directory.Build.props)
-  if [ "$released" = "$(jq -r .version "$manifest")" ] && ! git diff --quiet "$release" -- "${sources[@]}"; then
+  current=$(jq -r .version "$manifest")
+  if ! printf '%s\n' "${released%%-*}" "${current%%-*}" | sort --version-sort --check=quiet; then
+    echo "$folder has version $current, but $1 already had $released" >&2
+    status=1
+  elif [ "$released" = "$current" ] && ! git diff --quiet "$release" -- "${sources[@]}"; then
     echo "the package of $folder has changed since $1, but still has version $released" >&2
     status=1
   fi

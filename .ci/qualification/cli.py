@@ -1,4 +1,4 @@
-"""Builds the packages and tests them. A rerun on the same commit runs only the steps that have not passed."""
+"""The command line of .ci/qualify and .ci/campaign."""
 import argparse
 import fcntl
 import os
@@ -29,7 +29,8 @@ def parse_shard(text: str) -> tuple[int, int]:
 
 
 def parse_options(fixed_seed: Optional[int]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__, epilog='See docs/internals/releasing.md.')
+    purpose = f"{sys.modules['__main__'].__doc__} A rerun on the same commit runs only the steps that have not passed."
+    parser = argparse.ArgumentParser(description=purpose)
     parser.add_argument('steps', nargs='*', metavar='STEP', help='a step, or its name up to a slash; by default all')
     parser.add_argument('--list', action='store_true', help='print the steps with their limits, needs and results')
     parser.add_argument('--jobs', type=int, default=1, metavar='N', help='run up to N steps at a time; by default 1')
@@ -91,7 +92,11 @@ def expand(rows: list[Row], selection: Selection, is_built: Callable[[Step], boo
 
 
 def list_steps(rows: list[Row], selection: Selection, journal: Journal) -> None:
-    for row in expand(rows, selection, lambda step: journal.has_passed(step.name)):
+    rows = expand(rows, selection, lambda step: journal.has_passed(step.name))
+    steps = [row for row in rows if isinstance(row, Step)]
+    if selection.shard and len(steps) < len(rows):
+        sys.exit('qualify: the shards depend on the list of tests, which is known after a run has built them')
+    for row in selection.share_of(steps) if selection.shard else rows:
         if isinstance(row, Group):
             print(f'{row.name}/...: listed after a run has built the tests')
         else:
