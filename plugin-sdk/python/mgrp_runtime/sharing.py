@@ -15,7 +15,7 @@ import threading
 from contextlib import suppress
 from typing import Any, Callable, NoReturn, Optional
 
-from . import commands, scope
+from . import commands, scope, shared_fork
 from .breakpoints import refuse_breakpoint
 from .import_paths import pth_directories
 from .loader import Plugin
@@ -102,7 +102,7 @@ class Tenant(scope.Scope):
 
     def end(self, code: int = _KILLED) -> None:
         """Its threads end at their next line of Python; one that waits, when it wakes."""
-        if _tenants.pop(self.name, None) is None:
+        if shared_fork.is_child() or _tenants.pop(self.name, None) is None:
             return
         self._exited(code)
         with suppress(OSError):
@@ -138,7 +138,7 @@ class _Output(io.TextIOBase):
 
     def write(self, text: str) -> int:
         data = text.encode(errors="backslashreplace")
-        if tenant := _tenant():
+        if (tenant := _tenant()) and not shared_fork.is_child():
             tenant.write(self._number, data.decode())
         else:
             os.write(2, data)
@@ -177,7 +177,7 @@ def end(name: str) -> None:
 
 def install() -> None:
     """Once, before the first tenant."""
-    start, leave, pid, nobody = threading.Thread.start, os._exit, os.getpid(), scope.Scope()
+    start, leave, nobody = threading.Thread.start, os._exit, scope.Scope()
 
     def start_for_tenant(thread: Any) -> None:
         if tenant := _tenant():
@@ -187,7 +187,7 @@ def install() -> None:
 
     def exit_tenant(code: int) -> NoReturn:
         tenant = _tenant()
-        if tenant and os.getpid() == pid:
+        if tenant and not shared_fork.is_child():
             tenant.exit(code)
         leave(code)
 
@@ -199,4 +199,5 @@ def install() -> None:
         setattr(owner, name, value)
     logging.getLogger().addHandler(_Log())
     sys.path.append(os.path.join(_SDK, "standins"))
+    shared_fork.install()
     sys.setswitchinterval(0.001)

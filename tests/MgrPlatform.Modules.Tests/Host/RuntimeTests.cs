@@ -112,6 +112,42 @@ public sealed class RuntimeTests
     }
 
     [Fact]
+    public async Task A_signal_for_the_forked_child_of_a_shared_module_ends_only_that_child()
+    {
+        await using var test = await TestModuleHost.StartAsync(static (plugins, backend) =>
+        {
+            TestModuleHost.WriteFile(plugins, "forks", "plugin.json", """{"name": "forks", "language": "python", "isolation": "shared"}""");
+            TestModuleHost.WriteFile(plugins, "forks", "module.py", """
+                import gc, multiprocessing, signal
+                from mgr_module import CLIReadCommand, MgrModule
+                def work(ready):
+                    print('collected', gc.collect())
+                    ready.set()
+                    signal.pause()
+                def terminate(waits):
+                    context = multiprocessing.get_context('fork')
+                    ready = context.Event()
+                    child = context.Process(target=work, args=(ready,))
+                    child.start()
+                    assert not waits or ready.wait(20)
+                    child.terminate()
+                    child.join()
+                    return child.exitcode
+                class Module(MgrModule):
+                    @CLIReadCommand('forks')
+                    def forks(self):
+                        return 0, str({terminate(waits) for waits in [True, False] * 5}), ''
+                """);
+            backend.Enable("forks");
+        });
+        await test.UntilRunningAsync("forks");
+        var process = test.Module("forks").ProcessId;
+
+        Assert.Equal("{-15}", await AskAsync(test, "forks"));
+        Assert.Equal("mgrp-shared\n", await File.ReadAllTextAsync($"/proc/{process}/comm", Token));
+    }
+
+    [Fact]
     [Trait("matrix", "full")]
     public async Task A_dotnet_module_with_a_native_library_unloads_in_host_and_shared_isolation()
     {
