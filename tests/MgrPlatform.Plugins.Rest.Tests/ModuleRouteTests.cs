@@ -14,7 +14,8 @@ public sealed class ModuleRouteTests
 
     private const string Features = """
         {"flaps": {"routes": [{"method": "GET", "path": "/osds/{id}", "desc": "One OSD", "perm": "r"},
-                              {"method": "PUT", "path": "/osds/{id}", "desc": "", "perm": "rw"},
+                              {"method": "PUT", "path": "/osds/{id}", "desc": "", "perm": "rw", "body_schema":
+                               {"properties": {"next": {"$ref": "#"}, "other": {"$ref": "other.json"}}}},
                               {"method": "POST", "path": "/reset", "desc": "Forget", "perm": "rw"}]}}
         """;
 
@@ -87,6 +88,9 @@ public sealed class ModuleRouteTests
     [InlineData("location", "/%2e%2E/x", null)]
     [InlineData("location", @"/a\..\..\x", null)]
     [InlineData("location", "/.. ", null)]
+    [InlineData("location", "/tenants/a b", Root + "/tenants/a%20b")]
+    [InlineData("link", "</a?p=2>; rel=\"next\",<?p=9>;rel=last", $"<{Root}/a?p=2>; rel=\"next\", <?p=9>; rel=last")]
+    [InlineData("link", "<https://example.org/>; rel=next, </../x>; rel=up, </a>; anchor=\"/x\"; rel=prev", $"<{Root}/a>; rel=prev")]
     [InlineData("etag", "a\r\nSet-Cookie: a=b", null)]
     [InlineData("x-module-name", "é", null)]
     public async Task A_response_header_is_made_harmless_or_the_response_is_refused(string name, string value, string? expected)
@@ -193,14 +197,20 @@ public sealed class ModuleRouteTests
     {
         await using var rest = await StartAsync(static _ => Result(200));
 
-        var paths = (await rest.GetAsync("openapi.json"))["paths"]!;
+        var document = await rest.GetAsync("openapi.json");
 
+        var paths = document["paths"]!;
         var one = paths[Root + "/osds/{id}"]!.AsObject();
         Assert.Equal(["get", "put"], one.Select(static operation => operation.Key));
         Assert.Equal(
             ("One OSD", "get_module_flaps_routes_osds_by_id", "id"),
             ($"{one["get"]!["summary"]}", $"{one["get"]!["operationId"]}", $"{one["get"]!["parameters"]![0]!["name"]}"));
         Assert.IsType<JsonObject>(paths[Root + "/reset"]!["post"]!["requestBody"]);
+        const string Reference = """{"$ref":"#/components/schemas/flaps_put_osds_id_body"}""";
+        Assert.Equal(Reference, one["put"]!["requestBody"]!["content"]!["application/json"]!["schema"]!.ToJsonString());
+        Assert.Equal(
+            $$$"""{"next":{{{Reference}}},"other":{}}""",
+            document["components"]!["schemas"]!["flaps_put_osds_id_body"]!["properties"]!.ToJsonString());
     }
 
     private static RouteCallResult Result(int status, string body = "", params (string Name, string Value)[] headers) =>

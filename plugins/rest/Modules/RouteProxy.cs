@@ -41,7 +41,7 @@ internal sealed class RouteProxy(ModuleHost host)
     private static string PathOf(HttpContext context)
     {
         var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
-        if (!target.StartsWith('/') || RouteHeaders.HasDotSegment(target))
+        if (!target.StartsWith('/') || RouteHeaderRules.HasDotSegment(target))
         {
             throw ProblemException.BadRequest("the path of a module's route must begin with '/' and must not contain '.' or '..' segments");
         }

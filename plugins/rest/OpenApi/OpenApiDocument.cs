@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Plugins.Rest.Commands;
@@ -30,9 +31,10 @@ internal static partial class OpenApiDocument
             }
         }
 
+        var schemas = ResponseSchemas.Components();
         foreach (var route in declared)
         {
-            Add(paths, RouteProxy.RootOf(route.Module) + route.Path, route.Method, Operation(route));
+            Add(paths, RouteProxy.RootOf(route.Module) + route.Path, route.Method, Operation(route, schemas));
         }
 
         AddOperationIds(paths);
@@ -46,7 +48,7 @@ internal static partial class OpenApiDocument
                 new JsonObject { ["bearer"] = new JsonArray() },
                 new JsonObject { ["basic"] = new JsonArray() }),
             ["paths"] = paths,
-            ["components"] = Components(),
+            ["components"] = Components(schemas),
         };
         WidenIntegers(document);
         return document;
@@ -71,7 +73,7 @@ internal static partial class OpenApiDocument
         static bool IsInteger(JsonNode? type) => type is JsonArray types ? types.Any(IsInteger) : $"{type as JsonValue}" == "integer";
     }
 
-    private static JsonObject Components() => new()
+    private static JsonObject Components(JsonObject schemas) => new()
     {
         ["securitySchemes"] = new JsonObject
         {
@@ -80,7 +82,7 @@ internal static partial class OpenApiDocument
             ["bearer"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["bearerFormat"] = "NAME:KEY" },
             ["basic"] = new JsonObject { ["type"] = "http", ["scheme"] = "basic" },
         },
-        ["schemas"] = ResponseSchemas.Components(),
+        ["schemas"] = schemas,
     };
 
     private static void Add(JsonObject paths, string path, string method, JsonObject operation)
@@ -110,8 +112,8 @@ internal static partial class OpenApiDocument
         return parameters;
     }
 
-    /// <summary>A module declares no schemas, so any body is allowed in both directions.</summary>
-    private static JsonObject Operation(ModuleFeatures.Route route)
+    /// <summary>A route can declare the schema of its request. Any response is allowed.</summary>
+    private static JsonObject Operation(ModuleFeatures.Route route, JsonObject schemas)
     {
         var operation = new JsonObject
         {
@@ -120,7 +122,16 @@ internal static partial class OpenApiDocument
             ["tags"] = new JsonArray(route.Module),
             ["parameters"] = PathParameters(route.Path),
         };
-        AddBody(operation, route.Method is "GET" or "DELETE" ? null : new JsonObject());
+        if (route.BodySchema.ValueKind == JsonValueKind.Object)
+        {
+            var name = NotInIdentifier().Replace($"{route.Module} {route.Method.ToLowerInvariant()} {route.Path} body", "_");
+            AddBody(operation, BodySchema.Add(schemas, name, route.BodySchema));
+        }
+        else if (route.Method is not ("GET" or "DELETE"))
+        {
+            AddBody(operation, new JsonObject());
+        }
+
         operation["responses"] = new JsonObject
         {
             ["2XX"] = Result("The module's response", "*/*", []),

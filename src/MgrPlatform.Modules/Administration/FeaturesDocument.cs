@@ -36,10 +36,7 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
         var declarations = agent.Declarations;
         var manifest = (agent.Loaded?.Plugin ?? agent.Plugin)?.Manifest;
         var isEnabled = env.Backend.EnabledModules.Contains(agent.Name);
-        var routes = declarations.All<RouteDeclaration>().Select(static JsonNode (route) => new JsonObject
-        {
-            ["method"] = route.Method, ["path"] = route.Path, ["desc"] = route.Description, ["perm"] = route.Permission,
-        });
+        var routes = declarations.All<RouteDeclaration>().Select(static route => route.ToJson());
         var pages = (manifest?.Pages ?? []).Select(static JsonNode (page) => new JsonObject
         {
             ["title"] = page.Title, ["command"] = page.Command, ["refresh_s"] = page.RefreshSeconds,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Declarations;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
@@ -13,12 +14,17 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
 {
     private const int MaxRoutes = 200;
     private const int MaxPathLength = 256;
+    private const int MaxSchemaLength = 64 << 10;
+    private const int MaxSchemaDepth = 48; // The documents that contain it must stay within the 64 levels that JSON readers allow.
 
     public static DeclarationSection Section { get; } = new("routes", static input => ReadAll(input.Json, input.Misspellings));
 
     public string Summary => $"{Name}  [{Permission}]";
 
     public ImmutableArray<string> Segments { get; } = [.. Split(Path)];
+
+    /// <summary>The JSON Schema of the request's body, as JSON text.</summary>
+    public string? BodySchema { get; private init; }
 
     public string Name => $"{Method} {Path}";
 
@@ -32,6 +38,18 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     {
         var inner = path.StartsWith('/') ? path[1..] : path;
         return inner.Length == 0 ? [] : (inner.EndsWith('/') ? inner[..^1] : inner).Split('/');
+    }
+
+    /// <summary>Its entry in the document <c>module_features</c>.</summary>
+    public JsonNode ToJson()
+    {
+        var json = new JsonObject { ["method"] = Method, ["path"] = Path, ["desc"] = Description, ["perm"] = Permission };
+        if (BodySchema is not null)
+        {
+            json["body_schema"] = JsonNode.Parse(BodySchema);
+        }
+
+        return json;
     }
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
@@ -56,9 +74,34 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
         var where = $"routes[{index}] ('{path}').";
         var method = Choice(json, "method", where, ["GET", "POST", "PUT", "PATCH", "DELETE"]);
         var permission = Choice(json, "perm", where, ["r", "rw"], method == "GET" ? "r" : "rw");
-        var route = new RouteDeclaration(method, path, Text(json, "desc", where, ""), permission);
+        var route = new RouteDeclaration(method, path, Text(json, "desc", where, ""), permission)
+        {
+            BodySchema = ReadSchema(json, where),
+        };
         RefuseDuplicates(route.Segments.Where(IsParameter), $"route '{route.Name}': the parameter");
         return misspellings.CheckRoute(json, route.Name) ? route with { Permission = "rw" } : route;
+    }
+
+    /// <summary>All modules share the OpenAPI document, so a schema that could not be written there is refused.</summary>
+    private static string? ReadSchema(JsonElement route, string where)
+    {
+        if (!TryGet(route, "body_schema", out var schema))
+        {
+            return null;
+        }
+
+        var problem = $"'{where}body_schema' must be a JSON object of up to {MaxSchemaLength >> 10} KiB and {MaxSchemaDepth} levels";
+        try
+        {
+            var options = new JsonDocumentOptions { MaxDepth = MaxSchemaDepth, AllowDuplicateProperties = false };
+            return schema.GetRawText() is ['{', ..] and { Length: <= MaxSchemaLength } text
+                ? JsonNode.Parse(text, documentOptions: options)!.ToJsonString()
+                : throw new FormatException(problem);
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
+        {
+            throw new FormatException($"{problem}: {error.Message}", error);
+        }
     }
 
     // Clients remove the segments . and .. from a URL.

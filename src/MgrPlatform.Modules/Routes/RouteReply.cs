@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Findings;
+using MgrPlatform.PluginSdk.Testing;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Routes;
@@ -109,7 +110,8 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         foreach (var header in given.EnumerateObject())
         {
             if (!HeaderName().IsMatch(header.Name) || header.Value.ValueKind != JsonValueKind.String
-                || header.Value.GetString() is not { Length: <= MaxHeaderLength } value
+                || header.Value.GetString() is not { Length: <= MaxHeaderLength } text
+                || UrlHeaders.Encode(header.Name, text) is not { Length: <= MaxHeaderLength } value
                 || value.AsSpan().ContainsAnyExceptInRange(' ', '~'))
             {
                 throw new FormatException(
