@@ -63,7 +63,6 @@ public sealed class RouteTests
     [Fact]
     public async Task A_parameter_that_a_route_cannot_check_fails_the_load()
     {
-        await Loading.FailsAsync<BodyAsParameter>("RouteRequest.ReadJson");
         await Loading.FailsAsync<Ranged>("cannot have a Range");
     }
 
@@ -91,12 +90,6 @@ public sealed class RouteTests
 
         [ModuleRoute("GET", "/huge")]
         public static byte[] Huge() => new byte[13 << 20];
-    }
-
-    private sealed class BodyAsParameter : MgrModule
-    {
-        [ModuleRoute("POST", "/notes")]
-        public static string Post(Note note) => note.Text;
     }
 
     private sealed class Ranged : MgrModule

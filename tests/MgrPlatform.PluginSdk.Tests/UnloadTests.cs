@@ -67,6 +67,14 @@ public sealed class UnloadTests
             Assert.Equal((201, 0), ((int)created["status"]!, (int)listed["retval"]!));
         }
 
+        foreach (var module in new[] { typeof(MinimalApiTests.Quotas), typeof(ServiceTests.Configured) })
+        {
+            await using var instance = ModuleInstance.Create(code.Assembly.GetType(module.FullName!)!, channel, TimeProvider.System);
+            await AskAsync(instance, "initialize", """{"module": "a", "rules": ["request_binding", "checked_conventions"]}""");
+            var bound = await AskAsync(instance, "route", """{"method": "PUT", "route": "/quota", "body": "{\"maxBytes\": 1}"}""");
+            Assert.Equal(200, (int)bound["status"]!);
+        }
+
         return code.Unload();
     }
 

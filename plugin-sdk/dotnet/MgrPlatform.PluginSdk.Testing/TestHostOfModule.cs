@@ -28,7 +28,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
         _checks = manifest is null ? null : new DeclarationChecks(declarations, manifest, setup.Options);
         _schedules = [.. declarations["schedules"]!.AsArray()
             .Select(schedule => new TestSchedule(schedule!, declarations["options"]!, setup.Options, setup.Time.GetUtcNow()))];
-        _routes = new TestRoutes(declarations["routes"]!);
+        _routes = new TestRoutes(declarations["routes"]!, instance.Module!.Host.Rules);
         host.Metrics.Declare(declarations["metrics"]!);
         _data = data;
         _host = host;
@@ -308,17 +308,17 @@ public sealed class TestHost<TModule> : IAsyncDisposable
                 var import = JsonElement.Parse(new JsonObject { ["state"] = state.DeepClone() }.ToJsonString());
                 await instance.HandleAsync("import_state", import, default).ConfigureAwait(false);
             }
+
+            if ((bool)result.Declarations["can_run"]!)
+            {
+                await result.AskAsync("start", [], CancellationToken.None).ConfigureAwait(false);
+            }
         }
         catch (Exception error) when (error is ModuleCallException or ArgumentException)
         {
             await instance.DisposeAsync().ConfigureAwait(false);
             data.Delete(recursive: true);
             throw;
-        }
-
-        if ((bool)result.Declarations["can_run"]!)
-        {
-            await result.AskAsync("start", [], CancellationToken.None).ConfigureAwait(false);
         }
 
         return result;

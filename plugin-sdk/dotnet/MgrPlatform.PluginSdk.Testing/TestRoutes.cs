@@ -12,9 +12,13 @@ internal sealed class TestRoutes
 {
     private readonly List<Route> _routes;
 
+    /// <summary>Whether the header rules of <c>rest</c> apply. The released tests of older modules can expect any header.</summary>
+    private readonly bool _filtersHeaders;
+
     /// <exception cref="ModuleCallException">The manager would refuse a declaration.</exception>
-    public TestRoutes(JsonNode declarations)
+    public TestRoutes(JsonNode declarations, ModuleRules rules)
     {
+        _filtersHeaders = rules.HasConventions;
         var routes = declarations.AsArray()
             .Select(static json => new Route((string)json!["method"]!, (string)json["path"]!, (string)json["perm"]!));
         _routes = [.. routes.OrderBy(static route => route.Rank, StringComparer.Ordinal)];
@@ -64,11 +68,26 @@ internal sealed class TestRoutes
             return Refusal(403, $"{found.Method} {found.Path} needs write permission");
         }
 
-        var request = RouteJson.Of(call);
+        var headers = call.Headers.Where(header => !_filtersHeaders || RouteHeaderRules.ReachesModule(header.Key));
+        var request = RouteJson.Of(call with { Headers = headers.ToDictionary() });
         request["method"] = method;
         request["route"] = found.Path;
         request["params"] = found.Parameters(segments);
-        return Encode(await handle(request).ConfigureAwait(false));
+        var result = Encode(await handle(request).ConfigureAwait(false));
+        return _filtersHeaders ? FilterHeaders(result) : result;
+    }
+
+    private static RouteCallResult FilterHeaders(RouteCallResult result)
+    {
+        try
+        {
+            var encoded = result.Headers.ToDictionary(static pair => pair.Key, static pair => UrlHeaders.Encode(pair.Key, pair.Value));
+            return new RouteCallResult(result.Status, RouteHeaderRules.ForClient(encoded, root: ""), result.Body);
+        }
+        catch (FormatException error)
+        {
+            return Refusal(502, $"the module returned {error.Message}");
+        }
     }
 
     private static string[] Split(string path) => path.Trim('/') is { Length: > 0 } inner ? inner.Split('/') : [];

@@ -2,9 +2,9 @@ namespace MgrPlatform.PluginSdk;
 
 /// <summary>
 /// Makes a method an HTTP route, which the <c>rest</c> module serves under <c>/api/v2/module/NAME/routes</c>.
-/// <para>Its parameters can have the argument types of a command. Each gets the path parameter of its name, or else the query parameter
-/// of its snake_case name. A missing or invalid value gives status 400. The method can also take a <see cref="RouteRequest"/> and a
-/// <see cref="CancellationToken"/>.</para>
+/// <para>A parameter of a simple type gets the path parameter of its name, or else the query parameter. A registered service is
+/// injected, and any other class is the JSON body. A missing or invalid value gives status 400. The method can also take a
+/// <see cref="RouteRequest"/> and a <see cref="CancellationToken"/>.</para>
 /// <para>It returns an object (JSON), a <see cref="ResultTable"/> (a JSON list of rows), a string, a byte array, nothing or null (204),
 /// an <c>IAsyncEnumerable</c> (a JSON list), an <c>IResult</c> of ASP.NET Core, or a <see cref="RouteResponse"/>.</para>
 /// <para>A <see cref="CommandException"/> becomes <c>{"error": MESSAGE}</c>, so one method can be both a command and a route. Its

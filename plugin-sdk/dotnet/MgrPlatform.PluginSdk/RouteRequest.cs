@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Requests;
 
 namespace MgrPlatform.PluginSdk;
 
@@ -8,15 +9,17 @@ namespace MgrPlatform.PluginSdk;
 public sealed class RouteRequest
 {
     private readonly ModuleRules _rules;
+    private readonly ConfiguredJson? _json;
 
-    internal RouteRequest(JsonElement message, ModuleRules rules)
+    internal RouteRequest(JsonElement message, ModuleRules rules, ConfiguredJson? json)
     {
         _rules = rules;
+        _json = json;
         Method = Replies.Text(message, "method") ?? "";
         Path = Replies.Text(message, "path") ?? "";
         Caller = Replies.Text(message, "caller") ?? "";
         Parameters = Replies.Pairs(message, "params").ToDictionary(StringComparer.Ordinal);
-        Query = RouteJson.Query(message);
+        Query = RouteJson.Query(message, ignoresCase: rules.BindsRequests);
         Headers = RouteJson.Headers(message);
         Body = Replies.Text(message, "body_base64") is { } encoded
             ? Convert.FromBase64String(encoded)
@@ -35,7 +38,7 @@ public sealed class RouteRequest
     /// <summary>The values of the path's parameters.</summary>
     public IReadOnlyDictionary<string, string> Parameters { get; }
 
-    /// <summary>The decoded values of each query parameter.</summary>
+    /// <summary>The decoded values of each query parameter. From level 0.8, the names are case-insensitive.</summary>
     public IReadOnlyDictionary<string, string[]> Query { get; }
 
     /// <summary>The headers. Their names are case-insensitive.</summary>
@@ -47,16 +50,32 @@ public sealed class RouteRequest
     /// <summary><see cref="Body"/> as UTF-8 text, without a byte order mark.</summary>
     public string Text => Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
 
-    /// <summary>Reads the body as JSON with snake_case names. From level 0.7, it applies the validation attributes.</summary>
-    /// <typeparam name="T">A type that <see cref="ModuleStore.GetJson"/> supports.</typeparam>
+    /// <summary>
+    /// Reads the body as JSON, like a parameter of that type. Below level 0.8, it reads only snake_case names, and also sets properties
+    /// without a public setter. From level 0.7, it applies the validation attributes.
+    /// </summary>
+    /// <typeparam name="T">The type of the body.</typeparam>
     /// <returns>The value, which is never null.</returns>
     /// <exception cref="CommandException">The body is not such a value. Unless it is caught, the response has status 400.</exception>
-    public T ReadJson<T>()
+    public T ReadJson<T>() => _rules.BindsRequests
+        ? (T)ReadBody(typeof(T), isOptional: false)!
+        : (T)Read(() => _rules.Json.Read<T>(Text), isOptional: false, _rules.Validates)!;
+
+    /// <returns>Null if the body is optional, and is empty or null.</returns>
+    internal object? ReadBody(Type type, bool isOptional) => isOptional && Body.IsEmpty
+        ? null
+        : Read(() => (_json?.Requests ?? RequestJson.Default).Read(Text, type), isOptional, validates: true);
+
+    private static object? Read(Func<object?> parse, bool isOptional, bool validates)
     {
         try
         {
-            var body = _rules.Json.Read<T>(Text) ?? throw new JsonException("it is null");
-            if (_rules.Validates)
+            if (parse() is not { } body)
+            {
+                return isOptional ? null : throw new JsonException("it is null");
+            }
+
+            if (validates)
             {
                 InputValidation.CheckBody(body);
             }

@@ -3,24 +3,27 @@ using System.Runtime.CompilerServices;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace UrlProbe;
 
 /// <summary>Checks that HTTP endpoints respond.</summary>
-public sealed class UrlProbeModule(Prober prober) : MgrModule
+public sealed class UrlProbeModule(Prober prober, IOptionsMonitor<ProbeOptions> options) : MgrModule
 {
-    [ModuleOption(Description = "The URLs to request, separated by spaces")]
-    public string Urls { get; set; } = "";
+    public static void ConfigureServices(IServiceCollection services)
+    {
+        services.AddModuleOptions<ProbeOptions>();
 
-    // The module keeps its client for the whole run, so connections must expire for a DNS change to take effect.
-    public static void ConfigureServices(IServiceCollection services) => services.AddHttpClient<Prober>()
-        .UseSocketsHttpHandler((handler, _) => handler.PooledConnectionLifetime = TimeSpan.FromMinutes(2));
+        // The module keeps its client for the whole run, so connections must expire for a DNS change to take effect.
+        services.AddHttpClient<Prober>()
+            .UseSocketsHttpHandler((handler, _) => handler.PooledConnectionLifetime = TimeSpan.FromMinutes(2));
+    }
 
     [ModuleRoute("GET", "/probes", Description = "Request each URL")]
     public async IAsyncEnumerable<Probe> ProbeAllAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken, [Range(1, 20)] int seconds = 5)
     {
-        var requests = Urls.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        var requests = options.CurrentValue.Urls.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(url => prober.ProbeAsync(url, TimeSpan.FromSeconds(seconds), cancellationToken))
             .ToList();
         foreach (var request in requests)

@@ -13,6 +13,7 @@ public static class LevelAdvice
     [
         LevelRule.StrictChecks, LevelRule.PackSkipsLeftovers, LevelRule.LinkedDataReloads, LevelRule.LibrariesFirst,
         LevelRule.JsonAttributes, LevelRule.ValidationAttributes, LevelRule.StrictCommandArguments,
+        LevelRule.RequestBinding, LevelRule.CheckedConventions,
     ];
 
     /// <summary>One line for each rule of a later level that would affect the module.</summary>
@@ -91,7 +92,7 @@ public static class LevelAdvice
         }
     }
 
-    private static string List(IEnumerable<LevelUse> uses)
+    internal static string List(IEnumerable<LevelUse> uses)
     {
         var subjects = uses.Select(static use => ModuleText.OneLine(use.Subject)).Distinct().Order(StringComparer.Ordinal).ToList();
         var rest = subjects.Count > MaxSubjects ? $" and {subjects.Count - MaxSubjects} more" : "";

@@ -30,6 +30,9 @@ public static class LevelRule
     /// <summary>In its own process, the module's runtime settings, dependencies and base directory apply.</summary>
     public const string OwnApplication = "own_application";
 
-    /// <summary>A request sets only public members, and other spellings of a name are bound.</summary>
+    /// <summary>A request sets only public members. `maxBytes` binds like `max_bytes`, and a name given twice is refused.</summary>
     public const string RequestBinding = "request_binding";
+
+    /// <summary>`ConfigureServices`, `ValidateOnStart` and JSON options apply, and `check` fails for an ignored convention.</summary>
+    public const string CheckedConventions = "checked_conventions";
 }

@@ -54,4 +54,11 @@ public sealed record RunnerStart(
 
     internal RpcLimits ConnectionLimits(ModuleHostOptions options) =>
         HasHostIsolation && Plugin.Language == PluginLanguage.DotNet ? RpcLimits.ForHostIsolation : options.Connection;
+
+    internal void Add(AssemblyReview review)
+    {
+        Warnings.AddRange(review.Warnings);
+        Notes.AddRange(review.Notes);
+        LevelUses.AddRange(review.Uses);
+    }
 }

@@ -47,7 +47,11 @@ internal sealed class AssemblyFacts
     public IReadOnlyList<string> ValidationUses { get; }
 
     /// <returns>Null if the file is missing or is no assembly. Loading the module reports that.</returns>
-    public static AssemblyFacts? Read(string path)
+    public static AssemblyFacts? Read(string path) => Read(path, static reader => new AssemblyFacts(reader));
+
+    /// <inheritdoc cref="Read(string)"/>
+    public static T? Read<T>(string path, Func<MetadataReader, T> inspect)
+        where T : class
     {
         try
         {
@@ -65,7 +69,7 @@ internal sealed class AssemblyFacts
             stream.Position = headers.MetadataStartOffset;
             stream.ReadExactly(metadata);
             using var provider = MetadataReaderProvider.FromMetadataImage([.. metadata]);
-            return new AssemblyFacts(provider.GetMetadataReader());
+            return inspect(provider.GetMetadataReader());
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or BadImageFormatException
             or ArgumentException or OverflowException or InvalidOperationException)
@@ -89,7 +93,7 @@ internal sealed class AssemblyFacts
     }
 
     /// <returns>An empty string for a type that is not in another assembly.</returns>
-    private static string NameOf(MetadataReader reader, EntityHandle handle)
+    public static string NameOf(MetadataReader reader, EntityHandle handle)
     {
         if (handle.Kind != HandleKind.TypeReference)
         {
@@ -107,7 +111,7 @@ internal sealed class AssemblyFacts
             .Any(method => reader.StringComparer.Equals(method.Name, ".ctor") && method.GetParameters().Count == 0);
 
     // The attribute's value ends with its only named argument, as four bytes. Without an argument it has four bytes in all.
-    private static bool IsConditionalIgnore(MetadataReader reader, CustomAttribute attribute) =>
+    public static bool IsConditionalIgnore(MetadataReader reader, CustomAttribute attribute) =>
         attribute.Constructor.Kind == HandleKind.MemberReference
         && NameOf(reader, reader.GetMemberReference((MemberReferenceHandle)attribute.Constructor).Parent) == Json + "JsonIgnoreAttribute"
         && reader.GetBlobBytes(attribute.Value) is [_, .., not (byte)JsonIgnoreCondition.Always, 0, 0, 0];

@@ -26,6 +26,8 @@ internal static class LevelTable
         ("own_application", "0.8", "dotnet",
             "In its own process, the module's runtime settings, dependencies and base directory apply."),
         ("request_binding", "0.8", "dotnet",
-            "A request sets only public members, and other spellings of a name are bound."),
+            "A request sets only public members. 'maxBytes' binds like 'max_bytes', and a name given twice is refused."),
+        ("checked_conventions", "0.8", "dotnet",
+            "'ConfigureServices', 'ValidateOnStart' and JSON options apply, and 'check' fails for an ignored convention."),
     ];
 }

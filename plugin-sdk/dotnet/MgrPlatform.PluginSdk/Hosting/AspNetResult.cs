@@ -1,4 +1,5 @@
 using MgrPlatform.PluginSdk.Hosting.Json;
+using MgrPlatform.PluginSdk.Hosting.Requests;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Logging;
@@ -11,12 +12,12 @@ namespace MgrPlatform.PluginSdk.Hosting;
 internal static class AspNetResult
 {
     public static async Task<RouteResponse> ExecuteAsync(
-        object result, RouteRequest request, ModuleHost host, CancellationToken cancellationToken)
+        object result, RouteRequest request, ModuleHost host, ConfiguredJson? json, CancellationToken cancellationToken)
     {
         using var body = new ReplyBuffer(host.ReplyLimit);
         var context = new DefaultHttpContext
         {
-            RequestServices = host.Rules.Json == JsonForm.Plain ? ResultServices.Plain : ResultServices.Attributes,
+            RequestServices = json is null ? ResultServices.Of(host.Rules.Json) : new ResultServices(json.Responses),
             RequestAborted = cancellationToken,
             Request = { Method = request.Method },
             Response = { Body = body },
@@ -40,22 +41,14 @@ internal static class AspNetResult
         return response;
     }
 
-    private sealed class ResultServices : IServiceProvider
+    private sealed class ResultServices(JsonOptions json) : IServiceProvider
     {
-        private readonly IOptions<JsonOptions> _json = Options.Create(new JsonOptions());
+        private static readonly ResultServices Plain = Create(JsonForm.Plain);
+        private static readonly ResultServices Attributes = Create(JsonForm.Attributes);
 
-        private ResultServices(JsonForm form)
-        {
-            var options = WriteContract.Configure(_json.Value.SerializerOptions);
-            if (form == JsonForm.Plain)
-            {
-                options.Converters.Insert(0, WriteContract.PlainConverter);
-            }
-        }
+        private readonly IOptions<JsonOptions> _json = Options.Create(json);
 
-        public static ResultServices Plain { get; } = new(JsonForm.Plain);
-
-        public static ResultServices Attributes { get; } = new(JsonForm.Attributes);
+        public static ResultServices Of(JsonForm form) => form == JsonForm.Plain ? Plain : Attributes;
 
         public object? GetService(Type serviceType) => serviceType switch
         {
@@ -63,5 +56,17 @@ internal static class AspNetResult
             _ when serviceType == typeof(ILoggerFactory) => NullLoggerFactory.Instance,
             _ => null,
         };
+
+        private static ResultServices Create(JsonForm form)
+        {
+            var json = new JsonOptions();
+            var options = WriteContract.Configure(json.SerializerOptions);
+            if (form == JsonForm.Plain)
+            {
+                options.Converters.Insert(0, WriteContract.PlainConverter);
+            }
+
+            return new ResultServices(json);
+        }
     }
 }

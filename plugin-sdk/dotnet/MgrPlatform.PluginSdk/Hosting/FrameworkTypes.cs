@@ -7,11 +7,19 @@ internal static class FrameworkTypes
 {
     public static bool IsHttpResult(Type type) => Is(type, "Microsoft.AspNetCore.Http.IResult");
 
-    public static bool HasValidation(ICustomAttributeProvider member) => member.GetCustomAttributes(inherit: true)
-        .Any(static attribute => Is(attribute.GetType(), "System.ComponentModel.DataAnnotations.ValidationAttribute"));
+    public static bool HasValidation(ParameterInfo parameter) => parameter.CustomAttributes.Any(IsValidation);
+
+    public static bool HasValidation(PropertyInfo property) => property.CustomAttributes.Any(IsValidation);
 
     public static bool Is(Type? type, string fullName) =>
         type is not null && (type.FullName == fullName || type.GetInterface(fullName) is not null || Is(type.BaseType, fullName));
 
+    /// <summary>Also true for a module's own filter, which derives from a type of ASP.NET Core or implements one.</summary>
+    public static bool IsOfAspNet(Type? type) =>
+        type is not null && (IsIn(type, "Microsoft.AspNetCore") || IsOfAspNet(type.BaseType) || type.GetInterfaces().Any(IsOfAspNet));
+
     public static bool IsIn(Type type, string space) => $"{type.Namespace}.".StartsWith($"{space}.", StringComparison.Ordinal);
+
+    private static bool IsValidation(CustomAttributeData attribute) =>
+        Is(attribute.AttributeType, "System.ComponentModel.DataAnnotations.ValidationAttribute");
 }

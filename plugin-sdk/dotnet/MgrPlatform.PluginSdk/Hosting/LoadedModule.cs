@@ -9,6 +9,9 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>A constructed module with its commands and options.</summary>
 internal sealed class LoadedModule
 {
+    private const int MaxMessages = 100; // The host refuses declarations with more.
+
+    private readonly ModuleServices? _services;
     private readonly CommandTable _commands;
     private readonly OptionTable _options;
     private readonly ScheduleTable _schedules;
@@ -18,20 +21,21 @@ internal sealed class LoadedModule
     private readonly CoalescedWork _apply;
     private readonly CoalescedWork _tell;
 
-    public LoadedModule(MgrModule module, ModuleHost host, ILogger log)
+    public LoadedModule(MgrModule module, ModuleHost host, ModuleServices? services, ILogger log)
     {
         var type = module.GetType();
         Host = host;
+        _services = services;
         _log = log;
         _apply = new CoalescedWork(TakeOptionsAsync);
         _tell = new CoalescedWork(TellAsync);
         Module = module;
         Module.Attach(host, log);
         _commands = new CommandTable(type);
-        _options = new OptionTable(Module);
+        _options = new OptionTable([Module, .. services?.OptionsSources.Select(static source => source.Prototype) ?? []]);
         _schedules = new ScheduleTable(type, _options);
         _jobs = new JobTable(type);
-        _routes = new RouteTable(type);
+        _routes = new RouteTable(type, host.Rules, services);
         HasServe = Overrides("ServeAsync", typeof(CancellationToken));
         ApplyOptions();
     }
@@ -48,10 +52,9 @@ internal sealed class LoadedModule
     /// <summary>Completes when the properties have the values that were told of: what the host asks later sees the change.</summary>
     public Task OptionsApplied => _apply.Last;
 
-    public JsonObject Declare(MetricBatch metrics, IEnumerable<string> warnings)
+    public JsonObject Declare(MetricBatch metrics)
     {
         var reason = Module.AskCanRun();
-        List<string> mistakes = [.. warnings, .. SignatureCheck.Warnings(Module.GetType())];
         var declarations = new JsonObject
         {
             ["commands"] = _commands.Declarations(Module.ListCommands()),
@@ -67,15 +70,18 @@ internal sealed class LoadedModule
             ["exports_state"] = Overrides("ExportStateAsync", typeof(CancellationToken)),
             ["imports_state"] = Overrides("ImportStateAsync", typeof(JsonNode), typeof(CancellationToken)),
             ["migrates_store"] = OverridesMigrateStore(),
-            ["warnings"] = ProtocolJson.From(Host.Rules.HasStrictChecks ? mistakes : []),
         };
-        if (!Host.Rules.HasStrictChecks && mistakes.Count > 0)
-        {
-            declarations["notes"] = ProtocolJson.From(mistakes);
-            declarations["level_uses"] = new JsonObject { [ModuleRules.StrictChecks] = new JsonArray("unsupported signatures") };
-        }
-
+        AddMistakes(declarations);
         return declarations;
+    }
+
+    /// <summary>This fails the start and not the load, because the operator needs the declarations to correct an option.</summary>
+    public void RequireValidOptions()
+    {
+        if (_services?.FindInvalidOptions() is { } problem)
+        {
+            throw new ModuleCallException(-ErrorCode.Invalid, problem);
+        }
     }
 
     public async ValueTask<CommandReply> ReplyAsync(JsonElement parameters, CancellationToken cancellationToken)
@@ -118,6 +124,7 @@ internal sealed class LoadedModule
     public async Task<JsonObject> MigrateStoreAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        RequireValidOptions();
         await Module.RunMigrateStoreAsync(parameters.GetProperty("from_version").GetInt32(), cancellationToken).ConfigureAwait(false);
         return [];
     }
@@ -173,6 +180,38 @@ internal sealed class LoadedModule
         : Replies.Text(parameters, "inbuf") is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text)
         : ReadOnlyMemory<byte>.Empty;
 
+    /// <summary>A mistake is a warning, which fails <c>check</c>, if the module's level has its rule. Otherwise it is a note.</summary>
+    private void AddMistakes(JsonObject declarations)
+    {
+        var type = Module.GetType();
+        var check = new SignatureCheck(type, _routes);
+        List<string> warnings = [];
+        List<string> notes = _services?.FindInvalidOptions() is { } problem ? [problem] : [];
+        List<string> unsupported = [.. _services?.Warnings ?? [], .. check.Warnings];
+        List<string> ignored = [.. _services?.Mistakes ?? [], .. _routes.Mistakes, .. check.IgnoredFilters];
+        if (ConfigureServicesMethod.FindMistake(type, hasContainer: _services is not null) is { } mistake)
+        {
+            ignored.Add(mistake);
+        }
+
+        Add(unsupported, Host.Rules.HasStrictChecks, ModuleRules.StrictChecks, "unsupported signatures");
+        Add(ignored, Host.Rules.HasConventions, ModuleRules.CheckedConventions, "ignored conventions");
+        declarations["warnings"] = ProtocolJson.From(warnings.Distinct().Take(MaxMessages));
+        if (notes.Count > 0)
+        {
+            declarations["notes"] = ProtocolJson.From(notes.Distinct().Take(MaxMessages));
+        }
+
+        void Add(List<string> mistakes, bool hasRule, string rule, string subject)
+        {
+            (hasRule ? warnings : notes).AddRange(mistakes);
+            if (!hasRule && mistakes.Count > 0)
+            {
+                (declarations["level_uses"] ??= new JsonObject())[rule] = new JsonArray(subject);
+            }
+        }
+    }
+
     private bool Overrides(string method, params Type[] parameters) =>
         Module.GetType().GetMethod(method, BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.Instance, parameters)
             ?.DeclaringType != typeof(MgrModule);
@@ -199,6 +238,7 @@ internal sealed class LoadedModule
         try
         {
             ApplyOptions();
+            _services?.OptionsSources.ForEach(NotifyChanged);
         }
         catch (Exception error)
         {
@@ -206,6 +246,19 @@ internal sealed class LoadedModule
         }
 
         return Task.CompletedTask;
+    }
+
+    /// <summary>A class whose new values are invalid must not keep the others from getting theirs.</summary>
+    private void NotifyChanged(OptionsSource source)
+    {
+        try
+        {
+            source.NotifyChanged();
+        }
+        catch (AggregateException error)
+        {
+            LogNotTaken(error);
+        }
     }
 
     private async Task TellAsync(CancellationToken cancellationToken)

@@ -39,6 +39,14 @@ internal sealed class MethodArgument
 
     public string ParameterName => _parameter.Name!;
 
+    public ParameterInfo Parameter => _parameter;
+
+    /// <summary>The type without Nullable, or the type of the items of a list.</summary>
+    public Type ScalarType => _valueType;
+
+    /// <summary>Converts a text to a type that only a route can take. It returns null for an invalid text.</summary>
+    public Func<string, object?>? Parser { get; set; }
+
     public bool IsList => _itemType is not null;
 
     public bool IsSecret => Attribute?.Secret == true;
@@ -67,7 +75,19 @@ internal sealed class MethodArgument
         return text + (IsRequired ? "" : ",req=false");
     }
 
-    public object? Value(JsonNode? given, object? context, CancellationToken cancellationToken)
+    /// <exception cref="CommandException">The value is missing or invalid.</exception>
+    public object? Bind(JsonNode? given, object? context, MgrModule module, CancellationToken cancellationToken)
+    {
+        var value = Value(given, context, cancellationToken);
+        if (given is not null || value is null) // A default may be out of range, such as 0 for no limit.
+        {
+            Validate(value, module);
+        }
+
+        return value;
+    }
+
+    private object? Value(JsonNode? given, object? context, CancellationToken cancellationToken)
     {
         if (IsToken)
         {
@@ -122,15 +142,20 @@ internal sealed class MethodArgument
     private object? Scalar(JsonNode? given)
     {
         var text = ValueConversion.ScalarText(given);
-        return text is not null && ValueConversion.TryConvert(text, _valueType, out var value)
-            ? value
-            : throw new CommandException(ErrorCode.Invalid, $"{Name}: {Shown(given)} is not {Expected()}");
+        if (text is not null && ValueConversion.TryConvert(text, _valueType, out var value))
+        {
+            return value;
+        }
+
+        return (text is null ? null : Parser?.Invoke(text))
+            ?? throw new CommandException(ErrorCode.Invalid, $"{Name}: {Shown(given)} is not {Expected()}");
     }
 
     private string Shown(JsonNode? given) => IsSecret ? "the secret value" : given?.ToJsonString() ?? "null";
 
     private string Expected() => _valueType switch
     {
+        _ when Parser is not null => $"a valid {_valueType.Name}",
         _ when _valueType == typeof(string) => "a string",
         _ when _valueType == typeof(bool) => "true or false",
         _ when _valueType == typeof(Guid) => "a UUID",
@@ -140,7 +165,7 @@ internal sealed class MethodArgument
         _ => $"a whole number that fits {_valueType.Name}",
     };
 
-    private object? Default()
+    public object? Default()
     {
         var type = _parameter.ParameterType;
         var value = _parameter.HasDefaultValue ? _parameter.DefaultValue : null;

@@ -29,8 +29,9 @@ internal sealed class MethodCall
 
     public IReadOnlyList<MethodArgument> Arguments { get; }
 
-    public ModuleCallException Invalid(string problem) =>
-        new(-ErrorCode.Invalid, $"{_method.DeclaringType?.Name}.{_method.Name} {problem}");
+    public string Name => $"{_method.DeclaringType?.Name}.{_method.Name}";
+
+    public ModuleCallException Invalid(string problem) => new(-ErrorCode.Invalid, $"{Name} {problem}");
 
     /// <summary>An async void method would seem to finish at its first await, and its exception would end the process.</summary>
     public void RequireAwaitable()
@@ -53,11 +54,7 @@ internal sealed class MethodCall
             var given = argument.IsInjected ? null
                 : next < (positional?.Count ?? 0) ? positional![next++]
                 : named[argument.Name];
-            values[i] = argument.Value(given, context, cancellationToken);
-            if (given is not null || values[i] is null) // A default may be out of range, such as 0 for no limit.
-            {
-                argument.Validate(values[i], module);
-            }
+            values[i] = argument.Bind(given, context, module, cancellationToken);
         }
 
         if (next < (positional?.Count ?? 0))
@@ -65,12 +62,19 @@ internal sealed class MethodCall
             throw new CommandException(ErrorCode.Invalid, $"{_method.Name} takes {next} arguments, {positional!.Count} were given");
         }
 
-        var returned = _method.Invoke(_method.IsStatic ? null : module, BindingFlags.DoNotWrapExceptions, null, values, null);
-        var result = await UnwrapAsync(returned).ConfigureAwait(false);
-        return result is not null && AsyncSequence.ItemTypeOf(result.GetType()) is { } itemType
-            ? await AsyncSequence.CollectAsync(result, itemType, module.Host, cancellationToken).ConfigureAwait(false)
-            : result;
+        var result = await InvokeAsync(module, values).ConfigureAwait(false);
+        return await CollectAsync(result, module.Host, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Calls the method with a value for each parameter, and waits for its result.</summary>
+    public ValueTask<object?> InvokeAsync(MgrModule module, object?[] values) =>
+        UnwrapAsync(_method.Invoke(_method.IsStatic ? null : module, BindingFlags.DoNotWrapExceptions, null, values, null));
+
+    /// <summary>Turns an asynchronous sequence into a JSON list, and returns any other result unchanged.</summary>
+    public static async ValueTask<object?> CollectAsync(object? result, ModuleHost host, CancellationToken cancellationToken) =>
+        result is not null && AsyncSequence.ItemTypeOf(result.GetType()) is { } itemType
+            ? await AsyncSequence.CollectAsync(result, itemType, host, cancellationToken).ConfigureAwait(false)
+            : result;
 
     private static async ValueTask<object?> UnwrapAsync(object? returned)
     {

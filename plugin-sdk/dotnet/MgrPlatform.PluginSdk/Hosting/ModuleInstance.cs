@@ -221,9 +221,10 @@ public sealed class ModuleInstance : IAsyncDisposable
         var store = new ModuleStore(_channel, Replies.Store(parameters), rules.Stored);
         var host = new ModuleHost(_channel, identity, options, store, rules, _time) { ReplyLimit = _replyLimit };
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
-        var loaded = new LoadedModule(Construct(host), host, _log.Logger(identity.Module));
+        var module = Construct(host);
+        var loaded = new LoadedModule(module, host, _services, _log.Logger(identity.Module));
         _metrics = new MetricBatch(_channel, _log.Logger(identity.Module), parameters);
-        var declarations = loaded.Declare(_metrics, _services?.Warnings ?? []);
+        var declarations = loaded.Declare(_metrics);
         lock (_gate)
         {
             _whileLoading.ForEach(change => Apply(loaded, change.Method, change.Parameters));
@@ -236,7 +237,8 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     private MgrModule Construct(ModuleHost host)
     {
-        if (_type.GetConstructor(Type.EmptyTypes) is { } constructor)
+        var registersServices = host.Rules.HasConventions && ConfigureServicesMethod.Exists(_type);
+        if (!registersServices && _type.GetConstructor(Type.EmptyTypes) is { } constructor)
         {
             return (MgrModule)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, null, null);
         }
@@ -284,6 +286,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private JsonObject Start()
     {
         var loaded = Loaded();
+        loaded.RequireValidOptions();
         lock (_gate)
         {
             if (_started || _shutDown)

@@ -25,16 +25,18 @@ internal static class ModuleJson
 
     /// <exception cref="JsonException">The text is not JSON, or does not fit the type.</exception>
     /// <exception cref="NotSupportedException">No JSON can be read as the type.</exception>
-    public static T? Read<T>(string json) => Read<T>(json, ReadContract.Options);
+    public static T? Read<T>(string json) => Guard(() => JsonSerializer.Deserialize<T>(json, ReadContract.Options));
 
     /// <inheritdoc cref="Read{T}(string)"/>
-    public static T? ReadWithoutConverters<T>(string json) => Read<T>(json, ReadContract.WithoutModuleConverters);
+    public static T? ReadWithoutConverters<T>(string json) =>
+        Guard(() => JsonSerializer.Deserialize<T>(json, ReadContract.WithoutModuleConverters));
 
-    private static T? Read<T>(string json, JsonSerializerOptions options)
+    /// <summary>Turns every way in which reading refuses a value into a <see cref="JsonException"/>.</summary>
+    public static T Guard<T>(Func<T> read)
     {
         try
         {
-            return JsonSerializer.Deserialize<T>(json, options);
+            return read();
         }
         catch (JsonException error) when (error.Path is { } path && !error.Message.Contains("Path: ", StringComparison.Ordinal))
         {

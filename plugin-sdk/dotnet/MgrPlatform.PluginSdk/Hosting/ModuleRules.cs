@@ -7,6 +7,7 @@ namespace MgrPlatform.PluginSdk.Hosting;
 internal sealed class ModuleRules
 {
     public const string StrictChecks = "strict_checks";
+    public const string CheckedConventions = "checked_conventions";
 
     public ModuleRules(JsonElement initialize)
     {
@@ -16,6 +17,8 @@ internal sealed class ModuleRules
             : [.. Replies.Texts(initialize, "rules")];
         HasStrictChecks = rules.Contains(StrictChecks);
         Validates = rules.Contains("validation_attributes");
+        BindsRequests = rules.Contains("request_binding");
+        HasConventions = rules.Contains(CheckedConventions);
         Json = rules.Contains("json_attributes") ? JsonForm.Attributes : JsonForm.Plain;
         Stored = new StoredJson(Json, JsonForm.Find(Replies.Text(initialize, "stored_json")) ?? Json);
     }
@@ -24,7 +27,11 @@ internal sealed class ModuleRules
 
     public bool Validates { get; }
 
-    /// <summary>The form of replies and request bodies.</summary>
+    public bool BindsRequests { get; }
+
+    public bool HasConventions { get; }
+
+    /// <summary>The form of replies, and of request bodies without <see cref="BindsRequests"/>.</summary>
     public JsonForm Json { get; }
 
     public StoredJson Stored { get; }

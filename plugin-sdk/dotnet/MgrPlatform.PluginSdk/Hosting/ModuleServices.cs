@@ -1,16 +1,22 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
+using MgrPlatform.PluginSdk.Hosting.Requests;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
-/// <summary>The service container of a module whose constructor has parameters. No other module loads its assemblies.</summary>
+/// <summary>The service container of a module that registers or takes services. No other module loads its assemblies.</summary>
 internal sealed class ModuleServices : IAsyncDisposable
 {
-    private const string ConfigureMethod = "ConfigureServices";
+    private const string ConfigureMethod = ConfigureServicesMethod.Name;
+    private const int MaxErrorLength = 1000;
 
     private readonly Type _type;
     private readonly ServiceProvider _provider;
+    private readonly bool _validatesOnStart;
+    private readonly bool _configuresJson;
 
     /// <param name="type">The module's class.</param>
     /// <param name="host">Its host.</param>
@@ -36,10 +42,48 @@ internal sealed class ModuleServices : IAsyncDisposable
             Warnings = [$"{type.Name} registers an IHostedService, which is never started; use ServeAsync or a schedule."];
         }
 
+        OptionsSources = [.. services.Select(static service => service.ImplementationInstance).OfType<OptionsSource>().Distinct()];
+        Mistakes = [.. ServiceCheck.FindIgnored(type, services, OptionsSources, host.Rules)];
+        _validatesOnStart = host.Rules.HasConventions;
+        _configuresJson = host.Rules.HasConventions && services.Any(ServiceCheck.ConfiguresJson);
         _provider = services.BuildServiceProvider(validateScopes: true);
     }
 
     public IReadOnlyList<string> Warnings { get; } = [];
+
+    /// <summary>Unlike <see cref="Warnings"/>, these fail <c>check</c> only with <see cref="ModuleRules.HasConventions"/>.</summary>
+    public List<string> Mistakes { get; }
+
+    public List<OptionsSource> OptionsSources { get; }
+
+    /// <summary>Null if the routes use the SDK's JSON.</summary>
+    public ConfiguredJson? Json => _configuresJson ? field ??= new ConfiguredJson(_provider) : null;
+
+    [MethodImpl(MethodImplOptions.NoInlining)] // A precompiled caller would load the container's assemblies for every module.
+    public bool Has(Type type, object? key) => _provider.GetRequiredService<IServiceProviderIsKeyedService>().IsKeyedService(type, key);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public RequestServices BeginRequest() => new(_provider);
+
+    /// <summary>Runs the validators of ValidateOnStart.</summary>
+    /// <returns>Why the module must not start, or null.</returns>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public string? FindInvalidOptions()
+    {
+        try
+        {
+            if (_validatesOnStart)
+            {
+                _provider.GetService<IStartupValidator>()?.Validate();
+            }
+
+            return null;
+        }
+        catch (Exception error) when (error is OptionsValidationException or AggregateException)
+        {
+            return $"ValidateOnStart keeps the module from starting: {error.Message[..Math.Min(error.Message.Length, MaxErrorLength)]}";
+        }
+    }
 
     public MgrModule CreateModule()
     {

@@ -8,13 +8,14 @@ internal sealed class OptionTable
 {
     private const string Milliseconds = "millisecs";
 
-    private readonly MgrModule _module;
-    private readonly List<(string Name, PropertyInfo Property, ModuleOptionAttribute Attribute, object? Default)> _options = [];
+    private readonly List<Option> _options = [];
 
-    public OptionTable(MgrModule module)
+    /// <param name="owners">The objects whose properties are options, with their default values.</param>
+    public OptionTable(object[] owners) => Array.ForEach(owners, Add);
+
+    private void Add(object owner)
     {
-        _module = module;
-        var properties = module.GetType().GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance);
+        var properties = owner.GetType().GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance);
         foreach (var property in properties)
         {
             if (property.GetCustomAttribute<ModuleOptionAttribute>() is not { } attribute)
@@ -37,18 +38,18 @@ internal sealed class OptionTable
                         + "use string, bool, a number, TimeSpan, Guid or an enum.");
             }
 
-            _options.Add((attribute.Name ?? SnakeCase.Of(property.Name), property, attribute, property.GetValue(module)));
+            _options.Add(new(attribute.Name ?? SnakeCase.Of(property.Name), owner, property, attribute, property.GetValue(owner)));
         }
     }
 
     /// <summary>The name of the option that has this name or this property, or null.</summary>
     public string? FindName(string nameOrProperty) =>
-        _options.Find(option => option.Name == nameOrProperty || option.Property.Name == nameOrProperty).Name;
+        _options.Find(option => option.Name == nameOrProperty || option.Property.Name == nameOrProperty)?.Name;
 
     public JsonArray Declarations()
     {
         var list = new JsonArray();
-        foreach (var (name, property, attribute, value) in _options)
+        foreach (var (name, _, property, attribute, value) in _options)
         {
             var type = TypeOf(property);
             var allowed = attribute.Allowed.Length > 0 || !type.IsEnum ? attribute.Allowed : ValueConversion.EnumChoices(type).Split('|');
@@ -77,7 +78,7 @@ internal sealed class OptionTable
     public IEnumerable<string> Apply(ModuleOptions stored)
     {
         var refused = new List<string>();
-        foreach (var (name, property, declared, fallback) in _options)
+        foreach (var (name, owner, property, declared, fallback) in _options)
         {
             var option = stored.FindStored(name, declared.Localized);
             var value = fallback;
@@ -88,7 +89,7 @@ internal sealed class OptionTable
                 refused.Add($"option {name}: {shown} is not a valid {ValueConversion.OptionType(TypeOf(property))}; the default is used");
             }
 
-            property.SetValue(_module, value);
+            property.SetValue(owner, value);
         }
 
         return refused;
@@ -114,4 +115,7 @@ internal sealed class OptionTable
         : JsonValue.Create((long)bound);
 
     private static JsonArray Texts(IEnumerable<string> texts) => [.. texts.Select(static text => (JsonNode)text)];
+
+    // A class, because the framework has no precompiled code for a list of tuples.
+    private sealed record Option(string Name, object Owner, PropertyInfo Property, ModuleOptionAttribute Attribute, object? Default);
 }

@@ -49,10 +49,23 @@ internal static class Replies
         return [.. file.RootElement.EnumerateObject().Select(static pair => KeyValuePair.Create(pair.Name, pair.Value.GetString()!))];
     }
 
-    public static IEnumerable<string> Texts(JsonElement reply, string name) =>
-        Member(reply, name) is { ValueKind: JsonValueKind.Array } list
-            ? list.EnumerateArray().Where(static item => item.ValueKind == JsonValueKind.String).Select(static item => item.GetString()!)
-            : [];
+    public static IEnumerable<string> Texts(JsonElement reply, string name)
+    {
+        // A loop, because LINQ has no precompiled code for JsonElement, and every module calls this while it starts.
+        List<string> texts = [];
+        if (Member(reply, name) is { ValueKind: JsonValueKind.Array } list)
+        {
+            foreach (var item in list.EnumerateArray())
+            {
+                if (item.ValueKind == JsonValueKind.String)
+                {
+                    texts.Add(item.GetString()!);
+                }
+            }
+        }
+
+        return texts;
+    }
 
     public static CommandReply Reply(JsonElement reply)
     {

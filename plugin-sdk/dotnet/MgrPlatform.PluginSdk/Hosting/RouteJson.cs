@@ -43,14 +43,14 @@ internal static class RouteJson
         return json;
     }
 
-    public static Dictionary<string, string[]> Query(JsonElement message)
+    public static Dictionary<string, string[]> Query(JsonElement message, bool ignoresCase = false)
     {
-        var values = new Dictionary<string, string[]>(StringComparer.Ordinal);
+        var values = new Dictionary<string, string[]>(ignoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
         if (Replies.Member(message, "query") is { ValueKind: JsonValueKind.Object } query)
         {
             foreach (var parameter in query.EnumerateObject())
             {
-                values[parameter.Name] = [.. Replies.Texts(query, parameter.Name)];
+                values[parameter.Name] = [.. values.GetValueOrDefault(parameter.Name, []), .. Replies.Texts(query, parameter.Name)];
             }
         }
 

@@ -1,17 +1,22 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Requests;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
 /// <summary>The methods of a module that are HTTP routes. The host matches paths and checks permissions.</summary>
 internal sealed class RouteTable
 {
-    private readonly Dictionary<string, MethodCall> _calls = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RouteBinding> _routes = new(StringComparer.Ordinal);
     private readonly JsonArray _declarations = [];
+    private readonly ModuleRules _rules;
+    private readonly ModuleServices? _services;
 
-    public RouteTable(Type type)
+    public RouteTable(Type type, ModuleRules rules, ModuleServices? services)
     {
+        _rules = rules;
+        _services = services;
         foreach (var method in type.GetMethods(MethodCall.AllMethods))
         {
             if (method.GetCustomAttribute<ModuleRouteAttribute>() is { } route)
@@ -21,49 +26,44 @@ internal sealed class RouteTable
         }
     }
 
+    /// <summary>The parts of the routes that would be ignored silently.</summary>
+    public List<string> Mistakes { get; } = [];
+
+    /// <summary>Whether the attribute decides where the parameter gets its value.</summary>
+    public bool Applies(ParameterInfo parameter, Type attribute) => _routes.Values
+        .SelectMany(static route => route.Parameters)
+        .Any(bound => bound.Argument.Parameter == parameter && bound.Attribute?.GetType() == attribute);
+
     public JsonNode Declarations() => _declarations.DeepClone();
 
     public async Task<JsonObject> HandleAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var rules = module.Host.Rules;
-        var request = new RouteRequest(parameters, rules);
-        var route = $"{request.Method} {Replies.Text(parameters, "route")}";
-        var call = _calls.GetValueOrDefault(route)
-            ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no route '{route}'");
+        var request = new RouteRequest(parameters, _rules, _services?.Json);
+        var name = $"{request.Method} {Replies.Text(parameters, "route")}";
+        var route = _routes.GetValueOrDefault(name)
+            ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no route '{name}'");
+
+        // The scope lasts until the response is written, because a result can be a lazy query on a scoped service.
+        var scope = route.UsesServices ? _services?.BeginRequest() : null;
         try
         {
-            var returned = await call.InvokeAsync(module, null, Arguments(call, request), request, cancellationToken).ConfigureAwait(false);
-            if (returned is not null && FrameworkTypes.IsHttpResult(returned.GetType()))
-            {
-                returned = await AspNetResult.ExecuteAsync(returned, request, module.Host, cancellationToken).ConfigureAwait(false);
-            }
-
-            return RouteJson.Response(returned, rules.Json);
+            object?[] values = [.. route.Parameters.Select(parameter => parameter.Bind(request, module, scope, cancellationToken))];
+            var returned = await route.Call.InvokeAsync(module, values).ConfigureAwait(false);
+            var response = await ExecuteAsync(returned, request, module.Host, cancellationToken).ConfigureAwait(false);
+            return RouteJson.Response(response, _rules.Json);
         }
         catch (CommandException refused)
         {
             var response = new RouteResponse(StatusOf(refused.Errno), new JsonObject { ["error"] = refused.Message });
-            return RouteJson.Response(response, rules.Json);
+            return RouteJson.Response(response, _rules.Json);
         }
-    }
-
-    private static JsonObject Arguments(MethodCall call, RouteRequest request)
-    {
-        var arguments = new JsonObject();
-        foreach (var argument in call.Arguments.Where(static argument => !argument.IsInjected))
+        finally
         {
-            if (request.Parameters.TryGetValue(argument.Name, out var segment)
-                || request.Parameters.TryGetValue(argument.ParameterName, out segment))
+            if (scope is not null)
             {
-                arguments[argument.Name] = segment;
-            }
-            else if (request.Query.TryGetValue(argument.Name, out var values) && values.Length > 0)
-            {
-                arguments[argument.Name] = argument.IsList ? ProtocolJson.From(values) : JsonValue.Create(values[0]);
+                await scope.DisposeAsync().ConfigureAwait(false);
             }
         }
-
-        return arguments;
     }
 
     private static int StatusOf(int errno) => -errno switch
@@ -78,41 +78,43 @@ internal sealed class RouteTable
         _ => 500,
     };
 
-    private static void CheckParameters(MethodCall call)
+    private async ValueTask<object?> ExecuteAsync(
+        object? returned, RouteRequest request, ModuleHost host, CancellationToken cancellationToken)
     {
-        foreach (var argument in call.Arguments.Where(static argument => !argument.IsInjected))
+        var json = _services?.Json;
+        if (returned is not null && FrameworkTypes.IsHttpResult(returned.GetType()))
         {
-            if (!argument.CanBeText)
-            {
-                throw call.Invalid(
-                    $"cannot take '{argument.ParameterName}' from a path or query; use string, a number, bool, Guid, IPAddress, "
-                        + "an enum or a list of these, and read a body with RouteRequest.ReadJson.");
-            }
-
-            // The host checks these for a command only. Ignoring them here would let a caller past a check that the author wrote.
-            if (argument.Attribute is { Range: not null } or { Choices: not null } or { Type: not null })
-            {
-                throw call.Invalid($"is a route, so '{argument.ParameterName}' cannot have a Range, Choices or Type; check it in code.");
-            }
+            return await AspNetResult.ExecuteAsync(returned, request, host, json, cancellationToken).ConfigureAwait(false);
         }
+
+        return json is null
+            ? await MethodCall.CollectAsync(returned, host, cancellationToken).ConfigureAwait(false)
+            : await json.ApplyAsync(returned, host.ReplyLimit, cancellationToken).ConfigureAwait(false);
     }
 
     private void Add(MethodCall call, ModuleRouteAttribute route)
     {
         call.RequireAwaitable();
-        CheckParameters(call);
         var method = route.Method.ToUpperInvariant();
-        if (!_calls.TryAdd($"{method} {route.Path}", call))
+        var binding = new RouteBinding(call, method, route.Path, _rules, _services);
+        if (!_routes.TryAdd($"{method} {route.Path}", binding))
         {
             throw call.Invalid($"is a second handler of '{method} {route.Path}'; remove one.");
         }
 
-        _declarations.Add(new JsonObject
+        Mistakes.AddRange(binding.FindMistakes());
+        var declaration = new JsonObject
         {
             ["method"] = method,
             ["path"] = route.Path,
             ["desc"] = route.Description,
             ["perm"] = route.Permission ?? (method == "GET" ? "r" : "rw"),
-        });
+        };
+        if (binding.Body is not null)
+        {
+            declaration["body_schema"] = BodySchema.Of(binding, _services?.Json?.Requests ?? RequestJson.Default, Mistakes);
+        }
+
+        _declarations.Add((JsonNode)declaration);
     }
 }

@@ -10,35 +10,53 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>
 /// Finds handlers that compile but would give a wrong result. These are warnings, because released modules with them must still load.
 /// </summary>
-internal static class SignatureCheck
+internal sealed class SignatureCheck
 {
     private const int MaxTypesPerResult = 200; // A generic type can refer to ever larger instances of itself.
     private const BindingFlags PublicMembers = BindingFlags.Public | BindingFlags.Instance;
 
-    public static List<string> Warnings(Type module)
+    // Types and not instances, because constructing an attribute a second time makes the runtime generate code, which is slow.
+    private static readonly Type[] Roles =
+    [
+        typeof(ModuleCommandAttribute), typeof(ModuleRouteAttribute), typeof(RemoteMethodAttribute), typeof(JobAttribute),
+        typeof(ScheduleAttribute),
+    ];
+
+    private readonly RouteTable _routes;
+
+    public SignatureCheck(Type module, RouteTable routes)
     {
+        _routes = routes;
         try
         {
-            return Inspect(module);
+            Inspect(module);
         }
         catch (Exception error) when (error is IOException or TypeLoadException or AmbiguousMatchException)
         {
-            return [$"the signatures of {module.Name} cannot be checked: {error.Message}"];
+            Warnings = [$"the signatures of {module.Name} cannot be checked: {error.Message}"];
         }
     }
 
-    private static List<string> Inspect(Type module)
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Attributes that extend ASP.NET Core, or that are inherited. They fail <c>check</c> only from level 0.8.</summary>
+    public List<string> IgnoredFilters { get; } = [];
+
+    private void Inspect(Type module)
     {
-        List<string> warnings = [];
         foreach (var method in module.GetMethods(MethodCall.AllMethods))
         {
-            var attributes = method.GetCustomAttributes(inherit: true);
-            foreach (var role in attributes.Where(IsHandler))
+            foreach (var role in Array.FindAll(Roles, role => method.IsDefined(role, inherit: true)))
             {
                 if ((FindIgnoredAttribute(method) ?? FindResultProblem(method, role)) is { } problem)
                 {
-                    warnings.Add($"{module.Name}.{method.Name} {problem}.");
+                    Warnings.Add($"{module.Name}.{method.Name} {problem}.");
                     break;
+                }
+
+                if ((FindFilter(method) ?? FindFilter(method.GetBaseDefinition()) ?? FindFilter(module)) is { } filter)
+                {
+                    IgnoredFilters.Add($"{module.Name}.{method.Name} has {filter.Name}, which is ignored; check it in code.");
                 }
             }
         }
@@ -47,18 +65,26 @@ internal static class SignatureCheck
         {
             if (option.IsDefined(typeof(ModuleOptionAttribute)) && FrameworkTypes.HasValidation(option))
             {
-                warnings.Add($"{module.Name}.{option.Name} is an option, so its validation attribute is ignored; use Min, Max or Allowed.");
+                Warnings.Add($"{module.Name}.{option.Name} is an option, so its validation attribute is ignored; use Min, Max or Allowed.");
+            }
+        }
+    }
+
+    private static Type? FindFilter(MemberInfo member)
+    {
+        foreach (var attribute in member.CustomAttributes)
+        {
+            if (FrameworkTypes.IsOfAspNet(attribute.AttributeType))
+            {
+                return attribute.AttributeType;
             }
         }
 
-        return warnings;
+        return member is Type { BaseType: { } parent } && parent != typeof(MgrModule) ? FindFilter(parent) : null;
     }
 
-    private static bool IsHandler(object attribute) =>
-        attribute is ModuleCommandAttribute or ModuleRouteAttribute or RemoteMethodAttribute or JobAttribute or ScheduleAttribute;
-
-    private static string? FindIgnoredAttribute(MethodInfo method) => method.GetParameters()
-        .SelectMany(static parameter => parameter.CustomAttributes)
+    private string? FindIgnoredAttribute(MethodInfo method) => method.GetParameters()
+        .SelectMany(parameter => parameter.CustomAttributes.Where(attribute => !_routes.Applies(parameter, attribute.AttributeType)))
         .Concat(method.CustomAttributes)
         .Concat(method.ReflectedType!.CustomAttributes)
         .Where(static attribute => FrameworkTypes.IsIn(attribute.AttributeType, "Microsoft.AspNetCore") && !ChangesNothing(attribute))
@@ -68,7 +94,7 @@ internal static class SignatureCheck
     private static bool ChangesNothing(CustomAttributeData attribute) =>
         attribute is { AttributeType.Name: "FromQueryAttribute" or "FromRouteAttribute", NamedArguments.Count: 0 };
 
-    private static string? FindResultProblem(MethodInfo method, object role)
+    private static string? FindResultProblem(MethodInfo method, Type role)
     {
         var type = method.ReturnType;
         if (type == typeof(void) && method.IsDefined(typeof(AsyncStateMachineAttribute)))
@@ -81,15 +107,17 @@ internal static class SignatureCheck
             type = type.GenericTypeArguments is [var result] ? result : typeof(void);
         }
 
-        return role switch
+        return role.Name switch
         {
             _ when type == typeof(void) => null,
-            ScheduleAttribute when method.IsDefined(typeof(IteratorStateMachineAttribute)) => "is an iterator, so its code never runs",
-            ScheduleAttribute when !IsTask(type) => null,
-            JobAttribute => type.IsAssignableFrom(typeof(JobStep)) ? null : $"returns {NameOf(type)}, which is ignored; return a JobStep",
-            ModuleCommandAttribute when type == typeof(Action<Utf8JsonWriter>) => null,
-            ModuleRouteAttribute when type == typeof(RouteResponse) || FrameworkTypes.IsHttpResult(type) => null,
-            ModuleRouteAttribute when type == typeof(CommandReply) =>
+            nameof(ScheduleAttribute) when method.IsDefined(typeof(IteratorStateMachineAttribute)) =>
+                "is an iterator, so its code never runs",
+            nameof(ScheduleAttribute) when !IsTask(type) => null,
+            nameof(JobAttribute) =>
+                type.IsAssignableFrom(typeof(JobStep)) ? null : $"returns {NameOf(type)}, which is ignored; return a JobStep",
+            nameof(ModuleCommandAttribute) when type == typeof(Action<Utf8JsonWriter>) => null,
+            nameof(ModuleRouteAttribute) when type == typeof(RouteResponse) || FrameworkTypes.IsHttpResult(type) => null,
+            nameof(ModuleRouteAttribute) when type == typeof(CommandReply) =>
                 "returns CommandReply, so a failure has status 200; throw a CommandException instead",
             _ => FindJsonProblem(AsyncSequence.ItemTypeOf(type) ?? type, []),
         };

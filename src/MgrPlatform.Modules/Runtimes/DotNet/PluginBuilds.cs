@@ -29,6 +29,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, onCompiling, cancellationToken);
         start.Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.Folder);
         start.LevelUses.AddRange(LevelAdvice.FindInAssembly(assembly));
+        start.Add(AssemblyReview.Of(assembly, start.Level, plugin.Manifest));
         if (FrameworkUpgrades.FindConflict(plugin, assembly) is { } conflict)
         {
             start.Warnings.Add(conflict);

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace MgrPlatform.PluginSdk.Hosting.Json;
 
@@ -16,6 +17,10 @@ internal sealed class CopiedCollectionConverter : JsonConverterFactory
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
         (JsonConverter)Activator.CreateInstance(typeof(Typed<>).MakeGenericType(typeToConvert))!;
+
+    /// <returns>The array or dictionary that is read in the place of the type; null if the type has another converter.</returns>
+    public static Type? FindSource(JsonTypeInfo contract) =>
+        contract.Converter.GetType().DeclaringType == typeof(CopiedCollectionConverter) ? SourceOf(contract.Type) : null;
 
     private static bool CanBeFilled(Type type) =>
         type.GetConstructor(Type.EmptyTypes) is not null && type.GetInterface(typeof(ICollection<>).Name) is not null;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -25,21 +26,33 @@ internal static class ReadContract
         return field is null ? null : field.SetValue;
     }
 
-    private static JsonSerializerOptions Create(bool usesModuleConverters) => new()
+    /// <summary>The same forms of values, but only the setters and constructors that the serializer itself would use.</summary>
+    public static JsonSerializerOptions CreateForRequests()
+    {
+        var options = Create(static contract => Adjust(contract, usesModuleConverters: true, isTrusted: false));
+        options.PropertyNameCaseInsensitive = true;
+        return options;
+    }
+
+    private static JsonSerializerOptions Create(bool usesModuleConverters)
+    {
+        var options = Create(contract => Adjust(contract, usesModuleConverters, isTrusted: true));
+        options.Converters.Add(new ConstructorConverter(usesModuleConverters));
+        return options;
+    }
+
+    private static JsonSerializerOptions Create(Action<JsonTypeInfo> adjust) => new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals | JsonNumberHandling.AllowReadingFromString,
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
         AllowOutOfOrderMetadataProperties = true,
-        Converters = { new ScalarConverter(), new CopiedCollectionConverter(), new ConstructorConverter(usesModuleConverters) },
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver
-        {
-            Modifiers = { InheritedAttributes.Apply, contract => Adjust(contract, usesModuleConverters) },
-        },
+        Converters = { new ScalarConverter(), new CopiedCollectionConverter() },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { InheritedAttributes.Apply, adjust } },
     };
 
-    private static void Adjust(JsonTypeInfo contract, bool usesModuleConverters)
+    private static void Adjust(JsonTypeInfo contract, bool usesModuleConverters, bool isTrusted)
     {
         foreach (var member in contract.Properties)
         {
@@ -49,7 +62,8 @@ internal static class ReadContract
             }
 
             var mayBeOmitted = member.Get is null || member.ShouldSerialize is not null || member.AssociatedParameter?.IsNullable == true;
-            if (mayBeOmitted && member.AttributeProvider?.IsDefined(typeof(JsonRequiredAttribute), inherit: false) != true)
+            var isDemanded = !isTrusted && member.AttributeProvider?.IsDefined(typeof(RequiredMemberAttribute), inherit: false) == true;
+            if (mayBeOmitted && !isDemanded && member.AttributeProvider?.IsDefined(typeof(JsonRequiredAttribute), inherit: false) != true)
             {
                 member.IsRequired = false;
             }
@@ -62,7 +76,7 @@ internal static class ReadContract
                 case { AssociatedParameter.HasDefaultValue: true, PropertyType.IsValueType: false }:
                     member.IsSetNullable = true;
                     break;
-                case { AssociatedParameter: null, Get: not null, Set: null, AttributeProvider: PropertyInfo property }:
+                case { AssociatedParameter: null, Get: not null, Set: null, AttributeProvider: PropertyInfo property } when isTrusted:
                     member.Set = SetterOf(property);
                     member.IsSetNullable = member.IsGetNullable;
                     break;

@@ -3,9 +3,9 @@ using System.Text.Json.Serialization;
 
 namespace MgrPlatform.PluginSdk.Hosting.Json;
 
-/// <summary>A converter of <see cref="ReadContract"/>, whose options never write.</summary>
+/// <summary>A converter of <see cref="ReadContract"/>. It writes only the default values in the schema of a request.</summary>
 internal abstract class ReadingConverter<T> : JsonConverter<T>
 {
     public sealed override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
-        throw new NotSupportedException("these options are only for reading");
+        JsonSerializer.Serialize<object?>(writer, value, WriteContract.Options);
 }

@@ -1,0 +1,17 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Primitives;
+
+namespace MgrPlatform.PluginSdk.Hosting;
+
+/// <summary>A class that was registered with <see cref="ModuleServiceExtensions.AddModuleOptions"/>.</summary>
+/// <param name="prototype">An instance with the default values.</param>
+internal class OptionsSource(object prototype)
+{
+    private ConfigurationReloadToken _changed = new();
+
+    public object Prototype => prototype;
+
+    public IChangeToken GetChangeToken() => _changed;
+
+    public void NotifyChanged() => Interlocked.Exchange(ref _changed, new ConfigurationReloadToken()).OnReload();
+}

@@ -1,0 +1,107 @@
+using System.Text.Json.Nodes;
+
+namespace MgrPlatform.PluginSdk.Hosting.Requests;
+
+/// <summary>One parameter of a route's method: which part of a request it takes, and its value for a request.</summary>
+internal sealed class RouteParameter
+{
+    /// <summary>False for a parameter that keeps the binding of level 0.7: exact names, and no binding attributes.</summary>
+    private readonly bool _bindsLikeAspNet;
+
+    /// <param name="argument">The parameter.</param>
+    /// <param name="route">Its route.</param>
+    /// <param name="rules">The module's rules.</param>
+    /// <param name="services">The module's container, if it has one.</param>
+    public RouteParameter(MethodArgument argument, RouteBinding route, ModuleRules rules, ModuleServices? services)
+    {
+        Argument = argument;
+        Name = argument.Name;
+        if (argument.IsInjected)
+        {
+            return;
+        }
+
+        // Earlier releases refused the other types, so no module depends on how they are bound.
+        _bindsLikeAspNet = rules.BindsRequests || !argument.CanBeText;
+        argument.Parser = argument.CanBeText ? null : TextParsers.Find(argument.ScalarType);
+        Attribute = _bindsLikeAspNet ? BindingAttributes.Find(argument.Parameter) : null;
+        var givenName = BindingAttributes.Read(Attribute, "Name") as string;
+        Name = givenName ?? Name;
+        var segment = FindSegment(route.PathNames, Name) ?? FindSegment(route.PathNames, givenName ?? argument.ParameterName);
+        Source = BindingAttributes.SourceOf(Attribute?.GetType()) ?? InferSource(route, segment is not null, services);
+        Name = Source switch
+        {
+            ParameterSource.Path => segment ?? Name,
+            ParameterSource.Header => givenName ?? Name.Replace('_', '-'),
+            _ => Name,
+        };
+    }
+
+    public MethodArgument Argument { get; }
+
+    public ParameterSource Source { get; } = ParameterSource.Context;
+
+    /// <summary>Its name in the path, the query or the headers.</summary>
+    public string Name { get; }
+
+    /// <summary>The attribute that chose the source; null if the source is inferred.</summary>
+    public object? Attribute { get; }
+
+    public Type Type => Argument.Parameter.ParameterType;
+
+    public bool IsText => Argument.CanBeText || Argument.Parser is not null;
+
+    public object? ServiceKey => BindingAttributes.Read(Attribute, "Key");
+
+    /// <exception cref="CommandException">The request has no valid value.</exception>
+    public object? Bind(RouteRequest request, MgrModule module, RequestServices? services, CancellationToken cancellationToken)
+    {
+        switch (Source)
+        {
+            case ParameterSource.Service:
+                return services?.Find(Type, ServiceKey);
+            case ParameterSource.Body:
+                var isOptional = !Argument.IsRequired || $"{BindingAttributes.Read(Attribute, "EmptyBodyBehavior")}" == "Allow";
+                var body = request.ReadBody(Type, isOptional) ?? Argument.Default();
+                Argument.Validate(body, module);
+                return body;
+            default:
+                return Argument.Bind(FindText(request), request, module, cancellationToken);
+        }
+    }
+
+    private string? FindSegment(List<string> names, string name) =>
+        names.Contains(name) ? name : names.Find(other => _bindsLikeAspNet && Spelling.Matches(name, other));
+
+    private ParameterSource InferSource(RouteBinding route, bool isInPath, ModuleServices? services)
+    {
+        var isListInBody = Argument is { IsList: true, CanBeText: false } && route.ExpectsBody;
+        if (IsText && !isListInBody)
+        {
+            return isInPath ? ParameterSource.Path : ParameterSource.Query;
+        }
+
+        // The container claims to have every IEnumerable, so the type of the items decides.
+        var isService = services is not null && services.Has(Type, key: null) && services.Has(Argument.ScalarType, key: null);
+        return isService ? ParameterSource.Service : ParameterSource.Body;
+    }
+
+    private JsonNode? FindText(RouteRequest request) => FindValues(request) switch
+    {
+        [] => null,
+        var values when Argument.IsList => ProtocolJson.From(values),
+        [_, _, ..] when _bindsLikeAspNet => throw new CommandException(ErrorCode.Invalid, $"{Name} is given more than once"),
+        [var first, ..] => JsonValue.Create(first),
+    };
+
+    private string[] FindValues(RouteRequest request) => Source switch
+    {
+        ParameterSource.Path when request.Parameters.TryGetValue(Name, out var segment) => [segment],
+        ParameterSource.Header when request.Headers.TryGetValue(Name, out var header) =>
+            Argument.IsList ? header.Split(',', StringSplitOptions.TrimEntries) : [header],
+        ParameterSource.Query when _bindsLikeAspNet =>
+            [.. request.Query.Where(pair => Spelling.Matches(pair.Key, Name)).SelectMany(static pair => pair.Value)],
+        ParameterSource.Query => request.Query.GetValueOrDefault(Name, []),
+        _ => [],
+    };
+}

@@ -1,0 +1,58 @@
+using MgrPlatform.PluginSdk.Hosting.Requests;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace MgrPlatform.PluginSdk.Hosting;
+
+/// <summary>Finds the registrations in a module's container that have no effect.</summary>
+internal static class ServiceCheck
+{
+    private const int MaxNamed = 5;
+
+    /// <summary>The parts of ASP.NET Core that a module can use without a request pipeline.</summary>
+    private static readonly string[] Libraries = ["Components", "DataProtection", "Identity", "SignalR.Client", "StaticFiles"];
+
+    /// <summary>AddProblemDetails also configures the options, but its caller has not asked for other JSON.</summary>
+    public static bool ConfiguresJson(ServiceDescriptor service) => SubjectOf(service).FullName == ConfiguredJson.OptionsType
+        && !(service.ImplementationType is { } type && FrameworkTypes.IsIn(type, "Microsoft.AspNetCore"));
+
+    public static IEnumerable<string> FindIgnored(Type module, IServiceCollection services, List<OptionsSource> sources, ModuleRules rules)
+    {
+        if (services.Select(SubjectOf).Where(NeedsPipeline).Select(static type => type.FullName).Distinct().ToList() is [_, ..] names)
+        {
+            yield return $"{module.Name} registers parts of ASP.NET Core, which its routes do not use: "
+                + $"{string.Join(", ", names.Take(MaxNamed))}; remove them. For JSON, use ConfigureHttpJsonOptions.";
+        }
+
+        if (!rules.HasConventions && services.Any(ConfiguresJson))
+        {
+            yield return $"{module.Name} calls ConfigureHttpJsonOptions, which is ignored below level 0.8.";
+        }
+
+        if (!rules.HasConventions && services.Any(static service => service.ServiceType == typeof(IStartupValidator)))
+        {
+            yield return $"{module.Name} or one of its libraries calls ValidateOnStart, which is ignored below level 0.8.";
+        }
+
+        foreach (var source in sources)
+        {
+            var type = source.Prototype.GetType();
+            var validator = typeof(IValidateOptions<>).MakeGenericType(type);
+            if (type.GetProperties().Any(FrameworkTypes.HasValidation) && !services.Any(service => service.ServiceType == validator))
+            {
+                yield return $"{type.Name} has validation attributes, which are ignored; call ValidateDataAnnotations, or use Min and Max.";
+            }
+        }
+    }
+
+    /// <summary>The type of the service, or of the options that it configures.</summary>
+    private static Type SubjectOf(ServiceDescriptor service) =>
+        service.ServiceType is { Namespace: "Microsoft.Extensions.Options", GenericTypeArguments: [var options] }
+            ? options
+            : service.ServiceType;
+
+    private static bool NeedsPipeline(Type type) =>
+        FrameworkTypes.IsIn(type, "Microsoft.AspNetCore") && type is { IsPublic: true, IsGenericType: false }
+        && type.FullName != ConfiguredJson.OptionsType
+        && !Libraries.Any(library => FrameworkTypes.IsIn(type, $"Microsoft.AspNetCore.{library}"));
+}
