@@ -51,7 +51,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         }
 
         var packed = Path.Combine(Scratch, "packed.json");
-        PackedManifest.Write(manifest, Packed.Level, packed);
+        PackedManifest.Write(manifest, Packed.Level.OldestEquivalent(plugin.Language), packed);
         _files.Sources[PluginManifest.FileName] = packed;
         return _files.Sources;
     }

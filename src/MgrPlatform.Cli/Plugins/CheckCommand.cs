@@ -183,12 +183,6 @@ internal static class CheckCommand
             return;
         }
 
-        if (level.Name == ModuleLevel.Newest && !level.IsAssumed)
-        {
-            output.WriteLine($"  level    {level.Name} ({level.Reason})");
-            return;
-        }
-
         var changes = LevelAdvice.DescribeRaise(plugin, level, uses).ToList();
         var effect = changes.Count == 0 ? "nothing that this check can find" : "the following";
         output.WriteLine($"  level    {level.Name} ({level.Reason}); \"level\": \"{ModuleLevel.Newest}\" would change {effect}");

@@ -23,12 +23,11 @@ public static class LevelAdvice
         var uses = loaded.Concat(FindInFolder(plugin)).ToLookup(static use => use.Rule);
         foreach (var rule in LevelTable.Rules.Where(rule => !level.Has(rule.Name)))
         {
-            var isOwnLanguage = rule.Language?.Equals(plugin.Language.ToString(), StringComparison.OrdinalIgnoreCase) ?? true;
             if (uses.Contains(rule.Name))
             {
                 yield return $"from {rule.Level}: {rule.Change} Affected: {List(uses[rule.Name])}";
             }
-            else if (isOwnLanguage && !Detected.Contains(rule.Name))
+            else if (ModuleLevel.AppliesTo(rule.Language, plugin.Language) && !Detected.Contains(rule.Name))
             {
                 yield return $"from {rule.Level}: {rule.Change}";
             }

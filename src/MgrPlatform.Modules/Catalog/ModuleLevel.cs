@@ -39,6 +39,17 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
     /// <param name="rule">A constant of <see cref="LevelRule"/>.</param>
     public bool Has(string rule) => Rules.Contains(rule);
 
+    /// <summary>The oldest level with the same rules for this language. A package of that level installs on more managers.</summary>
+    public ModuleLevel OldestEquivalent(PluginLanguage language)
+    {
+        var rules = LevelTable.Rules.Where(rule => Has(rule.Name) && AppliesTo(rule.Language, language));
+        return this with { Name = rules.Select(static rule => rule.Level).LastOrDefault(LevelChoice.First) };
+    }
+
+    /// <param name="ruleLanguage">Null for a rule of all languages.</param>
+    internal static bool AppliesTo(string? ruleLanguage, PluginLanguage language) =>
+        ruleLanguage?.Equals(language.ToString(), StringComparison.OrdinalIgnoreCase) ?? true;
+
     /// <returns>The level that a manifest names, or null.</returns>
     internal static string? Read(JsonElement manifest, List<string> problems)
     {

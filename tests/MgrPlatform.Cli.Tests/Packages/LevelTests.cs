@@ -74,7 +74,8 @@ public sealed class LevelTests : IDisposable
 
         var run = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "check", "hello");
 
-        Assert.Contains("  level    0.7 (requires mgrp >=0.7)\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "  level    0.7 (requires mgrp >=0.7); \"level\": \"0.8\" would change nothing", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]

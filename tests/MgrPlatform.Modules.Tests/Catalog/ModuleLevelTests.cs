@@ -29,6 +29,13 @@ public sealed class ModuleLevelTests : IDisposable
     }
 
     [Theory]
+    [InlineData("0.6", PluginLanguage.Python, "0.6")]
+    [InlineData("0.8", PluginLanguage.JavaScript, "0.7")]
+    [InlineData("0.8", PluginLanguage.DotNet, "0.8")]
+    public void A_package_needs_no_later_level_than_its_rules_do(string level, PluginLanguage language, string packed) =>
+        Assert.Equal(packed, new ModuleLevel(level, "", IsAssumed: false).OldestEquivalent(language).Name);
+
+    [Theory]
     [InlineData("0.7", ", with the quotes")]
     [InlineData("null", ", with the quotes")]
     [InlineData("\"0.7.0\"", "$")]

@@ -50,7 +50,7 @@ public sealed class GeneratedEditTests
             await Eventually.SeeAsync(CallAsync, reply => reply == expected, $"'{edit}' gives '{expected}'", Token);
         }
 
-        Assert.Contains("compiled in", test.Logs("probe", lines: 1000), StringComparison.Ordinal);
+        Assert.Contains("compiled in", test.Logs("probe", lines: 500), StringComparison.Ordinal);
 
         async Task<string> CallAsync() => Encoding.UTF8.GetString((await test.CallAsync("probe")).Output.Span).Trim();
     }
