@@ -85,7 +85,7 @@ public sealed class ServiceTests
     public async Task Each_ignored_convention_is_named(string level, string list, string empty)
     {
         await using var host = await Loading.AtLevelAsync<Ignoring>(level, static setup => setup.ConfigureServices = static services =>
-            services.AddCors().AddModuleOptions<Limits>());
+            services.AddCors().AddModuleOptions<Limits>().Services.AddModuleOptions<Session>());
 
         Assert.Equal(
             [
@@ -98,6 +98,7 @@ public sealed class ServiceTests
                 "Ignoring.Find has two parameters that are spellings of 'user_name'",
                 "Ignoring.Stop reads the list 'ids' from the query",
                 "Limits has validation attributes",
+                "Session has no option",
             ],
             Subjects(host.Declarations[list]));
         Assert.Empty(Subjects(host.Declarations[empty]));

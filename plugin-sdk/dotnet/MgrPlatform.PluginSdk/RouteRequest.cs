@@ -62,9 +62,13 @@ public sealed class RouteRequest
         : (T)Read(() => _rules.Json.Read<T>(Text), isOptional: false, _rules.Validates)!;
 
     /// <returns>Null if the body is optional, and is empty or null.</returns>
-    internal object? ReadBody(Type type, bool isOptional) => isOptional && Body.IsEmpty
-        ? null
-        : Read(() => (_json?.Requests ?? RequestJson.Default).Read(Text, type), isOptional, validates: true);
+    internal object? ReadBody(Type type, bool isOptional)
+    {
+        object? Parse() => Body.IsEmpty
+            ? throw new JsonException("it is empty")
+            : (_json?.Requests ?? RequestJson.Default).Read(Text, type);
+        return isOptional && Body.IsEmpty ? null : Read(Parse, isOptional, validates: true);
+    }
 
     private static object? Read(Func<object?> parse, bool isOptional, bool validates)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
 using MgrPlatform.Modules.Catalog;
@@ -7,6 +8,8 @@ namespace MgrPlatform.Cli.Packages;
 /// <summary>Runs a language's own tools in the plugin's directory. Their output is the progress that the author sees.</summary>
 internal static class BuildTools
 {
+    private const int MaxHeldLines = 1000;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
     public static bool IsInstalled(string program) =>
@@ -20,18 +23,55 @@ internal static class BuildTools
             WorkingDirectory = plugin.Folder,
             Environment = { ["MGRP_SDK"] = SdkDirectory.Of("dotnet") },
         };
-        return RunAsync(plugin, info, cancellationToken);
+        return RunAsync(plugin, info, onOutput: null, cancellationToken);
     }
 
+    /// <summary>Prints only the warnings, unless the build fails. MSBuild's quiet mode would hide a failed tool's output.</summary>
     /// <exception cref="CommandLineException">The program is missing, fails or times out.</exception>
-    public static async Task RunAsync(Plugin plugin, ProcessStartInfo info, CancellationToken cancellationToken)
+    public static async Task RunMsBuildAsync(Plugin plugin, ProcessStartInfo info, CancellationToken cancellationToken)
     {
+        ConcurrentQueue<string> heldBack = new();
+        try
+        {
+            await RunAsync(plugin, info, Take, cancellationToken);
+        }
+        catch (CommandLineException)
+        {
+            heldBack.ToList().ForEach(Console.WriteLine);
+            throw;
+        }
+
+        void Take(string line)
+        {
+            if (line.Contains(": warning ", StringComparison.Ordinal))
+            {
+                Console.WriteLine(line);
+                return;
+            }
+
+            heldBack.Enqueue(line);
+            if (heldBack.Count > MaxHeldLines)
+            {
+                heldBack.TryDequeue(out _);
+            }
+        }
+    }
+
+    private static async Task RunAsync(Plugin plugin, ProcessStartInfo info, Action<string>? onOutput, CancellationToken cancellationToken)
+    {
+        info.RedirectStandardOutput = onOutput is not null;
         var program = info.FileName;
         info.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         await Console.Error.WriteLineAsync($"{program} {string.Join(' ', info.ArgumentList)}");
         try
         {
             using var process = Process.Start(info)!;
+            if (onOutput is not null)
+            {
+                process.OutputDataReceived += (_, line) => onOutput(line.Data ?? "");
+                process.BeginOutputReadLine();
+            }
+
             await process.WaitForExitAsync(cancellationToken).WaitAsync(Timeout, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!process.HasExited || process.ExitCode != 0)

@@ -130,7 +130,12 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         {
             KeepsProjectDefaults = !plugin.Level.Has(LevelRule.PublishedFiles),
         };
-        await BuildTools.RunAsync(plugin, build.Prepare("dotnet", SdkDirectory.Of("dotnet")), cancellationToken);
+        await BuildTools.RunMsBuildAsync(plugin, build.Prepare("dotnet", SdkDirectory.Of("dotnet")), cancellationToken);
+        if (build.FindExcludedCode(ignored) is { } mistake)
+        {
+            throw Failure(mistake);
+        }
+
         _files.Add(build.Output, "", (path, entry) => build.LeavesOut(ignored, path, entry.IsDirectory));
         Warnings.AddRange(build.FindUnshippedFiles(ignored) is { } warning ? [warning] : []);
 

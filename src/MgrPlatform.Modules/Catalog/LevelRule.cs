@@ -27,7 +27,7 @@ public static class LevelRule
     /// <summary>A project runs from the output of `dotnet publish`, which `pack` ships. That is its `PluginPath`.</summary>
     public const string PublishedFiles = "published_files";
 
-    /// <summary>In its own process, the module's runtime settings, dependencies and base directory apply.</summary>
+    /// <summary>The module's runtime settings and base directory apply. A culture needs `InvariantGlobalization=false`.</summary>
     public const string OwnApplication = "own_application";
 
     /// <summary>A request sets only public members. `maxBytes` binds like `max_bytes`, and a name given twice is refused.</summary>

@@ -103,6 +103,20 @@ public sealed class ApplicationTests
         Assert.Contains(reason, status.Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("""<Target Name="Tool" BeforeTargets="BeforeBuild"><Exec Command="cat missing" /></Target>""", "cat: missing: No such")]
+    [InlineData("<PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>", "A module is a library")]
+    [InlineData("<PropertyGroup><AssemblyName>ignored</AssemblyName></PropertyGroup>", ".mgrpignore excludes ignored.deps.json")]
+    public async Task A_mistake_in_the_project_is_explained(string project, string reason)
+    {
+        await using var test = await StartAsync(Current, project);
+
+        var status = await test.UntilAsync("probe", static status => status.State is ModuleState.Failed, "failed");
+
+        Assert.Contains(reason, status.Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_missing_SDK_is_named()
     {
@@ -131,7 +145,7 @@ public sealed class ApplicationTests
                     TestModuleHost.WriteFile(plugins, "probe", file, file);
                 }
 
-                TestModuleHost.WriteFile(plugins, "probe", ".mgrpignore", "ignored.txt");
+                TestModuleHost.WriteFile(plugins, "probe", ".mgrpignore", "ignored.*");
                 TestModuleHost.WriteFile(plugins, "probe", "global.json", $$"""{"sdk": {{sdk}}}""");
                 TestModuleHost.WriteFile(plugins, "probe", "plugin.json", Manifest(fields));
                 TestModuleHost.WriteFile(plugins, "probe", "Probe.cs", Code);

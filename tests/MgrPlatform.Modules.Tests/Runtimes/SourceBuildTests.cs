@@ -81,6 +81,34 @@ public sealed partial class SourceBuildTests
         await ExpectAsync(test, "two a", builds: 2);
     }
 
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_file_that_a_target_writes_again_starts_no_further_build()
+    {
+        await using var test = await StartAsync(BeforeBuild("echo 1 > version.txt"));
+
+        await test.UntilAsync("probe", static status => status.CurrentRun >= 3, "reloaded twice");
+        await ExpectAsync(test, "one a", builds: 2);
+
+        test.WriteFile("probe", "The module.cs", Module("two"));
+        await ExpectAsync(test, "two a", builds: 3);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_file_that_changes_in_every_build_is_named()
+    {
+        await using var test = await StartAsync(BeforeBuild("echo 1 >> count.txt"));
+
+        var status = await test.UntilAsync("probe", static status => status.ReloadProblem.Length > 0, "the builds end");
+
+        Assert.Contains("count.txt has changed during each", status.ReloadProblem, StringComparison.Ordinal);
+        await ExpectAsync(test, "one a", builds: 4);
+    }
+
+    private static string BeforeBuild(string command) =>
+        $"""<Target Name="Generate" BeforeTargets="BeforeBuild"><Exec Command="{command}" /></Target>""";
+
     private static string Words(string text) => $$"""public static class Words { public const string Text = "{{text}}"; }""";
 
     /// <summary>The reply comes from a source generator's output.</summary>

@@ -24,7 +24,7 @@ internal static class LevelTable
         ("published_files", "0.8", "dotnet",
             "A project runs from the output of 'dotnet publish', which 'pack' ships. That is its 'PluginPath'."),
         ("own_application", "0.8", "dotnet",
-            "In its own process, the module's runtime settings, dependencies and base directory apply."),
+            "The module's runtime settings and base directory apply. A culture needs 'InvariantGlobalization=false'."),
         ("request_binding", "0.8", "dotnet",
             "A request sets only public members. 'maxBytes' binds like 'max_bytes', and a name given twice is refused."),
         ("checked_conventions", "0.8", "dotnet",

@@ -1,3 +1,4 @@
+using System.Reflection;
 using MgrPlatform.PluginSdk.Hosting.Requests;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -37,6 +38,11 @@ internal static class ServiceCheck
         foreach (var source in sources)
         {
             var type = source.Prototype.GetType();
+            if (!type.GetRuntimeProperties().Any(static property => Attribute.IsDefined(property, typeof(ModuleOptionAttribute))))
+            {
+                yield return $"{type.Name} has no option; add [ModuleOption] to each property that an operator may set.";
+            }
+
             var validator = typeof(IValidateOptions<>).MakeGenericType(type);
             if (type.GetProperties().Any(FrameworkTypes.HasValidation) && !services.Any(service => service.ServiceType == validator))
             {

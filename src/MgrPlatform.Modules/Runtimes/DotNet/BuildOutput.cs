@@ -12,12 +12,15 @@ internal sealed partial class BuildOutput
 
     private const int MaxErrors = 100;
     private const int MaxWarnings = 20;
-    private const int MaxFirstLines = 20;
+    private const int MaxOtherLines = 20;
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly List<string> _errors = [];
     private readonly List<string> _warnings = [];
-    private readonly List<string> _firstLines = [];
+
+    /// <summary>The last lines before the first error. A tool that fails prints its reason there, in a format of its own.</summary>
+    private readonly List<string> _otherLines = [];
+
     private int _exitCode;
 
     public bool HasFailed => _exitCode != 0;
@@ -59,7 +62,14 @@ internal sealed partial class BuildOutput
         _errors.ForEach(error => start.Log.Write(LogLevel.Error, LogSource, error));
         if (HasFailed)
         {
-            var reason = _errors.Count == 0 ? ReportOtherFormat(start) : string.Join(" | ", _errors.Take(3));
+            var reason = _errors switch
+            {
+                [] => $"dotnet exited with {_exitCode}: {ReportOtherLines(start)}",
+                [var first, ..] when FailedTool().IsMatch(first) => $"{first} {ReportOtherLines(start)}",
+                [var first, ..] when first.Contains("error CS5001", StringComparison.Ordinal) =>
+                    $"{first}. A module is a library: use Sdk=\"Microsoft.NET.Sdk\", and set no OutputType",
+                _ => string.Join(" | ", _errors.Take(3)),
+            };
             throw new RunnerStartException($"the build failed: {reason}", isPermanent: true);
         }
     }
@@ -76,14 +86,17 @@ internal sealed partial class BuildOutput
     [GeneratedRegex(@"^/.+?(?=(\([0-9,]+\)| ): error )")]
     private static partial Regex FileOfError();
 
-    /// <summary>For a failure before MSBuild starts, such as a missing SDK.</summary>
-    private string ReportOtherFormat(RunnerStart start)
-    {
-        _firstLines.ForEach(line => start.Log.Write(LogLevel.Error, LogSource, line));
+    [GeneratedRegex("error MSB(3073|6006)")]
+    private static partial Regex FailedTool();
 
-        // The dotnet command first guesses that "build" may be a mistyped application. The cause follows that guess.
-        var cause = _firstLines.FindLastIndex(static line => line.StartsWith("* You intended to", StringComparison.Ordinal)) + 1;
-        return $"dotnet exited with {_exitCode}: {string.Join(" | ", _firstLines.Skip(cause))}";
+    /// <summary>MSBuild's progress, and the guess of the dotnet command that "build" may be a mistyped application.</summary>
+    [GeneratedRegex(@"^(Restored /|All projects are up-to-date|\S+ -> /|\* You intended to)")]
+    private static partial Regex Preamble();
+
+    private string ReportOtherLines(RunnerStart start)
+    {
+        _otherLines.ForEach(line => start.Log.Write(LogLevel.Error, LogSource, line));
+        return string.Join(" | ", _otherLines.Skip(_otherLines.FindLastIndex(Preamble().IsMatch) + 1));
     }
 
     private async Task ReadAsync(StreamReader output, CancellationToken cancellationToken)
@@ -95,13 +108,13 @@ internal sealed partial class BuildOutput
             var message = (end < 0 ? line : line[..end]).Trim();
             lock (_errors)
             {
-                if (message.Length > 0 && _firstLines.Count < MaxFirstLines)
-                {
-                    _firstLines.Add(message);
-                }
-
                 Collect(_errors, MaxErrors, "error", message);
                 Collect(_warnings, MaxWarnings, "warning", message);
+                if (message.Length > 0 && _errors.Count == 0)
+                {
+                    _otherLines.Add(message);
+                    _otherLines.RemoveRange(0, Math.Max(0, _otherLines.Count - MaxOtherLines));
+                }
             }
         }
     }

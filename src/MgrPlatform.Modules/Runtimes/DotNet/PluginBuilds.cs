@@ -61,7 +61,8 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         return File.Exists(path)
             ? path
             : throw new RunnerStartException(
-                $"there is no {assembly} in {plugin.Folder}; the assembly must be named like the plugin, or 'entry' must name it",
+                $"there is no {assembly} in {(FindUnbuiltProject(plugin) is { } project ? $"the output of {project}" : plugin.Folder)}; "
+                    + $"the assembly must be named like the plugin, or 'entry' must name it in {PluginManifest.FileName}",
                 isPermanent: true);
     }
 

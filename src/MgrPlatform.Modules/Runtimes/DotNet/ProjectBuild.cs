@@ -42,7 +42,7 @@ public sealed partial record ProjectBuild(string Project, string Workspace, bool
         }
 
         Directory.CreateDirectory(Records);
-        List<string> arguments = [Publishes ? "publish" : "build", Project, "--nologo", "-v", "q", "-o", Output];
+        List<string> arguments = [Publishes ? "publish" : "build", Project, "--nologo", "-v", "m", "-o", Output];
         if (!KeepsProjectDefaults)
         {
             arguments.AddRange(["-c", Configuration]);
@@ -69,6 +69,23 @@ public sealed partial record ProjectBuild(string Project, string Workspace, bool
 
     /// <returns>A warning about data files that the finished build has neither used nor copied; null if there are none.</returns>
     public string? FindUnshippedFiles(IgnoreFile ignored) => UnshippedFiles.Describe(this, ReadRecords(), ignored);
+
+    /// <returns>An error if the finished build has a file that is ignored although .NET needs it; otherwise null.</returns>
+    public string? FindExcludedCode(IgnoreFile ignored)
+    {
+        if (KeepsProjectDefaults || !Directory.Exists(Output))
+        {
+            return null;
+        }
+
+        var dependencies = string.Concat(Directory.GetFiles(Output, "*.deps.json").Select(File.ReadAllText));
+        bool IsNeeded(string name) => name.Split('.') is [.., "deps" or "runtimeconfig", "json"]
+            || (Path.GetExtension(name) == ".dll" && dependencies.Contains($"{name}\"", StringComparison.Ordinal));
+        var names = new DirectoryInfo(Output).GetFiles().Select(static file => file.Name).Order(StringComparer.Ordinal);
+        return names.FirstOrDefault(name => LeavesOut(ignored, name, isDirectory: false) && IsNeeded(name)) is { } excluded
+            ? $"{IgnoreFile.Name} excludes {excluded}, which .NET needs to start the module; add the line !{excluded}"
+            : null;
+    }
 
     internal RecordedProject[] ReadRecords() =>
         [.. Directory.GetFiles(Records, "*.project").Select(file => new RecordedProject(file, Output))];

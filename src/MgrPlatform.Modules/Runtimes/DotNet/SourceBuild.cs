@@ -14,6 +14,7 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs, ProjectBuild build)
 {
     private readonly HashSet<RecordedProject> _recompiled = [];
+    private readonly RewrittenInputs _rewritten = new();
     private RecordedProject[] _projects = [];
 
     /// <summary>The watched inputs of the output; null if MSBuild must run.</summary>
@@ -65,7 +66,13 @@ internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs,
     /// <returns>The projects to compile, each after those that it references; null if MSBuild must run.</returns>
     private List<RecordedProject>? FindOutdated(FileVersions versions, List<string> changed)
     {
-        if (_versions is null || _projects.Length == 0 || !versions.HasSameFiles(_versions) || !Directory.Exists(build.Output))
+        var hasOutput = _versions is not null && Directory.Exists(build.Output);
+        if (FindUnknownInput() is not null && _rewritten.AreUnchanged(versions, hasOutput))
+        {
+            return [];
+        }
+
+        if (!hasOutput || _projects.Length == 0 || !versions.HasSameFiles(_versions!))
         {
             return null;
         }
@@ -138,6 +145,7 @@ internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs,
     {
         _versions = null;
         _recompiled.Clear();
+        _rewritten.BeforeBuild();
         var output = new BuildOutput();
         await output.RunAsync(build.Prepare(options.DotNet, Path.Combine(options.SdkDirectory, "dotnet")), cancellationToken);
 
@@ -152,8 +160,14 @@ internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs,
             Path.Combine(build.Folder, IgnoreFile.Name),
         ];
         var versions = inputs.Watch(build.Folder, _projects.SelectMany(static each => each.Wildcards), files, before);
+        _rewritten.AfterBuild(versions, inputs.ReadVersions(build.Folder));
         output.Report(start);
         _ignored = ReadIgnoreFile();
+        if (build.FindExcludedCode(_ignored) is { } mistake)
+        {
+            throw new RunnerStartException(mistake, isPermanent: true);
+        }
+
         _unshipped = UnshippedFiles.Describe(build, _projects, _ignored);
         return versions;
     }

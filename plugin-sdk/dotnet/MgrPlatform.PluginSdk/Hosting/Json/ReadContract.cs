@@ -29,7 +29,7 @@ internal static class ReadContract
     /// <summary>The same forms of values, but only the setters and constructors that the serializer itself would use.</summary>
     public static JsonSerializerOptions CreateForRequests()
     {
-        var options = Create(static contract => Adjust(contract, usesModuleConverters: true, isTrusted: false));
+        var options = Create(static contract => Adjust(contract, usesModuleConverters: true, isTrusted: false), explains: true);
         options.PropertyNameCaseInsensitive = true;
         return options;
     }
@@ -41,14 +41,14 @@ internal static class ReadContract
         return options;
     }
 
-    private static JsonSerializerOptions Create(Action<JsonTypeInfo> adjust) => new()
+    private static JsonSerializerOptions Create(Action<JsonTypeInfo> adjust, bool explains = false) => new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals | JsonNumberHandling.AllowReadingFromString,
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
         AllowOutOfOrderMetadataProperties = true,
-        Converters = { new ScalarConverter(), new CopiedCollectionConverter() },
+        Converters = { new ScalarConverter(explains), new CopiedCollectionConverter() },
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { InheritedAttributes.Apply, adjust } },
     };
 
