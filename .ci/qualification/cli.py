@@ -96,7 +96,9 @@ def list_steps(rows: list[Row], selection: Selection, journal: Journal) -> None:
     steps = [row for row in rows if isinstance(row, Step)]
     if selection.shard and len(steps) < len(rows):
         sys.exit('qualify: the shards depend on the list of tests, which is known after a run has built them')
-    for row in selection.share_of(steps) if selection.shard else rows:
+    if selection.shard:
+        rows = [*selection.share_of(steps)]
+    for row in rows:
         if isinstance(row, Group):
             print(f'{row.name}/...: listed after a run has built the tests')
         else:
