@@ -13,8 +13,9 @@ for manifest in plugins/*/plugin.json plugin-sdk/examples/*/plugin.json; do
   sources=("$folder")
   # A .NET module's assembly records the version of the SDK.
   [ "$(jq -r .language "$manifest")" != dotnet ] || sources+=(Directory.Build.props)
-  current=$(jq -r .version "$manifest")
-  if ! printf '%s\n' "${released%%-*}" "${current%%-*}" | sort --version-sort --check=quiet; then
+  current=$(jq -r '.version // 0' "$manifest")
+  # With a tilde, a pre-release sorts before its release.
+  if ! printf '%s\n' "${released/-/\~}" "${current/-/\~}" | sort --version-sort --check=quiet; then
     echo "$folder has version $current, but $1 already had $released" >&2
     status=1
   elif [ "$released" = "$current" ] && ! git diff --quiet "$release" -- "${sources[@]}"; then

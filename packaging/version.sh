@@ -8,7 +8,8 @@ next=$(sed -n 's,.*<Version>\(.*\)</Version>.*,\1,p' Directory.Build.props)
 tag=$(git tag --points-at HEAD --list 'v[0-9]*')
 if [ -n "${MGRP_RELEASE:-}" ]; then
   [ -z "$(git status --porcelain)" ] || { echo "version.sh: a release cannot have uncommitted changes; see 'git status'" >&2; exit 1; }
-  [ -n "$tag" ] || [ -z "$(git tag --list "v$next")" ] || { echo "version.sh: $next is already released; raise the version" >&2; exit 1; }
+  released=$(git tag --list "v$next"; grep -s "^$next " .ci/releases/commits.txt || true)
+  [ -n "$tag" ] || [ -z "$released" ] || { echo "version.sh: $next is already released; raise the version" >&2; exit 1; }
   tag=${tag:-v$next}
 fi
 if [ -z "$tag" ] || [ -n "$(git status --porcelain)" ]; then

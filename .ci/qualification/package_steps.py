@@ -19,7 +19,9 @@ tar -xf mgrp-*-linux-x64.tar.gz -C "$2" --strip-components=1
 test -x "$2/mgrp-native"
 if [ "$MGRP_RELEASE" ]; then
   cd -
-  "$2/mgrp" --version | grep -Fx "mgrp $(packaging/version.sh) ($(git rev-parse HEAD | cut -c -12))"
+  version=$(packaging/version.sh)
+  wanted="mgrp $version ($(git rev-parse HEAD | cut -c -12))"
+  "$2/mgrp" --version | grep -Fx "$wanted" || { echo "the packages are not $wanted; build them here with MGRP_RELEASE=1"; exit 1; }
 fi
 '''
 
