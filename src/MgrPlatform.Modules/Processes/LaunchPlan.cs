@@ -20,7 +20,7 @@ public sealed record LaunchPlan(
     /// <summary>A runner that has any cannot join a process that is already running.</summary>
     internal ImmutableArray<LaunchFile> Files { get; init; } = [];
 
-    /// <summary>The process may start before this has completed, but must not be told to load the module.</summary>
+    /// <summary>The process may start before this has completed, but must not load the module yet.</summary>
     internal Task Build { get; init; } = Task.CompletedTask;
 
     /// <summary>Launches an mgrp program installed next to the SDKs, directly if its executable needs no <c>dotnet</c>.</summary>
