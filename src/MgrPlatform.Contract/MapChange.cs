@@ -5,6 +5,9 @@ namespace MgrPlatform.Contract;
 /// <summary>The changes of a what-if, in the order in which they are applied.</summary>
 public sealed record MapChange
 {
+    /// <summary>Commands that change the CRUSH tree, each without <c>osd crush</c>.</summary>
+    public IReadOnlyList<string> Crush { get; init; } = [];
+
     public IReadOnlyList<int> Out { get; init; } = [];
 
     public IReadOnlyDictionary<int, double> Reweights { get; init; } = ReadOnlyDictionary<int, double>.Empty;

@@ -78,7 +78,7 @@ public sealed class ClusterPlacement(OsdMapHistory maps, Func<IPgStatistics>? st
     {
         var reported = statistics?.Invoke();
         var mapper = MapperOf(epoch) ?? throw NoMap();
-        return new View(mapper, reported, Settings(), isStale?.Invoke() ?? false);
+        return new View(mapper, maps, reported, Settings(), isStale?.Invoke() ?? false);
     }
 
     public void WriteAssessment(Utf8JsonWriter json, AssessmentRequest request, CancellationToken cancellationToken) =>
@@ -173,7 +173,8 @@ public sealed class ClusterPlacement(OsdMapHistory maps, Func<IPgStatistics>? st
         $"the manager does not have OSD map epoch {epoch}; it keeps epochs {maps.Oldest?.Epoch} to {maps.Newest?.Epoch}. "
         + "Get the current OSD map and try again");
 
-    private sealed class View(PgMapper mapper, IPgStatistics? reported, OsdSettings? settings, bool isStale) : IPlacementView
+    private sealed class View(PgMapper mapper, OsdMapHistory maps, IPgStatistics? reported, OsdSettings? settings, bool isStale)
+        : IPlacementView
     {
         private ClusterUsage Usage => field ??= new ClusterUsage(mapper, reported);
 
@@ -183,6 +184,6 @@ public sealed class ClusterPlacement(OsdMapHistory maps, Func<IPgStatistics>? st
             new ModelWriter(json, mapper, Usage, settings, isStale).Write(statisticsError);
 
         public void WriteWhatIf(Utf8JsonWriter json, MapChange change) =>
-            new WhatIfWriter(json, mapper, Usage).Write(new WhatIf(mapper, change));
+            new WhatIfWriter(json, mapper, Usage).Write(new WhatIf(mapper, change, maps.Complete ?? throw NoMap()));
     }
 }

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
+using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -12,10 +13,16 @@ internal sealed class WhatIf
 {
     private readonly Dictionary<long, (PgCursor Cursor, CompiledRule Rule)> _pools = [];
 
-    public WhatIf(PgMapper before, MapChange change)
+    /// <param name="complete">Any epoch with nothing left out, which the monitors' code needs to run commands.</param>
+    public WhatIf(PgMapper before, MapChange change, OsdMap complete)
     {
         before.ComputeAll();
         After = before;
+        if (change.Crush.Count > 0)
+        {
+            EditCrush(change.Crush, complete);
+        }
+
         Reweight(change.Out.Distinct().ToDictionary(static osd => osd, static _ => 0.0));
         Reweight(change.Reweights);
         SetRules(change.Rules);
@@ -44,6 +51,25 @@ internal sealed class WhatIf
         mapper.ComputeAll();
         After = DraftedMap.DropWrongUpmaps(mapper, isAffected, DroppedUpmaps);
         After.ComputeAll();
+    }
+
+    private void EditCrush(IEnumerable<string> commands, OsdMap complete)
+    {
+        using var monitor = new ScratchMonitor(complete with { Client = complete.Client with { Crush = Map.Client.Crush } }, []);
+        foreach (var command in commands)
+        {
+            try
+            {
+                var binding = ArgumentBinder.Bind(CommandCatalog.Monitor.Table, ["osd", "crush", .. command.Split(' ')]);
+                monitor.Run(binding.Command ?? throw new Commands.CommandException(Errno.Invalid, binding.Error));
+            }
+            catch (Commands.CommandException error)
+            {
+                throw new ModuleCallException(-Math.Abs(error.Errno), $"'osd crush {command}' fails: {error.Message}");
+            }
+        }
+
+        Commit(Map with { Client = Map.Client with { Crush = monitor.Map.Client.Crush } }, static _ => true);
     }
 
     private void Reweight(IReadOnlyDictionary<int, double> weights) =>

@@ -89,6 +89,8 @@ export interface PlacementPg {
 
 /** Changes to simulate. They are applied in the order of these members. */
 export interface PlacementChange {
+  /** Commands that change the CRUSH tree, each without `osd crush`, such as `reweight osd.3 1.8`. */
+  crush?: readonly string[];
   out?: Iterable<number>;
   reweights?: Record<number, number> | ReadonlyMap<number, number>;
   /** Rule names by pool name. */

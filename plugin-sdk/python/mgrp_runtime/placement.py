@@ -185,7 +185,7 @@ class PlacementModel(_PreviewCall):
             pool["name"]: PlacementPool(pool, rules[pool["rule"]], data["states"]) for pool in data["pools"]}
         self.pgs: List[PlacementPg] = [pg for pool in self.pools.values() for pg in pool.pgs]
 
-    def what_if(self, *, out: Iterable[int] = (), reweights: Optional[Mapping[int, float]] = None,
+    def what_if(self, *, crush: Sequence[str] = (), out: Iterable[int] = (), reweights: Optional[Mapping[int, float]] = None,
                 rules: Optional[Mapping[str, str]] = None,
                 mapped: Optional[Mapping[str, Sequence[Optional[int]]]] = None) -> WhatIfResult:
         """Has the host simulate these changes to this epoch, in this order. The cluster is not changed."""
@@ -195,6 +195,8 @@ class PlacementModel(_PreviewCall):
             "rules": dict(rules or {}),
             "mapped": {pg: list(osds) for pg, osds in (mapped or {}).items()},
         }
+        if crush:
+            change["crush"] = list(crush)
         return WhatIfResult(self._call("get_what_if", {"epoch": self.epoch, "change": change}))
 
     def assess(self, script: str = "", *, input: bytes = b"", new_osds: Iterable[Mapping[str, Any]] = (),

@@ -10,6 +10,9 @@ namespace MgrPlatform.Modules.Placement;
 internal static class ChangeReader
 {
     private const int MaxNewOsds = 4096;
+    private const int MaxCrushCommands = 256;
+
+    private static readonly string[] CrushVerbs = ["move", "reweight", "set-device-class", "rm-device-class"];
 
     public static OsdMapDraft Draft(JsonElement parameters)
     {
@@ -32,8 +35,10 @@ internal static class ChangeReader
         }
 
         var mapped = Read(change, "mapped", "map each PG to a list of OSD ids", static pgs => Map(pgs, Shards)) ?? [];
+        var crushForm = $"be a list of up to {MaxCrushCommands} commands that start with one of {string.Join(", ", CrushVerbs)}";
         return new MapChange
         {
+            Crush = Read(change, "crush", crushForm, CrushCommands) ?? [],
             Out = Read(change, "out", "be a list of OSD ids", Osds) ?? [],
             Reweights = reweights,
             Rules = Read(change, "rules", "map pool names to rule names", static rules => Map(rules, Name)) ?? [],
@@ -78,6 +83,13 @@ internal static class ChangeReader
 
     private static IReadOnlyList<(int From, int To)> FlatPairs(JsonElement osds) =>
         [.. Osds(osds).Chunk(2).Select(static pair => (pair[0], pair[1]))];
+
+    private static string[] CrushCommands(JsonElement list)
+    {
+        string[] commands = [.. list.EnumerateArray().Select(Name)];
+        var areKnown = Array.TrueForAll(commands, static command => CrushVerbs.Contains(command.Split(' ')[0]));
+        return areKnown && commands.Length <= MaxCrushCommands ? commands : throw new FormatException();
+    }
 
     private static NewOsd[] NewOsds(JsonElement osds) =>
         osds.GetArrayLength() <= MaxNewOsds ? [.. osds.EnumerateArray().Select(OneNewOsd)] : throw new FormatException();

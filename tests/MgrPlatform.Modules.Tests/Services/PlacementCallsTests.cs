@@ -72,7 +72,11 @@ public sealed class PlacementCallsTests : IAsyncDisposable
         "'upmap_items' must map each PG to pairs of OSD ids")]
     [InlineData(
         "get_placement", """{"draft": {"weight": {}}}""", "'draft' has no member 'weight'; use weights, compat_weights, upmap_items")]
-    [InlineData("get_what_if", """{"change": {"down": [1]}}""", "'change' has no member 'down'; use out, reweights, rules, mapped")]
+    [InlineData("get_what_if", """{"change": {"down": [1]}}""", "'change' has no member 'down'; use out, reweights, rules, mapped, crush")]
+    [InlineData(
+        "get_what_if",
+        """{"change": {"crush": ["rule rm a"]}}""",
+        "'crush' must be a list of up to 256 commands that start with one of move, reweight, set-device-class, rm-device-class")]
     [InlineData("get_assessment", """{"change": {"script": 1}}""", "'script' must be a string")]
     [InlineData("get_assessment", """{"change": {"new_osds": [{"size": 0}]}}""", "'new_osds' must be a list of up to 4096 new OSDs")]
     [InlineData("get_what_if", """{"change": []}""", "'change' must be an object")]

@@ -6,6 +6,9 @@ namespace MgrPlatform.PluginSdk.Placement;
 /// <summary>Changes to simulate. They are applied in the order of these properties.</summary>
 public sealed class PlacementChange
 {
+    /// <summary>Commands that change the CRUSH tree, each without <c>osd crush</c>, such as <c>reweight osd.3 1.8</c>.</summary>
+    public IReadOnlyList<string> Crush { get; init; } = [];
+
     /// <summary>The OSDs to mark out.</summary>
     public IReadOnlyCollection<int> Out { get; init; } = [];
 
@@ -18,7 +21,10 @@ public sealed class PlacementChange
     /// <summary>By PG ID, all OSDs that upmaps should give the PG.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<int>> Mapped { get; init; } = new Dictionary<string, IReadOnlyList<int>>();
 
-    internal JsonObject ToJson() => new()
+    // Hosts up to 0.7.0 refuse this member, even if it is empty.
+    private KeyValuePair<string, JsonNode?>[] CrushMembers => Crush.Count > 0 ? [Member("crush", Hosting.ProtocolJson.From(Crush))] : [];
+
+    internal JsonObject ToJson() => new(CrushMembers)
     {
         ["out"] = Ids(Out),
         ["reweights"] = new JsonObject(Reweights.Select(static osd => Member(osd.Key.ToString(CultureInfo.InvariantCulture), osd.Value))),
