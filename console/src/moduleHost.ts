@@ -22,5 +22,5 @@ export function lineFor(host: ModuleHost, line: string): string {
     const command = part.slice('ceph '.length);
     return part.startsWith('ceph ') && isForHost(host, command) ? `${host.cli} ${command}` : part;
   };
-  return line.split(' && ').map(address).join(' && ');
+  return line.split(/( &&[ \n])/).map(address).join('');
 }

@@ -44,5 +44,7 @@ testPage('diagnose', { dev: ['--osds', '24', '--pgs', '512'] }, async (page, dev
   dev.type('stop host node-003');
   await see(page.locator('.check').first(), 'PG_AVAILABILITY');
   await see(diagnosis.getByRole('listitem').first(), '(blocked I/O)');
+  assert.equal(await page.locator('.optional > section').first().getAttribute('aria-label'), 'Diagnosis');
+  assert.equal(await diagnosis.getByText('ceph osd out').count(), 0);
   await checkLayout(page, 'outage', async () => assert.equal(await page.locator('.shell', { hasText: 'unset noout' }).count(), 0));
 });

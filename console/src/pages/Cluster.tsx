@@ -8,7 +8,7 @@ import { Meter, Problem } from '../parts/Notes';
 import { Plot, type Mood } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
 import { ClusterJobs } from './ClusterJobs';
-import { Diagnosis } from './Diagnosis';
+import { DiagnosedChecks } from './Diagnosis';
 import { HealthChecks } from './HealthChecks';
 
 const THROUGHPUT: [Rate, string][] = [['read_bytes_sec', 'read'], ['write_bytes_sec', 'write'], ['recovering_bytes_per_sec', 'recovery']];
@@ -93,8 +93,9 @@ export function Cluster({ status, problem }: ClusterState) {
           </div>
           <div class="plots">
             <div class="stack optional">
-              <HealthChecks checks={status.health.checks} isCompact={hasDiagnose} />
-              {hasDiagnose && <Diagnosis checks={status.health.checks} />}
+              {hasDiagnose
+                ? <DiagnosedChecks checks={status.health.checks} />
+                : <HealthChecks checks={status.health.checks} isCompact={false} />}
               <ClusterJobs events={status.progress_events ?? {}} />
             </div>
             <div class="stack figures">

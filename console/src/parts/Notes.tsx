@@ -26,9 +26,11 @@ export function ShellLine(props: { line: string }) {
   const line = lineFor(useContext(HostContext), props.line);
   const [copied, setCopied] = useState('');
   const copy = () => navigator.clipboard.writeText(line).then(() => setCopied(line));
+  // Within quotes, && can be part of a name.
+  const commands = /['"]/.test(line) ? [line] : line.split(/(?<= &&\s)/);
   return (
     <div class="shell">
-      <code>{line}</code>
+      <code>{commands.map((command) => <span>{command}</span>)}</code>
       {isSecureContext && <button type="button" onClick={copy}>{copied === line ? 'Copied' : 'Copy'}</button>}
     </div>
   );

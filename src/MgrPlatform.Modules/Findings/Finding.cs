@@ -19,7 +19,10 @@ internal sealed partial record Finding
 
         // With '?' it would be another command. A line break may come from a name in the cluster, so it cannot be kept either.
         var fix = reader.RawText("fix").TrimEnd('\r', '\n');
-        return Fix.StartsWith(fix, StringComparison.Ordinal)
+
+        // The exception is a break after '&&' outside quotes, where the shell continues the same command line.
+        var expected = fix.AsSpan().ContainsAny('\'', '"') ? fix : fix.Replace(" &&\n", " &&?", StringComparison.Ordinal);
+        return Fix.StartsWith(expected, StringComparison.Ordinal)
             ? this with { Fix = fix }
             : this with { Fix = "", Effect = "The fix is withheld, because it contains a line break or another control character." };
     }

@@ -51,7 +51,8 @@ internal sealed class FindingsText(ClientTerminal? terminal)
         return groups;
     }
 
-    private static string[] Fix(string start, Finding item) => item.Fix.Length > 0 ? [start + item.Fix] : [];
+    private static string[] Fix(string start, Finding item) =>
+        item.Fix.Length > 0 ? [start + item.Fix.ReplaceLineEndings('\n' + new string(' ', start.Length))] : [];
 
     private string[] Head(ResultFindings findings) =>
     [
