@@ -21,8 +21,18 @@ class Plan:
     commands: list[str] = field(default_factory=list)
     # These OSDs are so small that they are full.
     full: list[int] = field(default_factory=list)
+    purged: list[int] = field(default_factory=list)
+    # If there are any, these OSDs get the class ssd, and the pool must use no others.
+    ssds: list[int] = field(default_factory=list)
+    # The OSDs whose settings the commands change.
+    changed: list[int] = field(default_factory=list)
+
+    def change(self, osds: list[int], command: str) -> None:
+        self.changed += osds
+        self.commands += [command.format(f"osd.{osd}") for osd in osds]
 
     def mark_out(self, osds: list[int]) -> None:
+        self.changed += osds
         self.commands.append(f"osd out {' '.join(map(str, osds))}")
 
 
@@ -77,11 +87,11 @@ def _dead_host_and_host_out(plan: Plan) -> None:
 
 
 def _reweights(plan: Plan) -> None:
-    plan.commands += [f"osd reweight {osd} 0.2" for host in plan.hosts[2:] for osd in host]
+    plan.change([osd for host in plan.hosts[2:] for osd in host], "osd reweight {} 0.2")
 
 
 def _reweight_and_out(plan: Plan) -> None:
-    plan.commands.append(f"osd reweight {plan.hosts[0][0]} 0.6")
+    plan.change(plan.hosts[0][:1], "osd reweight {} 0.6")
     plan.mark_out(plan.hosts[0][1:])
 
 
@@ -95,6 +105,35 @@ def _full_host(plan: Plan) -> None:
 
 def _low_ratios(plan: Plan) -> None:
     plan.commands += ["osd set-nearfull-ratio 0.1", "osd set-backfillfull-ratio 0.15", "osd set-full-ratio 0.2"]
+
+
+def _wrong_class(plan: Plan) -> None:
+    plan.ssds = [host[0] for host in plan.hosts]
+    plan.commands.append(f"osd crush rm-device-class {plan.ssds[0]}")
+    plan.change(plan.ssds[:1], "osd crush set-device-class slow {}")
+
+
+def _osds_in_other_root(plan: Plan) -> None:
+    plan.change(plan.hosts[0], "osd crush set {} 1 root=other host=elsewhere")
+
+
+def _detached_host(plan: Plan) -> None:
+    plan.changed += plan.hosts[0]
+    plan.commands.append("osd crush unlink h0")
+
+
+def _small_weight(plan: Plan) -> None:
+    plan.usage = 0.83
+    plan.change(plan.hosts[0][:1], "osd crush reweight {} 0.1")
+
+
+def _no_weight(plan: Plan) -> None:
+    plan.change(plan.hosts[0], "osd crush reweight {} 0")
+
+
+def _purged_hosts(plan: Plan) -> None:
+    """Two hosts remain. With more than three hosts, some PGs can lose their data."""
+    plan.purged = [osd for host in plan.hosts[2:] for osd in host]
 
 
 # Each fault with the numbers of hosts on which it does harm.
@@ -113,4 +152,11 @@ _FAULTS: list[tuple[Callable[[Plan], None], list[int]]] = [
     (_full_osd, [3, 4, 5]),
     (_full_host, [3, 4, 5]),
     (_low_ratios, [3, 4, 5]),
+    (_wrong_class, [3]),
+    (_osds_in_other_root, [3]),
+    (_detached_host, [3]),
+    (_small_weight, [3]),
+    (_no_weight, [3]),
+    (_purged_hosts, [3, 4]),
+    (_purged_hosts, [5]),
 ]

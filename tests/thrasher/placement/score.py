@@ -25,6 +25,7 @@ class Case:
     after: Harm
     best: Harm
     is_worse: bool
+    wrongly_blamed: list[int]
 
     @property
     def is_curable(self) -> bool:
@@ -36,6 +37,8 @@ class Case:
 
     def describe(self) -> str:
         result = "cured" if self.is_cured else f"NOT CURED, {self.best.name} is possible" if self.is_curable else "incurable"
+        if self.wrongly_blamed:
+            result += f", BLAMED the healthy OSDs {self.wrongly_blamed}"
         return f"{self.plan}: {self.steps}: {self.before.name} to {self.after.name}: {'WORSE' if self.is_worse else result}"
 
 
@@ -44,6 +47,7 @@ def report(cases: list[Case], planned: int) -> int:
     curable = sum(case.is_curable for case in cases)
     cured = sum(case.is_cured for case in cases)
     worse = sum(case.is_worse for case in cases)
+    blamed = sum(bool(case.wrongly_blamed) for case in cases)
     rows = [
         ("Incidents staged", len(cases), planned, len(cases) >= planned),
         ("With blocked I/O", sum(case.before == Harm.BLOCKED for case in cases), len(cases), True),
@@ -51,6 +55,7 @@ def report(cases: list[Case], planned: int) -> int:
         ("Cured", cured, curable, cured >= MIN_CURED * curable),
         ("Clean afterwards", sum(case.after == Harm.CLEAN for case in cases), curable, True),
         ("Made worse", worse, len(cases), not worse),
+        ("Healthy OSD blamed", blamed, len(cases), not blamed),
     ]
     for title, count, total, holds in rows:
         print(f"{title:20}{count:3} of {total}{'' if holds else '  FAILED'}")

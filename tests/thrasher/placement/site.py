@@ -41,28 +41,45 @@ class Site:
         self.admin.run("osd pool rm p p --yes-i-really-really-mean-it")
         self._hosts = plan.hosts
         self.revive(_OSDS)
+        self.reset_tree(plan)
         self.reset_settings()
         self._resize(dict.fromkeys(_OSDS, 1 << 30))
-        self._create_pool(plan.is_coded)
+        self._create_pool(plan)
         used = self._read_usage()
         self._resize({osd: int(used[osd] / 0.955 if osd in plan.full else max(used.values()) / plan.usage) for osd in _OSDS})
-        for osd in plan.stopped:
+        for osd in plan.stopped + plan.purged:
             self.cluster.daemons.stop(f"osd.{osd}")
             self.admin.run(f"osd down {osd}")
+        for osd in plan.purged:
+            self.admin.run(f"osd purge-actual {osd} --yes-i-really-mean-it")
         for command in plan.commands:
             self.admin.run(command)
 
     def revive(self, osds: Iterable[int], may_replace: bool = True) -> None:
-        """Starts OSDs, on a new disk if they are destroyed."""
-        destroyed = {osd["osd"] for osd in self._list_osds() if "destroyed" in osd["state"]}
+        """Starts OSDs, on a new disk if they are destroyed or purged."""
+        destroyed = set(_OSDS) - {osd["osd"] for osd in self._list_osds() if "destroyed" not in osd["state"]}
         started = [osd for osd in osds if may_replace or osd not in destroyed]
         for osd in started:
             if osd in destroyed:
+                self.admin.run(f"osd crush rm-device-class {osd}")
                 self.cluster.create_osds(f"osd.{osd}", start=False)
-            host = next(number for number, members in enumerate(self._hosts) if osd in members)
-            self.admin.run(f"osd crush set osd.{osd} 1 root=default host=h{host}")
+            self._place(osd)
             self.cluster.daemons.start(f"osd.{osd}")
         wait_until_resolved(lambda: ", ".join(f"osd.{osd} is down" for osd in self._list_down() if osd in started), 120)
+
+    def reset_tree(self, plan: Plan) -> None:
+        """Gives each OSD its class, place and weight, and removes the hosts that are then empty."""
+        self.admin.run("osd crush move h0 root=default")
+        self.admin.run("osd crush rm-device-class all")
+        for osd in (entry["osd"] for entry in self._list_osds()):
+            self._place(osd)
+            self.admin.run(f"osd crush set-device-class {'ssd' if osd in plan.ssds else 'slow'} {osd}")
+        for bucket in self.admin.query("osd tree")["nodes"]:
+            if bucket["type"] == "host" and not bucket["children"]:
+                self.admin.run(f"osd crush rm {bucket['name']}")
+
+    def list_used_osds(self) -> set[int]:
+        return {osd for pg in self.admin.query("pg ls")["pg_stats"] for osd in pg["up"] if osd in _OSDS}
 
     def reset_settings(self) -> None:
         """The OSDs that are down are out afterwards, and all others have their full weight."""
@@ -97,8 +114,18 @@ class Site:
             pool.write_full("probe", b"")
             return all(pool.read(name, len(data)) == data for name, data in _OBJECTS.items())
 
-    def _create_pool(self, is_coded: bool) -> None:
-        self.admin.run(f"osd pool create p 16 16 {'erasure small' if is_coded else 'replicated replicated_rule --size 3'}")
+    def _place(self, osd: int) -> None:
+        host = next(number for number, members in enumerate(self._hosts) if osd in members)
+        self.admin.run(f"osd crush set osd.{osd} 1 root=default host=h{host}")
+
+    def _create_pool(self, plan: Plan) -> None:
+        coded, replicated = "small", "replicated_rule"
+        if plan.ssds:
+            self.admin.run("osd erasure-code-profile set ssd plugin=jerasure k=2 m=1 crush-device-class=ssd")
+            self.admin.run("osd crush rule create-erasure coded-ssd ssd")
+            self.admin.run("osd crush rule create-replicated ssd default host ssd")
+            coded, replicated = "ssd coded-ssd", "ssd"
+        self.admin.run(f"osd pool create p 16 16 {f'erasure {coded}' if plan.is_coded else f'replicated {replicated} --size 3'}")
         self.admin.run("osd pool set p min_size 2")
         self._client.wait_for_latest_osdmap()
         with self._client.open_ioctx("p") as pool:

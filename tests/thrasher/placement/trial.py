@@ -32,12 +32,14 @@ class Trials:
         if record:
             record.with_suffix(".json").write_text(output)
             self._execute("snapshot", *self._source, "-o", str(record.with_suffix(".snapshot")))
-        steps = [step for finding in json.loads(output)["findings"] for step in self._follow(plan, finding)]
+        findings = json.loads(output)["findings"]
+        steps = [step for finding in findings for step in self._follow(plan, finding)]
         after = self._site.observe() if steps else before
         harm = max(after.values())
         is_worse = any(after[pg] > max(before[pg], Harm.MISPLACED) for pg in after) or (harm < Harm.BLOCKED and not self._serves_data())
+        is_worse |= bool(plan.ssds and self._site.list_used_osds() - set(plan.ssds))
         best = min(harm, self._run_control(plan)) if harm else harm
-        return Case(plan, list(dict.fromkeys(steps)), max(before.values()), harm, best, is_worse)
+        return Case(plan, list(dict.fromkeys(steps)), max(before.values()), harm, best, is_worse, _find_innocent(plan, findings))
 
     def _execute(self, *arguments: str) -> str:
         return self._site.cluster.execute(*release.on_host(self._mgrp, *arguments))
@@ -72,6 +74,7 @@ class Trials:
         """Undoes the incident as far as the hardware allows. Then it adds Ceph's balancer and higher ratios."""
         if plan.has_hardware:
             self._site.revive(plan.stopped)
+        self._site.reset_tree(plan)
         self._site.reset_settings()
         if not (undone := max(self._site.observe().values())):
             return undone
@@ -81,6 +84,13 @@ class Trials:
         for command in [*re.findall("^ceph (.*)", output, re.MULTILINE), "osd set-full-ratio 0.96", "osd set-backfillfull-ratio 0.94"]:
             cluster.admin.run(command)
         return min(undone, max(self._site.observe().values()))
+
+
+def _find_innocent(plan: Plan, findings: list[dict[str, Any]]) -> list[int]:
+    """The OSDs that a finding blames although the incident did not touch them. Any OSD can become full."""
+    subjects = {name for finding in findings if "FULL" not in finding["id"] for name in finding["subject"].split(",")}
+    blamed = {osd for number, host in enumerate(plan.hosts) for osd in host if subjects & {f"osd.{osd}", f"h{number}"}}
+    return sorted(blamed - {*plan.stopped, *plan.purged, *plan.changed, *plan.full})
 
 
 def _find_osds(verb: str, advice: str) -> list[int]:
