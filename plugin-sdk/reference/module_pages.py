@@ -54,8 +54,8 @@ def checkup() -> str:
 
 
 def diagnose() -> str:
-    # An ID is the first argument of a call that creates a finding, the first item of a chosen tuple, or a member named Id or Code.
-    pattern = r"(?:Finding\(|\bReport\(|=>\s*new\(|\n +[?:] \(|\b(?:Id|Code) =>? )([^,;]*)"
+    # An ID is the first argument of a call that creates a finding, the first item of a chosen tuple, or a member named *Id or Code.
+    pattern = r"(?:Finding\(|\bReport\(|=>\s*(?:new)?\(|\n +[?:] \(|\b(?:\w*Id|Code) =>? )([^,;]*)"
     expressions = re.findall(pattern, source("plugins/diagnose", "*.cs"))
     ids = set(re.findall(r'"([A-Z]+_[A-Z_]+)"', " ".join(expressions)))
     blocks: list[str] = []

@@ -18,7 +18,8 @@ internal sealed class ClientAnalysis : IAnalysis
         diagnosis.Findings.AddRange(FindInOsdMap(osdMap));
         var fsMap = await cluster.GetAsync("fs_map");
         var systems = fsMap.Items("filesystems").Select(static entry => entry.At("mdsmap")).ToList();
-        diagnosis.Findings.AddRange(systems.SelectMany(map => FindInFileSystem(map).Concat(FindMissingTags(new(map), osdMap))));
+        var usage = systems.Count > 0 ? await cluster.FindAsync("df") : default;
+        diagnosis.Findings.AddRange(systems.SelectMany(map => FindInFileSystem(map).Concat(FindMissingTags(new(map), osdMap, usage))));
         if (systems.Count > 0 && fsMap.Number("default_fscid") < 0)
         {
             diagnosis.Findings.Add(Limit("cluster", "There is no default file system, so a client that names none cannot mount."));
@@ -87,14 +88,16 @@ internal sealed class ClientAnalysis : IAnalysis
     }
 
     /// <summary>The keys of <c>fs authorize</c> match the data tag. Only tools such as a CSI provisioner need the metadata tag.</summary>
-    private static IEnumerable<Finding> FindMissingTags(FileSystems.FileSystem system, JsonElement osdMap) =>
+    /// <remarks>The clients of a pool that has objects may have caps that name it, so nothing shows that one is refused.</remarks>
+    private static IEnumerable<Finding> FindMissingTags(FileSystems.FileSystem system, JsonElement osdMap, JsonElement usage) =>
         from pool in osdMap.Items("pools")
         where system.Pools.Contains((long)pool.Number("pool"))
         let key = pool.Number("pool") == system.MetadataPool ? "metadata" : "data"
         let tags = pool.At("application_metadata").At("cephfs")
         where tags.Text(key) != system.Name
         let name = pool.Text("pool_name")
-        let harm = key == "data" ? Harm.BlockedIo : Harm.None
+        let wasWritten = usage.Items("pools").Any(entry => entry.Text("name") == name && entry.At("stats").Number("objects") > 0)
+        let harm = key == "data" && !wasWritten ? Harm.BlockedIo : Harm.None
         select new Finding("FS_POOL_TAG", harm, name, $"Pool {name} lacks the cephfs tag {key}={system.Name}.")
         {
             Affects = "Clients whose caps match the pool by this tag get EPERM.",

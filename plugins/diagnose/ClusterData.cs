@@ -62,19 +62,29 @@ internal sealed class ClusterData(ModuleHost host, CancellationToken cancellatio
             return host.Time.GetUtcNow();
         }
 
-        var command = new JsonObject { ["prefix"] = "pg dump", ["dumpcontents"] = new JsonArray("summary"), ["format"] = "json" };
-        var reply = await SendAsync(CephTarget.Mgr, command);
-        var summary = reply.IsSuccess ? JsonElement.Parse(reply.Output).At("pg_map") : default;
-        return CephTime.Parse(summary.Text("stamp")) ?? host.Time.GetUtcNow();
+        var summary = await TryQueryAsync(CephTarget.Mgr, new() { ["prefix"] = "pg dump", ["dumpcontents"] = new JsonArray("summary") });
+        return CephTime.Parse(summary.At("pg_map").Text("stamp")) ?? host.Time.GetUtcNow();
     });
 
     /// <summary>Other documents keep their content during an outage, so this one is also the proof that the monitors respond.</summary>
     public Task<CephOptions> GetOptionsAsync() => OnceAsync("options", async () => new CephOptions(await GetAsync(CephOptions.Document)));
 
+    /// <summary>The JSON output of a command.</summary>
+    /// <param name="failure">What a refusal means, for the message of the <see cref="MissingDataException"/>.</param>
+    public async Task<JsonElement> QueryAsync(CephTarget target, JsonObject command, string failure = "failed") =>
+        await SendAsync(target, command) is var reply && reply.IsSuccess
+            ? JsonElement.Parse(reply.Output)
+            : throw new MissingDataException($"'{command["prefix"]}' {failure}: {reply.Status}");
+
+    /// <summary>The JSON output of a command. It is undefined if the command is refused.</summary>
+    public async Task<JsonElement> TryQueryAsync(CephTarget target, JsonObject command) =>
+        await SendAsync(target, command) is { IsSuccess: true, Output.Length: > 0 } reply ? JsonElement.Parse(reply.Output) : default;
+
     /// <summary>Sends a command that the manifest lists. A refusal is in the reply.</summary>
     /// <exception cref="MissingDataException">There was no response in time.</exception>
     public async Task<CommandReply> SendAsync(CephTarget target, JsonObject command)
     {
+        command.TryAdd("format", "json");
         var recipient = target == CephTarget.Mon ? "the monitors" : $"{target.Type}.{target.Id}".TrimEnd('.');
         var noResponse = $"{recipient} did not respond to '{command["prefix"]}'";
         using var timeout = new CancellationTokenSource(CommandTimeout, host.Time);

@@ -19,7 +19,7 @@ internal static class DiagnosisFindings
             Headline = $"Ceph health: {diagnosis.Health?.Status ?? "unknown"}",
             Severity = diagnosis.Health?.Status switch { "HEALTH_OK" => "ok", "HEALTH_ERR" => "critical", _ => "warning" },
             Context = [.. checks.Select(static check => $"  {check.Key}: {check.Value.Summary.Message}")],
-            Items = [.. diagnosis.Findings.Except<Finding>(hidden, ReferenceEqualityComparer.Instance).Select(ToItem)],
+            Items = ToItems([.. diagnosis.Findings.Except<Finding>(hidden, ReferenceEqualityComparer.Instance)], separator: " &&\n"),
             Sections = [new() { Title = "Notes", Lines = Notes(diagnosis, hidden) }],
             Summary = [Summary(diagnosis), Scope(diagnosis)],
             Incomplete = diagnosis switch
@@ -32,7 +32,29 @@ internal static class DiagnosisFindings
         };
     }
 
-    public static ResultFinding ToItem(Finding finding) => new()
+    /// <summary>Each fallback is an item of its own after all findings, so that it is not taken for the next step.</summary>
+    /// <param name="separator">What joins the commands of a fallback.</param>
+    public static List<ResultFinding> ToItems(List<Finding> findings, string separator) =>
+    [
+        .. findings.Select(ToItem),
+        .. from finding in findings
+           where finding.Fallback is not null
+           where !findings.Exists(other => other is { Fallback: null, Fix: not null } && other.Fix == finding.Fix)
+           group finding by finding.Fallback into same
+           select new ResultFinding
+           {
+               Severity = "info",
+               Title = $"Fallback for {Wording.List(same.Select(static finding => finding.Subject))}",
+               Text = same.Key,
+               Fix = FixOf(same.First())?.Replace(" && ", separator, StringComparison.Ordinal),
+               Effect = same.First().Effect,
+           },
+    ];
+
+    private static string? FixOf(Finding finding) =>
+        finding is { Fix: not null, MovesData: true } ? $"{finding.Fix}  # moves data" : finding.Fix;
+
+    private static ResultFinding ToItem(Finding finding) => new()
     {
         Severity = DiagnosisJson.Severity(finding),
         Title = $"{finding.Id} {finding.Subject} ({Title(finding)})",
@@ -41,8 +63,8 @@ internal static class DiagnosisFindings
         Affects = finding.Affects,
         Advice = finding.Advice,
         Link = finding.Link,
-        Fix = finding is { Fix: not null, MovesData: true } ? $"{finding.Fix}  # moves data" : finding.Fix,
-        Effect = finding.Effect,
+        Fix = finding.Fallback is null ? FixOf(finding) : finding.Precaution,
+        Effect = finding.Fallback is null ? finding.Effect : null,
     };
 
     private static string Title(Finding finding) => finding.Harm switch
@@ -55,7 +77,7 @@ internal static class DiagnosisFindings
 
     public static string Summary(Diagnosis diagnosis)
     {
-        var causes = diagnosis.Findings.Count(static finding => finding.Harm != Harm.None);
+        var causes = diagnosis.Findings.Count(static finding => finding.Harm != Harm.None && finding.Id != Pgs.RemainingPgs.InactiveId);
         var summary = causes > 0 ? $"Found {Wording.Count(causes, "cause")}." : "Found no cause.";
         if (diagnosis.Unexplained.Count > 0)
         {

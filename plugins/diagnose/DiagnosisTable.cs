@@ -22,7 +22,7 @@ internal static class DiagnosisTable
         var symptoms = diagnosis.Unexplained.Where(symptom => healthCheck is null || symptom.Id == healthCheck).ToList();
         List<Row> rows =
         [
-            .. findings.Select(DiagnosisFindings.ToItem).Select(static item => new Row(item.Title!, item.Severity, item.Text, item)),
+            .. DiagnosisFindings.ToItems(findings, " && ").Select(static item => new Row(item.Title!, item.Severity, item.Text, item)),
             .. symptoms.Select(symptom => OfCheck(symptom.Id, $"The cause of {symptom.Id} is not known", "warning", symptom.Message)),
             .. diagnosis.Skipped.GroupBy(static skipped => skipped.Reason, static skipped => skipped.Id)
                 .Select(static group => new Row($"Skipped: {string.Join(", ", group)}", "info", group.Key)),

@@ -29,6 +29,12 @@ internal sealed record Finding(string Id, Harm Harm, string Subject, string Caus
     /// <summary>The next step in words, or what to consider before running <see cref="Fix"/>.</summary>
     public string? Advice { get; init; }
 
+    /// <summary>If set, <see cref="Fix"/> is only for the case that the advice cannot be followed soon, and this describes it.</summary>
+    public string? Fallback { get; init; }
+
+    /// <summary>The part of a fallback's commands that is needed in any case.</summary>
+    public string? Precaution { get; init; }
+
     /// <summary>The address of Ceph's procedure.</summary>
     public string? Link { get; init; }
 

@@ -19,11 +19,8 @@ internal sealed class OlderMaps(ClusterData cluster, int osdCount)
         }
 
         _epochs.Add(epoch);
-        return await cluster.OnceAsync<JsonElement?>($"OSD map {epoch}", async () =>
-        {
-            var command = new JsonObject { ["prefix"] = "osd dump", ["epoch"] = epoch, ["format"] = "json" };
-            var reply = await cluster.SendAsync(CephTarget.Mon, command);
-            return reply.IsSuccess ? JsonElement.Parse(reply.Output) : null;
-        });
+        var command = new JsonObject { ["prefix"] = "osd dump", ["epoch"] = epoch };
+        var map = await cluster.OnceAsync($"OSD map {epoch}", () => cluster.TryQueryAsync(CephTarget.Mon, command));
+        return map.ValueKind == JsonValueKind.Undefined ? null : map;
     }
 }

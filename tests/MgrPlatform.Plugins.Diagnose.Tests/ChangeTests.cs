@@ -7,7 +7,9 @@ namespace MgrPlatform.Plugins.Diagnose.Tests;
 public sealed class ChangeTests
 {
     [Theory]
-    [InlineData("client.admin", """[{"prefix": "osd out", "ids": ["1", "2"]}]: dispatch""", "osd out 1, 2")]
+    [InlineData("client.admin", """[{"prefix": "osd out", "ids": ["1", "2"]}]: finished""", "osd out 1, 2")]
+    [InlineData("client.admin", """[{"prefix": "osd pool set", "pool": "refused"}]: dispatch""", null)]
+    [InlineData("client.reader", """[{"prefix": "config set", "who": "osd"}]:  access denied""", null)]
     [InlineData("client.admin", """{"prefix":"config set","who":"mgr","name":"token","value":"secret"}""", "config set mgr token")]
     [InlineData("client.admin", """[{"prefix": "auth get", "entity": "osd.1"}]: dispatch""", null)]
     [InlineData("client.admin", """[{"prefix": "osd set-group", "flags": "noup", "who": ["h0"]}]""", "osd set-group noup h0")]

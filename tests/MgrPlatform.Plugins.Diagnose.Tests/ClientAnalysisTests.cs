@@ -46,4 +46,16 @@ public sealed class ClientAnalysisTests
 
         Assert.Equal(expected, string.Join(' ', cluster.Diagnosis.Findings.Select(DiagnosisJson.Severity).Append(found)));
     }
+
+    [Fact]
+    public async Task A_missing_tag_is_not_blocked_io_if_clients_have_written_to_the_pool()
+    {
+        var maps = JsonNode.Parse(Healthy)!;
+        maps["osd"]!["pools"]![1]!["application_metadata"] = new JsonObject();
+        var cluster = new DaemonCluster { Documents = { ["osd_map"] = $"{maps["osd"]}", ["fs_map"] = $"{maps["fs"]}" } };
+        cluster.Documents["df"] = """{"pools": [{"name": "data", "stats": {"objects": 5}}]}""";
+
+        Assert.Equal("FS_POOL_TAG data", await cluster.RunAsync(new ClientAnalysis()));
+        Assert.Equal(Harm.None, cluster.Diagnosis.Findings[0].Harm);
+    }
 }

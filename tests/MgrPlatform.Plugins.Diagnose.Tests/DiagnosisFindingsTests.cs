@@ -78,6 +78,19 @@ public sealed class DiagnosisFindingsTests
     }
 
     [Fact]
+    public void A_fallback_is_printed_once_after_its_findings_with_one_command_per_line()
+    {
+        var down = new Finding("DOWN", Harm.BlockedIo, "a", "It is down.") { Advice = "Start it.", Fallback = "Else.", Fix = "x && y" };
+        var diagnosis = new Diagnosis { Findings = { down with { Precaution = "x" }, down with { Subject = "b" } } };
+
+        Assert.Equal(
+            [("DOWN a (blocked I/O)", "x"), ("DOWN b (blocked I/O)", null), ("Fallback for a and b", "x &&\ny")],
+            DiagnosisFindings.Of(diagnosis, showsAll: false).Items.Select(static item => (item.Title, item.Fix)));
+        var json = DiagnosisJson.Format(diagnosis)["findings"]![1]!;
+        Assert.Equal(("x && y", "Start it. Else.", true), ($"{json["fix"]}", $"{json["advice"]}", (bool)json["is_fallback"]!));
+    }
+
+    [Fact]
     public void A_name_is_quoted_for_the_shell() =>
         Assert.Equal(@"ceph osd pool set 'it'\''s $x' size 3", Wording.Ceph("osd pool set", "it's $x", "size", 3));
 }

@@ -9,7 +9,7 @@ internal sealed partial record AuditedCommand(string Client, string Text, DateTi
 {
     public static AuditedCommand? Parse(LogLine line)
     {
-        if (Command().Match(line.Message) is not { Success: true } match)
+        if (Command().Match(line.Message) is not { Success: true } match || Unfinished().IsMatch(line.Message))
         {
             return null;
         }
@@ -18,6 +18,10 @@ internal sealed partial record AuditedCommand(string Client, string Text, DateTi
         var text = string.Join(' ', names.Prepend(match.Groups["prefix"].Value)).Replace("\"", "", StringComparison.Ordinal);
         return new AuditedCommand(match.Groups["client"].Value, text, line.Time);
     }
+
+    // Ceph logs a change of the OSD or file system map again when it has finished. It does not log that it has refused one.
+    [GeneratedRegex("""("prefix": ?"(osd|fs) .*: dispatch|access denied)$""")]
+    private static partial Regex Unfinished();
 
     // Commands that only read keys are audited like changes.
     [GeneratedRegex("""entity='(?<client>client\.[^']+)' cmd=.*?"prefix": ?"(?!auth (get|ls|list|export|print))(?<prefix>[a-z0-9 _-]+)""")]

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Plugins.Diagnose.Changes;
@@ -8,11 +7,8 @@ namespace MgrPlatform.Plugins.Diagnose.Changes;
 internal sealed record RunningVersion(string Type, string Version, int Count)
 {
     /// <summary>Empty for a file.</summary>
-    public static Task<List<RunningVersion>> ReadAsync(ClusterData cluster) => cluster.OnceAsync("versions", async () =>
-    {
-        var reply = await cluster.SendAsync(CephTarget.Mon, new JsonObject { ["prefix"] = "versions", ["format"] = "json" });
-        return reply.IsSuccess ? Read(JsonElement.Parse(reply.Output)) : [];
-    });
+    public static Task<List<RunningVersion>> ReadAsync(ClusterData cluster) =>
+        cluster.OnceAsync("versions", async () => Read(await cluster.TryQueryAsync(CephTarget.Mon, new() { ["prefix"] = "versions" })));
 
     /// <summary>The daemons of mgrp are left out, because they are not upgraded with Ceph.</summary>
     public static List<RunningVersion> Read(JsonElement versions) =>

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Diagnose.Changes;
 using MgrPlatform.PluginSdk;
 
@@ -22,13 +20,8 @@ internal sealed class CrashAnalysis : IAnalysis
             return;
         }
 
-        var reply = await cluster.SendAsync(CephTarget.Mgr, new JsonObject { ["prefix"] = "crash ls", ["format"] = "json" });
-        if (!reply.IsSuccess)
-        {
-            throw new MissingDataException($"'crash ls' needs a running cluster and the capability mgr 'allow r': {reply.Status}");
-        }
-
-        var crashes = Crash.ReadNew(JsonElement.Parse(reply.Output));
+        const string Needs = "needs a running cluster and the capability mgr 'allow r'";
+        var crashes = Crash.ReadNew(await cluster.QueryAsync(CephTarget.Mgr, new() { ["prefix"] = "crash ls" }, Needs));
         Explain(crashes, await RunningVersion.ReadAsync(cluster), await cluster.GetNowAsync(), diagnosis);
     }
 

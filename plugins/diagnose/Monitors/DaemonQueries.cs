@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Plugins.Diagnose.Monitors;
@@ -14,14 +13,6 @@ internal static class DaemonQueries
 
     /// <summary>The output of a command without arguments. It is undefined for a file, and if the command is refused.</summary>
     /// <exception cref="MissingDataException">There was no response in time.</exception>
-    public static async Task<JsonElement> QueryDaemonAsync(this ClusterData cluster, CephTarget target, string prefix)
-    {
-        if (!await cluster.IsLiveAsync())
-        {
-            return default;
-        }
-
-        var reply = await cluster.SendAsync(target, new JsonObject { ["prefix"] = prefix, ["format"] = "json" });
-        return reply is { IsSuccess: true, Output.Length: > 0 } ? JsonElement.Parse(reply.Output) : default;
-    }
+    public static async Task<JsonElement> QueryDaemonAsync(this ClusterData cluster, CephTarget target, string prefix) =>
+        await cluster.IsLiveAsync() ? await cluster.TryQueryAsync(target, new() { ["prefix"] = prefix }) : default;
 }

@@ -43,7 +43,9 @@ internal sealed class DownFindings
             Fix = Wording.Chain(noup.Select(static flag => flag.Unset)),
         };
         finding = finding with { Advice = $"While noup is set, even a running OSD stays down. {finding.Advice}" };
-        return group.Partition is null && AllWere(group, OsdEventKind.StillRunning) ? [flag, finding with { Fix = null }] : [finding, flag];
+        return group.Partition is null && AllWere(group, OsdEventKind.StillRunning)
+            ? [flag, finding with { Fix = null, Fallback = null }]
+            : [finding, flag];
     }
 
     public Finding DescribeLost(DownGroup group) =>
@@ -175,7 +177,8 @@ internal sealed class DownFindings
         else if (helps)
         {
             var later = remedy.After.OsdsOf(ChangeKind.MarkOut).Any() ? " An OSD that returns stays out until you mark it in." : "";
-            finding = finding with { Advice = $"{advice} If that has to wait, {remedy.Action}. {remedy.Result}{later}", Fix = remedy.Fix };
+            var fallback = $"If the OSDs cannot return soon, {remedy.Action}. {remedy.Result}{later}";
+            finding = finding with { Advice = advice, Fallback = fallback, Fix = remedy.Fix };
         }
         else
         {
@@ -212,6 +215,7 @@ internal sealed class DownFindings
             Advice = $"Set noout on {Wording.Osds(osds)} until the repair is done, because the rebuild does not fit and can block "
                 + $"all writes. {finding.Advice}",
             Fix = finding.Fix is null ? noout : Wording.Chain([noout, finding.Fix]),
+            Precaution = noout,
         };
     }
 

@@ -80,6 +80,8 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups, Dictiona
             }
         }
 
+        await AttributeRemovedAsync();
+
         static Harm Milder(Harm harm) => harm == Harm.BlockedIo ? Harm.LostRedundancy : harm;
     }
 
@@ -97,7 +99,7 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups, Dictiona
             var cause = $"PGs need data from {Wording.Osds(_removedIds)}, which {Wording.Has(_removedIds.Count)} been removed.";
             survey.Add(_removed.ToFinding("OSD_REMOVED", Wording.OsdSubject(_removedIds), cause) with
             {
-                Advice = "Do not erase the removed disks. ceph-objectstore-tool can export the PGs from them.",
+                Advice = "Do not erase the removed disks, because they may have the only copy. ceph-objectstore-tool can export their PGs.",
                 Link = Procedures.DownPgs,
             });
         }
@@ -156,6 +158,19 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups, Dictiona
         }
     }
 
+    /// <summary>A purge leaves no trace in the current map, so this looks at older ones, in steps that double.</summary>
+    private async Task AttributeRemovedAsync()
+    {
+        var lost = survey.Pgs.FindAll(pg => pg.Explained != Harm.BlockedIo && (pg.Is(Halted) || survey.IsAbsent(pg)));
+        var maps = new OlderMaps(survey.Cluster, survey.Model.Osds.Count);
+        for (var step = 1; lost.Count > 0 && await maps.FindAsync(survey.Model.Epoch - step) is { } map; step *= 2)
+        {
+            var removed = map.Items("osds").Select(static osd => (int)osd.Number("osd")).Except(survey.Model.Osds.Keys).ToList();
+            lost.RemoveAll(pg => !map.Items("pools").Any(pool => pool.Number("pool") == pg.Pool.Id));
+            lost.ForEach(pg => Blame(removed, pg, Harm.BlockedIo));
+        }
+    }
+
     private async Task AttributeUnfoundAsync()
     {
         // The state shows unfound objects only when nothing else is left to recover.
@@ -183,9 +198,8 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups, Dictiona
     {
         try
         {
-            var command = new JsonObject { ["prefix"] = "list_unfound", ["pgid"] = pg.Id, ["format"] = "json" };
-            var reply = await survey.Cluster.SendAsync(CephTarget.Osd(pg.Placement.Acting.FirstOrDefault(survey.IsUp)), command);
-            var listing = reply is { IsSuccess: true, Output.Length: > 0 } ? JsonElement.Parse(reply.Output) : default;
+            var command = new JsonObject { ["prefix"] = "list_unfound", ["pgid"] = pg.Id };
+            var listing = await survey.Cluster.TryQueryAsync(CephTarget.Osd(pg.Placement.Acting.FirstOrDefault(survey.IsUp)), command);
             return listing.At("available_might_have_unfound").ValueKind == JsonValueKind.True
                 ? [.. listing.Items("might_have_unfound").Select(static entry => OsdOf(entry.Text("osd")))]
                 : null;

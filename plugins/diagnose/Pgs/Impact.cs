@@ -12,6 +12,19 @@ internal sealed class Impact
 
     public Harm Harm { get; private set; } = Harm.None;
 
+    public static Impact Blocking(IEnumerable<TroubledPg> pgs) => Of(pgs, static _ => Harm.BlockedIo);
+
+    public static Impact Of(IEnumerable<TroubledPg> pgs, Func<TroubledPg, Harm> harmOf)
+    {
+        var impact = new Impact();
+        foreach (var pg in pgs)
+        {
+            impact.Add(pg, harmOf(pg));
+        }
+
+        return impact;
+    }
+
     public IEnumerable<TroubledPg> With(Harm harm) => _pgs.Where(pg => pg.Value == harm).Select(static pg => pg.Key);
 
     /// <summary>Also marks that harm to the PG as explained.</summary>
@@ -56,19 +69,21 @@ internal sealed class Impact
             codes.Add("PG_DEGRADED");
         }
 
-        var blocks = With(Harm.BlockedIo).SelectMany(static pg => pg.Osds.Select(osd => (osd, pg.Pool.Name)));
         var space = _cure?.DescribeSpace(_cure.Before);
         return new Finding(id, Harm, subject, cause)
         {
             Evidence = _cure is null ? [] : [space ?? Remedy.NoPlace, $"The simulated remedy is to {_cure.Action}. {_cure.Result}"],
             Affects = Describe(),
             Explains = codes,
-            Blocks = blocks.ToHashSet(),
+            Blocks = PlacesOf(With(Harm.BlockedIo)),
 
             // It comes before the OSDs that it has filled.
             Extent = space is null ? With(Harm).Count() : _cure!.Survey.Model.Pgs.Count,
         };
     }
+
+    public static HashSet<(int Osd, string Pool)> PlacesOf(IEnumerable<TroubledPg> pgs) =>
+        [.. pgs.SelectMany(static pg => pg.Osds.Select(osd => (osd, pg.Pool.Name)))];
 
     /// <summary>Such as "3 PGs of pool rbd, such as 1.a".</summary>
     public static string Name(IReadOnlyCollection<TroubledPg> pgs)

@@ -60,8 +60,7 @@ internal static class Inconsistencies
 
     private static async Task ReportAsync(PgSurvey survey, int osd, List<TroubledPg> pgs, List<string> evidence)
     {
-        var impact = new Impact();
-        pgs.ForEach(pg => impact.Add(pg, Harm.LostRedundancy));
+        var impact = Impact.Of(pgs, static _ => Harm.LostRedundancy);
         var metadata = (await survey.Cluster.FindAsync("osd_metadata")).At($"{osd}");
         var disk = metadata.Text("devices") is { Length: > 0 } devices
             ? $"{devices} on {metadata.Text("hostname")}"

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.PluginSdk;
@@ -46,6 +45,9 @@ internal static partial class LogLines
         .OrderBy(static entry => entry.Time)
         .ToLookup(static entry => entry.Osd);
 
+    public static JsonObject Command(string channel, string level) =>
+        new() { ["prefix"] = "log last", ["num"] = MaxLines, ["level"] = level, ["channel"] = channel };
+
     public static ShardError? ParseShardError(LogLine line) => ShardErrorPattern().Match(line.Message) is { Success: true } match
         ? new ShardError(match.Groups["pg"].Value, OsdOf(match), match.Groups["text"].Value)
         : null;
@@ -72,15 +74,7 @@ internal static partial class LogLines
     private static Task<List<LogLine>> ReadAsync(ClusterData cluster, string channel, string level) =>
         cluster.OnceAsync<List<LogLine>>($"{channel} log at {level}", async () =>
         {
-            var reply = await cluster.SendAsync(CephTarget.Mon, new JsonObject
-            {
-                ["prefix"] = "log last",
-                ["num"] = MaxLines,
-                ["level"] = level,
-                ["channel"] = channel,
-                ["format"] = "json",
-            });
-            var lines = reply.IsSuccess ? JsonElement.Parse(reply.Output).Items() : [];
+            var lines = (await cluster.TryQueryAsync(CephTarget.Mon, Command(channel, level))).Items();
             return [.. lines.Select(static line => new LogLine(line.Text("message"), CephTime.Parse(line.Text("stamp")) ?? default))];
         });
 

@@ -13,14 +13,8 @@ internal static class MinSizes
         foreach (var pgs in needless.GroupBy(static pg => pg.Pool))
         {
             var pool = pgs.Key;
-            var impact = new Impact();
-            foreach (var pg in pgs)
-            {
-                impact.Add(pg, Harm.BlockedIo);
-            }
-
             var cause = $"Pool {pool.Name} has min_size {pool.MinSize}, although {SafeMinSize(pool)} of its {pool.Size} shards are enough.";
-            survey.Add(impact.ToFinding("POOL_MIN_SIZE", pool.Name, cause) with
+            survey.Add(Impact.Blocking(pgs).ToFinding("POOL_MIN_SIZE", pool.Name, cause) with
             {
                 Advice = "Lower min_size. Each write is then still stored redundantly.",
                 Fix = Wording.Ceph("osd pool set", pool.Name, "min_size", SafeMinSize(pool)),

@@ -67,6 +67,8 @@ internal sealed class PgSurvey
     /// <summary>The OSDs that block the writes to their pools.</summary>
     public HashSet<int> FullOsds => field ??= [.. Model.Osds.Keys.Where(osd => Model.Osds[osd].IsIn && Map.HasState(osd, "full"))];
 
+    public IEnumerable<string> EmptyHosts => Model.Buckets.Keys.Where(name => Model.Buckets[name] is { Type: "host", Osds: [] });
+
     private Dictionary<string, double?> BytesPerWeight => field ??= Model.Osds.Values.Where(static osd => osd.CrushWeight > 0)
         .GroupBy(static osd => osd.DeviceClass ?? "", static osd => osd.Size / osd.CrushWeight)
         .ToDictionary(static osds => osds.Key, static osds => osds.Average());
@@ -100,6 +102,10 @@ internal sealed class PgSurvey
         Model.Osds[osd].Size ?? (Model.Osds[osd].CrushWeight * BytesPerWeight.GetValueOrDefault(Model.Osds[osd].DeviceClass ?? ""));
 
     public bool IsUp(int osd) => Model.Osds.TryGetValue(osd, out var found) && found.IsUp;
+
+    /// <summary>Its primary reports to the manager, but has never reported this PG, and so does not have it.</summary>
+    public bool IsAbsent(TroubledPg pg) => HasStatistics && pg is { States: PgStates.Unknown, Placement.ShardBytes: null }
+        && Model.Osds.GetValueOrDefault(pg.Primary)?.Size > 0;
 
     public bool IsRaised(string code) => Diagnosis.Health?.Checks.ContainsKey(code) == true;
 
@@ -149,14 +155,8 @@ internal sealed class PgSurvey
     private async Task ListAsync(List<string> states)
     {
         var names = new JsonArray([.. states.Select(static name => (JsonNode)name)]);
-        var command = new JsonObject { ["prefix"] = "pg ls", ["states"] = names, ["format"] = "json" };
-        var reply = await Cluster.SendAsync(CephTarget.Mgr, command);
-        if (!reply.IsSuccess)
-        {
-            throw new MissingDataException($"'pg ls' failed: {reply.Status}");
-        }
-
-        foreach (var entry in JsonElement.Parse(reply.Output).Items("pg_stats"))
+        var listing = await Cluster.QueryAsync(CephTarget.Mgr, new() { ["prefix"] = "pg ls", ["states"] = names });
+        foreach (var entry in listing.Items("pg_stats"))
         {
             ById.GetValueOrDefault(entry.Text("pgid"))?.Details = entry;
         }

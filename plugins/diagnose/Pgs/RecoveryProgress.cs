@@ -22,14 +22,9 @@ internal static class RecoveryProgress
         }
 
         var lost = await downOsds.ReportLostAsync(moving.FindAll(static pg => pg.Harm < Harm.Slowness));
-        var inactive = new Impact();
+        var inactive = Impact.Blocking(moving.Where(static pg => pg.Harm == Harm.BlockedIo && !pg.IsExplained));
         foreach (var pg in moving)
         {
-            if (pg.Harm == Harm.BlockedIo && !pg.IsExplained)
-            {
-                inactive.Add(pg, Harm.BlockedIo);
-            }
-
             pg.Explained = pg.Is(PgStates.Inconsistent) ? pg.Explained : pg.Harm;
         }
 

@@ -1,12 +1,14 @@
-using MgrPlatform.PluginSdk.Placement;
-
 namespace MgrPlatform.Plugins.Diagnose.Pgs;
 
 /// <summary>The PGs that no other cause explains. They are still settling, wait for an OSD that is up, or are unexplained.</summary>
 internal static class RemainingPgs
 {
+    public const string InactiveId = "PG_INACTIVE";
+
     public static async Task ReportAsync(PgSurvey survey)
     {
+        survey.Pgs.FindAll(survey.IsAbsent).ForEach(static pg => pg.Harm = Harm.BlockedIo);
+
         // PGs that wait for a reservation queue behind those that a cause has stopped.
         var hasStopped = survey.Pgs.Exists(static pg => pg.IsStopped && pg.Is(PgStates.Copying));
         var remaining = survey.Pgs.FindAll(pg => !pg.IsExplained && !(hasStopped && pg.Is(PgStates.Waiting)));
@@ -26,6 +28,15 @@ internal static class RemainingPgs
             }
         }
 
+        if (stuck.FindAll(IsInactive) is [_, ..] inactive)
+        {
+            survey.Add(Impact.Blocking(inactive).ToFinding(InactiveId, "cluster", "PGs are inactive, and the cause is not known.") with
+            {
+                Advice = $"{Describe(survey, inactive)} Do not erase a removed or replaced disk, because it may have the only copy.",
+                Extent = -1, // Every known cause of blocked I/O comes first.
+            });
+        }
+
         if (settling.Count > 0)
         {
             var status = $"In the last {Wording.Duration(survey.Grace)}, the state has changed for {Impact.Name(settling)}.";
@@ -35,9 +46,12 @@ internal static class RemainingPgs
                 Advice = "That is normal after a restart or a change of the map. If it lasts, run diagnose again.",
                 HasTemporaryHarm = settling.Exists(static pg => pg.Harm < Harm.Slowness),
                 Explains = [.. settling.Select(CodeOf).Distinct()],
+                Blocks = Impact.PlacesOf(settling.Where(IsInactive)),
             });
         }
     }
+
+    private static bool IsInactive(TroubledPg pg) => pg.Harm == Harm.BlockedIo && !pg.Is(PgStates.Active);
 
     /// <summary>Ceph's own "stuck" counts from the last time that a PG peered, and so includes PGs whose OSD has just restarted.</summary>
     private static bool IsSettling(PgSurvey survey, TroubledPg pg) =>
@@ -55,19 +69,14 @@ internal static class RemainingPgs
     {
         // A primary that is cut off waits for many peers, so the OSD that has a part in the most PGs comes first.
         var suspects = stuck.Where(pg => pg.Is(PgStates.Peering | PgStates.Activating) && pg.BlockedBy.Any(survey.IsUp))
-            .SelectMany(pg => pg.BlockedBy.Append(PrimaryOf(pg)).Distinct().Where(survey.IsUp).Select(osd => (Osd: osd, Pg: pg)))
+            .SelectMany(pg => pg.BlockedBy.Append(pg.Primary).Distinct().Where(survey.IsUp).Select(osd => (Osd: osd, Pg: pg)))
             .GroupBy(static entry => entry.Osd, static entry => entry.Pg)
             .OrderByDescending(static pgs => pgs.Count())
             .ThenByDescending(static pgs => pgs.Count(pg => pg.BlockedBy.Contains(pgs.Key)));
-        var byPrimary = stuck.Where(static pg => pg.Is(PgStates.Unknown)).ToLookup(PrimaryOf);
+        var byPrimary = stuck.Where(static pg => pg.Is(PgStates.Unknown)).ToLookup(static pg => pg.Primary);
         foreach (var pgs in suspects.Where(static pgs => pgs.Any(static pg => !pg.IsExplained)))
         {
-            var impact = new Impact();
-            foreach (var pg in pgs.Concat(byPrimary[pgs.Key]))
-            {
-                impact.Add(pg, Harm.BlockedIo);
-            }
-
+            var impact = Impact.Blocking(pgs.Concat(byPrimary[pgs.Key]));
             var osd = $"osd.{pgs.Key}";
             var age = Wording.Duration(survey.Now - pgs.Min(pg => Since(survey, pg)) ?? TimeSpan.Zero);
             survey.Add(impact.ToFinding("PEERING_BLOCKED", osd, $"{osd} is up, but peering with it does not complete.") with
@@ -78,8 +87,6 @@ internal static class RemainingPgs
             });
         }
     }
-
-    private static int PrimaryOf(TroubledPg pg) => pg.Placement.Up.FirstOrDefault(static osd => osd >= 0, PlacementModel.NoOsd);
 
     private static string CodeOf(TroubledPg pg) => pg switch
     {
@@ -95,7 +102,7 @@ internal static class RemainingPgs
     private static string Describe(PgSurvey survey, List<TroubledPg> pgs)
     {
         var silent = pgs.Where(static pg => pg.Is(PgStates.Unknown))
-            .Select(PrimaryOf)
+            .Select(static pg => pg.Primary)
             .Where(osd => survey.Model.Osds.GetValueOrDefault(osd) is { Size: null })
             .ToHashSet();
         var hint = CodeOf(pgs[0]) switch

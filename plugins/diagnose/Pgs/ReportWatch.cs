@@ -7,13 +7,15 @@ namespace MgrPlatform.Plugins.Diagnose.Pgs;
 /// <summary>Finds the OSDs whose statistics keep their sequence number. Each method returns as soon as all OSDs have reported.</summary>
 internal sealed class ReportWatch(ClusterData cluster, TimeSpan silence)
 {
+    private const string Failure = "failed, so the OSDs may not be running";
+
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
 
     /// <summary>For small clusters, because each reply has the heartbeat times of all pairs of OSDs.</summary>
     public Task<List<int>> PollManagerAsync(List<int> osds) => WatchAsync(osds, isCached: false, async _ =>
     {
-        var command = new JsonObject { ["prefix"] = "pg dump", ["dumpcontents"] = new JsonArray("osds"), ["format"] = "json" };
-        var dump = await QueryAsync(CephTarget.Mgr, command);
+        var command = new JsonObject { ["prefix"] = "pg dump", ["dumpcontents"] = new JsonArray("osds") };
+        var dump = await cluster.QueryAsync(CephTarget.Mgr, command, Failure);
         return Sequences(dump.Items("osd_stats").Concat(dump.At("pg_map").Items("osd_stats")));
     });
 
@@ -23,8 +25,8 @@ internal sealed class ReportWatch(ClusterData cluster, TimeSpan silence)
         Dictionary<int, ulong> sequences = [];
         foreach (var osd in pending)
         {
-            var command = new JsonObject { ["prefix"] = "osd last-stat-seq", ["id"] = osd };
-            sequences[osd] = (await QueryAsync(CephTarget.Mon, command)).GetUInt64();
+            var command = new JsonObject { ["prefix"] = "osd last-stat-seq", ["id"] = osd, ["format"] = "plain" };
+            sequences[osd] = (await cluster.QueryAsync(CephTarget.Mon, command, Failure)).GetUInt64();
         }
 
         return sequences;
@@ -66,9 +68,4 @@ internal sealed class ReportWatch(ClusterData cluster, TimeSpan silence)
             ? stillUp
             : throw new MissingDataException($"{Wording.Osds(silent)} went down during the diagnosis; run it again");
     }
-
-    private async Task<JsonElement> QueryAsync(CephTarget target, JsonObject command) =>
-        await cluster.SendAsync(target, command) is var reply && reply.IsSuccess
-            ? JsonElement.Parse(reply.Output)
-            : throw new MissingDataException($"'{command["prefix"]}' failed, so the OSDs may not be running: {reply.Status}");
 }

@@ -6,12 +6,6 @@ namespace MgrPlatform.Plugins.Diagnose.Pgs;
 /// <summary>Finds why CRUSH gives PGs too few OSDs, where the cause is in the CRUSH map.</summary>
 internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast repaired)
 {
-    private const double BytesPerWeight = 1L << 40;
-
-    private readonly HashSet<PlacementOsd> _weightless = [];
-    private readonly Impact _weightImpact = new();
-    private readonly List<string> _weightEvidence = [];
-
     /// <param name="repaired">The PGs that it places have another cause.</param>
     public static void Find(PgSurvey survey, DownOsds downOsds, Forecast repaired)
     {
@@ -21,8 +15,6 @@ internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast re
         {
             causes.Explain([.. pgs]);
         }
-
-        causes.ReportWeightless();
     }
 
     private static int Placed(TroubledPg pg) => pg.Placement.Mapped.Count(static osd => osd != PlacementModel.NoOsd);
@@ -35,19 +27,13 @@ internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast re
     };
 
     /// <summary>The rule is not blamed for I/O that the repair restores.</summary>
-    private Impact ImpactOn(List<TroubledPg> pgs)
+    private Impact ImpactOn(List<TroubledPg> pgs) => Impact.Of(pgs, pg =>
     {
-        var impact = new Impact();
-        foreach (var pg in pgs)
-        {
-            var isRestored = pg.Harm == Harm.BlockedIo && pg.Pool.Size - repaired.CountUnmapped(pg.Placement) >= pg.Pool.MinSize;
-            impact.Add(pg, isRestored ? Harm.LostRedundancy : HarmOf(pg));
-        }
+        var isRestored = pg.Harm == Harm.BlockedIo && pg.Pool.Size - repaired.CountUnmapped(pg.Placement) >= pg.Pool.MinSize;
+        return isRestored ? Harm.LostRedundancy : HarmOf(pg);
+    });
 
-        return impact;
-    }
-
-    private static string Describe(string rule, RuleShortage shortage)
+    public static string Describe(string rule, RuleShortage shortage)
     {
         var ofClass = shortage.DeviceClass is { Length: > 0 } name ? $" with the device class {name}" : "";
         var noun = shortage.Type == "osd" ? "OSD" : shortage.Type;
@@ -59,7 +45,6 @@ internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast re
     private void Explain(List<TroubledPg> pgs)
     {
         var pool = pgs[0].Pool;
-        var pools = pgs.Select(static pg => pg.Pool).Distinct().ToList();
         if (pool.Needs is not { } needs || needs.Chosen < pool.Size)
         {
             var chosen = pool.Needs?.Chosen ?? 0;
@@ -86,21 +71,30 @@ internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast re
             pgs.ForEach(pg => impact.Add(pg, HarmOf(pg)));
         }
 
-        if (excluded[true].Where(static osd => osd.IsIn || osd.CrushWeight == 0).ToList() is [_, ..] weightless)
+        var restored = repaired.Changes.SelectMany(static change => change.Repairs).Select(static repair => repair.Osd);
+        if (excluded[true].Except(restored).Where(static osd => osd.IsIn || osd.CrushWeight == 0).ToList() is [_, ..] weightless)
         {
-            _weightless.UnionWith(weightless);
-            _weightEvidence.Add(evidence);
-            pgs.ForEach(pg => _weightImpact.Add(pg, HarmOf(pg)));
+            var ids = weightless.ConvertAll(static osd => osd.Id);
+            var (weight, command) = weightless.TrueForAll(static osd => osd.CrushWeight > 0)
+                ? ("weight 0 in a CRUSH weight set", "'ceph osd crush weight-set reweight' or 'reweight-compat'")
+                : ("CRUSH weight 0", "'ceph osd crush reweight'");
+            var cause = $"{Wording.Osds(ids)} {Wording.Has(ids.Count)} {weight}.";
+            survey.Add(ImpactOn(pgs).ToFinding("OSD_NO_WEIGHT", Wording.OsdSubject(ids), cause) with
+            {
+                Evidence = [evidence],
+                Advice = $"Give the OSDs their weight with {command}, or add other OSDs to take over.",
+            });
         }
 
         if (shortage.Usable.Count + shortage.Excluded.Count < shortage.Needed)
         {
-            var remedy = RuleRemedy.For(survey.Model, shortage, pools);
+            var lacking = survey.Model.Buckets.Keys.Where(name => survey.Model.Buckets[name].Type == shortage.Type).Except(shortage.Usable);
+            var missing = Wording.Count(shortage.Needed - shortage.Usable.Count, shortage.Type == "osd" ? "OSD" : shortage.Type);
             survey.Add(ImpactOn(pgs).ToFinding("RULE_UNSATISFIED", pool.Rule, evidence) with
             {
-                Evidence = remedy.Evidence is null ? [] : [remedy.Evidence],
-                Advice = remedy.Advice,
-                Fix = remedy.Fix,
+                Evidence = lacking.Any() ? [$"It reaches no usable OSD in {Wording.Named(shortage.Type, lacking.Order())}."] : [],
+                Advice = $"Check the class and the place of each OSD in 'ceph osd tree'. If they are right, add {missing}, "
+                    + "or give the pool a rule whose failure domain and class the cluster can satisfy.",
             });
         }
     }
@@ -125,28 +119,5 @@ internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast re
             yield return $"It has {Wording.Count(level.Weights.Count, level.Type)} for {pool.Size} shards.";
             yield return $"An attempt finds the smallest, {level.Rarest}, with a chance of {level.RarestChance:0.#%}.";
         }
-    }
-
-    private void ReportWeightless()
-    {
-        if (_weightless.Count == 0)
-        {
-            return;
-        }
-
-        var ids = _weightless.Select(static osd => osd.Id).ToList();
-        var isInSet = _weightless.All(static osd => osd.CrushWeight > 0);
-        var weight = isInSet ? "weight 0 in a CRUSH weight set" : "CRUSH weight 0";
-        var cause = $"{Wording.Osds(ids)} {Wording.Has(_weightless.Count)} {weight}.";
-        var commands = _weightless.Where(static osd => osd is { CrushWeight: 0, Size: > 0 }).OrderBy(static osd => osd.Id)
-            .Select(static osd => Wording.Ceph("osd crush reweight", $"osd.{osd.Id}", $"{osd.Size / BytesPerWeight:0.#####}"));
-        survey.Add(_weightImpact.ToFinding("OSD_NO_WEIGHT", Wording.OsdSubject(ids), cause) with
-        {
-            Evidence = _weightEvidence,
-            Advice = isInSet
-                ? "Give the OSDs their weight with 'ceph osd crush weight-set reweight' or 'reweight-compat'."
-                : "Add other OSDs to take over, or give these the weight of their size in TiB.",
-            Fix = Wording.Chain(commands),
-        });
     }
 }

@@ -89,12 +89,7 @@ internal static class SilentOsds
     private static Finding Describe(PgSurvey survey, List<int> silent, string evidence)
     {
         var ids = silent.ToHashSet();
-        var impact = new Impact();
-        foreach (var pg in survey.Model.Pgs.Where(pg => pg.Acting.Concat(pg.Up).Any(ids.Contains)))
-        {
-            impact.Add(survey.Find(pg), Harm.BlockedIo);
-        }
-
+        var impact = Impact.Blocking(survey.Model.Pgs.Where(pg => pg.Acting.Concat(pg.Up).Any(ids.Contains)).Select(survey.Find));
         var cause = $"{Wording.Osds(ids)} {Wording.Is(ids.Count)} marked up, but {Wording.Has(ids.Count)} stopped reporting.";
         return impact.ToFinding("OSD_SILENT", Wording.OsdSubject(ids), cause) with
         {

@@ -49,6 +49,8 @@ internal sealed class TroubledPg
     /// <summary>The acting set and the up set.</summary>
     public IEnumerable<int> Osds => Placement.Acting.Union(Placement.Up).Where(static osd => osd != PlacementModel.NoOsd);
 
+    public int Primary => Placement.Up.FirstOrDefault(static osd => osd >= 0, PlacementModel.NoOsd);
+
     /// <summary>It waits for a message from one of its OSDs.</summary>
     public bool AwaitsPeer => Is(PgStates.Peering | PgStates.Activating | PgStates.Laggy);
 

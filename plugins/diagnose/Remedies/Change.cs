@@ -9,6 +9,7 @@ internal enum ChangeKind
     RaiseRatio,
     UnsetFlag,
     MoveShards,
+    RepairCrush,
     Start,
     ResetReweight,
     MarkIn,
@@ -21,6 +22,8 @@ internal sealed record Change(ChangeKind Kind, params IReadOnlyList<PlacementOsd
 {
     public string? Flag { get; init; }
 
+    public IReadOnlyList<CrushRepair> Repairs { get; init; } = [];
+
     /// <summary>The highest comes first, because the ratios must stay in order.</summary>
     public IReadOnlyList<(string Level, double Ratio)> Ratios { get; init; } = [];
 
@@ -28,6 +31,11 @@ internal sealed record Change(ChangeKind Kind, params IReadOnlyList<PlacementOsd
     public IEnumerable<(int Osd, double Weight)> Weights => Osds
         .Where(osd => Kind != ChangeKind.Start || !osd.IsIn)
         .Select(osd => (osd.Id, Kind == ChangeKind.MarkOut ? 0.0 : 1.0));
+
+    public static IEnumerable<string> CrushCommandsOf(IEnumerable<Change> changes) => changes.SelectMany(static change => change.Repairs)
+        .OrderBy(static repair => repair.Osd.Id)
+        .SelectMany(static repair => repair.Commands)
+        .Distinct();
 
     /// <summary>The changes that concern no particular OSD.</summary>
     public static IEnumerable<Change> ListGeneral(PgSurvey survey)

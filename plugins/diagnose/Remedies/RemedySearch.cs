@@ -15,6 +15,8 @@ internal sealed class RemedySearch(PgSurvey survey, HashSet<PlacementPg> strande
         .. survey.Model.Pgs.Where(pg => survey.FullOsds.Overlaps(pg.Acting)),
     ];
 
+    private bool _hasFailed;
+
     /// <summary>
     /// It starts with all candidates, because some help only together, and drops each that it can do without. A second pass takes back
     /// those that a harmful one had made useless. That is at most two forecasts for each candidate.
@@ -47,6 +49,7 @@ internal sealed class RemedySearch(PgSurvey survey, HashSet<PlacementPg> strande
     public async Task<Forecast> ForecastAsync(IReadOnlyList<Change> changes)
     {
         var weights = changes.SelectMany(static change => change.Weights).Order().ToDictionary();
+        var crush = Change.CrushCommandsOf(changes).ToList();
         var forecast = await WithAsync([]);
         var mayMove = forecast.TooFull.Count > 0 && survey.Map.AllowsUpmaps && changes.Any(static one => one.Kind == ChangeKind.MoveShards);
         var ratio = survey.Map.Ratio("backfillfull");
@@ -54,7 +57,7 @@ internal sealed class RemedySearch(PgSurvey survey, HashSet<PlacementPg> strande
 
         async Task<Forecast> WithAsync(Dictionary<string, IReadOnlyList<int>> moves)
         {
-            var simulation = await SimulateAsync(new PlacementChange { Reweights = weights, Mapped = moves });
+            var simulation = await SimulateAsync(new() { Crush = crush, Reweights = weights, Mapped = moves });
             var remapped = simulation is null ? [] : survey.Model.Pgs.Where(pg => simulation.Mapped.ContainsKey(pg.Id));
             return new Forecast(survey, changes, simulation, _troubled.Concat(remapped).Except(stranded));
         }
@@ -62,16 +65,19 @@ internal sealed class RemedySearch(PgSurvey survey, HashSet<PlacementPg> strande
 
     private async Task<WhatIfResult?> SimulateAsync(PlacementChange change)
     {
-        var key = string.Concat(change.Reweights) + string.Concat(change.Mapped.Select(static pg => (pg.Key, string.Join(',', pg.Value))));
+        var key = string.Concat(change.Reweights) + string.Concat(change.Mapped.Select(static pg => (pg.Key, string.Join(',', pg.Value))))
+            + string.Join(';', change.Crush);
         try
         {
-            if (key.Length > 0 && !_simulations.ContainsValue(null) && _simulations.TryAdd(key, null))
+            if (key.Length > 0 && !_hasFailed && _simulations.TryAdd(key, null))
             {
                 _simulations[key] = await survey.Model.WhatIfAsync(change, survey.Cluster.CancellationToken);
             }
         }
         catch (ModuleCallException error)
         {
+            // The host cannot edit the older kinds of CRUSH bucket, but it can still simulate the other changes.
+            _hasFailed = error.Errno != -ErrorCode.NotSupported;
             survey.Skip($"not all remedies were simulated: {error.Message}");
         }
 

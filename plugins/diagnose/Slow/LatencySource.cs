@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 
@@ -17,7 +16,7 @@ internal sealed class LatencySource
     /// <summary>A sidecar's documents can be minutes old on a large cluster, and this command is cheap.</summary>
     public static async Task<Dictionary<int, double>> ReadCommitLatencyAsync(ClusterData cluster)
     {
-        var reply = await QueryAsync(cluster, new JsonObject { ["prefix"] = "osd perf" });
+        var reply = await cluster.QueryAsync(CephTarget.Mgr, new() { ["prefix"] = "osd perf" });
         return reply.At("osdstats").Items("osd_perf_infos")
             .ToDictionary(static osd => (int)osd.Number("id"), static osd => osd.At("perf_stats").Number("commit_latency_ms"));
     }
@@ -26,7 +25,7 @@ internal sealed class LatencySource
     public static async Task<IReadOnlySet<int>> ReadBusyOsdsAsync(ClusterData cluster)
     {
         var pgs = await cluster.IsLiveAsync()
-            ? await QueryAsync(cluster, new JsonObject { ["prefix"] = "pg ls", ["states"] = new JsonArray([.. BusyStates]) })
+            ? await cluster.QueryAsync(CephTarget.Mgr, new() { ["prefix"] = "pg ls", ["states"] = new JsonArray([.. BusyStates]) })
             : await cluster.GetAsync("pg_stats");
         return pgs.Items("pg_stats")
             .Where(static pg => pg.Text("state").Split('+').Any(BusyStates.Contains))
@@ -53,14 +52,5 @@ internal sealed class LatencySource
         }
 
         return WriteCounters.Between(earlier, _previous);
-    }
-
-    private static async Task<JsonElement> QueryAsync(ClusterData cluster, JsonObject command)
-    {
-        command["format"] = "json";
-        var reply = await cluster.SendAsync(CephTarget.Mgr, command);
-        return reply.IsSuccess
-            ? JsonElement.Parse(reply.Output)
-            : throw new MissingDataException($"'{command["prefix"]}' failed: {reply.Status}");
     }
 }

@@ -13,6 +13,8 @@ internal sealed record OsdHardware
     /// <summary>The vendor, model and serial number of the data device, as in <c>ceph device ls</c>.</summary>
     public string DeviceId { get; init; } = "";
 
+    public string Hostname { get; init; } = "";
+
     public bool IsFlash { get; init; }
 
     /// <summary>Whether it commits to a separate DB or WAL device, which makes it much faster than an OSD without one.</summary>
@@ -45,6 +47,7 @@ internal sealed record OsdHardware
         {
             Device = device,
             DeviceId = entry?[(device.Length + 1)..] ?? "",
+            Hostname = metadata.Text("hostname"),
             IsFlash = metadata.Text("rotational") == "0",
             HasDbDevice = metadata.Text("bluefs_dedicated_db") == "1" || metadata.Text("bluefs_dedicated_wal") == "1",
             DbDevice = metadata.Text("bluefs_db_devices", otherwise: metadata.Text("bluefs_wal_devices")),

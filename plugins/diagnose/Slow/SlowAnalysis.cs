@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Diagnose.Network;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Documents;
@@ -10,7 +8,6 @@ namespace MgrPlatform.Plugins.Diagnose.Slow;
 internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
 {
     private const string SlowOps = "SLOW_OPS";
-    private const int LogLines = 1000;
     private const int MaxHostsInLog = 2;
 
     // The document has an entry for each pair of OSDs that share a PG.
@@ -161,21 +158,9 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
             throw new MissingDataException("the file has no cluster log");
         }
 
-        var reply = await cluster.SendAsync(CephTarget.Mon, new JsonObject
-        {
-            ["prefix"] = "log last",
-            ["num"] = LogLines,
-            ["level"] = "warn",
-            ["channel"] = "cluster",
-            ["format"] = "json",
-        });
-        if (!reply.IsSuccess)
-        {
-            throw new MissingDataException($"'log last' failed: {reply.Status}");
-        }
-
+        var log = await cluster.QueryAsync(CephTarget.Mon, Pgs.LogLines.Command("cluster", "warn"));
         var pools = (await cluster.GetAsync<OsdMapDocument>()).Pools;
-        return SlowRequestLog.Read(JsonElement.Parse(reply.Output), pools, topology, cluster.Host.Time.GetUtcNow());
+        return SlowRequestLog.Read(log, pools, topology, cluster.Host.Time.GetUtcNow());
     }
 
     private static async Task<List<Clue>> FindPingCluesAsync(ClusterData cluster, Topology topology, Diagnosis diagnosis, bool hasSlowOps)

@@ -2,7 +2,7 @@
 
 import shlex
 
-from staging import IncidentTests, causes, eventually, full_tier
+from staging import IncidentTests, eventually, full_tier
 
 CLIENTS = ["clients"]
 WRITE = "rados --id user -k user.keyring -p fsdata put object ceph.conf"
@@ -33,7 +33,7 @@ class RefusedClientTests(IncidentTests):
             eventually(lambda: not self.succeeds(client))
             report = self.cluster.diagnose(*CLIENTS)
             self.show(*CLIENTS)
-            self.assertEqual([cause], causes(report))
+            self.assertEqual([cause], [(finding["id"], finding["subject"]) for finding in report["findings"]])
             finding = report["findings"][0]
             if finding["id"] == "CLIENT_BLOCKLISTED":
                 self.assertIsNone(finding["fix"])

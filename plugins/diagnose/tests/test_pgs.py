@@ -42,7 +42,8 @@ class CommonIncidentTests(IncidentTests):
         finding = self.expect(("RULE_UNSATISFIED", "fast"), words=PGS)
         self.assertEqual("Rule fast needs 3 hosts with the device class ssd in root default, and finds none.", finding["reason"])
         self.assertEqual("blocked_io", finding["harm"])
-        self.fix(finding)
+        self.assertIsNone(finding["fix"])
+        self.cluster.ceph("osd crush rm-device-class all", "osd crush set-device-class ssd all")
         self.expect_no_fault(PGS)
 
     def check_quota_and_pause(self):
@@ -74,16 +75,24 @@ class CrushTests(IncidentTests):
     def test_too_few_racks(self):
         self.cluster.ceph("osd crush add-bucket r0 rack root=default", *(f"osd crush move h{host} rack=r0" for host in range(3)),
                           "osd crush rule create-replicated racks default rack", "osd pool create p 8 8 replicated racks")
-        finding = self.expect(("RULE_UNSATISFIED", "racks"), with_fix=True)
+        finding = self.expect(("RULE_UNSATISFIED", "racks"))
         self.assertEqual("Rule racks needs 3 racks in root default, and finds only 1: r0.", finding["reason"])
-        self.fix(finding)
+        self.assertIsNone(finding["fix"])
+        self.cluster.ceph("osd pool set p crush_rule replicated_rule")
         self.expect_no_fault()
 
     def test_erasure_code_on_one_host(self):
         self.cluster.ceph(*(f"osd crush set osd.{osd} 0.001 root=default host=h0" for osd in range(2, 6)),
                           "osd erasure-code-profile set wide k=2 m=2", "osd pool create coded 8 8 erasure wide")
-        self.fix(self.expect(("RULE_UNSATISFIED", "coded"), with_fix=True))
-        self.expect_no_fault()
+        self.assertEqual(["It reaches no usable OSD in hosts h1 and h2."], self.expect(("RULE_UNSATISFIED", "coded"))["evidence"])
+
+    def test_hdds_are_not_relabelled_for_a_new_rule(self):
+        self.cluster.ceph("osd crush rm-device-class 0 2", "osd crush set-device-class ssd 0 2",
+                          "osd crush rule create-replicated slow default host hdd",
+                          "osd crush rule create-replicated fast default host ssd")
+        self.cluster.create_pool("p", pgs=16, rule="slow", objects=16)
+        self.cluster.ceph("osd pool set p crush_rule fast")
+        self.assertIn("add 1 host", self.expect(("RULE_UNSATISFIED", "fast"))["advice"])
 
     def test_host_outside_the_root(self):
         self.cluster.ceph("osd crush unlink h2", "osd pool create p 8")
@@ -105,6 +114,8 @@ class CrushTests(IncidentTests):
         self.expect_no_fault()
 
     def test_crush_gives_up(self):
+        # Within one class, the different weights of equal disks would be the cause.
+        self.cluster.ceph("osd crush rm-device-class 4 5", "osd crush set-device-class small 4 5")
         self.cluster.ceph(*(f"osd crush reweight osd.{osd} 0.03" for osd in range(4)), "osd pool create p 16")
         finding = self.expect(("CRUSH_GIVES_UP", "replicated_rule"))
         self.assertIn("choose_total_tries", finding["advice"])
@@ -453,6 +464,13 @@ class RemovedOsdTests(IncidentTests):
         self.assertIn("data_lost", self.preview_purge(f"osd.{osd}"))
         self.cluster.ceph(f"osd purge {osd} --force")
         self.assertIsNone(self.expect(("OSD_REMOVED", f"osd.{osd}"))["fix"])
+
+        # A new manager does not know where the PG was, and a snapshot also lacks the older maps.
+        self.cluster.ceph(SHORT_GRACE, "mgr fail")
+        eventually(lambda: [pg["state"] for pg in self.cluster.pgs()] == ["unknown"])
+        self.assertEqual("blocked_io", self.expect(("OSD_REMOVED", f"osd.{osd}"))["harm"])
+        report = eventually(lambda: self.cluster.diagnose_snapshot(*PGS), lambda report: causes(report) == [("PG_INACTIVE", "cluster")])
+        self.assertIn("Do not erase", report["findings"][0]["advice"])
 
 
 @full_tier

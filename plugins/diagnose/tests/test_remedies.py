@@ -58,3 +58,14 @@ class RemedyTests(unittest.TestCase):
     def test_a_change_that_is_not_enough_is_named_with_what_remains_missing(self):
         advice = self.diagnose("two-hosts-full", "OSD_FULL", "osd.1,osd.4")[0]["advice"]
         self.assertRegex(advice, "^Marking osd.0 in is not enough.* missing in h2,")
+
+    def test_an_osd_gets_its_class_back_and_the_pool_keeps_its_rule(self):
+        fix = self.diagnose("wrong-class", "RULE_UNSATISFIED", "coded-ssd")[0]["fix"]
+        self.assertEqual("ceph osd crush rm-device-class osd.1 && ceph osd crush set-device-class ssd osd.1", fix)
+
+    def test_osds_return_to_the_host_that_they_left_empty(self):
+        fix = self.diagnose("osds-in-other-root", "RULE_UNSATISFIED", "replicated_rule")[0]["fix"]
+        self.assertEqual("ceph osd crush move osd.4 host=h0 && ceph osd crush move osd.5 host=h0", fix)
+
+    def test_a_weight_is_restored_on_the_scale_of_the_other_osds(self):
+        self.assertEqual("ceph osd crush reweight osd.0 1", self.diagnose("small-weight", "OSD_CRUSH_MISMATCH", "osd.0")[0]["fix"])
