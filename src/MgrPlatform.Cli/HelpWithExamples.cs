@@ -45,9 +45,9 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ],
         ["guard"] =
         [
-            "mgrp guard reboot node-003 -- ssh node-003 reboot",
+            "mgrp guard reboot node-003 --boot-id-command 'ssh node-003 cat /proc/sys/kernel/random/boot_id' -- ssh node-003 reboot",
             "mgrp guard stop osd.3 -- systemctl stop ceph-osd@3",
-            "ceph osd out 5 && mgrp guard remove osd.5 --timeout 12h",
+            "mgrp guard osd out 5 -- mgrp ceph osd out 5 && mgrp guard remove osd.5 --timeout 12h",
         ],
         ["sidecar"] = ["mgrp sidecar --dir ~/sidecar --id mgrp", "mgrp ceph --dir ~/sidecar module install -i hello-0.1.0.mgrp"],
         ["snapshot"] =

@@ -31,7 +31,7 @@ public static class OsdIds
         {
             if (text is "any" or "all" or "*")
             {
-                return [.. Enumerable.Range(0, map.Client.OsdStates.Count).Where(map.Exists)];
+                return [.. Of(map)];
             }
 
             if (Parse(text, out complaint) is not { } osd)
@@ -45,6 +45,8 @@ public static class OsdIds
 
         return osds;
     }
+
+    internal static IEnumerable<int> Of(OsdMap map) => Enumerable.Range(0, map.Client.OsdStates.Count).Where(map.Exists);
 
     public static string Join(IEnumerable<int> osds) => string.Join(',', osds);
 }

@@ -44,12 +44,19 @@ internal sealed class GuardArguments
         TimeoutText = Client.ValuesOf("timeout").LastOrDefault(DefaultTimeout);
         Timeout = GuardOptions.ParseTimeout(TimeoutText)
             ?? throw new CommandLineException($"--timeout takes a duration from 1s to 30d, such as 90s, 30m or 12h, not '{TimeoutText}'");
+        BootIdScript = Client.ValuesOf(GuardOptions.BootId).LastOrDefault();
+        if (BootIdScript is not null && (string.IsNullOrWhiteSpace(BootIdScript) || Command is []))
+        {
+            throw new CommandLineException("--boot-id-command needs a value, and the command that reboots the host after '--'");
+        }
     }
 
     public CephArguments Client { get; }
 
     /// <summary>Empty if guard only waits.</summary>
     public string[] Command { get; }
+
+    public string? BootIdScript { get; }
 
     public TimeSpan Timeout { get; }
 

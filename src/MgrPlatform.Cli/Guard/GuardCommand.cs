@@ -3,6 +3,7 @@ using MgrPlatform.Cli.Sidecar;
 using MgrPlatform.Configuration;
 using MgrPlatform.Contract;
 using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Placement.Guards;
 using MgrPlatform.Wire.Encoding;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -21,6 +22,9 @@ internal static class GuardCommand
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(60);
 
+    // The minute of 'shutdown -r +1', and time for the host to stop its daemons.
+    private static readonly TimeSpan RebootWatch = TimeSpan.FromSeconds(90);
+
     /// <summary>For help and completion.</summary>
     public static Command Create()
     {
@@ -36,6 +40,11 @@ internal static class GuardCommand
                 Description = "The limit for each of the two waits, and for the command",
                 HelpName = "duration",
                 DefaultValueFactory = static _ => GuardArguments.DefaultTimeout,
+            },
+            new Option<string>("--boot-id-command")
+            {
+                Description = "A shell command that prints the host's boot ID, which must change for a reboot to count",
+                HelpName = "command",
             },
             new Option<string>("--host") { Description = "The host of a change such as 'systemctl stop ceph.target'", HelpName = "name" },
             new Option<string>("--in-file", "-i") { Description = "A script, or an input such as a CRUSH map", HelpName = "file" },
@@ -92,8 +101,9 @@ internal static class GuardCommand
         ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
         log.Subject = "the active manager and the monitors to respond";
         var sampler = new ClusterSampler(client, configuration.Snapshot.ForDaemon(ManagerKeys.All), TimeProvider.System);
-        await using var session = new GuardSession(sampler, log);
-        var approval = await session.WaitUntilSafeAsync(change, limit.Token);
+        var bootId = arguments.BootIdScript is { } script ? new BootIdCommand(script) : null;
+        await using var session = new GuardSession(sampler, bootId, log);
+        var approval = await session.WaitUntilSafeAsync(new ChangeGate(change, arguments.Command), limit.Token);
         log.Print($"Ready{(approval.Reasons.Count > 0 ? ", with warnings" : "")}: {approval.Meaning}.", approval.Reasons);
         if (command is null)
         {
@@ -115,7 +125,21 @@ internal static class GuardCommand
         }
 
         limit.CancelAfter(arguments.Timeout);
+        var watchEnd = log.Elapsed + RebootWatch;
+        await session.WaitForBootIdAsync(approval.Tracker, limit.Token);
         await session.WaitUntilShownAsync(approval.Tracker, limit.Token);
+        if (bootId is null && approval.Tracker.HasReboot)
+        {
+            log.Print("The daemons have restarted, but that does not prove a reboot; --boot-id-command does.");
+
+            // The cluster has shown the change in time, so the watch must not make a short --timeout fail.
+            limit.CancelAfter(RebootWatch + arguments.Timeout);
+            var subject = $"a later stop, until {RebootWatch.TotalSeconds} s after the command's exit";
+            await session.WatchAsync(approval.Tracker, watchEnd, subject, limit.Token);
+            limit.CancelAfter(RebootWatch + arguments.Timeout);
+            await session.WaitUntilShownAsync(approval.Tracker, limit.Token);
+        }
+
         log.Print(approval.Tracker.IsVisible ? "Done: the cluster shows the change." : "Done. The maps have no change to confirm.");
     }
 }

@@ -1,27 +1,29 @@
 using MgrPlatform.Client;
 using MgrPlatform.Commands;
-using MgrPlatform.Contract;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Placement.Guards;
 
 namespace MgrPlatform.Cli.Guard;
 
 /// <summary>Polls the cluster for the two waits of <c>mgrp guard</c>.</summary>
-internal sealed class GuardSession(ClusterSampler sampler, GuardLog log) : IAsyncDisposable
+internal sealed class GuardSession(ClusterSampler sampler, BootIdCommand? bootId, GuardLog log) : IAsyncDisposable
 {
     // The reboot of a monitor's host causes a reconnection and two elections.
     private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IntervalPerPg = TimeSpan.FromMicroseconds(100);
 
+    // Firewalls such as ufw block a client that opens six SSH connections in 30 s.
+    private static readonly TimeSpan BootIdInterval = TimeSpan.FromSeconds(10);
+
     private readonly CancellationTokenSource _stop = new();
     private Task? _watching;
     private bool _hasAccess;
 
     /// <exception cref="CommandLineException">Waiting cannot make the change safe, or the cluster cannot be read.</exception>
-    public async Task<GateDecision.Proceed> WaitUntilSafeAsync(AssessmentRequest change, CancellationToken cancellationToken)
+    public async Task<GateDecision.Proceed> WaitUntilSafeAsync(ChangeGate gate, CancellationToken cancellationToken)
     {
-        var gate = new ChangeGate(change);
+        await RecordBootIdAsync(cancellationToken);
         while (true)
         {
             var sample = await ReadAsync(cancellationToken);
@@ -32,16 +34,56 @@ internal sealed class GuardSession(ClusterSampler sampler, GuardLog log) : IAsyn
                 case GateDecision.Wait wait:
                     log.Waiting(wait.Subject, wait.Reasons);
                     break;
+                case GateDecision.Proceed approval:
+                    await RecordBootIdAsync(cancellationToken);
 
-                // The assessment of a large cluster takes seconds, in which a daemon can fail.
-                case GateDecision.Proceed approval
-                    when await ReadAsync(cancellationToken) is { Statistics: not null } latest && latest.HasSameMembers(sample):
-                    return approval;
+                    // The assessment of a large cluster takes seconds, in which a daemon can fail.
+                    if (await ReadAsync(cancellationToken) is { Statistics: not null } latest && latest.HasSameMembers(sample))
+                    {
+                        return approval;
+                    }
+
+                    break;
             }
 
             _watching ??= gate.AffectsMonitors ? sampler.WatchMonitorsAsync(_stop.Token) : null;
             await PauseAsync(sample, cancellationToken);
         }
+    }
+
+    /// <summary>Returns at once without <c>--boot-id-command</c>.</summary>
+    public async Task WaitForBootIdAsync(ChangeTracker tracker, CancellationToken cancellationToken)
+    {
+        if (bootId is null)
+        {
+            return;
+        }
+
+        log.Subject = "a new boot ID";
+        while (await bootId.FindMissingAsync(cancellationToken) is { } subject)
+        {
+            log.Waiting(subject);
+
+            // The tracker recognizes some new OSD processes only by their first reports.
+            _ = tracker.FindMissing(await ReadAsync(cancellationToken), cancellationToken);
+            await Task.Delay(BootIdInterval, cancellationToken);
+        }
+
+        log.Print("The boot ID has changed.");
+        tracker.RequireNewReports();
+    }
+
+    /// <summary>Follows the cluster until the log's clock reaches <paramref name="end"/>.</summary>
+    public async Task WatchAsync(ChangeTracker tracker, TimeSpan end, string subject, CancellationToken cancellationToken)
+    {
+        while (log.Elapsed < end)
+        {
+            var sample = await ReadAsync(cancellationToken);
+            log.Waiting(tracker.FindMissing(sample, cancellationToken) ?? subject);
+            await PauseAsync(sample, cancellationToken);
+        }
+
+        tracker.RequireNewReports();
     }
 
     public async Task WaitUntilShownAsync(ChangeTracker tracker, CancellationToken cancellationToken)
@@ -64,6 +106,14 @@ internal sealed class GuardSession(ClusterSampler sampler, GuardLog log) : IAsyn
     /// <summary>Each sample makes the manager encode all PGs.</summary>
     private static Task PauseAsync(ClusterSample sample, CancellationToken cancellationToken) =>
         Task.Delay(MinInterval + (IntervalPerPg * sample.Map.Client.Pools.Values.Sum(static pool => pool.PgCount)), cancellationToken);
+
+    private async Task RecordBootIdAsync(CancellationToken cancellationToken)
+    {
+        var subject = log.Subject;
+        log.Subject = "--boot-id-command to exit";
+        await (bootId?.RecordAsync(cancellationToken) ?? Task.CompletedTask);
+        log.Subject = subject;
+    }
 
     private async Task<ClusterSample> ReadAsync(CancellationToken cancellationToken)
     {

@@ -26,7 +26,7 @@ internal sealed class GuardSimulator(OperationSimulator operations, Operation[] 
         }
 
         step.TakesTime = true;
-        step.Add(operations.Waits.Wait("a safe state", osds, () => FindRecovery(osds) ?? FindHarm()));
+        step.Add(operations.Waits.Wait("a safe state", osds, () => FindFlag() ?? FindRecovery(osds) ?? FindHarm()));
         operations.DelayUnguardedReboots(step);
     }
 
@@ -98,14 +98,24 @@ internal sealed class GuardSimulator(OperationSimulator operations, Operation[] 
         return pgs.Count > 0 ? $"Ceph cannot finish the recovery of {NamePgs(pgs, now)}" : null;
     }
 
+    private string? FindFlag()
+    {
+        var restarting = Array.FindAll(Select(Verb.Reboot, Verb.Restart).Osds, operations.Map.IsUp);
+        var starting = restarting.Union(Select(Verb.Start, Verb.Restart).Osds);
+        return GuardRules.FindFlagAgainstReturn(operations.Map, starting, restarting.Length > 0) is { } flag ? $"guard needs {flag}" : null;
+    }
+
     private string? FindHarm()
     {
+        var command = step.Command.Guard!.Commands.SelectMany(static one => one.Words);
+        var isForced = change is [var only] && GuardRules.MayForce(only.Words, command, Timeline.PredictReports()!);
+        var assessed = isForced ? [Operation.Ceph([.. change[0].Words, "--force"])] : change;
         var timeline = Timeline.StartAgain();
         using var simulator = new ScriptSimulator(timeline);
         var trial = new Step(step.Command);
         try
         {
-            new OperationSimulator(timeline, simulator, operations.Services.Copy()).Run(change, trial);
+            new OperationSimulator(timeline, simulator, operations.Services.Copy()).Run(assessed, trial);
         }
         catch (CommandException error) when (Math.Abs(error.Errno) == Errno.Busy)
         {
@@ -114,6 +124,6 @@ internal sealed class GuardSimulator(OperationSimulator operations, Operation[] 
 
         step.Add(new Outcome(trial.Gap) { Reason = trial.Reasons.Find(static reason => reason.IsGap) });
         return trial.Reasons.Concat(trial.SideEffects).Except(operations.Services.FindReasons())
-            .FirstOrDefault(static reason => reason.IsUnsafe)?.Text;
+            .FirstOrDefault(static reason => reason.IsUnsafe || GuardRules.IsPermanent(reason))?.Text;
     }
 }

@@ -274,7 +274,7 @@ internal sealed class OperationSimulator
     public Selection Select(Operation[] operations)
     {
         var parts = Array.ConvertAll(operations, operation => Inventory.Select(operation.Target, Map)
-            ?? throw new NotSimulatedException($"the cluster has no host, CRUSH bucket or daemon '{operation.Target}'"));
+            ?? throw new NotSimulatedException(Inventory.DescribeUnknown(operation.Target)));
         return new Selection(
             [.. parts.SelectMany(static part => part.Osds).Distinct()],
             [.. parts.SelectMany(static part => part.Services).Distinct()],

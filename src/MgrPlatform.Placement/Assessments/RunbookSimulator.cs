@@ -162,6 +162,10 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
 
         operations.Record(step);
         simulator.WaitAfter();
+        if (!guard.BootId.Where(IsCommand).SelectMany(Translate).All(ChangesNothing))
+        {
+            throw new NotSimulatedException("guard repeats its --boot-id-command, which changes the cluster");
+        }
     }
 
     private static void RequireCertain(ScriptCommand command)
@@ -177,7 +181,7 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
     {
         if (targets.FirstOrDefault(target => operations.Inventory.Select(target, operations.Map) is null) is { } unknown)
         {
-            throw new ModuleCallException(-Errno.NotFound, $"the cluster has no host, CRUSH bucket or daemon '{unknown}'");
+            throw new ModuleCallException(-Errno.NotFound, operations.Inventory.DescribeUnknown(unknown));
         }
     }
 
@@ -208,7 +212,7 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
             ["hostname"] or ["hostname", "-s"] => HostOf(command)?.Split('.')[0],
             _ when command.Words.Any(static word => word.Contains("json", StringComparison.Ordinal)) => null,
             ["ceph", "fsid"] => $"{map.Client.Fsid}",
-            ["ceph", "osd", "ls"] => string.Join('\n', Enumerable.Range(0, map.Client.MaxOsd).Where(map.Exists)),
+            ["ceph", "osd", "ls"] => string.Join('\n', OsdIds.Of(map)),
             ["ceph", "osd", "ls-tree", var name] when tree.Find(name) is { } bucket => string.Join('\n', tree.DevicesBelow(bucket).Order()),
             ["ceph", "osd", "ls-tree", var name] when UnknownValue.IsIn(name) => name,
             _ => null,

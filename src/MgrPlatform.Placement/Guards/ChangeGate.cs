@@ -11,12 +11,13 @@ using static MgrPlatform.Placement.Guards.GateDecision;
 namespace MgrPlatform.Placement.Guards;
 
 /// <summary>Decides from successive samples when a change may start. It has no clock and performs no I/O.</summary>
-public sealed class ChangeGate(AssessmentRequest request)
+/// <param name="command">The command that makes the change.</param>
+public sealed class ChangeGate(AssessmentRequest request, params string[] command)
 {
     internal const string ManagerSubject = "a manager to provide the PG statistics";
     internal const string PeeringSubject = "the PGs to peer and report";
 
-    private static readonly Wait ForReports = new("new reports from all OSDs");
+    internal static readonly Wait ForReports = new("new reports from all OSDs");
 
     private readonly ReportRounds _rounds = new();
     private Baseline? _baseline;
@@ -50,9 +51,6 @@ public sealed class ChangeGate(AssessmentRequest request)
 
     internal static string[] FindMissingReports(Assessment assessment) =>
         [.. assessment.Present.FindGaps().Where(static gap => gap.Code == "unknown_sizes").Select(static gap => gap.Text)];
-
-    private static bool IsPermanent(Reason reason) =>
-        reason.Code is "paused" or "quota" or "data_deleted" or "locks_out_admin" or "no_target";
 
     private static string[] TextsOf(IEnumerable<Reason> reasons) => [.. reasons.Select(static reason => reason.Text)];
 
@@ -111,38 +109,33 @@ public sealed class ChangeGate(AssessmentRequest request)
             return WaitOrRefuse(FindOsdProgress(sample, recovery), $"Ceph may still need {NameOsds(change.MustBeEmpty, sample.Map)}.");
         }
 
+        var starting = change.Osds.Where(static osd => osd.Value is Goal.Start or Goal.Restart).Select(static osd => osd.Key);
+
         // The reports do not show which degraded PGs have a copy on an OSD that is down.
         var safer = (change.GivesUpData ? recovery.FindDegraded() : recovery.FindDegraded(change.StoppedOsds))
             ?? recovery.FindLeaving(change.StoppedOsds)
             ?? (change.Affects("mds") && sample.IsMdsRecovering ? "the file systems to recover" : null)
-            ?? FindFlagAgainstReturn(sample.Map, change);
+            ?? GuardRules.FindFlagAgainstReturn(sample.Map, starting, change.Osds.ContainsValue(Goal.Restart));
         return safer is null ? null : new Wait(safer);
     }
 
-    private static string? FindFlagAgainstReturn(OsdMap map, GuardedChange change)
-    {
-        var starting = change.Osds.Where(static osd => osd.Value is Goal.Start or Goal.Restart).Select(static osd => osd.Key);
-        if (starting.Where(osd => PresentState.IsKeptDown(map, osd)).ToList() is [_, ..] kept)
-        {
-            return $"noup to be unset, so that {NameOsds(kept, map)} can start";
-        }
-
-        return change.Osds.ContainsValue(Goal.Restart) && map.Client.Flags.HasFlag(OsdMapFlags.NoRecover)
-            ? "norecover to be unset, so that the OSDs can recover afterwards"
-            : null;
-    }
+    private static string AdviseCancel(SortedSet<int> osds, OsdMap map) => osds.Any(map.IsIn)
+        ? $"To cancel the drain, restore the CRUSH weight of {NameOsds(osds, map)}."
+        : $"To cancel the drain, run 'ceph osd in {string.Join(' ', osds)}'.";
 
     private GateDecision Decide(ClusterSample sample, Baseline baseline, bool isFresh, CancellationToken cancellationToken)
     {
         var recovery = new PendingRecovery(baseline);
         try
         {
-            return Decide(sample, Assessment.Of(baseline, request, cancellationToken), recovery, isFresh);
+            var isForced = GuardRules.MayForce(request.Script.Split(' '), command, sample.Statistics!);
+            var change = isForced ? request with { Script = $"{request.Script.TrimEnd()} --force" } : request;
+            return Decide(sample, Assessment.Of(baseline, change, cancellationToken), recovery, isFresh);
         }
         catch (ModuleCallException error) when (Math.Abs(error.Errno) is Errno.Busy or Errno.TryAgain)
         {
             var isCurrent = isFresh && FindMissingReports(Assessment.Of(baseline, new AssessmentRequest(""), cancellationToken)) is [];
-            return isCurrent ? WaitOrRefuse(FindOsdProgress(sample, recovery), $"Ceph would refuse it: {error.Message}") : ForReports;
+            return isCurrent ? WaitOrRefuse(FindOsdProgress(sample, recovery), $"Ceph's check fails: {error.Message}") : ForReports;
         }
         catch (ModuleCallException error)
         {
@@ -167,7 +160,7 @@ public sealed class ChangeGate(AssessmentRequest request)
             return new Refuse("that is not a change; name one, such as 'reboot HOST' or 'osd out 3'");
         }
 
-        if (assessment.Reasons.FindAll(IsPermanent) is [_, ..] permanent)
+        if (assessment.Reasons.FindAll(GuardRules.IsPermanent) is [_, ..] permanent)
         {
             return WaitOrRefuse(null, TextsOf(permanent));
         }
@@ -175,13 +168,20 @@ public sealed class ChangeGate(AssessmentRequest request)
         var change = new GuardedChange(sample, assessment);
         if (change.MustBeEmpty.Where(recovery.IsMapped).ToList() is [_, ..] used)
         {
-            return new Refuse($"nothing is draining {NameOsds(used, sample.Map)}; first run 'ceph osd out {string.Join(' ', used)}'");
+            var drain = $"osd out {string.Join(' ', used)}";
+            return new Refuse($"nothing is draining {NameOsds(used, sample.Map)}; first run: mgrp guard {drain} -- ceph {drain}");
         }
 
         // The monitors are probed only from now on, so this sample can still count a dead one.
         var needsProbes = change.Affects("mon") && !AffectsMonitors;
         AffectsMonitors |= needsProbes;
         var obstacle = FindObstacle(sample, assessment, change, recovery);
+        var isStuck = obstacle is Refuse || recovery.LacksSpace || assessment.Reasons.Exists(static one => one.Code == "endless_wait");
+        if (obstacle is not null && isStuck && change.MustBeEmpty.Count > 0)
+        {
+            obstacle = obstacle with { Reasons = [.. obstacle.Reasons, AdviseCancel(change.MustBeEmpty, sample.Map)] };
+        }
+
         if (!isFresh || needsProbes)
         {
             return obstacle as Wait ?? ForReports;

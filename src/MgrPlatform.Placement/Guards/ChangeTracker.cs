@@ -16,6 +16,7 @@ public sealed class ChangeTracker
     private readonly HashSet<int> _restarted = [];
     private readonly List<ExpectedSetting> _settings;
     private Baseline _baseline;
+    private ReportRounds? _rounds;
 
     internal ChangeTracker(ClusterSample start, Assessment assessment, GuardedChange change)
     {
@@ -37,11 +38,19 @@ public sealed class ChangeTracker
     /// <summary>False if the maps show nothing of the change, as for <c>config set</c>.</summary>
     public bool IsVisible => _change.Osds.Count + _change.Services.Count + _change.Draining.Count + _settings.Count > 0;
 
+    /// <summary>Whether running daemons are rebooted. Their restart does not prove that, because an upgrade causes one too.</summary>
+    public bool HasReboot => _change.HasReboot && StopsDaemons;
+
+    /// <summary>Distrusts the samples so far, because the OSDs of a host that has just gone down can still be shown as up.</summary>
+    public void RequireNewReports() => _rounds = _stopsManagers ? null : new ReportRounds();
+
     /// <returns>What to wait for; null if the cluster shows the change.</returns>
     public string? FindMissing(ClusterSample sample, CancellationToken cancellationToken)
     {
         _restarted.UnionWith(_change.Osds.Keys.Where(osd => IsNewProcess(osd, sample)));
-        return FindDaemons(sample) ?? FindSetting(sample) ?? FindRecovery(sample, cancellationToken);
+        _rounds = _rounds?.Add(sample, TimeSpan.Zero) == true ? null : _rounds;
+        return FindDaemons(sample) ?? FindSetting(sample) ?? FindRecovery(sample, cancellationToken)
+            ?? (_rounds is null ? null : ChangeGate.ForReports.Subject);
     }
 
     private static int CountInactive(Assessment assessment) => assessment.Before.Pools.Values.Sum(static pool => pool.Inactive);

@@ -62,6 +62,8 @@ internal sealed class GuardedChange
     /// <summary>The services of rebooted hosts that have no running OSD, whose restart would prove the reboot.</summary>
     public HashSet<string> RebootedAlone { get; } = [];
 
+    public bool HasReboot { get; private set; }
+
     public bool GivesUpData { get; }
 
     public IReadOnlySet<int> StoppedOsds => Osds.Where(static osd => osd.Value != Goal.Start).Select(static osd => osd.Key).ToHashSet();
@@ -102,6 +104,7 @@ internal sealed class GuardedChange
         }
 
         Array.ForEach(daemons.Services, name => Set(Services, name, verb, _sample.IsRunning(name)));
+        HasReboot |= verb == Verb.Reboot;
         RebootedAlone.UnionWith(verb == Verb.Reboot && !daemons.Osds.Any(_sample.Map.IsUp) ? daemons.Services : []);
         if (drains && step.Command.Words is not ["remove", ..])
         {

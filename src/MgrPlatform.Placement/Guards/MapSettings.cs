@@ -21,7 +21,7 @@ internal static class MapSettings
 
     private static IEnumerable<Entry> OfOsds(OsdMap map)
     {
-        foreach (var osd in Enumerable.Range(0, map.Client.OsdStates.Count).Where(map.Exists))
+        foreach (var osd in OsdIds.Of(map))
         {
             yield return new($"osd.{osd}", "reweight", map.WeightOf(osd));
             yield return new($"osd.{osd}", "primary affinity", map.PrimaryAffinityOf(osd));

@@ -36,6 +36,8 @@ internal sealed class PendingRecovery
 
     public bool IsIdle => _pending.Count == 0 && !_allStates.HasAny(Transient);
 
+    public bool LacksSpace => _allStates.HasFlag(PgState.BackfillTooFull);
+
     public bool IsRepairing => _allStates.HasFlag(PgState.Repair);
 
     /// <summary>Whether CRUSH places any PG on the OSD, even if it is down.</summary>

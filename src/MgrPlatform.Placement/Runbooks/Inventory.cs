@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -18,8 +19,17 @@ internal sealed record Selection(int[] Osds, string[] Services, string? Gap = nu
 /// <param name="first">The map before the script. A host or an OSD that the script has removed is still a valid name.</param>
 internal sealed partial class Inventory(OsdMap first, ClusterDaemons daemons, Func<int, string?> hostnameOf)
 {
-    public bool Knows(string place) => FindBucket(first, place) is not null
-        || OsdsOf(first).Select(hostnameOf).Concat(daemons.Names.Select(daemons.HostOf)).Any(host => IsSameHost(host, place));
+    private static readonly StringComparer AnyCase = StringComparer.OrdinalIgnoreCase;
+
+    private HashSet<string> OsdHosts => field ??= OsdIds.Of(first).Select(hostnameOf).OfType<string>().ToHashSet(AnyCase);
+
+    private IEnumerable<string> Hosts => OsdHosts.Concat(daemons.Names.Select(daemons.HostOf).OfType<string>());
+
+    public bool Knows(string place) => FindBucket(first, place) is not null || Hosts.Any(host => IsSameHost(host, place));
+
+    public string DescribeUnknown(Target target) => FindFullNames($"{target}") is [var one, var other, ..]
+        ? $"the name '{target}' is ambiguous; use a full name, such as {one} or {other}"
+        : $"the cluster has no host, CRUSH bucket or daemon '{target}'";
 
     /// <returns>Null if the cluster has no such host, bucket or daemon.</returns>
     public Selection? Select(Target target, OsdMap map)
@@ -39,7 +49,7 @@ internal sealed partial class Inventory(OsdMap first, ClusterDaemons daemons, Fu
         // cephadm names an MDS after its service, as in mds.cephfs.node-1.abcdef.
         var prefix = target.Type is null ? "" : $"{target with { Place = null }}.";
         string[] services = [.. daemons.Names.Where(name => $"{name}.".StartsWith(prefix, StringComparison.Ordinal))];
-        var all = new Selection(target.Type is null or "osd" ? [.. OsdsOf(map)] : [], services);
+        var all = new Selection(target.Type is null or "osd" ? [.. OsdIds.Of(map)] : [], services);
         if (target.Place is not { } place)
         {
             return target.Id is not null && services.Length == 0 ? null : all;
@@ -51,7 +61,7 @@ internal sealed partial class Inventory(OsdMap first, ClusterDaemons daemons, Fu
         }
 
         if (target.Device is { } disk
-            && !Restrict(new Selection([.. OsdsOf(first)], []), place, first).Osds.Any(osd => Uses(osd, disk, first)))
+            && !Restrict(new Selection([.. OsdIds.Of(first)], []), place, first).Osds.Any(osd => Uses(osd, disk, first)))
         {
             throw new NotSimulatedException($"no OSD reports {disk} of {place}, so it may hold the operating system or other data");
         }
@@ -63,15 +73,25 @@ internal sealed partial class Inventory(OsdMap first, ClusterDaemons daemons, Fu
             : local with { Gap = local.Gap ?? (lacksManagers ? "it is unknown where the managers run" : null) };
     }
 
-    private static IEnumerable<int> OsdsOf(OsdMap map) => Enumerable.Range(0, map.Client.OsdStates.Count).Where(map.Exists);
+    private static bool IsFirstLabel(string label, string name) => name.Split('.', 2) is [var start, _] && AnyCase.Equals(start, label);
 
-    private static string ShortName(string host) => host.Split('.')[0];
+    private List<string> FindFullNames(string label) => [.. Hosts
+        .Concat(CrushIndex.Of(first.Client.Crush).Map.ItemNames.Where(static item => item.Key < 0).Select(static item => item.Value))
+        .Where(name => IsFirstLabel(label, name) && !name.Contains('~', StringComparison.Ordinal))
+        .Distinct(AnyCase)];
 
-    private static bool IsSameHost(string? host, string other) =>
-        host is not null && ShortName(host).Equals(ShortName(other), StringComparison.OrdinalIgnoreCase);
+    /// <summary>A host's daemons can report its name with or without the domain. Two names that both have OSDs are two hosts.</summary>
+    private bool MayAbbreviate(string label, string name) => IsFirstLabel(label, name) && !OsdHosts.IsSupersetOf([label, name]);
+
+    private bool Abbreviates(string label, string name) =>
+        MayAbbreviate(label, name) && !IPAddress.IsValid(name) && FindFullNames(label).Count < 2;
+
+    private bool IsSameHost(string? host, string other) =>
+        host is not null && (AnyCase.Equals(host, other) || Abbreviates(host, other) || Abbreviates(other, host));
 
     /// <summary>Rook replaces the dots of a node's name.</summary>
-    private static int? FindBucket(OsdMap map, string place) => ((string[])[place, ShortName(place), place.Replace('.', '-')])
+    private int? FindBucket(OsdMap map, string place) => ((string[])[place, place.Replace('.', '-')])
+        .Concat(place.Split('.').Take(1).Where(label => Abbreviates(label, place)))
         .Select(CrushIndex.Of(map.Client.Crush).Find)
         .FirstOrDefault(static id => id < 0);
 
@@ -84,9 +104,11 @@ internal sealed partial class Inventory(OsdMap first, ClusterDaemons daemons, Fu
         var items = FindBucket(map, place) is { } bucket ? tree.Below(bucket) : [];
 
         // A bucket can have another name than its machine. It stands for the machine if it has all of the machine's OSDs.
-        var machines = OsdsOf(map).GroupBy(hostnameOf).Where(items.IsSupersetOf).Select(static machine => machine.Key).OfType<string>();
+        var machines = OsdIds.Of(map).GroupBy(hostnameOf).Where(items.IsSupersetOf).Select(static machine => machine.Key).OfType<string>();
         var hosts = items.Where(static item => item < 0).Select(tree.NameOf).Concat(machines).Append(place).ToList();
-        var unplaced = Array.Find(all.Services, name => daemons.HostOf(name) is null && !Knows(name[4..]));
+        var unplaced = Array.Find(all.Services, name => daemons.HostOf(name) is { } reported
+            ? !IsInside(name) && hosts.Exists(host => MayAbbreviate(reported, host))
+            : !Knows(name[4..]));
         return new Selection(
             [.. all.Osds.Where(osd => items.Contains(osd) || IsSameHost(hostnameOf(osd), place))],
             [.. all.Services.Where(IsInside)],

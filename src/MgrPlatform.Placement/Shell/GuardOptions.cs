@@ -6,13 +6,15 @@ namespace MgrPlatform.Placement.Shell;
 /// <summary>The options of <c>mgrp guard</c>, for the command itself and for the preview of a script that calls it.</summary>
 public static class GuardOptions
 {
+    public const string BootId = "boot-id-command";
+
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
 
     /// <summary>Those that it adds to the flags of <c>mgrp ceph</c>, or also accepts after the change.</summary>
     public static IReadOnlyList<CommandLineFlag> Flags { get; } =
     [
         CommandLineFlag.WithValue("timeout"), CommandLineFlag.WithValue("host"), CommandLineFlag.WithValue("set"),
-        CommandLineFlag.WithValue("dir"),
+        CommandLineFlag.WithValue("dir"), CommandLineFlag.WithValue(BootId),
     ];
 
     /// <returns>Null if guard refuses the value.</returns>

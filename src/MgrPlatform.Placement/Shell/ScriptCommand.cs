@@ -47,4 +47,4 @@ internal sealed record ScriptCommand(int Line, string Text, IReadOnlyList<string
 internal sealed record ScriptLoop(IReadOnlyList<ScriptCommand> Commands, IReadOnlyList<ScriptCommand> Test);
 
 /// <summary><c>mgrp guard CHANGE -- COMMAND</c>. Either part can expand to several commands.</summary>
-internal sealed record ScriptGuard(IReadOnlyList<ScriptCommand> Change, IReadOnlyList<ScriptCommand> Commands);
+internal sealed record ScriptGuard(IReadOnlyList<ScriptCommand> Change, IReadOnlyList<ScriptCommand> Commands, List<ScriptCommand> BootId);

@@ -275,8 +275,9 @@ internal sealed partial class ScriptReader
         _limits.Enter();
         var change = Collect(() => RunProgram(line.Change, false, context with { RemoteHost = line.Host ?? context.RemoteHost }));
         var commands = line.Command.Length > 0 ? Collect(() => RunProgram(line.Command, readsInput, context)) : [];
+        var bootId = line.BootIdScript is { } script ? Collect(() => RunProgram(["sh", "-c", script], false, context)) : [];
         _limits.Leave();
-        Add(context with { Guard = new ScriptGuard(change, commands), ExitsOnFailure = context.ExitsOnFailure || _exitsOnError });
+        Add(context with { Guard = new ScriptGuard(change, commands, bootId), ExitsOnFailure = context.ExitsOnFailure || _exitsOnError });
     }
 
     /// <summary>Returns the commands of a construct instead of adding them to the script.</summary>

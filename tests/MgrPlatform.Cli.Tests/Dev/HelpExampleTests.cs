@@ -53,8 +53,9 @@ public sealed class HelpExampleTests : IDisposable
 
     private async Task RunExamplesAsync(Command command)
     {
-        // A remark follows three spaces. The simulated hosts cannot run the command that guard has after "--".
-        var lines = HelpWithExamples.ExamplesOf(command).Select(static example => example.Split("   ")[0].Split(" -- ")[0]);
+        // A remark follows three spaces. The simulated hosts cannot run the commands that guard would run on them.
+        var lines = HelpWithExamples.ExamplesOf(command)
+            .Select(static example => example.Split(["   ", " --boot-id-command ", " -- systemctl "], StringSplitOptions.None)[0]);
         await RunInOrderAsync([.. lines.Where(line => !NotRun.Any(line.Contains) && _done.Add(line))], server: null);
         foreach (var subcommand in command.Subcommands)
         {

@@ -28,7 +28,7 @@ public sealed class GuardCommandTests : IDisposable
     public void Every_option_in_the_help_is_accepted() => Assert.All(GuardCommand.Create().Options, static option =>
     {
         var value = option.Name == "--name" ? "client.a" : "5";
-        Assert.Equal("reboot a", string.Join(' ', new GuardArguments(["reboot", "a", option.Name, value]).Client.Words));
+        Assert.Equal("reboot a", string.Join(' ', new GuardArguments(["reboot", "a", option.Name, value, "--", "true"]).Client.Words));
     });
 
     [Theory]
@@ -37,6 +37,7 @@ public sealed class GuardCommandTests : IDisposable
     [InlineData("reboot a --timeout 0", "--timeout takes")]
     [InlineData("reboot a --timeout soon", "--timeout takes")]
     [InlineData("reboot a --dry-run -- true", "unknown option --dry-run")]
+    [InlineData("reboot a --boot-id-command true", "the command that reboots")]
     [InlineData("reboot a --from file", "running cluster")]
     public void A_wrong_command_line_is_refused(string line, string message)
     {
@@ -79,6 +80,7 @@ public sealed class GuardCommandTests : IDisposable
         AssertEnd(await GuardAsync("restart osd.0", "--timeout", "1", "--", "true"), ExitCode.Failure, "The command did not run.");
         AssertEnd(await GuardAsync("osd set noout", "--", "sh", "-c", "exit 255"), GuardCommand.Unconfirmed, "exited with 255.");
         AssertEnd(await GuardAsync("restart osd.0", "--", "sh", "-c", "kill $PPID"), ExitCode.Interrupted, "The command ran");
+        AssertEnd(await GuardAsync("reboot osd.0", "--boot-id-command", "false", "--", "true"), ExitCode.Failure, "command exited with 1");
         var unseen = await GuardAsync("restart osd.0", "--timeout", "45", "--", "sh", "-c", "echo \"$0\"; exit 255", "$HOME; *");
         AssertEnd(unseen, GuardCommand.Unconfirmed, "waiting for osd.0 to restart\nThe command ran");
         Assert.Equal("$HOME; *\n", unseen.Output);

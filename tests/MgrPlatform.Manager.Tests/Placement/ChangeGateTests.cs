@@ -192,7 +192,53 @@ public sealed class ChangeGateTests
         Assert.Null(FindMissing());
     }
 
-    private void Guard(string change) => _gate = new ChangeGate(new AssessmentRequest(change));
+    [Fact]
+    public void A_forced_destroy_waits_for_missing_copies_but_not_for_other_backfill()
+    {
+        const string Forced = "ceph osd destroy 3 --yes-i-really-mean-it";
+        _cluster.SetState(3, OsdState.Exists);
+        _cluster.ReportPgs();
+        Guard("osd destroy 3", Forced);
+        AssertWaits("osd.3 to start or to be marked out");
+        _cluster.MarkOut(3);
+        _cluster.ReportRecovery(4);
+        AssertWaits("the recovery of");
+        _cluster.StartDrain(7);
+        Assert.IsType<Proceed>(Poll(3));
+
+        Guard("osd destroy 3", "ceph osd destroy 3");
+        AssertWaits("the backfill of");
+    }
+
+    [Fact]
+    public void Only_a_drain_that_never_ends_gets_the_advice_to_cancel_it()
+    {
+        const string Advice = "To cancel the drain, run 'ceph osd in 3'.";
+        _cluster.StartDrain(3);
+        Guard("remove osd.3");
+        Assert.DoesNotContain(Advice, Poll(3).Reasons);
+        _cluster.SetFlag(OsdMapFlags.NoBackfill);
+        Assert.Contains(Advice, Assert.IsType<Wait>(Poll(3)).Reasons);
+    }
+
+    [Fact]
+    public void An_OSD_that_restarted_before_the_reboot_must_report_after_it()
+    {
+        Approve("reboot osd.0");
+        Assert.True(_tracker.HasReboot);
+        _cluster.Boot(0);
+        _cluster.ReportPgs();
+        Assert.Null(FindMissing());
+
+        _cluster.Silent.Add(0);
+        _tracker.RequireNewReports();
+        Assert.All(Enumerable.Range(0, 4), _ => Assert.Equal("new reports from all OSDs", FindMissing()));
+        _cluster.Silent.Clear();
+        Assert.NotNull(FindMissing());
+        Assert.Null(FindMissing());
+    }
+
+    private void Guard(string change, string command = "") => _gate = new ChangeGate(new AssessmentRequest(change), command.Split(' '));
 
     private void Approve(string change)
     {

@@ -3,6 +3,7 @@ using MgrPlatform.Contract;
 using MgrPlatform.Placement;
 using MgrPlatform.Placement.Assessments;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Maps.Osd;
@@ -86,6 +87,28 @@ public sealed class RunbookTests
         Assert.DoesNotContain(Assess(script).Reasons, static reason => reason.IsUnsafe || reason.IsGap);
 
     [Theory]
+    [InlineData("Rolling reboot")]
+    [InlineData("Replace a disk")]
+    [InlineData("Replace a disk without a drain")]
+    [InlineData("Remove a host")]
+    public void A_procedure_of_the_manual_passes_and_guards_every_change(string heading)
+    {
+        var manual = File.ReadAllText(RepositoryFolder.File("docs/operators/guard.md"));
+        var script = manual.Split($"## {heading}\n")[1].Split("```")[1]["sh".Length..];
+        for (var host = 0; host < 4; host++)
+        {
+            script = script.Replace($"node-00{host + 1}", $"h{host}", StringComparison.Ordinal);
+        }
+
+        var assessment = Assess(script);
+
+        Assert.Null(assessment.Reasons.Find(static reason => reason.IsUnsafe || reason.IsGap)?.Text);
+        var changes = assessment.Steps.FindAll(static step => step.Operations.Count > 0);
+        Assert.NotEmpty(changes);
+        Assert.All(changes, static step => Assert.NotNull(step.Command.Guard));
+    }
+
+    [Theory]
     [InlineData("reboot h0\nsleep 600\nreboot h1", 3, "not_recovered")]
     [InlineData("reboot h0\nreboot h1", 2, "no_quorum")]
     [InlineData("restart h0\nrestart h1\necho", 2, "not_recovered")]
@@ -160,6 +183,8 @@ public sealed class RunbookTests
     [InlineData("mgrp guard stop osd.0 --timeout 5minz", "refuses the timeout")]
     [InlineData("mgrp guard stop osd.0 --timeout 31d", "refuses the timeout")]
     [InlineData("mgrp guard stop osd.0 --timout 5m", "not a known option")]
+    [InlineData("mgrp guard reboot h0 --boot-id-command 'ssh h1 reboot' -- ssh h0 reboot", "changes the cluster")]
+    [InlineData("mgrp guard reboot h0 --boot-id-command 'cat id'", "a command after")]
     [InlineData("mgrp guard -i change.sh", "whole change")]
     [InlineData("orch host drain h0; orch host rm h0", "before the drain has finished")]
     [InlineData("ssh h0 sgdisk --zap-all /dev/sda", "operating system")]

@@ -110,6 +110,15 @@ internal sealed class SampledCluster
             : pg);
     }
 
+    public void StartDrain(int osd)
+    {
+        var earlier = Map;
+        MarkOut(osd);
+        ReportBackfill(earlier);
+    }
+
+    public void SetFlag(OsdMapFlags flag) => Commit(Map.Client with { Flags = Map.Client.Flags | flag });
+
     public void FinishBackfill()
     {
         Commit(Map.Client with { PgTemp = new Dictionary<PgId, int[]>() });
