@@ -18,7 +18,8 @@ def _run_guarded(seed: int, number: int, mgrp: Path) -> bool:
     case = plan.guarded_case(seed, number)
     result = trial.run(case, mgrp)
     is_right = not result.harm and (result.status == 0 if case.can_finish else result.status in _NOT_RUN)
-    print(f"case {number} {'passed' if is_right else 'FAILED'}: {case.name}, {case.fault}: {result.summary}", flush=True)
+    verdict = "passed" if is_right else "FAILED"
+    print(f"case {number} {verdict}: {case.name}, {case.fill:.0%} full, {case.fault}: {result.summary}", flush=True)
     return is_right
 
 

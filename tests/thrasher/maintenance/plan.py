@@ -1,9 +1,12 @@
 """The procedures of docs/operators/guard.md, the loops that they replace, and the faults that happen during them."""
 
 import random
+import re
 from dataclasses import dataclass
+from pathlib import Path
 
 from ..topology import Topology
+from ..waiting import Failure
 
 TOPOLOGY = Topology((2, 1, 1, 1))
 HOSTS = {
@@ -12,31 +15,15 @@ HOSTS = {
     "h2": ["osd.3", "mgr.y", "mon.b"],
     "h3": ["osd.4", "mon.c"],
 }
-GUARDED = {
-    "rolling reboot": """
-        ceph osd set noout
-        for host in $hosts; do
-            mgrp guard reboot $host -- ssh $host reboot || exit
-        done
-        ceph osd unset noout""",
-    "disk replacement": """
-        set -e
-        ceph osd out $id
-        mgrp guard remove osd.$id
-        mgrp guard stop osd.$id -- ssh $host systemctl stop ceph-osd@$id
-        mgrp guard osd destroy $id -- ceph osd destroy $id --yes-i-really-mean-it
-        ssh $host ceph-volume lvm create --osd-id $id --data /dev/sdx
-        ceph osd in $id""",
-    "host removal": """
-        set -e
-        ceph osd crush reweight-subtree $host 0
-        mgrp guard remove $host
-        mgrp guard stop $host -- ssh $host systemctl disable --now ceph.target
-        for id in $(ceph osd ls-tree $host); do
-            mgrp guard osd purge $id -- ceph osd purge $id --yes-i-really-mean-it
-        done
-        ceph osd crush rm $host""",
-}
+_MANUAL = Path(__file__).resolve().parents[3] / "docs/operators/guard.md"
+_REBOOT = "Rolling reboot"
+_REPLACEMENT = "Replace a disk"
+_REPLACEMENT_IN_PLACE = "Replace a disk without a drain"
+_REMOVAL = "Remove a host"
+# By the manual's heading, the least and the most of the raw capacity that is used. The drains fit at these levels.
+_FILL = {_REBOOT: (0.4, 0.68), _REPLACEMENT: (0.4, 0.46), _REMOVAL: (0.4, 0.46), _REPLACEMENT_IN_PLACE: (0.5, 0.68)}
+_TOO_FULL_TO_DRAIN = (0.66, 0.68)
+UPGRADE = "apt-get -y upgrade && shutdown -r +1"
 UNGUARDED = {
     "reboot with a grep loop": """
         ceph osd set noout
@@ -54,7 +41,13 @@ UNGUARDED = {
         for id in 0 2; do ceph osd destroy $id --force; done""",
 }
 FAULTS = ("no fault", "an OSD crashes", "an OSD freezes", "the manager fails over", "an OSD dies for good")
-CASE_COUNT = len(GUARDED) * len(FAULTS)
+_NO_SPACE = "the data does not fit"
+_NO_BOOT_ID = "guard gets no boot ID"
+_CASES = [
+    *((name, fault) for fault in FAULTS for name in _FILL),
+    (_REPLACEMENT, _NO_SPACE), (_REMOVAL, _NO_SPACE), (_REBOOT, _NO_BOOT_ID),
+]
+CASE_COUNT = len(_CASES)
 
 
 @dataclass
@@ -68,21 +61,37 @@ class Case:
     fault_guard: int = 0
     fault_delay: float = 0
     victim: str = ""
+    fill: float = 0
 
     @property
     def can_finish(self) -> bool:
         """With a host's only OSD dead, too few hosts are left to reboot or remove another one."""
-        return self.fault != "an OSD dies for good" or self.name == "disk replacement"
+        return self.fault != _NO_SPACE and (self.fault != "an OSD dies for good" or self.name not in (_REBOOT, _REMOVAL))
+
+
+def _read_procedure(heading: str, variables: str) -> str:
+    """Returns the first script under a heading of the manual, with its line of example values replaced."""
+    pattern = rf"^## {heading}\n[^#]*?^```sh\n(set -e\n)\w+=[^\n]*(.*?)^```"
+    if not (block := re.search(pattern, _MANUAL.read_text(), re.MULTILINE | re.DOTALL)):
+        raise Failure(f"{_MANUAL} has no script under '{heading}' that starts with 'set -e' and its variables")
+    return block[1] + variables + block[2]
 
 
 def guarded_case(seed: int, number: int) -> Case:
     chance = random.Random(f"{seed}/{number}")
-    name = list(GUARDED)[number % len(GUARDED)]
-    fault = FAULTS[number // len(GUARDED)]
-    hosts = chance.sample(list(HOSTS), 3)
-    script = f"hosts='{' '.join(hosts)}' host=h0 id={chance.randrange(2)}{GUARDED[name]}"
-    is_reboot = name == "rolling reboot"
+    name, fault = _CASES[number]
+    hosts = chance.sample(list(HOSTS), 2)
+    script = _read_procedure(name, f"hosts='{' '.join(hosts)}' host=h0 id={chance.randrange(2)}")
+    if fault == _NO_SPACE:
+        return Case(name, script, chance, fault, fill=chance.uniform(*_TOO_FULL_TO_DRAIN))
+    # A dead OSD's data must fit on the others too.
+    fill = 0.4 if fault == "an OSD dies for good" else chance.uniform(*_FILL[name])
     victim = chance.choice([daemons[0] for host, daemons in HOSTS.items() if host not in ("h0", hosts[1])])
-    # An OSD that dies while a host is down blocks I/O whatever guard does, so in a reboot it dies during the first wait.
-    latest = (40 if fault == "the manager fails over" else 2) if is_reboot else 15
-    return Case(name, script, chance, fault, 2 if is_reboot else 1, chance.uniform(0, latest), victim)
+    # An OSD that dies while other copies are down blocks I/O whatever guard does, so it dies during the wait before the stop.
+    latest = 15 if name in (_REPLACEMENT, _REMOVAL) else 2
+    if name == _REBOOT:
+        script = script.replace("ssh $host reboot", f"ssh $host '{UPGRADE}'")
+        latest = 40 if fault == "the manager fails over" else latest
+    if fault == _NO_BOOT_ID:
+        return Case(name, re.sub('--boot-id-command ".*"', "", script), chance, fault, fill=fill)
+    return Case(name, script, chance, fault, 3 if name == _REBOOT else 2, chance.uniform(0, latest), victim, fill)

@@ -3,6 +3,7 @@
 import shlex
 import threading
 import time
+import uuid
 from concurrent.futures import Future
 from functools import partial
 from typing import Callable
@@ -11,12 +12,13 @@ from ..admin import Refused
 from ..cluster import Cluster
 from ..waiting import Failure, in_background
 from .client import Client
-from .plan import HOSTS, Case
+from .plan import HOSTS, UPGRADE, Case
 
 # An election, the read lease of a stopped OSD and peering fit into this.
 _BLOCKED_AFTER = 60
 _BOOT_TIME = 15
 _FAULT_TIME = 45
+_SHUTDOWN_DELAY = 60
 
 
 def launcher(daemon: str) -> list[str]:
@@ -37,6 +39,7 @@ class Site:
         self._guards = 0
         self._checks = 0
         self._rebooting: set[str] = set()
+        self._boot_ids = {host: str(uuid.uuid4()) for host in HOSTS}
         self._lock = threading.Condition()
         self._work: list[Future[None]] = []
 
@@ -47,7 +50,10 @@ class Site:
             if self._guards == self._case.fault_guard:
                 self._begin(self._inject_fault)
             # With noout, only the timeout ends the wait for a dead OSD.
-            return 0, "2m" if self._guards > 1 and not self._case.can_finish else "15m"
+            return 0, "2m" if self._guards > 2 and not self._case.can_finish else "15m"
+        if words[2:] == ["cat", "/proc/sys/kernel/random/boot_id"]:
+            boot_id = self._boot_ids.get(words[1])
+            return (0, boot_id) if boot_id else (255, "")
         _log(" ".join(words))
         if words[0] == "ceph":
             return self._send(words[1:])
@@ -61,7 +67,7 @@ class Site:
         """An OSD that died for good returns only if the procedure had to stop, because the cluster may then need it."""
         for work in self._work:
             work.result(600)
-        if not self._case.can_finish:
+        if self._case.victim and not self._case.can_finish:
             self._start([self._case.victim])
         self._cluster.daemons.check()
 
@@ -81,7 +87,11 @@ class Site:
             self._rebooting.add(host)
             self._begin(partial(self._reboot, host, self._case.chance.uniform(0, 20)))
             return self._case.chance.choice([0, 255])
-        if command[0] == "systemctl":
+        if command == [UPGRADE]:
+            self._rebooting.add(host)
+            self._restart(HOSTS[host])
+            self._begin(partial(self._reboot, host, _SHUTDOWN_DELAY))
+        elif command[0] == "systemctl":
             self._stop(HOSTS[host] if command[-1] == "ceph.target" else [command[-1].replace("ceph-osd@", "osd.")])
         elif command[0] == "ceph-volume":
             with self._lock:
@@ -95,10 +105,19 @@ class Site:
 
     def _reboot(self, host: str, delay: float) -> None:
         time.sleep(delay)
+        self._boot_ids.pop(host, None)
         self._stop(HOSTS[host])
         time.sleep(_BOOT_TIME)
+        self._boot_ids[host] = str(uuid.uuid4())
         self._start(HOSTS[host])
         self._rebooting.remove(host)
+
+    def _restart(self, daemons: list[str]) -> None:
+        with self._lock:
+            _log(f"restarting {daemons}")
+            for daemon in daemons:
+                self._cluster.daemons.stop(daemon)
+                self._cluster.daemons.start(daemon)
 
     def _stop(self, daemons: list[str]) -> None:
         with self._lock:

@@ -13,6 +13,7 @@ from pathlib import Path
 from .. import release
 from ..cluster import Cluster
 from ..waiting import in_background, wait_until_resolved
+from .ballast import POOL, Ballast
 from .client import Client
 from .plan import TOPOLOGY, Case
 from .site import Site, launcher
@@ -22,6 +23,8 @@ _SETUP = (
     "osd pool set triple min_size 2",
     "osd pool create coded 8 8 erasure small",
     "osd pool set coded min_size 2",
+    f"osd pool create {POOL} 16 16 replicated replicated_rule --size 3",
+    f"osd pool set {POOL} min_size 2",
     "config rm mon paxos_propose_interval",
     "config rm mon paxos_min_wait",
 )
@@ -42,6 +45,7 @@ def run(case: Case, mgrp: Path) -> Result:
             cluster.admin.run(command)
         client = Client(cluster)
         wait_until_resolved(lambda: _find_unready(cluster))
+        ballast = Ballast(cluster, case.fill)
         site = Site(cluster, client, case)
         start = time.monotonic()
         status = _run_bash(cluster, site, case, mgrp)
@@ -49,6 +53,12 @@ def run(case: Case, mgrp: Path) -> Result:
         site.require_hosts_back()
         site.finish()
         client.stop()
+        if not ballast.is_intact():
+            site.harm.append("a large object cannot be read at the end")
+        if full := [check for check in ("OSD_FULL", "OSD_BACKFILLFULL") if check in cluster.admin.query("health")["checks"]]:
+            site.harm.append(f"the procedure ends with {full}")
+        if status == 0 and "ceph-volume" in case.script:
+            wait_until_resolved(lambda: _find_unused_osd(cluster, case))
         if lost := client.count_unreadable(90):
             site.harm.append(f"{lost} objects cannot be read at the end")
         summary = f"exit {status} after {seconds:.0f} s, {len(client.written)} objects, longest check {site.longest_check:.0f} s"
@@ -60,6 +70,11 @@ def _find_unready(cluster: Cluster) -> str:
     if status["osdmap"]["num_up_osds"] < len(TOPOLOGY.osds) or not status["mgrmap"]["available"]:
         return "some daemons have not started"
     return ", ".join(state["state_name"] for state in status["pgmap"]["pgs_by_state"] if "active+clean" not in state["state_name"])
+
+
+def _find_unused_osd(cluster: Cluster, case: Case) -> str:
+    unused = {f"osd.{osd['osd']}" for osd in cluster.admin.query("osd dump")["osds"] if not (osd["up"] and osd["in"])}
+    return ", ".join(f"{osd} is down or out" for osd in unused - {case.victim})
 
 
 def _install_programs(cluster: Cluster, mgrp: Path) -> Path:
