@@ -14,6 +14,8 @@ namespace MgrPlatform.Placement.Assessments;
 /// <param name="input">What <c>ceph -i</c> would give to the commands.</param>
 internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> input = default) : IDisposable
 {
+    public const string ForceHint = ", so the command needs --force";
+
     private readonly ScratchMonitor _monitor = new(timeline.Now.States.Map, timeline.Current.Settings.OfMonitors(timeline.Now.Map));
 
     public OsdMap Map => _monitor.Map;
@@ -217,7 +219,7 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
         var osd = OsdIds.Parse($"{command["id"]}", out _);
         if (!isForced && osd is not null && CheckDestroy([osd.Value]) is (not 0 and var code, var text) && !WasAwaited(code, osd.Value))
         {
-            throw new CommandException(Errno.Busy, $"{text.TrimEnd(' ', '.')}, so the command needs --force");
+            throw new CommandException(Errno.Busy, $"{text.TrimEnd(' ', '.')}{ForceHint}");
         }
 
         var id = command["id"]!.DeepClone();

@@ -135,7 +135,8 @@ public sealed class ChangeGate(AssessmentRequest request, params string[] comman
         catch (ModuleCallException error) when (Math.Abs(error.Errno) is Errno.Busy or Errno.TryAgain)
         {
             var isCurrent = isFresh && FindMissingReports(Assessment.Of(baseline, new AssessmentRequest(""), cancellationToken)) is [];
-            return isCurrent ? WaitOrRefuse(FindOsdProgress(sample, recovery), $"Ceph's check fails: {error.Message}") : ForReports;
+            var cause = error.Message.Replace(ScriptSimulator.ForceHint, ".", StringComparison.Ordinal);
+            return isCurrent ? WaitOrRefuse(FindOsdProgress(sample, recovery), $"Ceph's check fails: {cause}") : ForReports;
         }
         catch (ModuleCallException error)
         {
