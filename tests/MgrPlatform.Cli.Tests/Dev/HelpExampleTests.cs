@@ -114,6 +114,7 @@ public sealed class HelpExampleTests : IDisposable
             """);
         info.WorkingDirectory = _folder;
         info.Environment["TMPDIR"] = _folder;
+        info.Environment["PATH"] = $"{AppContext.BaseDirectory}:{info.Environment["PATH"]}"; // guard cannot run a shell function.
         info.Environment["CEPH_CONF"] = Path.Combine(_folder, ".mgrp", "ceph.conf"); // Never fall back to a real cluster.
         info.Environment.Remove("CEPH_ARGS");
         return info;
