@@ -12,6 +12,8 @@ class Totals:
     passed: int = 0
     failed: int = 0
     skips: list[Skip] = field(default_factory=list)
+    failures: list[tuple[str, str]] = field(default_factory=list)
+    """The name and message of each failed test."""
     seconds_by_class: defaultdict[str, float] = field(default_factory=lambda: defaultdict(float))
 
     def add(self, path: Path) -> None:
@@ -34,6 +36,7 @@ class Totals:
                 self.skips.append(Skip(result.get('testName', '?'), reason.strip()))
             else:
                 self.failed += 1
+                self.failures.append((result.get('testName', '?'), result.findtext('.//{*}Message') or ''))
 
 
 def parse_seconds(duration: str) -> float:

@@ -12,6 +12,14 @@ class ResultsTests(CommandTests):
         (self.folder / 'results.trx').write_text(text)
         return self.python(exit_code, ROOT / '.ci/results', self.folder, 0).splitlines()[-1]
 
+    def test_a_failure_is_repeated_before_the_sum(self) -> None:
+        message = f'<Message>expected {"x" * 5000} seen</Message>'
+        (self.folder / 'results.trx').write_text(trx(f'<UnitTestResult testName="A.Fails" outcome="Failed">{message}</UnitTestResult>'))
+
+        output = self.python(1, ROOT / '.ci/results', self.folder, 1)
+
+        self.assertRegex(output, r'FAILED A.Fails\nexpected x+\n\[...]\nx+ seen\n0 passed, 1 failed')
+
     def test_a_declared_skip_passes(self) -> None:
         skip = skipped('Wire.CorpusTests.Decodes', 'set MGRP_CORPUS to a path')
         self.assertEqual('1 passed, 0 failed, 1 skipped', self.results(0, trx(PASSED, skip)))
