@@ -48,6 +48,10 @@ public static class SnapshotReader
         {
             throw new SnapshotException($"cannot read {path}: {error.Message}", error);
         }
+        catch (OutOfMemoryException error)
+        {
+            throw new SnapshotException($"{path} does not fit in the available memory; use more memory, or only the report", error);
+        }
     }
 
     /// <param name="file">Must be seekable; stays open.</param>

@@ -1,9 +1,7 @@
-using System.Formats.Tar;
 using System.IO.Compression;
 using System.IO.Hashing;
 using MgrPlatform.Snapshots.Reports;
 using SharpCompress.Common;
-using XZStream = SharpCompress.Compressors.Xz.XZStream;
 
 namespace MgrPlatform.Snapshots.Bundles;
 
@@ -12,12 +10,13 @@ internal static class BundleArchive
 {
     private const long MaxUnpackedBytes = 8192 * SnapshotFormat.Mebibyte;
 
-    /// <summary>For the headers of one entry, or the padding at the end.</summary>
-    private const int HeaderBytes = 1024 * 1024;
-
+    private const long MaxTrailerBytes = 256 * SnapshotFormat.Mebibyte;
     private const int BufferBytes = 64 * 1024;
 
     private static ReadOnlySpan<byte> XzMagic => [0xfd, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', 0];
+
+    /// <summary>pixz appends a list of the entries to a tar archive.</summary>
+    private static ReadOnlySpan<byte> PixzIndexMagic => [0xa6, 0x4c, 0x32, 0x2e, 0xd6, 0x14, 0xae, 0xdb];
 
     /// <summary>Returns null and rewinds the file if it is a snapshot or no archive.</summary>
     public static BundleContent? TryRead(Stream file, string name)
@@ -51,6 +50,11 @@ internal static class BundleArchive
         {
             throw new SnapshotException($"{name} is truncated; copy it again", error);
         }
+        catch (Exception error) when (error is NotSupportedException or NotImplementedException)
+        {
+            var feature = SnapshotFormat.Printable(error.Message);
+            throw new SnapshotException($"{name} has a form that is not supported ({feature}); unpack it, and pass the folder", error);
+        }
         catch (Exception error) when (SnapshotArchive.IsBadArchive(error) || error is SharpCompressException or IndexOutOfRangeException)
         {
             throw new SnapshotException($"{name} is damaged or truncated: it cannot be unpacked; copy it again in binary mode", error);
@@ -78,15 +82,14 @@ internal static class BundleArchive
             file.Position = 0;
             using var gzip = ReportText.OpenGzip(file);
             using var unpacked = new LimitedStream(gzip ?? file);
-            using var tar = new TarReader(unpacked, leaveOpen: true);
-            unpacked.Allow(HeaderBytes);
-            var first = tar.GetNextEntry();
-            while (first is { EntryType: TarEntryType.GlobalExtendedAttributes } or { Name: "./" or "./documents/" or "documents/" })
+            var tar = new TarScanner(unpacked);
+            var first = tar.Next();
+            while (first is { Name: "" or "documents/", Length: 0 } && unpacked.Position < BufferBytes)
             {
-                first = tar.GetNextEntry();
+                first = tar.Next();
             }
 
-            return first is null || SnapshotArchive.NameOf(first) != SnapshotFormat.ManifestEntry;
+            return first?.Name != SnapshotFormat.ManifestEntry;
         }
         finally
         {
@@ -104,7 +107,7 @@ internal static class BundleArchive
         }
 
         file.Position = 0;
-        using (var probe = new XZStream(file))
+        using (var probe = new XzStreams(file))
         {
             if (!SnapshotArchive.IsTar(ReadBlock(probe)))
             {
@@ -113,7 +116,7 @@ internal static class BundleArchive
         }
 
         file.Position = 0;
-        using var xz = new XZStream(file);
+        using var xz = new XzStreams(file);
         using var buffered = new BufferedStream(xz, BufferBytes);
         ReadTar(buffered, content);
     }
@@ -121,9 +124,8 @@ internal static class BundleArchive
     private static void ReadTar(Stream stream, BundleContent content)
     {
         using var unpacked = new LimitedStream(stream);
-        using var tar = new TarReader(unpacked, leaveOpen: true);
-        unpacked.Allow(HeaderBytes);
-        while (tar.GetNextEntry() is { } entry)
+        var tar = new TarScanner(unpacked);
+        while (tar.Next() is { } entry)
         {
             content.CountEntry();
             if (entry.Length > MaxUnpackedBytes - unpacked.Position)
@@ -131,25 +133,43 @@ internal static class BundleArchive
                 throw content.TooLarge($"it unpacks to more than {MaxUnpackedBytes / SnapshotFormat.Mebibyte} MiB");
             }
 
-            unpacked.Allow(entry.Length + HeaderBytes);
-            if (entry.EntryType is TarEntryType.RegularFile or TarEntryType.V7RegularFile)
+            if (entry.IsFile)
             {
-                content.Add(SnapshotArchive.NameOf(entry), entry.Length, () => entry.DataStream!);
+                content.Add(entry.Name, entry.Length, () => unpacked);
             }
-            else if (entry.EntryType is TarEntryType.SymbolicLink or TarEntryType.HardLink)
+            else if (entry.IsLink)
             {
-                content.AddUnusable(SnapshotArchive.NameOf(entry), BundleFolder.IsLink);
+                content.AddUnusable(entry.Name, BundleFolder.IsLink);
             }
         }
 
-        // The checksum of gzip or xz is verified only at the end of the stream.
-        unpacked.Allow(HeaderBytes);
-        while (ReadBlock(unpacked) is { IsEmpty: false } padding)
+        ReadTrailer(unpacked);
+    }
+
+    /// <summary>The checksum of gzip or xz is verified only at the end of the stream.</summary>
+    private static void ReadTrailer(LimitedStream unpacked)
+    {
+        unpacked.Allow(MaxTrailerBytes);
+        var isInIndex = false;
+        while (ReadBlock(unpacked) is { IsEmpty: false } block)
         {
-            if (padding.ContainsAnyExcept((byte)0))
+            isInIndex |= block.StartsWith(PixzIndexMagic);
+            if (!isInIndex && block.ContainsAnyExcept((byte)0))
             {
-                throw new InvalidDataException("the archive has data after its last entry");
+                throw new NotSupportedException("it has data after its end marker");
             }
+        }
+    }
+
+    private static Stream OpenZipEntry(ZipArchiveEntry entry)
+    {
+        try
+        {
+            return entry.Open();
+        }
+        catch (InvalidDataException error)
+        {
+            throw new NotSupportedException($"{entry.Name} has an unknown header or compression method", error);
         }
     }
 
@@ -164,15 +184,22 @@ internal static class BundleArchive
                 throw new SnapshotException($"{content.Name} is encrypted; extract it, and use the folder");
             }
 
+            // Windows PowerShell writes backslashes.
+            var path = entry.FullName.Replace('\\', '/');
             Stream? stream = null;
+            byte[]? kept = null;
             try
             {
-                // Windows PowerShell writes backslashes, and .NET does not verify the checksum.
-                var kept = content.Add(entry.FullName.Replace('\\', '/'), entry.Length, () => stream = entry.Open());
+                // .NET does not verify the checksum.
+                kept = content.Add(path, entry.Length, () => stream = OpenZipEntry(entry));
                 if (kept is not null && Crc32.HashToUInt32(kept) != entry.Crc32)
                 {
                     throw new InvalidDataException("an entry has the wrong checksum");
                 }
+            }
+            catch (Exception error) when (SnapshotArchive.IsBadArchive(error) && BundleLayout.CommandOf(path) is null && kept is null)
+            {
+                // The entry was opened only to see what it contains. The entries of a zip archive do not depend on each other.
             }
             finally
             {

@@ -14,6 +14,11 @@ internal sealed class BundleFile(string path, string command, Memory<byte> conte
 
     public string Command => command;
 
+    public int Length => content.Length;
+
+    /// <summary>Whether only its content, and not its name, identifies the command.</summary>
+    public bool IsRenamed { get; init; }
+
     /// <summary>Why the file is unusable, as the rest of a sentence that starts with its path. Null until a problem is found.</summary>
     public string? Problem { get; set; }
 
@@ -28,7 +33,7 @@ internal sealed class BundleFile(string path, string command, Memory<byte> conte
 
         try
         {
-            using var document = JsonDocument.Parse(CommandOutput.JsonOf(content), new JsonDocumentOptions { AllowTrailingCommas = true });
+            using var document = DumpJson.Parse(CommandOutput.JsonOf(content));
             return convert(new ReportValue(document.RootElement));
         }
         catch (JsonException error)

@@ -22,7 +22,7 @@ internal static class BundleLayout
 
     public static string Metadata(string daemonType) => $"{daemonType} metadata";
 
-    /// <summary>Returns null for a file that must not be read. Keyrings and <c>config-key dump</c> are among them.</summary>
+    /// <summary>Returns null for any other name. Keyrings and <c>config-key dump</c> are among them.</summary>
     public static string? CommandOf(string path)
     {
         var name = Path.GetFileName(path).ToLowerInvariant();
@@ -50,6 +50,9 @@ internal static class BundleLayout
             _ => null,
         };
     }
+
+    /// <summary>People save their own files near the top. Deeper down, a sosreport has many thousands that are not Ceph's.</summary>
+    public static bool MayBeRenamed(string path) => path.AsSpan().Count('/') <= 3 && !Path.GetFileName(path).StartsWith('.');
 
     /// <summary>The folder of the collector's run that wrote a file. Files of different runs are never combined.</summary>
     public static string RunOf(string path) =>

@@ -14,6 +14,8 @@ internal static class BundleReader
     {
         var maps = bundle.Files.Select(FindOsdMap).OfType<SavedMap>()
             .OrderByDescending(static map => (map.Epoch, map.File.Command == BundleLayout.Report, map.Time)).ToList();
+        var usable = WithoutUnrelated(bundle, maps);
+        maps.RemoveAll(map => !usable.Contains(map.File));
         if (maps is not [var newest, ..])
         {
             throw new SnapshotException($"{bundle.Name} {DescribeWithoutMap(bundle)}");
@@ -26,7 +28,7 @@ internal static class BundleReader
                 + $"and {other.File.Path} is from {other.Fsid}; use a folder with only one of them");
         }
 
-        var files = maps.Select(static map => map.File).Union(bundle.Files).Where(file => file.Run == newest.File.Run).ToList();
+        var files = maps.Select(static map => map.File).Union(usable).Where(file => file.Run == newest.File.Run).ToList();
         var outdated = maps.FindAll(map => files.Contains(map.File) && map.OsdStates != newest.OsdStates);
         if (ReportSubstitutes.All(command => files.Exists(file => file.Command == command && file.Problem is null)))
         {
@@ -47,6 +49,20 @@ internal static class BundleReader
         }
 
         return snapshot with { Omissions = [.. notes, .. snapshot.Omissions] };
+    }
+
+    /// <summary>If files with the usual names describe a cluster, others count only in their folder, and only for that cluster.</summary>
+    private static List<BundleFile> WithoutUnrelated(BundleContent bundle, List<SavedMap> maps)
+    {
+        if (maps.Find(static map => !map.File.IsRenamed) is not { } named)
+        {
+            // The documents of an unpacked snapshot look like dumps, but are not all that it has.
+            var isSnapshot = bundle.HasSnapshotManifest && !maps.Exists(static map => map.File.Command == BundleLayout.Report);
+            return isSnapshot ? [] : [.. bundle.Files];
+        }
+
+        var isMixed = maps.Exists(map => map.Fsid != named.Fsid);
+        return [.. bundle.Files.Where(file => !file.IsRenamed || (file.Run == named.File.Run && !isMixed))];
     }
 
     private static SavedMap? FindOsdMap(BundleFile file)
@@ -72,6 +88,11 @@ internal static class BundleReader
         if (files.Has(BundleLayout.Report))
         {
             return $"lacks the output of 'ceph report': {files.WhyMissing(BundleLayout.Report)}; {ForeignInput.Remedy}";
+        }
+
+        if (bundle.HasTooManyRenamed)
+        {
+            return "is too large: its JSON dumps exceed 1 GiB or 1000 files; use a folder with only the newest ones";
         }
 
         if (bundle.HasSnapshotManifest)

@@ -22,6 +22,30 @@ internal static partial class CommandOutput
         return json.Success ? null : NotJson;
     }
 
+    /// <summary>The command whose JSON starts with these bytes, or null. Ceph always writes the members in the same order.</summary>
+    public static string? Recognize(Memory<byte> start)
+    {
+        var head = ReportText.HeadOf(ReportText.ToUtf8(start).Span);
+        if (JsonStart().Match(head) is not { Success: true } json || head.AsSpan(0, json.Index).Contains('\0'))
+        {
+            return null;
+        }
+
+        string[] keys = [.. Key().Matches(head, json.Index).Take(3).Select(static key => key.Groups[1].Value)];
+        return keys switch
+        {
+            ["cluster_fingerprint", ..] or ["auth", "first_committed", ..] => BundleLayout.Report, // The second has sorted keys.
+            ["pg_ready", "pg_map", ..] => BundleLayout.PgDump,
+            ["epoch", "fsid", "created"] => BundleLayout.OsdDump,
+            ["epoch", "fsid", "modified"] or ["epoch", "auth_epoch", _] => BundleLayout.MonDump,
+            ["epoch", "active_gid", _] or ["epoch", _, "active_gid"] => BundleLayout.MgrDump,
+            ["epoch", "default_fscid", _] or ["epoch", _, "default_fscid"] => BundleLayout.FsDump,
+            ["devices", "id", "name"] => BundleLayout.CrushDump,
+            ["section", "name", "value"] => BundleLayout.ConfigDump,
+            _ => null,
+        };
+    }
+
     /// <summary>Changes the content in place, and keeps its line numbers.</summary>
     /// <exception cref="InvalidDataException">The content is not exactly one complete object or list.</exception>
     public static ReadOnlyMemory<byte> JsonOf(Memory<byte> content)
@@ -48,6 +72,9 @@ internal static partial class CommandOutput
 
     [GeneratedRegex(@"(^|\r)[\uFEFF \t]*(report [0-9]+ *|dumped all *)?(?=\{|\[\s*[{\]])", RegexOptions.Multiline)]
     private static partial Regex JsonStart();
+
+    [GeneratedRegex(@"""(\w{1,40})"" ?:")]
+    private static partial Regex Key();
 
     [GeneratedRegex(@"^(Error E[A-Z]{2,15}\b|\[errno [0-9]{1,3}\]|Error initializing cluster client|timed out)", RegexOptions.Multiline)]
     private static partial Regex Failure();

@@ -16,8 +16,7 @@ internal static class ReportReader
     {
         try
         {
-            var options = new JsonDocumentOptions { AllowTrailingCommas = true };
-            using var document = JsonDocument.Parse(ReportText.ReadJson(file, name), options);
+            using var document = DumpJson.Parse(ReportText.ReadJson(file, name));
             var report = new ReportValue(document.RootElement);
             if (!report["crushmap"].Exists)
             {

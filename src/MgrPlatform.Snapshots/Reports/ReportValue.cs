@@ -14,6 +14,9 @@ internal sealed class ReportValue(JsonElement json, ReportValue? parent = null, 
 {
     private const double WeightUnit = 0x10000;
 
+    /// <summary>An item can take two bytes in the file, and a hundred in memory. The longest real lists have one item per PG.</summary>
+    private const int MaxItems = 2 * SnapshotFormat.MaxPgs;
+
     public string Key => key;
 
     public bool Exists => json.ValueKind is not (JsonValueKind.Undefined or JsonValueKind.Null);
@@ -148,5 +151,19 @@ internal sealed class ReportValue(JsonElement json, ReportValue? parent = null, 
         ? number
         : throw new InvalidDataException($"the key {Path} must end in a number");
 
-    private bool Is(JsonValueKind kind, string description) => Exists && (json.ValueKind == kind ? true : throw Invalid(description));
+    private bool Is(JsonValueKind kind, string description)
+    {
+        if (!Exists)
+        {
+            return false;
+        }
+
+        if (json.ValueKind != kind)
+        {
+            throw Invalid(description);
+        }
+
+        var count = IsList ? json.GetArrayLength() : json.GetPropertyCount();
+        return count <= MaxItems ? true : throw new InvalidDataException($"{(parent is null ? "it" : Path)} has over {MaxItems} items");
+    }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using MgrPlatform.Snapshots;
 using static MgrPlatform.Cli.Tests.Snapshots.SampleBundle;
@@ -66,6 +67,75 @@ public sealed class BundleArchiveTests : IDisposable
         archive[^(indexAndFooter + 1)] ^= 1;
 
         Assert.Contains("is damaged", Refusal(archive), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("tar --format=posix --owner=4294967294 --numeric-owner -czf packed sosreport")]
+    [InlineData("tar --format=gnu --owner=4294967294 --numeric-owner -cf packed sosreport")]
+    [InlineData("tar --format=ustar -cf packed ./sosreport")]
+    [InlineData("for at in $(seq 40); do truncate -s +64K holes; echo >> holes; done; tar --sparse -cf packed holes sosreport")]
+    [InlineData("truncate -s 1M holes; tar --format=posix --sparse -cf packed holes sosreport")]
+    [InlineData("touch \"sosreport/$(seq 50)\"; tar --format=posix -cf packed sosreport")]
+    [InlineData("tar -b 4096 -czf packed sosreport")]
+    [InlineData("tar -c sosreport | split -b 50000 --filter='xz -0; head -c 8 /dev/zero' > packed")]
+    [InlineData(@"{ tar -c sosreport; printf '\246\114\62\56\326\24\256\333 index of pixz'; } | xz -0 > packed")]
+    public async Task An_intact_archive_of_another_program_is_read(string command)
+    {
+        Unpack();
+
+        using var shell = Process.Start(new ProcessStartInfo("sh", ["-ec", command]) { WorkingDirectory = _folder.FullName })!;
+        await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(0, shell.ExitCode);
+        Assert.Equal(Save(_bundle.Read()), Save(SnapshotReader.Read(InFolder("packed"))));
+    }
+
+    [Fact]
+    public void Joined_archives_are_unsupported_and_not_damaged()
+    {
+        var refusal = Refusal([.. _bundle.Pack("tar"), .. _bundle.Pack("tar")]);
+
+        Assert.EndsWith("(it has data after its end marker); unpack it, and pass the folder", refusal, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("16.2", true)]
+    [InlineData("16.2", false)]
+    [InlineData("20.2", true)]
+    [InlineData("20.2", false)]
+    public void Dumps_are_recognized_under_any_name(string release, bool hasReport)
+    {
+        var bundle = new SampleBundle(release);
+        bundle.Files = bundle.Files
+            .Where(file => file.Key.Contains("_dump", StringComparison.Ordinal) || (hasReport && file.Key == Report))
+            .ToDictionary();
+        var named = bundle.Read();
+
+        bundle.Files = bundle.Files.Values.Index().ToDictionary(static file => $"prod ({file.Index}).log", static file => file.Item);
+        var renamed = Read(bundle.Pack("zip"));
+
+        Assert.Equal(named.Omissions.Skip(1), renamed.Omissions.Skip(1));
+        Assert.Equal(Save(named), Save(renamed with { Omissions = named.Omissions }));
+    }
+
+    [Theory]
+    [InlineData(true, "report (1).json")]
+    [InlineData(false, "report.json")]
+    public void A_newer_report_with_another_name_is_used_only_for_the_same_cluster(bool isSameCluster, string used)
+    {
+        var other = isSameCluster ? _bundle : new SampleBundle("16.2");
+        _bundle.Files = new() { ["report.json"] = _bundle.Files[Report], ["report (1).json"] = other.Files[Report] };
+        _bundle.Edit("report (1).json", static report => report["osdmap"]!["epoch"] = 9999);
+
+        Assert.Equal($"Files used: {used}.", _bundle.Read().Omissions[0]);
+    }
+
+    [Fact]
+    public void A_list_with_millions_of_items_is_not_converted()
+    {
+        _bundle.Files[Options] = $"[{string.Join(',', Enumerable.Repeat("{}", 2_100_000))}]";
+
+        Assert.Contains("it has over 2097152 items", string.Concat(_bundle.Read().Omissions), StringComparison.Ordinal);
     }
 
     [Fact]
