@@ -52,6 +52,7 @@ def faults(context: Context, unpack: Step) -> list[Step]:
         step('osds/16', [], *generated),
         step('osds/20', ['ceph20', 'ceph-test'], *generated, '--release', 20),
         step('services', ['cc', 'ip'], *generated, '--services'),
+        step('damaged-copy', [], 'damaged-copy'),
         step('cut-link', ['cc', 'ip'], *replay, 'tests/thrasher/histories/cut-link.txt', '--services'),
         step('trimmed-split', [], *replay, 'tests/thrasher/histories/split-in-trimmed-maps.txt', '--hosts', 2, 1, 1),
         # Some processes of modules have the lowest CPU priority. Next to other steps, they would look like leftovers.

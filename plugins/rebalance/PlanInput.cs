@@ -15,19 +15,13 @@ internal static class PlanInput
             throw new CommandException(ErrorCode.TryAgain, error);
         }
 
-        var map = await host.GetAsync("osd_map", cancellationToken)
-            ?? throw new CommandException(ErrorCode.TryAgain, "the OSD map is not available yet; try again");
-        var defaults = new PlanOptions();
-        return defaults with
+        return new PlanOptions
         {
-            FullRatio = Ratio("full_ratio") ?? defaults.FullRatio,
-            BackfillFullRatio = Ratio("backfillfull_ratio") ?? defaults.BackfillFullRatio,
-            NearFullRatio = Ratio("nearfull_ratio") ?? defaults.NearFullRatio,
+            FullRatio = model.FullRatio,
+            BackfillFullRatio = model.BackfillfullRatio,
+            NearFullRatio = model.NearfullRatio,
             Excluded = await DrainedOsds.ReadAsync(host, model, cancellationToken),
         };
-
-        // A map that osdmaptool created has ratios of 0.
-        double? Ratio(string name) => map.Root.GetProperty(name).GetDouble() is > 0 and var ratio ? ratio : null;
     }
 
     public static async Task<bool> AreSizesEstimatedAsync(ModuleHost host, CancellationToken cancellationToken) =>

@@ -17,4 +17,7 @@ public sealed record MapChange
 
     /// <summary>All wanted OSDs of some PGs. Null is a missing shard.</summary>
     public IReadOnlyList<(string Pg, int?[] Osds)> Mapped { get; init; } = [];
+
+    /// <summary>Acting sets to judge under the changed map.</summary>
+    public IReadOnlyList<(string Pg, int?[] Osds)> Acting { get; init; } = [];
 }

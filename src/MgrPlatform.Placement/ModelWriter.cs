@@ -26,6 +26,10 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterU
     {
         json.WriteStartObject();
         json.WriteNumber("epoch", _map.Epoch);
+        var ratios = FullRatios.Effective(_map);
+        json.WriteNumber("nearfull_ratio", ratios.NearFull);
+        json.WriteNumber("backfillfull_ratio", ratios.BackfillFull);
+        json.WriteNumber("full_ratio", ratios.Full);
 
         // The pools come first, because writing them collects the rules and the states.
         json.WriteObjects("pools", _map.Client.Pools.Keys.Order(), WritePool);

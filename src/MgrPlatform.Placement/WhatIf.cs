@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
 using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Placement.Copies;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -27,11 +28,14 @@ internal sealed class WhatIf
         Reweight(change.Reweights);
         SetRules(change.Rules);
         Remap(change.Mapped);
+        Inactive = [.. FindInactive(change.Acting)];
     }
 
     public PgMapper After { get; private set; }
 
     public Dictionary<PgId, string> DroppedUpmaps { get; } = [];
+
+    public List<PgId> Inactive { get; }
 
     public Dictionary<PgId, string> Refused { get; } = [];
 
@@ -104,21 +108,33 @@ internal sealed class WhatIf
     private static T IdOf<T>(IReadOnlyDictionary<T, string> names, string kind, string name) =>
         names.FirstOrDefault(entry => entry.Value == name) is { Value: not null } found ? found.Key : throw DraftedMap.NoSuch(kind, name);
 
+    private (PgId Pg, PgPool Pool, int[] Osds) Resolve((string Pg, int?[] Osds) entry)
+    {
+        if (!PgId.TryParse(entry.Pg, out var pg) || !Map.Client.Pools.TryGetValue(pg.Pool, out var pool) || pg.Seed >= pool.PgCount)
+        {
+            throw DraftedMap.NoSuch("PG", entry.Pg);
+        }
+
+        foreach (var osd in entry.Osds.OfType<int>())
+        {
+            DraftedMap.RequireOsd(osd, Map.Exists(osd));
+        }
+
+        return (pg, pool, [.. entry.Osds.Select(static osd => osd ?? Shards.NoOsd)]);
+    }
+
+    private IEnumerable<PgId> FindInactive(IReadOnlyList<(string Pg, int?[] Osds)> acting) =>
+        from pool in acting.Select(Resolve).GroupBy(static entry => entry.Pg.Pool)
+        let rule = new PeeringRule(Map, Map.Client.Pools[pool.Key])
+        from entry in pool
+        where rule.ObstacleOf(PgCopies.ShardsOf(entry.Osds, rule)) != PgObstacle.None
+        select entry.Pg;
+
     private void Remap(IReadOnlyList<(string Pg, int?[] Osds)> wanted)
     {
-        foreach (var (name, osds) in wanted)
+        foreach (var (pg, pool, osds) in wanted.Select(Resolve))
         {
-            if (!PgId.TryParse(name, out var pg) || !Map.Client.Pools.TryGetValue(pg.Pool, out var pool) || pg.Seed >= pool.PgCount)
-            {
-                throw DraftedMap.NoSuch("PG", name);
-            }
-
-            foreach (var osd in osds.OfType<int>())
-            {
-                DraftedMap.RequireOsd(osd, Map.Exists(osd));
-            }
-
-            if (Plan(pg, pool, [.. osds.Select(static osd => osd ?? Shards.NoOsd)]) is { } reason)
+            if (Plan(pg, pool, osds) is { } reason)
             {
                 Refused[pg] = reason;
             }

@@ -29,6 +29,9 @@ internal sealed class WhatIfWriter(Utf8JsonWriter json, PgMapper before, Cluster
         WriteUsage(result.After);
         WriteReasons("dropped_upmaps", result.DroppedUpmaps);
         WriteReasons("refused", result.Refused);
+        json.WriteStartArray("inactive");
+        result.Inactive.ForEach(pg => json.WriteStringValue(pg.ToString()));
+        json.WriteEndArray();
         json.WriteObjects("commands", result.Items, pg => WriteCommand(pg.Key, pg.Value));
         json.WriteEndObject();
     }

@@ -17,6 +17,7 @@ internal static class PlacementReport
             Reweights = new Dictionary<int, double> { [3] = 0.5 },
             Rules = new Dictionary<string, string> { ["ec"] = "two" },
             Mapped = new Dictionary<string, IReadOnlyList<int>> { [pg.Id] = pg.Crush },
+            Acting = new Dictionary<string, IReadOnlyList<int>> { ["1.1"] = [2] },
         };
         var result = await model.WhatIfAsync(change, cancellationToken);
         var assessment = await model.AssessAsync(new JsonObject { ["script"] = "osd out 7" }, rebuilds: true, cancellationToken);
@@ -44,7 +45,11 @@ internal static class PlacementReport
             ["pg"] = [pg.Id, pg.State, pg.ShardBytes, pg.Crush.Select(Id), pg.Up.Select(Id), pg.Acting.Select(Id), pg.IsMoving],
             ["targets"] = [.. model.Pgs.Select(static each => each.Mapped.Select((_, position) => each.Targets(position)))],
             ["planned"] = [model.Pgs[0].CanMove(1, 1), model.Pgs[0].CanMove(1, 1, [3, 2, 4, 5])],
-            ["assessment"] = [assessment.GetProperty("verdict").GetString(), model.StatisticsError],
+            ["assessment"] =
+            [
+                assessment.GetProperty("verdict").GetString(), model.StatisticsError,
+                model.NearfullRatio, model.BackfillfullRatio, model.FullRatio,
+            ],
             ["review"] =
                 [review.IsAccepted, review.Effect, review.Remedy, review.ShouldRetry, review.MovesData, review.BytesMoved, review.Risks],
             ["needs"] =
@@ -66,7 +71,7 @@ internal static class PlacementReport
             ["result"] =
             [
                 move, result.MovedBytes, result.Projected[0], result.Mapped["1.0"].Select(Id),
-                result.DroppedUpmaps["1.1"], result.Refused["1.2"], result.Commands,
+                result.DroppedUpmaps["1.1"], result.Refused["1.2"], result.Inactive, result.Commands,
             ],
         });
     }

@@ -5,7 +5,9 @@
 export async function placementReport(model) {
   const [osd, bucket, pg] = [model.osds.get(0), model.buckets.get('a'), model.pgs[1]];
   const { pool } = pg;
-  const result = await model.whatIf({ out: [7], reweights: { 3: 0.5 }, rules: { ec: 'two' }, mapped: new Map([[pg.id, pg.crush]]) });
+  const result = await model.whatIf({
+    out: [7], reweights: { 3: 0.5 }, rules: { ec: 'two' }, mapped: new Map([[pg.id, pg.crush]]), acting: { '1.1': [2] },
+  });
   const assessment = await model.assess({ script: 'osd out 7' }, true);
   const upmaps = new Map([['1.0', [0, 1]]]);
   const [review] = await model.reviewFixes([{ script: 'osd in 0', kind: 'OUT', restoresIo: true, upmaps }], true);
@@ -22,7 +24,7 @@ export async function placementReport(model) {
     pg: [pg.id, pg.state, pg.shardBytes, pg.crush, pg.up, pg.acting, pg.isMoving],
     targets: model.pgs.map((each) => each.mapped.map((_, position) => each.targets(position))),
     planned: [model.pgs[0].canMove(1, 1), model.pgs[0].canMove(1, 1, [3, 2, 4, 5])],
-    assessment: [assessment.verdict, model.statisticsError],
+    assessment: [assessment.verdict, model.statisticsError, model.nearfullRatio, model.backfillfullRatio, model.fullRatio],
     review: [review.isAccepted, review.effect, review.remedy, review.shouldRetry, review.movesData, review.bytesMoved, review.risks],
     needs: needs && [
       needs.canRebuild, needs.levels[0].maxShards, needs.levels[0].weights, needs.shortage?.deviceClass, needs.shortage?.excluded,
@@ -39,7 +41,7 @@ export async function placementReport(model) {
     ],
     result: [
       [move.pg, move.source, move.target, move.bytes], result.movedBytes, result.projected.get(0), result.mapped.get('1.0'),
-      result.droppedUpmaps.get('1.1'), result.refused.get('1.2'), result.commands,
+      result.droppedUpmaps.get('1.1'), result.refused.get('1.2'), result.inactive, result.commands,
     ],
   });
 }

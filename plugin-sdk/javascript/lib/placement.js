@@ -140,6 +140,7 @@ async function whatIf(call, epoch, change) {
     mapped: new Map(Object.entries(data.mapped)),
     droppedUpmaps: new Map(Object.entries(data.dropped_upmaps)),
     refused: new Map(Object.entries(data.refused)),
+    inactive: data.inactive,
     commands: data.commands,
   };
 }
@@ -167,6 +168,9 @@ async function loadPlacementModel(call) {
     epoch,
     isComplete,
     statisticsError: model.statistics_error ?? null,
+    nearfullRatio: model.nearfull_ratio,
+    backfillfullRatio: model.backfillfull_ratio,
+    fullRatio: model.full_ratio,
     osds: indexBy(osds.map(readPlacementOsd), 'id'),
     buckets: indexBy(buckets.map(readPlacementBucket), 'name'),
     pools: indexBy(loaded, 'name'),

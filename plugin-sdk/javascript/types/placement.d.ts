@@ -12,6 +12,12 @@ export interface PlacementModel {
   readonly isComplete: boolean;
   /** Why the statistics could not be fetched, such as a manager that does not respond. */
   readonly statisticsError: string | null;
+  /** The usage, from 0 to 1, at which an OSD causes a health warning. */
+  readonly nearfullRatio: number;
+  /** The usage at which an OSD refuses backfill. As in Ceph, it is at least the nearfull ratio. */
+  readonly backfillfullRatio: number;
+  /** The usage at which an OSD blocks writes. As in Ceph, it is at least the backfillfull ratio. */
+  readonly fullRatio: number;
   readonly osds: ReadonlyMap<number, PlacementOsd>;
   readonly buckets: ReadonlyMap<string, PlacementBucket>;
   readonly pools: ReadonlyMap<string, PlacementPool>;
@@ -97,6 +103,8 @@ export interface PlacementChange {
   rules?: Record<string, string> | ReadonlyMap<string, string>;
   /** By PG ID, all OSDs that upmaps should give the PG. */
   mapped?: Record<string, ShardOsds> | ReadonlyMap<string, ShardOsds>;
+  /** By PG ID, acting sets to judge. Their OSDs count as running and as having all data. */
+  acting?: Record<string, ShardOsds> | ReadonlyMap<string, ShardOsds>;
 }
 
 export interface ShardMove {
@@ -120,6 +128,8 @@ export interface WhatIfResult {
   readonly droppedUpmaps: ReadonlyMap<string, string>;
   /** The entries of the change's `mapped` that were left out, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
+  /** The PGs that could not serve I/O with the given acting sets. */
+  readonly inactive: readonly string[];
   /** The monitor commands for the change's `mapped`, in its order. */
   readonly commands: readonly { prefix: string; pgid: string; id?: number[] }[];
 }

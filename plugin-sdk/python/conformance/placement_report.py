@@ -8,7 +8,7 @@ from mgrp import PreviewOsd, ProposedFix, placement_model
 def placement_report() -> Dict[str, Any]:
     model = placement_model()
     osd, bucket, pool, pg = model.osds[0], model.buckets["a"], model.pools["ec"], model.pgs[1]
-    result = model.what_if(out=[7], reweights={3: 0.5}, rules={"ec": "two"}, mapped={pg.id: pg.crush})
+    result = model.what_if(out=[7], reweights={3: 0.5}, rules={"ec": "two"}, mapped={pg.id: pg.crush}, acting={"1.1": [2]})
     assessment = model.assess("osd out 7", rebuilds=True)
     [review] = model.review_fixes([ProposedFix("osd in 0", "OUT", restores_io=True, upmaps={"1.0": [0, 1]})], thorough=True)
     needs = pool.needs
@@ -25,7 +25,7 @@ def placement_report() -> Dict[str, Any]:
         "pg": [pg.id, pg.state, pg.shard_bytes, pg.crush, pg.up, pg.acting, pg.is_moving],
         "targets": [[each.targets(position) for position in range(each.pool.size)] for each in model.pgs],
         "planned": [model.pgs[0].can_move(1, 1), model.pgs[0].can_move(1, 1, [3, 2, 4, 5])],
-        "assessment": [assessment["verdict"], model.statistics_error],
+        "assessment": [assessment["verdict"], model.statistics_error, model.nearfull_ratio, model.backfillfull_ratio, model.full_ratio],
         "review": [review.is_accepted, review.effect, review.remedy, review.should_retry, review.moves_data,
                    review.bytes_moved, review.risks],
         "needs": [needs.can_rebuild, needs.levels[0].max_shards, needs.levels[0].weights,
@@ -39,5 +39,5 @@ def placement_report() -> Dict[str, Any]:
         "usage": [osd.fixed, osd.undeleted, osd.pg_count, osd.undeleted_pgs, osd.max_pgs, osd.is_drained, pg.objects_to_copy,
                   pool.free, result.free["ec"]],
         "result": [[move.pg, move.source, move.target, move.bytes], result.moved_bytes, result.projected[0], result.mapped["1.0"],
-                   result.dropped_upmaps["1.1"], result.refused["1.2"], result.commands],
+                   result.dropped_upmaps["1.1"], result.refused["1.2"], result.inactive, result.commands],
     }

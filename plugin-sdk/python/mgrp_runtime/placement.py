@@ -163,6 +163,8 @@ class WhatIfResult:
         """The PGs whose upmaps the monitors would remove, with the reason."""
         self.refused: Dict[str, str] = data["refused"]
         """The entries of the change's `mapped` that were left out, with the reason."""
+        self.inactive: List[str] = data["inactive"]
+        """The PGs that could not serve I/O with the given acting sets."""
         self.commands: List[Dict[str, Any]] = data["commands"]
         """The monitor commands for the change's `mapped`, in its order."""
 
@@ -179,6 +181,12 @@ class PlacementModel(_PreviewCall):
         """Whether every PG, and every OSD that is up and in, has a known size."""
         self.statistics_error: Optional[str] = data.get("statistics_error")
         """Why the statistics could not be fetched, such as a manager that does not respond; otherwise None."""
+        self.nearfull_ratio: float = data["nearfull_ratio"]
+        """The usage, from 0 to 1, at which an OSD causes a health warning."""
+        self.backfillfull_ratio: float = data["backfillfull_ratio"]
+        """The usage at which an OSD refuses backfill. As in Ceph, it is at least the nearfull ratio."""
+        self.full_ratio: float = data["full_ratio"]
+        """The usage at which an OSD blocks writes. As in Ceph, it is at least the backfillfull ratio."""
         self.osds: Dict[int, PlacementOsd] = {osd["id"]: PlacementOsd(osd) for osd in data["osds"]}
         self.buckets: Dict[str, PlacementBucket] = {bucket["name"]: PlacementBucket(bucket) for bucket in data["buckets"]}
         self.pools: Dict[str, PlacementPool] = {
@@ -187,13 +195,15 @@ class PlacementModel(_PreviewCall):
 
     def what_if(self, *, crush: Sequence[str] = (), out: Iterable[int] = (), reweights: Optional[Mapping[int, float]] = None,
                 rules: Optional[Mapping[str, str]] = None,
-                mapped: Optional[Mapping[str, Sequence[Optional[int]]]] = None) -> WhatIfResult:
+                mapped: Optional[Mapping[str, Sequence[Optional[int]]]] = None,
+                acting: Optional[Mapping[str, Sequence[Optional[int]]]] = None) -> WhatIfResult:
         """Has the host simulate these changes to this epoch, in this order. The cluster is not changed."""
         change = {
             "out": list(out),
             "reweights": {str(osd): weight for osd, weight in (reweights or {}).items()},
             "rules": dict(rules or {}),
             "mapped": {pg: list(osds) for pg, osds in (mapped or {}).items()},
+            "acting": {pg: list(osds) for pg, osds in (acting or {}).items()},
         }
         if crush:
             change["crush"] = list(crush)

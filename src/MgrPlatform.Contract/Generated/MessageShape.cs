@@ -40,7 +40,7 @@ public sealed partial class MessageShape
         ["get_upmaps.params"] = ["pools", "max_deviation", "max_moves", "draft"],
         ["get_upmaps.params.draft"] = ["weights", "compat_weights", "upmap_items"],
         ["get_what_if.params"] = ["epoch", "change"],
-        ["get_what_if.params.change"] = ["out", "reweights", "rules", "mapped", "crush"],
+        ["get_what_if.params.change"] = ["out", "reweights", "rules", "mapped", "crush", "acting"],
         ["hello.params"] = ["token", "protocol", "sdk", "language", "module", "pid"],
         ["hello.params.protocol"] = ["min", "max"],
         ["import_state.result"] = [],

@@ -36,6 +36,7 @@ internal static class ChangeReader
 
         var mapped = Read(change, "mapped", "map each PG to a list of OSD ids", static pgs => Map(pgs, Shards)) ?? [];
         var crushForm = $"be a list of up to {MaxCrushCommands} commands that start with one of {string.Join(", ", CrushVerbs)}";
+        var acting = Read(change, "acting", "map each PG to a list of OSD ids", static pgs => Map(pgs, Shards)) ?? [];
         return new MapChange
         {
             Crush = Read(change, "crush", crushForm, CrushCommands) ?? [],
@@ -43,6 +44,7 @@ internal static class ChangeReader
             Reweights = reweights,
             Rules = Read(change, "rules", "map pool names to rule names", static rules => Map(rules, Name)) ?? [],
             Mapped = [.. mapped.Select(static pg => (pg.Key, pg.Value))],
+            Acting = [.. acting.Select(static pg => (pg.Key, pg.Value))],
         };
     }
 

@@ -102,9 +102,8 @@ internal sealed class PgForecast(ClusterUsage usage, Outlook now)
             ? [.. pg.Up.Zip(running, static (mapped, old) => mapped == Shards.NoOsd ? old : mapped)]
             : [.. pg.Up.Union(running).Where(static osd => osd != Shards.NoOsd).Take(pg.Rule.Size)];
         var shards = ShardsOf(acting, pg.Rule);
-        var state = shards.Length >= pg.Rule.Size
-            ? Clean
-            : (shards.Length >= pg.Rule.MinSize ? PgState.Active : PgState.Peered) | PgState.Undersized | PgState.Degraded;
+        var state = pg.Rule.ObstacleOf(shards) == PgObstacle.None ? PgState.Active : PgState.Peered;
+        state |= shards.Length >= pg.Rule.Size ? PgState.Clean : PgState.Undersized | PgState.Degraded;
         state |= HaveSameOsds(pg, acting) ? 0 : PgState.Remapped;
         return new PgStat { State = state, Up = pg.Up, Acting = acting, AvailableNoMissing = shards }.Info;
     }

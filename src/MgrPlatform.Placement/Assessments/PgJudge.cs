@@ -47,11 +47,11 @@ internal sealed class PgJudge
 
     // Waiting is advised only if it helps all PGs that are harmed, whatever the reason.
     private Reason Unsafe(string code, string text) =>
-        Reason.Unsafe(code, text) with { Remedy = _advice.For(IdsOf(_changes.FindAll(static change => change.IsHarmed))) };
+        Reason.Unsafe(code, text) with { Remedy = _advice.For(IdsOf(_changes.FindAll(static change => change.Harm.IsHarmed))) };
 
     private Reason? FindLostData()
     {
-        if (Find(static change => change.LosesData) is not [var first, ..] pgs)
+        if (Find(static change => change.Harm.LosesData) is not [var first, ..] pgs)
         {
             return null;
         }
@@ -63,7 +63,7 @@ internal sealed class PgJudge
 
     private Reason? FindInactive()
     {
-        if (Find(static change => change.StopsIo) is not { } pgs)
+        if (Find(static change => change.Harm.StopsIo) is not { } pgs)
         {
             return null;
         }
@@ -79,11 +79,11 @@ internal sealed class PgJudge
         };
     }
 
-    private Reason? FindWorseInactive() => Find(static change => change.BecomesUnavailable) is { } pgs
+    private Reason? FindWorseInactive() => Find(static change => change.Harm.BecomesUnavailable) is { } pgs
         ? Unsafe("inactive", $"I/O has already stopped for {Name(pgs)}, and the running OSDs would no longer have the data to recover.")
         : null;
 
-    private Reason? FindNotRecovered() => Find(static change => change.FallsBelowMinSize) is { } pgs
+    private Reason? FindNotRecovered() => Find(static change => change.Harm.FallsBelowMinSize) is { } pgs
         ? Unsafe("not_recovered", $"Fewer than min_size complete shards remain for {Name(pgs)}.")
         : null;
 
@@ -148,12 +148,12 @@ internal sealed class PgJudge
 
     private Reason? FindLostCopies()
     {
-        if (Find(static change => change.LostCopies > 0) is not { } pgs)
+        if (Find(static change => change.Harm.LostCopies > 0) is not { } pgs)
         {
             return null;
         }
 
-        var text = $"Recovery must restore {Count(pgs.Sum(static change => change.LostCopies), "shard")} in {Name(pgs)}.";
+        var text = $"Recovery must restore {Count(pgs.Sum(static change => change.Harm.LostCopies), "shard")} in {Name(pgs)}.";
         var destroyed = pgs.SelectMany(change => _usage.CopiesOf(change.Pg.Pool, change.Pg.Seed).Osds)
             .Where(_after.States.IsGivenUp)
             .ToHashSet();
@@ -164,7 +164,7 @@ internal sealed class PgJudge
     // With LRC and SHEC, it matters which shards are left, and not only how many.
     private Reason? FindUnknownCode()
     {
-        var pools = _changes.Where(static change => change.Rule.IsErasure && change.LostCopies > 0)
+        var pools = _changes.Where(static change => change.Rule.IsErasure && change.Harm.LostCopies > 0)
             .Where(static change => change.New.Status.Copies < change.Rule.Size - 1)
             .Select(static change => change.Pg.Pool);
         foreach (var id in pools.Distinct())
@@ -181,19 +181,8 @@ internal sealed class PgJudge
 
     private sealed record Change(PgId Pg, PgOutlook Old, PgOutlook New, PeeringRule Rule, bool IsEmpty)
     {
-        public int LostCopies => IsEmpty ? 0 : Math.Max(0, Math.Min(Old.Status.Copies, Rule.Size) - New.Status.Copies);
-
-        public bool LosesData => New.Status.LostWith is not null;
-
-        public bool StopsIo => Old.Status.ServesIo && !New.Status.ServesIo;
-
-        public bool BecomesUnavailable => New.Status.Obstacle == PgObstacle.DataUnavailable && Old.Status.Obstacle != New.Status.Obstacle;
+        public PgHarm Harm => new(Old.Status, New.Status, Rule, IsEmpty);
 
         public bool BecomesUnplaced => New.IsUnplaced && !Old.IsUnplaced;
-
-        public bool FallsBelowMinSize => (LostCopies > 0 && New.Status.Copies < Rule.MinSize)
-            || (!IsEmpty && New.Status.Complete < Math.Min(Old.Status.Complete, Rule.MinSize));
-
-        public bool IsHarmed => LosesData || StopsIo || BecomesUnavailable || FallsBelowMinSize;
     }
 }

@@ -28,7 +28,7 @@ internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlo
         else if (damaged.Count > 0)
         {
             var text = $"The change affects inconsistent {Name(damaged)}, and it is unknown which copies are damaged.";
-            yield return Reason.NotSimulated(text) with { Remedy = Repair(damaged[0]) };
+            yield return Reason.NotSimulated(text) with { Remedy = PgHarm.Repair(damaged[0]) };
         }
 
         foreach (var pgs in FindAffected(static state => state.Unmodelled() != 0).GroupBy(pg => StateOf(pg).Unmodelled()))
@@ -42,10 +42,9 @@ internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlo
 
     private static string Name(List<PgId> pgs) => $"PG {pgs[0]}{AndMore(pgs.Count, "PG")}";
 
-    private static string Repair(PgId pg) => $"First find the damaged copy with 'rados list-inconsistent-obj {pg}', and repair the PG.";
-
     private static Reason Damage(List<PgId> pgs, string effect) =>
-        Reason.Unsafe("damaged_copy", $"A scrub has found a damaged copy in {Name(pgs)}. {effect}") with { Remedy = Repair(pgs[0]) };
+        Reason.Unsafe("damaged_copy", $"A scrub has found a damaged copy in {Name(pgs)}. {effect}")
+            with { Remedy = PgHarm.Repair(pgs[0]) };
 
     private static PgCursor Locate(Outlook outlook, PgId pg)
     {
@@ -54,11 +53,10 @@ internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlo
         return cursor;
     }
 
-    private static int CountCopies(Outlook outlook, PgId pg)
-    {
-        var pool = outlook.Pools[pg.Pool];
-        return Math.Min(pool.Rule.Size, pool.Pgs[PgMapper.StableModulo(pg.Seed, (uint)pool.Pgs.Length)].Status.Copies);
-    }
+    private static PgStatus StatusOf(PoolOutlook pool, PgId pg) => pool.Pgs[PgMapper.StableModulo(pg.Seed, (uint)pool.Pgs.Length)].Status;
+
+    private PgHarm HarmOf(PgId pg) =>
+        new(StatusOf(before.Pools[pg.Pool], pg), StatusOf(after.Pools[pg.Pool], pg), after.Pools[pg.Pool].Rule);
 
     private PgState StateOf(PgId pg) => measured.PoolOf(pg.Pool)!.Info((int)pg.Seed).State;
 
@@ -76,11 +74,11 @@ internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlo
     }
 
     // A PG that is not clean does not report which of the down OSDs have a copy.
-    private bool LosesCopy(PgId pg) => CountCopies(after, pg) < CountCopies(before, pg)
+    private bool LosesCopy(PgId pg) => HarmOf(pg).LostCopies > 0
+        || after.Pools[pg.Pool].Rule.Size < Math.Min(before.Pools[pg.Pool].Rule.Size, HarmOf(pg).Old.Copies)
         || (!StateOf(pg).IsKnownClean() && before.States.FindDown().Any(after.States.IsGivenUp));
 
-    // In the worst case, the damaged copy is among those that remain.
-    private bool LosesIntactCopy(PgId pg) => LosesCopy(pg) && CountCopies(after, pg) - 1 < after.Pools[pg.Pool].Rule.MinSize;
+    private bool LosesIntactCopy(PgId pg) => LosesCopy(pg) && HarmOf(pg).LeavesTooFewIntact;
 
     // The OSD that a shard leaves can drop out of the acting set at once. With a trimmed log, it stays until backfill has finished.
     private bool CanBlockRebuild(PgId pg)
@@ -91,8 +89,6 @@ internal sealed class PgStateJudge(IPgStatistics measured, Outlook before, Outlo
         return rule.IsErasure && StateOf(pg).IsKnownClean() && !isLogTrimmed && staying.Count() - 1 < rule.DataShards;
     }
 
-    // A replicated PG is read from its primary alone. Only a clean PG can be repaired first.
-    private bool CanServeDamage(PgId pg) => !after.Pools[pg.Pool].Rule.IsErasure
-        && StateOf(pg).IsKnownClean()
-        && Locate(before, pg).UpPrimary != Locate(after, pg).UpPrimary;
+    private bool CanServeDamage(PgId pg) =>
+        HarmOf(pg).CanServeDamage(StateOf(pg), primaryChanges: Locate(before, pg).UpPrimary != Locate(after, pg).UpPrimary);
 }

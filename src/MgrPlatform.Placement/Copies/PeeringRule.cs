@@ -50,6 +50,17 @@ internal sealed record PeeringRule
     public PeeringRule AfterLossOf(string type) =>
         _isStretchCluster && IsStretched && type == SiteType ? this with { Sites = PeeringCrush.None, MinSize = MinSize / 2 } : this;
 
+    /// <summary>What keeps a PG with this acting set from becoming active.</summary>
+    public PgObstacle ObstacleOf(PgShard[] acting)
+    {
+        if (ObjectLocations.CountShards(acting, static _ => true) < MinSize)
+        {
+            return PgObstacle.BelowMinSize;
+        }
+
+        return SpansSites(acting.Select(static shard => shard.Osd)) ? PgObstacle.None : PgObstacle.MissingSite;
+    }
+
     /// <summary>Whether an acting set has OSDs in enough sites, including the mandatory one.</summary>
     public bool SpansSites(IEnumerable<int> osds)
     {

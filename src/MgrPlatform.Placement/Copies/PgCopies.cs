@@ -133,13 +133,7 @@ internal readonly struct PgCopies
             .ToArray();
         var preferred = up.Intersect(candidates).ToArray();
         var others = preferred.Length >= rule.Size ? [] : rule.LimitBySite(preferred, candidates.Except(preferred));
-        PgShard[] chosen = [.. preferred, .. others];
-        if (ObjectLocations.CountShards(chosen, static _ => true) < rule.MinSize)
-        {
-            return PgObstacle.BelowMinSize;
-        }
-
-        return rule.SpansSites(chosen.Select(static shard => shard.Osd)) ? PgObstacle.None : PgObstacle.MissingSite;
+        return rule.ObstacleOf([.. preferred, .. others]);
     }
 
     private int? FindLoss(PgShard[] acting, PeeringRule rule, OsdStates osds)

@@ -16,6 +16,7 @@ public sealed class OfflinePgs
     private readonly List<PgId> _becomeDegraded = [];
     private readonly List<PgId> _becomeMoreDegraded = [];
     private readonly List<PgId> _harmed = [];
+    private string? _advice;
 
     /// <param name="pgs">The PGs to examine, in the order of the report.</param>
     internal OfflinePgs(ReportedPgs reported, IReadOnlySet<int> osds, IEnumerable<PgId> pgs)
@@ -49,7 +50,7 @@ public sealed class OfflinePgs
     public (int Code, string Text) Reply => this switch
     {
         { UnknownCount: > 0 } => (-Errno.TryAgain, $"{UnknownCount} pgs have unknown state; cannot draw any conclusions"),
-        { BadCount: > 0 } => (-Errno.Busy, $"unsafe to stop osd(s) at this time ({BadCount} PGs are or would become offline)"),
+        { BadCount: > 0 } => (-Errno.Busy, $"unsafe to stop osd(s) at this time ({BadCount} PGs are or would become offline){_advice}"),
         _ => (0, ""),
     };
 
@@ -103,9 +104,9 @@ public sealed class OfflinePgs
 
         var rule = reported.RuleOf(id);
         var osds = OsdStates.Of(reported.Map) with { Stopped = Osds };
-        if (rule is not null && IsHarmed(reported.CopiesOf(id), rule, osds, stat))
+        if (rule is not null)
         {
-            _harmed.Add(id);
+            FindHarm(id, reported.CopiesOf(id), rule, osds, stat);
         }
 
         // The rest sorts the PG into Ceph's lists, which know neither partial copies nor stretch mode.
@@ -145,11 +146,20 @@ public sealed class OfflinePgs
         }
     }
 
-    private static bool IsHarmed(PgCopies copies, PeeringRule rule, OsdStates osds, PgInfo stat)
+    private void FindHarm(PgId id, PgCopies copies, PeeringRule rule, OsdStates osds, PgInfo stat)
     {
         var up = stat.Up as int[] ?? [.. stat.Up];
-        var before = copies.Judge(rule, osds with { Stopped = null }, up);
-        var after = copies.Judge(rule, osds, up);
-        return (before.ServesIo && !after.ServesIo) || after.Copies < Math.Min(before.Copies, rule.MinSize);
+        var harm = new PgHarm(copies.Judge(rule, osds with { Stopped = null }, up), copies.Judge(rule, osds, up), rule, copies.IsEmpty);
+        var exposesDamage = stat.State.HasAny(PgStateChecks.Damaged)
+            && ((harm.LostCopies > 0 && harm.LeavesTooFewIntact) || harm.CanServeDamage(stat.State, Osds.Contains(stat.ActingPrimary)));
+        if (exposesDamage)
+        {
+            _advice ??= $". A scrub has found a damaged copy in PG {id}. {PgHarm.Repair(id)}";
+        }
+
+        if (exposesDamage || harm.IsHarmed)
+        {
+            _harmed.Add(id);
+        }
     }
 }

@@ -68,6 +68,54 @@ public sealed class RecordedVerdictTests
         Assert.InRange(refusals, 20, int.MaxValue);
     }
 
+    [Fact]
+    public void Ok_to_stop_refuses_each_stop_that_harms_a_PG_in_a_preview()
+    {
+        HashSet<string> codes = ["inactive", "not_recovered", "damaged_copy"];
+        HashSet<string> seen = [];
+        foreach (var snapshot in Cases.Select(static one => one.Data.Item1).Distinct())
+        {
+            var baseline = Load(snapshot);
+            var check = new StopCheck(baseline.Usage.Statistics!, baseline.Map);
+            foreach (var osd in Enumerable.Range(0, baseline.Map.Client.MaxOsd).Where(baseline.Map.IsUp))
+            {
+                var harms = codes.Intersect(Assess(baseline, $"osd stop {osd}").Reasons.Select(static reason => reason.Code)).ToList();
+                seen.UnionWith(harms);
+                Assert.False(harms.Count > 0 && check.Report([osd]).IsSafe, $"{snapshot}, osd.{osd}: {string.Join(", ", harms)}");
+            }
+        }
+
+        Assert.Equal(codes, seen);
+    }
+
+    [Fact]
+    public async Task A_module_learns_that_a_stretched_PG_needs_both_sites()
+    {
+        var model = await ModelChannel.LoadAsync(Load("20.2-stretch-3-000.snapshot").Map);
+        var sites = model.Buckets.Values.Where(static bucket => bucket is { Type: "datacenter", Osds.Count: > 1 }).ToList();
+        Dictionary<string, IReadOnlyList<int>> acting = new()
+        {
+            [model.Pgs[0].Id] = [sites[0].Osds[0], sites[1].Osds[0]],
+            [model.Pgs[1].Id] = sites[0].Osds,
+            [model.Pgs[2].Id] = [sites[0].Osds[0]],
+        };
+
+        var result = await model.WhatIfAsync(new() { Acting = acting }, TestContext.Current.CancellationToken);
+
+        Assert.Equal(acting.Keys.Skip(1), result.Inactive);
+    }
+
+    [Fact]
+    public async Task A_module_gets_the_ratios_that_the_OSDs_enforce()
+    {
+        var map = Load(FalseAlarm).Map;
+        var unordered = map.Daemons with { NearFullRatio = 0.75f, BackfillFullRatio = 0.5f, FullRatio = 0 };
+
+        var model = await ModelChannel.LoadAsync(map with { Daemons = unordered });
+
+        Assert.Equal((0.75, 0.75, 0.95), (model.NearfullRatio, model.BackfillfullRatio, model.FullRatio));
+    }
+
     private static Baseline Load(string name)
     {
         var snapshot = SnapshotReader.Read(Path.Combine(Folder, name));

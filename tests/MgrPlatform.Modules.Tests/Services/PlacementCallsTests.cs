@@ -72,7 +72,8 @@ public sealed class PlacementCallsTests : IAsyncDisposable
         "'upmap_items' must map each PG to pairs of OSD ids")]
     [InlineData(
         "get_placement", """{"draft": {"weight": {}}}""", "'draft' has no member 'weight'; use weights, compat_weights, upmap_items")]
-    [InlineData("get_what_if", """{"change": {"down": [1]}}""", "'change' has no member 'down'; use out, reweights, rules, mapped, crush")]
+    [InlineData(
+        "get_what_if", """{"change": {"down": [1]}}""", "'change' has no member 'down'; use out, reweights, rules, mapped, crush, acting")]
     [InlineData(
         "get_what_if",
         """{"change": {"crush": ["rule rm a"]}}""",

@@ -21,16 +21,33 @@ public sealed class PlacementChange
     /// <summary>By PG ID, all OSDs that upmaps should give the PG.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<int>> Mapped { get; init; } = new Dictionary<string, IReadOnlyList<int>>();
 
-    // Hosts up to 0.7.0 refuse this member, even if it is empty.
-    private KeyValuePair<string, JsonNode?>[] CrushMembers => Crush.Count > 0 ? [Member("crush", Hosting.ProtocolJson.From(Crush))] : [];
+    /// <summary>By PG ID, acting sets to judge. Their OSDs count as running and as having all data.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<int>> Acting { get; init; } = new Dictionary<string, IReadOnlyList<int>>();
 
-    internal JsonObject ToJson() => new(CrushMembers)
+    internal JsonObject ToJson()
     {
-        ["out"] = Ids(Out),
-        ["reweights"] = new JsonObject(Reweights.Select(static osd => Member(osd.Key.ToString(CultureInfo.InvariantCulture), osd.Value))),
-        ["rules"] = new JsonObject(Rules.Select(static pool => Member(pool.Key, pool.Value))),
-        ["mapped"] = new JsonObject(Mapped.Select(static pg => Member(pg.Key, Ids(pg.Value)))),
-    };
+        var json = new JsonObject
+        {
+            ["out"] = Ids(Out),
+            ["reweights"] =
+                new JsonObject(Reweights.Select(static osd => Member(osd.Key.ToString(CultureInfo.InvariantCulture), osd.Value))),
+            ["rules"] = new JsonObject(Rules.Select(static pool => Member(pool.Key, pool.Value))),
+            ["mapped"] = new JsonObject(Mapped.Select(static pg => Member(pg.Key, Ids(pg.Value)))),
+        };
+
+        // Hosts up to 0.7.0 refuse these members, even if they are empty.
+        if (Crush.Count > 0)
+        {
+            json["crush"] = Hosting.ProtocolJson.From(Crush);
+        }
+
+        if (Acting.Count > 0)
+        {
+            json["acting"] = new JsonObject(Acting.Select(static pg => Member(pg.Key, Ids(pg.Value))));
+        }
+
+        return json;
+    }
 
     private static KeyValuePair<string, JsonNode?> Member(string name, JsonNode? value) => new(name, value);
 

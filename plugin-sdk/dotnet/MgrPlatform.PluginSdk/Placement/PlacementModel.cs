@@ -11,6 +11,7 @@ public sealed class PlacementModel
     public const int NoOsd = -1;
 
     private readonly IHostChannel _channel;
+    private readonly (double Nearfull, double Backfillfull, double Full)? _ratios;
 
     internal PlacementModel(IHostChannel channel, JsonElement json)
     {
@@ -22,6 +23,9 @@ public sealed class PlacementModel
         Epoch = json.GetProperty("epoch").GetInt64();
         IsComplete = json.GetProperty("is_complete").GetBoolean();
         StatisticsError = json.TryGetProperty("statistics_error", out var error) ? error.GetString() : null;
+        _ratios = json.TryGetProperty("full_ratio", out var full)
+            ? (json.GetProperty("nearfull_ratio").GetDouble(), json.GetProperty("backfillfull_ratio").GetDouble(), full.GetDouble())
+            : null;
         Osds = json.GetProperty("osds").GetList(static osd => new PlacementOsd(osd)).ToDictionary(static osd => osd.Id);
         Buckets = buckets.ToDictionary(static bucket => bucket.Name);
         Pools = pools.ToDictionary(static pool => pool.Name);
@@ -37,6 +41,15 @@ public sealed class PlacementModel
     /// <summary>Why the statistics could not be fetched, such as a manager that does not respond; otherwise null.</summary>
     public string? StatisticsError { get; }
 
+    /// <summary>The usage, from 0 to 1, at which an OSD causes a health warning.</summary>
+    public double NearfullRatio => Ratios.Nearfull;
+
+    /// <summary>The usage at which an OSD refuses backfill. As in Ceph, it is at least the nearfull ratio.</summary>
+    public double BackfillfullRatio => Ratios.Backfillfull;
+
+    /// <summary>The usage at which an OSD blocks writes. As in Ceph, it is at least the backfillfull ratio.</summary>
+    public double FullRatio => Ratios.Full;
+
     /// <summary>By ID.</summary>
     public IReadOnlyDictionary<int, PlacementOsd> Osds { get; }
 
@@ -48,6 +61,9 @@ public sealed class PlacementModel
 
     /// <summary>The PGs of all pools.</summary>
     public IReadOnlyList<PlacementPg> Pgs { get; }
+
+    private (double Nearfull, double Backfillfull, double Full) Ratios =>
+        _ratios ?? throw new NotSupportedException("the full ratios of the placement model need mgrp 0.8 or later");
 
     /// <summary>Has the host simulate a change to this epoch, with the newest statistics. The cluster is not changed.</summary>
     /// <param name="change">What to simulate.</param>

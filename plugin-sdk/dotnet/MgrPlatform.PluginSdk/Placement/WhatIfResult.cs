@@ -16,6 +16,7 @@ public sealed class WhatIfResult
         Mapped = json.GetProperty("mapped").GetMap<IReadOnlyList<int>>(static osds => osds.GetIds());
         DroppedUpmaps = json.GetProperty("dropped_upmaps").GetTexts();
         Refused = json.GetProperty("refused").GetTexts();
+        Inactive = json.TryGetProperty("inactive", out var inactive) ? inactive.GetList(static pg => pg.GetString()!) : [];
         Commands = json.GetProperty("commands").GetList(static command => JsonObject.Create(command.Clone())!);
     }
 
@@ -42,6 +43,9 @@ public sealed class WhatIfResult
 
     /// <summary>The monitor commands for <see cref="PlacementChange.Mapped"/>, in its order. Each can be sent once.</summary>
     public IReadOnlyList<JsonObject> Commands { get; }
+
+    /// <summary>The PGs that could not serve I/O with the given acting sets.</summary>
+    public IReadOnlyList<string> Inactive { get; }
 
     private static int OsdOf(JsonProperty entry) => int.Parse(entry.Name, CultureInfo.InvariantCulture);
 }
