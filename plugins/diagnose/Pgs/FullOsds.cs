@@ -29,7 +29,7 @@ internal static class FullOsds
             impact.AddStopped(pg);
         }
 
-        var ratio = survey.Map.Ratio("full");
+        var ratio = survey.Model.FullRatio;
         var cause = $"{Wording.Osds(ids)} {Wording.Has(ids.Count)} reached the full ratio of {Percent(ratio)}.";
         var writes = pools.Count > 0 ? $"Writes are blocked in {Wording.Named("pool", pools.Select(static pool => pool.Name))}." : "";
         var finding = impact.ToFinding("OSD_FULL", Wording.OsdSubject(ids), cause, "OSD_FULL", "POOL_FULL", "PG_RECOVERY_FULL");
@@ -43,7 +43,7 @@ internal static class FullOsds
 
     public static void FindBackfillTargets(PgSurvey survey, Remedy remedy)
     {
-        var ratio = survey.Map.Ratio("backfillfull");
+        var ratio = survey.Model.BackfillfullRatio;
         var impact = new Impact();
         var full = new HashSet<PlacementOsd>();
         foreach (var pg in survey.Pgs.Where(static pg => pg.Is(PgStates.BackfillToofull)))
@@ -82,11 +82,11 @@ internal static class FullOsds
         }
 
         var ids = osds.ConvertAll(static osd => osd.Id);
-        var cause = $"{Wording.Osds(ids)} {Wording.Is(ids.Count)} above the nearfull ratio of {Percent(survey.Map.Ratio("nearfull"))}.";
+        var cause = $"{Wording.Osds(ids)} {Wording.Is(ids.Count)} above the nearfull ratio of {Percent(survey.Model.NearfullRatio)}.";
         survey.Add(new Finding("OSD_NEARLY_FULL", Harm.Slowness, Wording.OsdSubject(ids), cause)
         {
             Evidence = [.. DescribeUsage(survey, osds)],
-            Affects = $"Backfill stops at {Percent(survey.Map.Ratio("backfillfull"))}, and writes at {Percent(survey.Map.Ratio("full"))}.",
+            Affects = $"Backfill stops at {Percent(survey.Model.BackfillfullRatio)}, and writes at {Percent(survey.Model.FullRatio)}.",
             Advice = survey.Map.Ratio("nearfull") switch
             {
                 < DefaultNearFull when osds.Max(LevelOf) < DefaultNearFull =>

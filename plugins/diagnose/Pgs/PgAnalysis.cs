@@ -31,7 +31,7 @@ internal sealed class PgAnalysis : IAnalysis
         var downOsds = await DownOsds.LoadAsync(survey);
         await downOsds.AttributeAsync();
         var remedies = await Remedies.PlacementRemedies.FindAsync(survey, downOsds);
-        RuleCauses.Find(survey, downOsds, remedies.Repair.After);
+        await RuleCauses.FindAsync(survey, downOsds, remedies.Repair.After);
         downOsds.Report(remedies);
         FullOsds.FindFull(survey, remedies.Commands);
         await FlappingOsds.FindAsync(survey, downOsds.Disconnected);

@@ -4,13 +4,18 @@ using MgrPlatform.PluginSdk.Placement;
 namespace MgrPlatform.Plugins.Diagnose.Pgs;
 
 /// <summary>Finds why CRUSH gives PGs too few OSDs, where the cause is in the CRUSH map.</summary>
-internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast repaired)
+/// <param name="inactive">The PGs that could not serve I/O even if all OSDs that CRUSH gives them were running.</param>
+internal sealed class RuleCauses(
+    PgSurvey survey, DownOsds downOsds, Forecast repaired, HashSet<PlacementPg> inactive, HashSet<PlacementPg> inactiveAfterRepair)
 {
     /// <param name="repaired">The PGs that it places have another cause.</param>
-    public static void Find(PgSurvey survey, DownOsds downOsds, Forecast repaired)
+    public static async Task FindAsync(PgSurvey survey, DownOsds downOsds, Forecast repaired)
     {
-        var causes = new RuleCauses(survey, downOsds, repaired);
-        var unplaced = survey.Pgs.Where(pg => Placed(pg) < pg.Pool.Size && repaired.CountUnmapped(pg.Placement) > 0);
+        var unplaced = survey.Pgs.Where(pg => Placed(pg) < pg.Pool.Size && repaired.CountUnmapped(pg.Placement) > 0).ToList();
+        var placements = unplaced.ConvertAll(static pg => pg.Placement);
+        var sets = new ActingSets(survey);
+        var inactive = await sets.FindInactiveAsync(placements, static pg => pg.Mapped);
+        var causes = new RuleCauses(survey, downOsds, repaired, inactive, await sets.FindInactiveAsync(placements, repaired.MappingOf));
         foreach (var pgs in unplaced.GroupBy(static pg => (pg.Pool.Rule, pg.Pool.Size)))
         {
             causes.Explain([.. pgs]);
@@ -19,19 +24,16 @@ internal sealed class RuleCauses(PgSurvey survey, DownOsds downOsds, Forecast re
 
     private static int Placed(TroubledPg pg) => pg.Placement.Mapped.Count(static osd => osd != PlacementModel.NoOsd);
 
-    private static Harm HarmOf(TroubledPg pg) => pg.Harm switch
+    private Harm HarmOf(TroubledPg pg) => pg.Harm switch
     {
-        Harm.BlockedIo when Placed(pg) >= pg.Pool.MinSize => Harm.LostRedundancy,
+        Harm.BlockedIo when !inactive.Contains(pg.Placement) => Harm.LostRedundancy,
         Harm.None => Harm.Slowness,
         _ => pg.Harm,
     };
 
     /// <summary>The rule is not blamed for I/O that the repair restores.</summary>
-    private Impact ImpactOn(List<TroubledPg> pgs) => Impact.Of(pgs, pg =>
-    {
-        var isRestored = pg.Harm == Harm.BlockedIo && pg.Pool.Size - repaired.CountUnmapped(pg.Placement) >= pg.Pool.MinSize;
-        return isRestored ? Harm.LostRedundancy : HarmOf(pg);
-    });
+    private Impact ImpactOn(List<TroubledPg> pgs) =>
+        Impact.Of(pgs, pg => pg.Harm == Harm.BlockedIo && !inactiveAfterRepair.Contains(pg.Placement) ? Harm.LostRedundancy : HarmOf(pg));
 
     public static string Describe(string rule, RuleShortage shortage)
     {

@@ -4,7 +4,7 @@ using MgrPlatform.PluginSdk.Placement;
 namespace MgrPlatform.Plugins.Diagnose.Remedies;
 
 /// <summary>What remains wrong, for one PG or summed over all.</summary>
-/// <param name="Blocked">The PGs that are below <c>min_size</c> or on a full OSD.</param>
+/// <param name="Blocked">The PGs that are inactive or on a full OSD.</param>
 /// <param name="Missing">The shards that no running OSD has.</param>
 /// <param name="Misplaced">The shards that are not where CRUSH wants them, including the missing ones.</param>
 internal readonly record struct Damage(int Blocked, int Missing, int Misplaced)
@@ -19,6 +19,7 @@ internal sealed class Forecast
     private readonly HashSet<int> _started;
     private readonly List<string> _flags;
     private readonly Dictionary<int, long?> _retained = [];
+    private readonly Dictionary<PlacementPg, List<int>> _acting = [];
 
     /// <param name="simulation">The host's mapping and usage; null if they do not change.</param>
     /// <param name="pgs">All that can have damage.</param>
@@ -27,21 +28,11 @@ internal sealed class Forecast
         _survey = survey;
         Changes = changes;
         Simulation = simulation;
-        BackfillRatio = RatioOf("backfillfull");
+        BackfillRatio = RatioOf("backfillfull", survey.Model.BackfillfullRatio);
         _started = [.. OsdsOf(ChangeKind.Start)];
         _flags = [.. RecoveryBlocks.Flags.Where(flag => survey.Map.HasFlag(flag) && !changes.Any(change => change.Flag == flag))];
         Pgs = pgs.ToDictionary(static pg => pg, Recover);
-
-        var full = survey.FullOsds.Where(StaysFull).ToHashSet();
-        foreach (var pg in Pgs.Keys.Where(pg => full.Overlaps(pg.Acting)).ToList())
-        {
-            Pgs[pg] = Pgs[pg] with { Blocked = 1 };
-        }
-
-        TooFull.UnionWith(full);
         Unmapped = Pgs.Keys.Sum(CountUnmapped);
-        Total = new Damage(
-            Pgs.Values.Sum(static pg => pg.Blocked), Pgs.Values.Sum(static pg => pg.Missing), Pgs.Values.Sum(static pg => pg.Misplaced));
     }
 
     public IReadOnlyList<Change> Changes { get; }
@@ -52,7 +43,7 @@ internal sealed class Forecast
 
     public Dictionary<PlacementPg, Damage> Pgs { get; }
 
-    public Damage Total { get; }
+    public Damage Total { get; private set; }
 
     /// <summary>The shards for which CRUSH finds no OSD.</summary>
     public int Unmapped { get; }
@@ -65,6 +56,23 @@ internal sealed class Forecast
 
     private Dictionary<int, long?> Received => field ??=
         Simulation!.Moves.AggregateBy(static move => move.Target, (long?)0, static (sum, move) => sum + move.Bytes).ToDictionary();
+
+    /// <summary>Completes a new forecast with the PGs whose I/O stays blocked.</summary>
+    public async Task<Forecast> JudgeAsync(ActingSets actingSets)
+    {
+        var full = _survey.FullOsds.Where(StaysFull).ToHashSet();
+        var blocked = await actingSets.FindInactiveAsync(Pgs.Keys, pg => _acting[pg]);
+        blocked.UnionWith(Pgs.Keys.Where(pg => full.Overlaps(pg.Acting)));
+        foreach (var pg in blocked)
+        {
+            Pgs[pg] = Pgs[pg] with { Blocked = 1 };
+        }
+
+        TooFull.UnionWith(full);
+        Total = new Damage(
+            Pgs.Values.Sum(static pg => pg.Blocked), Pgs.Values.Sum(static pg => pg.Missing), Pgs.Values.Sum(static pg => pg.Misplaced));
+        return this;
+    }
 
     public IEnumerable<int> OsdsOf(ChangeKind kind) =>
         Changes.Where(change => change.Kind == kind).SelectMany(static change => change.Osds).Select(static osd => osd.Id).Order();
@@ -91,14 +99,14 @@ internal sealed class Forecast
             _ => Harm.Slowness,
         });
 
-    private double RatioOf(string level) => Changes.SelectMany(static change => change.Ratios)
+    private double RatioOf(string level, double present) => Changes.SelectMany(static change => change.Ratios)
         .Where(entry => entry.Level == level)
-        .Max(static entry => (double?)entry.Ratio) ?? _survey.Map.Ratio(level);
+        .Aggregate(present, static (highest, entry) => Math.Max(highest, entry.Ratio));
 
     private bool Runs(int osd) => _survey.IsUp(osd) || _started.Contains(osd);
 
     private bool StaysFull(int osd) =>
-        !(UsedBy(osd) + _retained.GetValueOrDefault(osd, 0) < RatioOf("full") * _survey.Model.Osds[osd].Size);
+        !(UsedBy(osd) + _retained.GetValueOrDefault(osd, 0) < RatioOf("full", _survey.Model.FullRatio) * _survey.Model.Osds[osd].Size);
 
     private Damage Recover(PlacementPg pg)
     {
@@ -118,11 +126,12 @@ internal sealed class Forecast
             _retained[osd] = _retained.GetValueOrDefault(osd, 0) + pg.ShardBytes;
         }
 
-        var copies = present.Concat(isHeld ? [] : wanted).DistinctBy(static shard => shard.Identity).Count();
+        var shards = (isHeld ? present : wanted.Concat(present)).DistinctBy(static shard => shard.Identity).Take(pg.Pool.Size).ToList();
+        _acting[pg] = shards.ConvertAll(static shard => shard.Osd);
 
         // A PG that is mapped to no OSD still shows the acting set of its last report.
         var isAbandoned = wanted.Count == 0 && _survey.Find(pg).Harm == Harm.BlockedIo;
-        return new Damage(isAbandoned || copies < pg.Pool.MinSize ? 1 : 0, Math.Max(0, pg.Pool.Size - copies), misplaced);
+        return new Damage(isAbandoned ? 1 : 0, pg.Pool.Size - shards.Count, misplaced);
 
         // Each replica counts, but two copies of an erasure-coded shard count once.
         IEnumerable<(int Osd, int Identity)> ShardsOf(IEnumerable<int> osds) =>

@@ -9,6 +9,7 @@ namespace MgrPlatform.Plugins.Diagnose.Remedies;
 internal sealed class RemedySearch(PgSurvey survey, HashSet<PlacementPg> stranded)
 {
     private readonly Dictionary<string, WhatIfResult?> _simulations = [];
+    private readonly ActingSets _actingSets = new(survey);
     private readonly HashSet<PlacementPg> _troubled =
     [
         .. survey.Pgs.Select(static pg => pg.Placement),
@@ -52,14 +53,14 @@ internal sealed class RemedySearch(PgSurvey survey, HashSet<PlacementPg> strande
         var crush = Change.CrushCommandsOf(changes).ToList();
         var forecast = await WithAsync([]);
         var mayMove = forecast.TooFull.Count > 0 && survey.Map.AllowsUpmaps && changes.Any(static one => one.Kind == ChangeKind.MoveShards);
-        var ratio = survey.Map.Ratio("backfillfull");
+        var ratio = survey.Model.BackfillfullRatio;
         return mayMove ? await WithAsync(ShardMoves.Plan(survey.Model, forecast, forecast.TooFull, ratio)) : forecast;
 
         async Task<Forecast> WithAsync(Dictionary<string, IReadOnlyList<int>> moves)
         {
             var simulation = await SimulateAsync(new() { Crush = crush, Reweights = weights, Mapped = moves });
             var remapped = simulation is null ? [] : survey.Model.Pgs.Where(pg => simulation.Mapped.ContainsKey(pg.Id));
-            return new Forecast(survey, changes, simulation, _troubled.Concat(remapped).Except(stranded));
+            return await new Forecast(survey, changes, simulation, _troubled.Concat(remapped).Except(stranded)).JudgeAsync(_actingSets);
         }
     }
 
