@@ -178,9 +178,10 @@ public sealed class ChangeGate(AssessmentRequest request, params string[] comman
         AffectsMonitors |= needsProbes;
         var obstacle = FindObstacle(sample, assessment, change, recovery);
         var isStuck = obstacle is Refuse || recovery.LacksSpace || assessment.Reasons.Exists(static one => one.Code == "endless_wait");
-        if (obstacle is not null && isStuck && change.MustBeEmpty.Count > 0)
+        SortedSet<int> draining = [.. change.MustBeEmpty, .. change.Checked.Where(osd => !recovery.IsMapped(osd))];
+        if (obstacle is not null && isStuck && draining.Count > 0)
         {
-            obstacle = obstacle with { Reasons = [.. obstacle.Reasons, AdviseCancel(change.MustBeEmpty, sample.Map)] };
+            obstacle = obstacle with { Reasons = [.. obstacle.Reasons, AdviseCancel(draining, sample.Map)] };
         }
 
         if (!isFresh || needsProbes)

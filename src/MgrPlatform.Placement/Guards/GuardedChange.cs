@@ -56,6 +56,9 @@ internal sealed class GuardedChange
     /// <summary>The OSDs of <c>remove</c>. The assessment assumes their drain, but nothing says that the command performs one.</summary>
     public SortedSet<int> MustBeEmpty { get; } = [];
 
+    /// <summary>The OSDs of <c>osd safe-to-destroy</c>.</summary>
+    public HashSet<int> Checked { get; } = [];
+
     /// <summary>The OSDs that a tool such as cephadm drains and then removes.</summary>
     public HashSet<int> Draining { get; } = [];
 
@@ -92,6 +95,7 @@ internal sealed class GuardedChange
     {
         var verb = operation.Verb;
         var drains = verb is Verb.Drain or Verb.DrainForReplacement;
+        Checked.UnionWith(operation.Words is ["osd", "safe-to-destroy", .. var ids] ? OsdIds.ParseList(ids, _sample.Map, out _) ?? [] : []);
         if (operation.Words is ["mon", "rm" or "remove", var id])
         {
             Services[$"mon.{id}"] = Goal.Remove;

@@ -2,6 +2,7 @@ using MgrPlatform.Contract;
 using MgrPlatform.Placement.Guards;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 using static MgrPlatform.Placement.Guards.GateDecision;
 
 namespace MgrPlatform.Manager.Tests.Placement;
@@ -219,6 +220,18 @@ public sealed class ChangeGateTests
         Assert.DoesNotContain(Advice, Poll(3).Reasons);
         _cluster.SetFlag(OsdMapFlags.NoBackfill);
         Assert.Contains(Advice, Assert.IsType<Wait>(Poll(3)).Reasons);
+    }
+
+    [Theory]
+    [InlineData("remove osd.3")]
+    [InlineData("osd safe-to-destroy 3")]
+    public void A_drain_that_runs_out_of_space_gets_the_advice_to_cancel_it(string change)
+    {
+        var earlier = _cluster.Map;
+        _cluster.MarkOut(3);
+        _cluster.ReportBackfill(earlier, PgState.BackfillTooFull);
+        Guard(change);
+        Assert.Contains("To cancel the drain, run 'ceph osd in 3'.", Poll(3).Reasons);
     }
 
     [Fact]

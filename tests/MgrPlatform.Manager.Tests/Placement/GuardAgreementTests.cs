@@ -14,7 +14,7 @@ public sealed class GuardAgreementTests
     [
         "reboot h0", "reboot h1", "reboot a", "restart osd.0", "start osd.3", "stop osd.3", "stop h0 h1", "stop mon.a mon.b",
         "stop mds.m mds.n", "remove osd.3", "osd out 0", "osd out 999", "osd set noout", "osd pause", "osd destroy 3",
-        "osd destroy 3 -- ceph osd destroy 3 --force",
+        "osd destroy 3 -- ceph osd destroy 3 --force", "osd safe-to-destroy 3",
     ];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

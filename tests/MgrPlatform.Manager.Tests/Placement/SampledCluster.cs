@@ -99,14 +99,14 @@ internal sealed class SampledCluster
     });
 
     /// <summary>The PGs have peered, and their data is still where an earlier map placed it.</summary>
-    public void ReportBackfill(OsdMap earlier)
+    public void ReportBackfill(OsdMap earlier, PgState state = PgState.BackfillWait)
     {
         var (old, now) = (new PgMapper(earlier), new PgMapper(Map));
         var moving = _image.Pgs.Keys.Where(pg => !old.Map(pg).Up.SequenceEqual(now.Map(pg).Up))
             .ToDictionary(static pg => pg, pg => old.Map(pg).Up.ToArray());
         Commit(Map.Client with { PgTemp = moving });
         ReportPgs((id, pg) => moving.TryGetValue(id, out var acting)
-            ? pg with { State = PgState.Active | PgState.Remapped | PgState.BackfillWait, Acting = acting }
+            ? pg with { State = PgState.Active | PgState.Remapped | state, Acting = acting }
             : pg);
     }
 

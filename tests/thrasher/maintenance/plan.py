@@ -22,7 +22,6 @@ _REPLACEMENT_IN_PLACE = "Replace a disk without a drain"
 _REMOVAL = "Remove a host"
 # By the manual's heading, the least and the most of the raw capacity that is used. The drains fit at these levels.
 _FILL = {_REBOOT: (0.4, 0.68), _REPLACEMENT: (0.4, 0.46), _REMOVAL: (0.4, 0.46), _REPLACEMENT_IN_PLACE: (0.5, 0.68)}
-_TOO_FULL_TO_DRAIN = (0.66, 0.68)
 UPGRADE = "apt-get -y upgrade && shutdown -r +1"
 UNGUARDED = {
     "reboot with a grep loop": """
@@ -41,11 +40,14 @@ UNGUARDED = {
         for id in 0 2; do ceph osd destroy $id --force; done""",
 }
 FAULTS = ("no fault", "an OSD crashes", "an OSD freezes", "the manager fails over", "an OSD dies for good")
-_NO_SPACE = "the data does not fit"
+NO_SPACE = "the data does not fit"
+_LITTLE_SPACE = "the data fits only while the OSD keeps its CRUSH weight"
+# The OSD to replace and the used share of the capacity. With so few PGs, the outcome depends on both.
+_TIGHT = {NO_SPACE: (0, 0.68), _LITTLE_SPACE: (1, 0.64)}
 _NO_BOOT_ID = "guard gets no boot ID"
 _CASES = [
     *((name, fault) for fault in FAULTS for name in _FILL),
-    (_REPLACEMENT, _NO_SPACE), (_REMOVAL, _NO_SPACE), (_REBOOT, _NO_BOOT_ID),
+    (_REPLACEMENT, NO_SPACE), (_REMOVAL, NO_SPACE), (_REBOOT, _NO_BOOT_ID), (_REPLACEMENT, _LITTLE_SPACE),
 ]
 CASE_COUNT = len(_CASES)
 
@@ -66,7 +68,7 @@ class Case:
     @property
     def can_finish(self) -> bool:
         """With a host's only OSD dead, too few hosts are left to reboot or remove another one."""
-        return self.fault != _NO_SPACE and (self.fault != "an OSD dies for good" or self.name not in (_REBOOT, _REMOVAL))
+        return self.fault != NO_SPACE and (self.fault != "an OSD dies for good" or self.name not in (_REBOOT, _REMOVAL))
 
 
 def _read_procedure(heading: str, variables: str) -> str:
@@ -80,10 +82,11 @@ def _read_procedure(heading: str, variables: str) -> str:
 def guarded_case(seed: int, number: int) -> Case:
     chance = random.Random(f"{seed}/{number}")
     name, fault = _CASES[number]
+    if fault in _TIGHT:
+        osd, fill = _TIGHT[fault]
+        return Case(name, _read_procedure(name, f"host=h0 id={osd}"), chance, fault, fill=fill)
     hosts = chance.sample(list(HOSTS), 2)
     script = _read_procedure(name, f"hosts='{' '.join(hosts)}' host=h0 id={chance.randrange(2)}")
-    if fault == _NO_SPACE:
-        return Case(name, script, chance, fault, fill=chance.uniform(*_TOO_FULL_TO_DRAIN))
     # A dead OSD's data must fit on the others too.
     fill = 0.4 if fault == "an OSD dies for good" else chance.uniform(*_FILL[name])
     victim = chance.choice([daemons[0] for host, daemons in HOSTS.items() if host not in ("h0", hosts[1])])

@@ -12,7 +12,7 @@ from ..admin import Refused
 from ..cluster import Cluster
 from ..waiting import Failure, in_background
 from .client import Client
-from .plan import HOSTS, UPGRADE, Case
+from .plan import HOSTS, NO_SPACE, UPGRADE, Case
 
 # An election, the read lease of a stopped OSD and peering fit into this.
 _BLOCKED_AFTER = 60
@@ -55,6 +55,8 @@ class Site:
             boot_id = self._boot_ids.get(words[1])
             return (0, boot_id) if boot_id else (255, "")
         _log(" ".join(words))
+        if self._case.fault == NO_SPACE:
+            self.harm.append(f"'{shlex.join(words)}' ran although the data does not fit")
         if words[0] == "ceph":
             return self._send(words[1:])
         return self._run_on(words[1], words[2:]), ""
