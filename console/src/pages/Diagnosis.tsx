@@ -17,7 +17,9 @@ const HEALTHY_SECONDS = 300;
 /** Blocked I/O comes before the health checks, because Ceph raises its own check for inactive PGs only after a minute. */
 export function DiagnosedChecks({ checks }: { checks: Record<string, Check> }) {
   const codes = Object.keys(checks).filter((code) => !checks[code].muted).sort().join();
-  const { reply, time, failure } = useOutputs([CALL], codes ? INCIDENT_SECONDS : HEALTHY_SECONDS, codes).get(CALL.line) ?? {};
+  // A second host that stops can block I/O without raising another health check.
+  const symptoms = codes + (checks.OSD_DOWN?.summary.message ?? '');
+  const { reply, time, failure } = useOutputs([CALL], codes ? INCIDENT_SECONDS : HEALTHY_SECONDS, symptoms).get(CALL.line) ?? {};
   // After a failure, the last fixes may no longer be safe.
   const { columns, rows: all } = !failure && isTable(reply?.output) ? withColumns(reply.output, COLUMNS) : { columns: [], rows: [] };
   // An all-clear can be older than the health checks next to it.

@@ -101,6 +101,12 @@ class CrushTests(IncidentTests):
         self.fix(finding)
         self.expect_no_fault()
 
+    def test_a_refused_command_is_not_a_change(self):
+        self.cluster.ceph("osd pause")
+        self.assertRaises(AssertionError, self.cluster.ceph, "osd pool set missing size 2")
+        text = eventually(self.cluster.diagnose_text, lambda text: "sent 'osd pause'" in text)
+        self.assertNotIn("osd pool set missing", text)
+
     def test_osds_without_weight(self):
         self.cluster.ceph("osd crush reweight osd.4 0", "osd crush reweight osd.5 0", "osd pool create p 8")
         self.fix(self.expect(("OSD_NO_WEIGHT", "osd.4,osd.5"), with_fix=True))
