@@ -3,6 +3,7 @@ using MgrPlatform.Cli.Tests.Manual;
 
 namespace MgrPlatform.Cli.Tests.Dev;
 
+[Collection(TestCollections.DevClusters)]
 public sealed class DemoTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-").FullName;

@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace MgrPlatform.Cli.Tests.Dev;
 
 /// <summary>The whole program: a cluster in the foreground, asked from beside.</summary>
+[Collection(TestCollections.DevClusters)]
 public sealed class DevCommandTests : IAsyncDisposable
 {
     private static readonly string Mgrp = Path.Combine(AppContext.BaseDirectory, "mgrp.dll");

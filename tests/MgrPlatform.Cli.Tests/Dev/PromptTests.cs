@@ -1,6 +1,7 @@
 namespace MgrPlatform.Cli.Tests.Dev;
 
 [Trait("tier", "slow")]
+[Collection(TestCollections.DevClusters)]
 public sealed class PromptTests : IDisposable
 {
     private const string EmptyPrompt = @"^> \z";

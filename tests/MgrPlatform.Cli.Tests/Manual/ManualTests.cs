@@ -4,6 +4,7 @@ namespace MgrPlatform.Cli.Tests.Manual;
 
 /// <summary>Runs the commands of the README, tutorials and guides. <see cref="ManualPage"/> describes how to write them.</summary>
 [Trait("tier", "slow")]
+[Collection(TestCollections.DevClusters)]
 public sealed class ManualTests
 {
     [Fact]

@@ -10,6 +10,7 @@ namespace MgrPlatform.Cli.Tests.Plugins;
 
 /// <summary>Takes each <see cref="LoadCase"/> through check, run, dev, the test cluster, pack and install.</summary>
 [Trait("tier", "slow")]
+[Collection(TestCollections.DevClusters)]
 public sealed class LoadAgreementTests(LoadAgreementTests.Target target) : IClassFixture<LoadAgreementTests.Target>, IDisposable
 {
     private static readonly string[] InCi = ["download", "conflict", "nameless"];

@@ -5,6 +5,7 @@ using MgrPlatform.Cli.Scaffold;
 namespace MgrPlatform.Cli.Tests.Plugins;
 
 /// <summary>The loop of an author: type a command, save a change, make a mistake.</summary>
+[Collection(TestCollections.DevClusters)]
 public sealed class ModuleDevCommandTests : IDisposable
 {
     private readonly string _folder = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "hello");
