@@ -18,6 +18,7 @@ internal static class PlacementReport
             Rules = new Dictionary<string, string> { ["ec"] = "two" },
             Mapped = new Dictionary<string, IReadOnlyList<int>> { [pg.Id] = pg.Crush },
             Acting = new Dictionary<string, IReadOnlyList<int>> { ["1.1"] = [2] },
+            Crush = ["reweight osd.3 1"],
         };
         var result = await model.WhatIfAsync(change, cancellationToken);
         var assessment = await model.AssessAsync(new JsonObject { ["script"] = "osd out 7" }, rebuilds: true, cancellationToken);

@@ -6,7 +6,8 @@ export async function placementReport(model) {
   const [osd, bucket, pg] = [model.osds.get(0), model.buckets.get('a'), model.pgs[1]];
   const { pool } = pg;
   const result = await model.whatIf({
-    out: [7], reweights: { 3: 0.5 }, rules: { ec: 'two' }, mapped: new Map([[pg.id, pg.crush]]), acting: { '1.1': [2] },
+    out: [7], reweights: { 3: 0.5 }, rules: { ec: 'two' }, mapped: new Map([[pg.id, pg.crush]]),
+    acting: { '1.1': [2] }, crush: ['reweight osd.3 1'],
   });
   const assessment = await model.assess({ script: 'osd out 7' }, true);
   const upmaps = new Map([['1.0', [0, 1]]]);

@@ -8,7 +8,8 @@ from mgrp import PreviewOsd, ProposedFix, placement_model
 def placement_report() -> Dict[str, Any]:
     model = placement_model()
     osd, bucket, pool, pg = model.osds[0], model.buckets["a"], model.pools["ec"], model.pgs[1]
-    result = model.what_if(out=[7], reweights={3: 0.5}, rules={"ec": "two"}, mapped={pg.id: pg.crush}, acting={"1.1": [2]})
+    result = model.what_if(out=[7], reweights={3: 0.5}, rules={"ec": "two"}, mapped={pg.id: pg.crush},
+                           acting={"1.1": [2]}, crush=["reweight osd.3 1"])
     assessment = model.assess("osd out 7", rebuilds=True)
     [review] = model.review_fixes([ProposedFix("osd in 0", "OUT", restores_io=True, upmaps={"1.0": [0, 1]})], thorough=True)
     needs = pool.needs
