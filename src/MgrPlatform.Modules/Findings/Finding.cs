@@ -20,8 +20,9 @@ internal sealed partial record Finding
         // With '?' it would be another command. A line break may come from a name in the cluster, so it cannot be kept either.
         var fix = reader.RawText("fix").TrimEnd('\r', '\n');
 
-        // The exception is a break after '&&' outside quotes, where the shell continues the same command line.
-        var expected = fix.AsSpan().ContainsAny('\'', '"') ? fix : fix.Replace(" &&\n", " &&?", StringComparison.Ordinal);
+        // The exception is a break after '&&' outside quotes and comments, where the shell continues the same command line.
+        var isPlain = !fix.AsSpan().ContainsAny('\'', '"') && !fix.AsSpan(0, fix.LastIndexOf('\n') + 1).Contains('#');
+        var expected = isPlain ? fix.Replace(" &&\n", " &&?", StringComparison.Ordinal) : fix;
         return Fix.StartsWith(expected, StringComparison.Ordinal)
             ? this with { Fix = fix }
             : this with { Fix = "", Effect = "The fix is withheld, because it contains a line break or another control character." };

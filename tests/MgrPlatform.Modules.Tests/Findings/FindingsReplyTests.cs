@@ -161,6 +161,7 @@ public sealed class FindingsReplyTests
     [InlineData(@"ceph -s\n", "ceph -s")]
     [InlineData(@"ceph -s\nceph df", "The fix is withheld, because it contains a line break or another control character.")]
     [InlineData(@"ceph -s &&\nceph df", "ceph -s &&\n    ceph df")]
+    [InlineData(@"ceph x # a &&\nb", "The fix is withheld, because it contains a line break or another control character.")]
     [InlineData(@"ceph x 'a &&\nb'", "The fix is withheld, because it contains a line break or another control character.")]
     public void A_fix_is_printed_unchanged_or_not_at_all(string fix, string shown) =>
         Assert.Equal($"- x\n    {shown}\n", Reply($$"""{"items": [{"severity": "ok", "text": "x", "fix": "{{fix}}"}]}""").OutputText);
