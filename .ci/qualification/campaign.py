@@ -65,8 +65,8 @@ def verdicts(context: Context, unpack: Step) -> list[Step]:
         Step('verdicts/16', [*command, '--release', '16'], 60, ['ceph16'], [unpack]),
         Step('verdicts/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20'], [unpack]),
         Step('verdicts/stretch', [*command, '--release', '20', '--stretch'], 60, ['ceph16', 'ceph20'], [unpack]),
-        Step('verdicts/procedures/16', [*procedures, '--release', '16'], 120, ['ceph16'], [unpack]),
-        Step('verdicts/procedures/20', [*procedures, '--release', '20'], 120, ['ceph16', 'ceph20'], [unpack]),
+        Step('verdicts/procedures/16', [*procedures, '--release', '16'], 180, ['ceph16'], [unpack]),
+        Step('verdicts/procedures/20', [*procedures, '--release', '20'], 180, ['ceph16', 'ceph20'], [unpack]),
     ]
 
 
