@@ -6,6 +6,8 @@ namespace MgrPlatform.Plugins.Diagnose;
 /// <summary>Has the host review the commands of the findings.</summary>
 internal static class Fixes
 {
+    private const string Caution = "The proposed change is not known to be safe, so read its effect first.";
+
     /// <param name="findings">In the order in which they are printed.</param>
     public static async Task ReviewAsync(List<Finding> findings, ClusterData cluster)
     {
@@ -29,7 +31,7 @@ internal static class Fixes
         {
             foreach (var (index, finding) in entries)
             {
-                findings[index] = finding with { Fix = null, Effect = $"The fix is withheld. It could not be assessed: {error.Message}" };
+                findings[index] = Withhold(finding) with { Effect = $"The fix is withheld. It could not be assessed: {error.Message}" };
             }
         }
     }
@@ -39,5 +41,10 @@ internal static class Fixes
 
     private static Finding Apply(Finding finding, FixReview review) => review.IsAccepted
         ? finding with { Effect = review.Effect, MovesData = review.MovesData, BytesMoved = review.BytesMoved }
-        : finding with { Fix = null, Effect = $"{review.Effect} {review.Remedy}".TrimEnd() };
+        : Withhold(finding) with { Effect = $"{review.Effect} {review.Remedy}".TrimEnd() };
+
+    /// <summary>The advice describes the same change in words, so a reader could make it without the command.</summary>
+    private static Finding Withhold(Finding finding) => finding.Fallback is null
+        ? finding with { Fix = null, Advice = $"{finding.Advice} {Caution}".TrimStart() }
+        : finding with { Fix = null, Fallback = $"{finding.Fallback} {Caution}" };
 }

@@ -177,6 +177,8 @@ internal sealed class DownFindings
         else if (helps)
         {
             var later = remedy.After.OsdsOf(ChangeKind.MarkOut).Any() ? " An OSD that returns stays out until you mark it in." : "";
+            var undoes = remedy.Changes.Any(static one => one.Kind is ChangeKind.RepairCrush or ChangeKind.MarkIn);
+            later += undoes ? " That sends data to OSDs which may have been drained on purpose, so check them first." : "";
             var fallback = $"If the OSDs cannot return soon, {remedy.Action}. {remedy.Result}{later}";
             finding = finding with { Advice = advice, Fallback = fallback, Fix = remedy.Fix };
         }

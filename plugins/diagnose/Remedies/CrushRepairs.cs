@@ -32,6 +32,7 @@ internal sealed class CrushRepairs(PgSurvey survey, Dictionary<int, OsdHardware>
         var detached = outside.Where(osd => HasClass(take, osd) && !osd.Location.ContainsKey(_root.Type) && IsUnused(osd));
         return strays.Union(detached)
             .Select(osd => HasClass(take, osd) ? RestorePlace(osd) : RestoreClass(osd))
+            .Concat(Members.Select(RestoreHost))
             .Concat(Members.GroupBy(static osd => osd.DeviceClass).SelectMany(RestoreWeights))
             .OfType<CrushRepair>();
     }
@@ -66,6 +67,18 @@ internal sealed class CrushRepairs(PgSurvey survey, Dictionary<int, OsdHardware>
         $"rm-device-class osd.{osd.Id}",
         $"set-device-class {take.DeviceClass} osd.{osd.Id}");
 
+    /// <summary>For an OSD in the bucket of another machine, if a bucket has the name of its own.</summary>
+    private CrushRepair? RestoreHost(PlacementOsd osd)
+    {
+        var host = survey.HostOf(osd.Id);
+        var machine = DriveOf(osd).Hostname.Split('.')[0];
+        var isMisplaced = machine != host
+            && survey.Model.Buckets.GetValueOrDefault(machine) is { Type: "host" }
+            && hardware.Values.Any(drive => drive.Hostname.Split('.')[0] == host);
+        var fault = $"osd.{osd.Id} runs on {machine}, but the CRUSH map has it in host {host}.";
+        return isMisplaced ? new(osd, fault, $"move osd.{osd.Id} to host {machine}", $"move osd.{osd.Id} host={machine}") : null;
+    }
+
     private CrushRepair? RestorePlace(PlacementOsd osd)
     {
         var fault = $"osd.{osd.Id} is outside {_root.Type} {_root.Name}, which pool {pool.Name} uses.";
@@ -80,12 +93,14 @@ internal sealed class CrushRepairs(PgSurvey survey, Dictionary<int, OsdHardware>
         return mayMove ? new(osd, fault, $"move {top} to {_root.Type} {_root.Name}", $"move {top} {_root.Type}={_root.Name}") : null;
     }
 
-    /// <summary>The bucket of the rule's other OSDs on its machine, or else the empty one that it has left. Null if ambiguous.</summary>
+    /// <summary>The bucket of the root's other OSDs on its machine, or else the empty one that it has left. Null if ambiguous.</summary>
     private string? FindHome(PlacementOsd osd)
     {
         var machine = DriveOf(osd).Hostname;
-        var shared = Members.Where(other => DriveOf(other).Hostname == machine).Select(other => survey.HostOf(other.Id)).Distinct();
+        var neighbors = _root.Osds.Select(id => survey.Model.Osds[id]).Where(other => DriveOf(other).Hostname == machine).ToList();
+        var shared = neighbors.Intersect(Members).Select(other => survey.HostOf(other.Id)).Distinct();
+        var ofAnyClass = neighbors.Select(other => survey.HostOf(other.Id)).Distinct();
         var named = survey.EmptyHosts.Where(name => $"-{name}-".Contains($"-{machine}-", StringComparison.Ordinal));
-        return new[] { shared, named, survey.EmptyHosts }.FirstOrDefault(static names => names.Count() == 1)?.First();
+        return new[] { shared, ofAnyClass, named, survey.EmptyHosts }.FirstOrDefault(static names => names.Count() == 1)?.First();
     }
 }

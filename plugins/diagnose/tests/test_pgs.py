@@ -94,6 +94,28 @@ class CrushTests(IncidentTests):
         self.cluster.ceph("osd pool set p crush_rule fast")
         self.assertIn("add 1 host", self.expect(("RULE_UNSATISFIED", "fast"))["advice"])
 
+    def test_an_ssd_returns_to_the_bucket_of_its_machine(self):
+        """All test OSDs run on one machine, so the test gives them their host names in a report."""
+        self.cluster.ceph("osd crush rm-device-class 0 2 4", "osd crush set-device-class ssd 0 2 4",
+                          "osd crush rule create-replicated fast default host ssd")
+        self.cluster.create_pool("p", pgs=16, rule="fast", objects=16)
+        folder = self.cluster.folder / "dumps"
+        folder.mkdir()
+        for place in ("root=quarantine host=h2-q", "host=h1"):
+            self.cluster.ceph(f"osd crush move osd.4 {place}")
+            eventually(self.cluster.pgs, lambda pgs: sum(len(pg["up"]) == 2 and "active" in pg["state"] for pg in pgs) >= 16)
+            report = self.cluster.json("report")
+            for osd in report["osd_metadata"]:
+                osd["hostname"] = f"h{osd['id'] // 2}"
+            (folder / "report.json").write_text(json.dumps(report))
+            (folder / "pg_dump.json").write_text(json.dumps(self.cluster.json("pg dump")))
+
+            finding = self.cluster.diagnose("pgs", source=("--from", "dumps"))["findings"][0]
+
+            self.assertEqual("ceph osd crush move osd.4 host=h2", finding["fix"], finding)
+            self.fix(finding)
+            self.expect_no_fault(PGS)
+
     def test_host_outside_the_root(self):
         self.cluster.ceph("osd crush unlink h2", "osd pool create p 8")
         finding = self.expect(("RULE_UNSATISFIED", "replicated_rule"), with_fix=True)
