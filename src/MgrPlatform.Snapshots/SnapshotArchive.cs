@@ -156,7 +156,8 @@ internal sealed class SnapshotArchive : IDisposable
 
         if (first is null || NameOf(first) != SnapshotFormat.ManifestEntry)
         {
-            throw new SnapshotException($"{_name} {NotASnapshot}: its first entry is not {SnapshotFormat.ManifestEntry}");
+            throw new SnapshotException(
+                $"{_name} {NotASnapshot}: its first entry is not {SnapshotFormat.ManifestEntry}; unpack a bundle, and pass the folder");
         }
 
         if (first.Length > SnapshotFormat.MaxManifestBytes)

@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using System.Numerics;
 using System.Text;
 
 namespace MgrPlatform.Snapshots.Bundles;
@@ -54,7 +54,7 @@ internal sealed class TarScanner(LimitedStream stream)
 
     /// <summary>A number is octal text. GNU tar writes one that does not fit in binary, and marks it in the first byte.</summary>
     private static long NumberOf(ReadOnlySpan<byte> field) =>
-        field[0] == 0x80 ? BinaryPrimitives.ReadInt64BigEndian(field[^8..]) : Convert.ToInt64("0" + TextOf(field).Trim(), 8);
+        field[0] == 0x80 ? (long)new BigInteger(field[1..], isBigEndian: true) : Convert.ToInt64("0" + TextOf(field).Trim(), 8);
 
     /// <summary>Each record is <c>LENGTH KEY=VALUE</c> and a line break. The length includes all of that.</summary>
     private static void AddPaxAttributes(ReadOnlySpan<byte> records, Dictionary<string, string> attributes)
