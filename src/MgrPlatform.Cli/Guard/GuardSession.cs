@@ -8,6 +8,9 @@ namespace MgrPlatform.Cli.Guard;
 /// <summary>Polls the cluster for the two waits of <c>mgrp guard</c>.</summary>
 internal sealed class GuardSession(ClusterSampler sampler, BootIdCommand? bootId, GuardLog log) : IAsyncDisposable
 {
+    private const string UnchangedId =
+        "The daemons have restarted, so the reboot is still to come, or --boot-id-command does not read this host's boot_id";
+
     // The reboot of a monitor's host causes a reconnection and two elections.
     private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
@@ -62,10 +65,9 @@ internal sealed class GuardSession(ClusterSampler sampler, BootIdCommand? bootId
         log.Subject = "a new boot ID";
         while (await bootId.FindMissingAsync(cancellationToken) is { } subject)
         {
-            log.Waiting(subject);
-
             // The tracker recognizes some new OSD processes only by their first reports.
-            _ = tracker.FindMissing(await ReadAsync(cancellationToken), cancellationToken);
+            var isBack = tracker.FindMissing(await ReadAsync(cancellationToken), cancellationToken) is null && tracker.HasReboot;
+            log.Waiting(isBack ? $"{subject}. {UnchangedId}" : subject);
             await Task.Delay(BootIdInterval, cancellationToken);
         }
 
