@@ -41,13 +41,16 @@ internal sealed class CrushRepairs(PgSurvey survey, Dictionary<int, OsdHardware>
 
     private static bool Reaches(RuleLevel level, PlacementOsd osd) => HasClass(level, osd) && osd.Location.Values.Contains(level.Root);
 
-    /// <summary>Weights need not be in TiB, so the scale is that of the median OSD.</summary>
+    /// <summary>Weights need not be in TiB, so the scale is that of the median OSD, if most OSDs agree with it.</summary>
     private static IEnumerable<CrushRepair> RestoreWeights(IEnumerable<PlacementOsd> osds)
     {
         var weighted = osds.Where(static osd => osd.CrushWeight * osd.Size > 0).OrderBy(static osd => osd.CrushWeight / osd.Size).ToList();
         var median = weighted.ElementAtOrDefault(weighted.Count / 2);
+        var scale = median?.CrushWeight / median?.Size ?? 1 / BytesPerTib;
+        var agreeing = weighted.Count(osd => osd.CrushWeight / osd.Size / scale is >= 0.5 and <= 2);
         return from osd in osds
-               let weight = osd.Size * (median?.CrushWeight / median?.Size ?? 1 / BytesPerTib)
+               where median is null || agreeing * 2 > weighted.Count
+               let weight = osd.Size * scale
                where weight > 0 && osd.CrushWeight / weight is < 0.5 or > 2 && osd.CrushWeight != median?.CrushWeight
                let fault = $"osd.{osd.Id} has CRUSH weight {osd.CrushWeight:0.#####}, but its size corresponds to {weight:0.#####}."
                select new CrushRepair(osd, fault, $"correct the CRUSH weight of osd.{osd.Id}", $"reweight osd.{osd.Id} {weight:0.#####}");
