@@ -96,7 +96,8 @@ internal sealed class RuleCauses(
             {
                 Evidence = lacking.Any() ? [$"It reaches no usable OSD in {Wording.Named(shortage.Type, lacking.Order())}."] : [],
                 Advice = $"Check the class and the place of each OSD in 'ceph osd tree'. If they are right, add {missing}, "
-                    + "add OSDs where the rule reaches none, or give the pool a rule whose failure domain and class the cluster can satisfy.",
+                    + "add OSDs where the rule reaches none, "
+                    + "or give the pool a rule whose failure domain and class the cluster can satisfy.",
             });
         }
     }
