@@ -12,11 +12,14 @@ internal sealed class CollectorRun(IEnumerable<BundleFile> files)
 
     /// <summary>Converts the first usable output of a command; null if there is none.</summary>
     public T? Read<T>(string command, Func<ReportValue, T> convert)
+        where T : class => Read(command, (_, json) => convert(json));
+
+    public T? Read<T>(string command, Func<BundleFile, ReportValue, T> convert)
         where T : class
     {
         foreach (var file in _files[command])
         {
-            if (file.Read(convert) is { } value)
+            if (file.Read(json => convert(file, json)) is { } value)
             {
                 _used.Add(Path.GetFileName(file.Path));
                 return value;
@@ -28,16 +31,17 @@ internal sealed class CollectorRun(IEnumerable<BundleFile> files)
 
     public bool Has(string command) => _files.Contains(command);
 
-    /// <summary>Prevents all further reads.</summary>
-    public void RejectAll(string problem)
+    /// <summary>Prevents further reads of the files that may have been collected together with this one.</summary>
+    public void RejectNeighbors(BundleFile stray, string problem)
     {
-        foreach (var file in _files.SelectMany(static group => group))
+        // A file with a name of its own was added by hand, and shows nothing about the files that a collector has named.
+        foreach (var file in _files.SelectMany(static group => group).Where(file => file.IsRenamed || !stray.IsRenamed))
         {
             file.Problem ??= problem;
         }
     }
 
-    /// <summary>Why <see cref="Read"/> returned null.</summary>
+    /// <summary>Why a read returned null.</summary>
     public string WhyMissing(string command)
     {
         // Collectors store a plain text version and links next to the JSON, whose own problem matters more.

@@ -77,13 +77,13 @@ internal sealed class SnapshotAssembler(CollectorRun run, string name)
     /// <returns>Null if no PG dump fits the maps.</returns>
     private ClusterSnapshot? AddStatistics(ClusterSnapshot maps)
     {
-        var isMixed = false;
-        var snapshot = run.Read(BundleLayout.PgDump, json =>
+        List<BundleFile> strays = [];
+        var snapshot = run.Read(BundleLayout.PgDump, (file, json) =>
         {
             var fit = new PgDumpFit(maps, PgDumpJson.Read(json));
             if (fit.FindMismatch() is { } mismatch)
             {
-                isMixed = true;
+                strays.Add(file);
                 throw new InvalidDataException(mismatch);
             }
 
@@ -91,9 +91,9 @@ internal sealed class SnapshotAssembler(CollectorRun run, string name)
         });
 
         // Options have neither an FSID nor a time, so only their neighbors can show that they belong to the maps.
-        if (isMixed)
+        foreach (var stray in strays)
         {
-            run.RejectAll("was not used, because a PG dump next to it does not fit the maps");
+            run.RejectNeighbors(stray, "was not used, because a PG dump next to it does not fit the maps");
         }
 
         return snapshot;

@@ -131,6 +131,20 @@ public sealed class BundleArchiveTests : IDisposable
     }
 
     [Fact]
+    public void A_stray_PG_dump_with_another_name_does_not_discredit_the_named_files()
+    {
+        _bundle.Files = new() { ["report.json"] = _bundle.Files[Report], [Path.GetFileName(Options)] = _bundle.Files[Options] };
+        var options = _bundle.Read().Options;
+
+        _bundle.Files["old.log"] = new SampleBundle("16.2").Files[PgDump];
+        var mixed = _bundle.Read();
+
+        Assert.NotEmpty(options);
+        Assert.Contains("old.log", string.Concat(mixed.Omissions), StringComparison.Ordinal);
+        Assert.Equal(options, mixed.Options);
+    }
+
+    [Fact]
     public void A_list_with_millions_of_items_is_not_converted()
     {
         _bundle.Files[Options] = $"[{string.Join(',', Enumerable.Repeat("{}", 2_100_000))}]";
