@@ -23,6 +23,8 @@ internal sealed class Disk(World world) : ILocalFiles, IPackageFiles
     /// <summary>The modules whose directory was moved away. It returns with the same stamp.</summary>
     public HashSet<string> Missing { get; } = [];
 
+    public IReadOnlyList<Plugin> Hidden => [];
+
     public void Save(Code code) => Put($"{PluginPath}/{code.Name}", code);
 
     public ImmutableSortedDictionary<string, Plugin> Scan(IReadOnlyList<string> paths, bool readsAll) => _folders.Values

@@ -10,7 +10,7 @@ import { ModuleActions } from './ModuleActions';
 import { ModuleInterfaces, type Interfaces } from './ModuleInterfaces';
 import { ModuleJobs } from './ModuleJobs';
 import { ModuleMetrics } from './ModuleMetrics';
-import { FIGURES, State, valueOf, type ModuleStatus } from './Modules';
+import { FIGURES, problemOf, State, valueOf, type ModuleStatus } from './Modules';
 import { ModuleSchedules } from './ModuleSchedules';
 import { ModuleTrust, type ModuleInfo } from './ModuleTrust';
 import { Options } from './Options';
@@ -63,7 +63,8 @@ export function Module({ name }: { name: string }) {
         ))}
       </div>
       {info?.description && <p>{info.description}</p>}
-      <Problem text={problem || module.reload_problem || module.reason} />
+      <Problem text={problem || problemOf(module)} />
+      {module.source_note && <p>Note: {module.source_note}</p>}
       <div class="tiles five">
         {FIGURES.map(([figure, title, format, floor]) => (
           <section class="card tile">

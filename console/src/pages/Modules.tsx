@@ -10,7 +10,8 @@ import { TimeRange, useHistory } from '../parts/TimeRange';
 type Figure = 'cpu_percent' | 'rss_bytes' | 'calls_per_s' | 'latency_p99_ms' | 'restarts';
 
 export interface ModuleStatus extends Partial<Record<Figure, number>> {
-  name: string; version: string; language: string; state: string; mode: string; reason: string; reload_problem: string; runs: number;
+  name: string; version: string; language: string; state: string; mode: string; reason: string; runs: number;
+  condition: string; explanation: string; source: string; source_note: string;
 }
 
 /** Each with its title, its format and the smallest top of its plot's scale. */
@@ -22,7 +23,10 @@ export const FIGURES: [Figure, string, (value?: number) => string, number][] = [
   ['restarts', 'Restarts', count, 5],
 ];
 
-const rankOf = ({ state, reload_problem: problem }: ModuleStatus) => ({ failed: 0, running: problem ? 1 : 2, disabled: 3 }[state] ?? 1);
+const rankOf = ({ state, condition }: ModuleStatus) => (state === 'failed' ? 0 : { running: 2, disabled: 3 }[condition] ?? 1);
+
+/** Being disabled is no problem, unless the module would not load. */
+export const problemOf = (module: ModuleStatus) => (module.condition === 'disabled' && !module.reason ? '' : module.explanation);
 
 export function State({ module }: { module: ModuleStatus }) {
   return (
@@ -57,11 +61,14 @@ function Row({ module }: { module: ModuleStatus }) {
     const timer = setTimeout(setStays, 200, true);
     return () => clearTimeout(timer);
   }, []);
-  const problem = module.reload_problem || (module.state === 'running' ? '' : module.reason);
+  const problem = problemOf(module);
   return (
     <div class="row" role="row">
       <span role="cell">
-        <a href={`#modules/${module.name}`}>{module.name}</a><br /><small class="faint">{module.language} {module.version}</small>
+        <a href={`#modules/${module.name}`}>{module.name}</a><br />
+        <small class="faint" title={module.source_note}>
+          {module.language} {module.version}{module.source === 'package' && ', package'}
+        </small>
       </span>
       <span role="cell"><State module={module} /></span>
       {problem && <span role="cell" class="reason" title={problem}>{problem}</span>}

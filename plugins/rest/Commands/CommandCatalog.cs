@@ -48,7 +48,21 @@ internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
         }
 
         await ListAsync(cancellationToken);
-        return _known.TryGetValue(prefix, out known) ? known : throw ProblemException.NotFound(
-            $"unknown command '{prefix}'; GET /api/v2/cluster/command lists all commands");
+        if (_known.TryGetValue(prefix, out known))
+        {
+            return known;
+        }
+
+        var explanation = await ExplainAsync(prefix, cancellationToken);
+        throw ProblemException.NotFound(
+            $"unknown command '{prefix}'; GET /api/v2/cluster/command lists all commands\n{explanation}".TrimEnd());
+    }
+
+    /// <summary>The command may belong to a module that is building or has failed. Empty if the host knows of none.</summary>
+    private async Task<string> ExplainAsync(string prefix, CancellationToken cancellationToken)
+    {
+        var command = new JsonObject { ["prefix"] = "module explain", ["word"] = prefix.Split(' ')[0], ["format"] = "json" };
+        var reply = await host.SendCommandAsync(CephTarget.Mgr, command, cancellationToken);
+        return reply.IsSuccess ? JsonElement.Parse(reply.Output).GetProperty("text").GetString()! : "";
     }
 }

@@ -43,7 +43,15 @@ internal sealed class ModuleCommands(
         var statuses = modules.All.Select(static agent => agent.Status()).ToList();
         return CommandOutput.WantsJson(request)
             ? CommandOutput.Json(new JsonArray([.. statuses.Select(Describe)]), request.Format)
-            : CommandOutput.FittedTable(request, [Columns, .. statuses.Select(Row)], OptionalColumns);
+            : CommandOutput.FittedTable(request, [Columns, .. statuses.Select(Row)], OptionalColumns) with { Status = ListNotes(statuses) };
+    }
+
+    /// <summary>What the table has no row or column for.</summary>
+    private string ListNotes(List<ModuleStatus> statuses)
+    {
+        var missing = commands.Missing.Where(name => modules.Find(name) is null).Select(ModuleSituation.ExplainMissing);
+        var hidden = statuses.Select(static status => status.Situation.SourceNote).Where(static note => note.Length > 0);
+        return string.Join('\n', missing.Concat(hidden).Select(static note => $"note: {note}"));
     }
 
     /// <summary>
@@ -155,8 +163,13 @@ internal sealed class ModuleCommands(
         ["engine"] = status.Engine,
         ["group"] = status.IsShared ? SharedGroup.Name : null,
         ["folder"] = status.Folder,
+        ["source"] = status.Situation.Source.IsPackage ? "package" : "directory",
+        ["hides"] = List([.. status.Situation.Source.Hidden.Select(static hidden => hidden.Path)]),
+        ["source_note"] = status.Situation.SourceNote,
         ["unrestricted"] = status.IsCephPlugin,
         ["state"] = Word(status.State),
+        ["condition"] = status.Situation.ConditionName,
+        ["explanation"] = status.Situation.Explanation,
         ["mode"] = modes.IsObserved(status.Name) ? ModuleModes.Observe : ModuleModes.Act,
         ["reason"] = status.Reason,
         ["reload_problem"] = status.ReloadProblem,
@@ -208,6 +221,7 @@ internal sealed class ModuleCommands(
     {
         var text = status switch
         {
+            { Situation.Condition: ModuleCondition.Building or ModuleCondition.Migrating } => status.Situation.ConditionName,
             { BlockedBy.Length: > 0 } => $"blocked: {status.BlockedBy}",
             { ReloadProblem.Length: > 0 } => $"not reloaded: {status.ReloadProblem}",
             { State: ModuleState.Disabled, Reason.Length: > 0 } => $"would not run: {status.Reason}",
@@ -227,12 +241,14 @@ internal sealed class ModuleCommands(
     {
         var started = env.Clock();
         var problem = await plugins.ReloadAsync(module, cancellationToken);
+        var agent = modules.Find(module);
+        var note = agent?.Situation.SourceNote is { Length: > 0 } hidden ? $"note: {hidden}" : "";
         if (problem is not null)
         {
-            var answering = modules.Find(module)?.Current is null ? "" : "; the old code still runs";
-            return CommandResult.Failure(Errno.Invalid, $"module '{module}' was not reloaded: {problem}{answering}");
+            var answering = agent?.Current is null ? "" : "; the old code still runs";
+            return CommandResult.Failure(Errno.Invalid, $"module '{module}' was not reloaded: {problem}{answering}\n{note}".TrimEnd());
         }
 
-        return CommandResult.Success($"module '{module}' reloaded in {(env.Clock() - started).TotalMilliseconds:0} ms\n");
+        return CommandResult.Success($"module '{module}' reloaded in {(env.Clock() - started).TotalMilliseconds:0} ms\n", note);
     }
 }

@@ -46,6 +46,9 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     /// <summary>The names of the plugins whose changes only a scan would find. Thread-safe.</summary>
     public IReadOnlyList<string> Unwatched { get; private set; } = [];
 
+    /// <inheritdoc cref="ILocalFiles.Hidden"/>
+    public IReadOnlyList<Plugin> Hidden { get; private set; } = [];
+
     /// <summary>Makes the next scan read every folder.</summary>
     public void Clear() => _folders.Clear();
 
@@ -59,18 +62,28 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
 
         var eventVersion = events.ReadVersion();
         var seen = new Dictionary<(string Path, PluginOrigin Origin), Folder>(_folders.Count);
-        var found = PluginCatalog.Scan(paths, (path, origin) =>
+        List<Plugin> hidden = [];
+        var found = PluginCatalog.Scan(paths, ReadIfChanged, hidden);
+        _folders = seen;
+        Hidden = hidden;
+        IsSettling = seen.Values.Any(folder => folder.IsWatched is not { } watched || (watched && folder.EventVersion != eventVersion));
+
+        // A change to a hidden directory is only reported, which is not worth frequent scans.
+        Unwatched =
+        [
+            .. from pair in seen
+            where pair.Value.IsWatched == false && !hidden.Exists(plugin => plugin.Folder == pair.Key.Path)
+            select pair.Value.Plugin?.Name ?? Path.GetFileName(pair.Key.Path),
+        ];
+        return found;
+
+        Plugin? ReadIfChanged(string path, PluginOrigin origin)
         {
             var key = (path, origin);
             var folder = _folders.TryGetValue(key, out var known) && IsUnchanged(known, eventVersion) ? known : Read(path, origin);
             seen[key] = folder;
             return folder.Plugin;
-        });
-        _folders = seen;
-        IsSettling = seen.Values.Any(folder => folder.IsWatched is not { } watched || (watched && folder.EventVersion != eventVersion));
-        Unwatched =
-            [.. from pair in seen where pair.Value.IsWatched == false select pair.Value.Plugin?.Name ?? Path.GetFileName(pair.Key.Path)];
-        return found;
+        }
     }
 
     private bool IsUnchanged(Folder folder, long eventVersion)

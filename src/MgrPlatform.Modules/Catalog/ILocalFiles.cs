@@ -5,6 +5,9 @@ namespace MgrPlatform.Modules.Catalog;
 /// <summary>The files on a manager's own disks that decide whether a module can run. The life cycle's simulation replaces them.</summary>
 internal interface ILocalFiles
 {
+    /// <summary>The plugins that the last scan left out, because an earlier path has one of the same name.</summary>
+    IReadOnlyList<Plugin> Hidden { get; }
+
     /// <summary>The plugins below the paths. Only one thread may scan at a time; the other members are thread-safe.</summary>
     /// <param name="readsAll">Also reads the directories that seem unchanged.</param>
     ImmutableSortedDictionary<string, Plugin> Scan(IReadOnlyList<string> paths, bool readsAll);

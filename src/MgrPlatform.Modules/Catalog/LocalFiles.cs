@@ -16,6 +16,8 @@ internal sealed class LocalFiles(bool hasWorkingCopies) : ILocalFiles
         HasWorkingCopies = hasWorkingCopies,
     };
 
+    public IReadOnlyList<Plugin> Hidden => _folders.Hidden;
+
     public ImmutableSortedDictionary<string, Plugin> Scan(IReadOnlyList<string> paths, bool readsAll)
     {
         CreateMissingDataFolders();

@@ -18,7 +18,9 @@ public static class PluginCatalog
         LooksLikePlugin(folder, origin) && Read(folder, origin, name) is var plugin && IsValidName(plugin.Name) ? plugin : null;
 
     /// <param name="read">Returns the same as <see cref="ReadIfPlugin"/>.</param>
-    internal static ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths, Func<string, PluginOrigin, Plugin?> read)
+    /// <param name="hidden">Receives the plugins whose name an earlier path has. If it is null, they are not read.</param>
+    internal static ImmutableSortedDictionary<string, Plugin> Scan(
+        IEnumerable<string> paths, Func<string, PluginOrigin, Plugin?> read, List<Plugin>? hidden = null)
     {
         var found = ImmutableSortedDictionary.CreateBuilder<string, Plugin>(StringComparer.Ordinal);
         foreach (var path in paths.Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))).Where(Directory.Exists))
@@ -26,11 +28,14 @@ public static class PluginCatalog
             var plugins = LooksLikePlugin(path, PluginOrigin.Explicit)
                 ? [read(path, PluginOrigin.Explicit)]
                 : Directory.EnumerateDirectories(path)
-                    .Where(folder => !found.ContainsKey(Path.GetFileName(folder)))
+                    .Where(folder => hidden is not null || !found.ContainsKey(Path.GetFileName(folder)))
                     .Select(folder => read(folder, PluginOrigin.Discovered));
             foreach (var plugin in plugins.OfType<Plugin>())
             {
-                found.TryAdd(plugin.Name, plugin);
+                if (!found.TryAdd(plugin.Name, plugin) && hidden?.Append(found[plugin.Name]).Any(other => AreSame(other, plugin)) == false)
+                {
+                    hidden.Add(plugin);
+                }
             }
         }
 
@@ -63,6 +68,10 @@ public static class PluginCatalog
     internal static Plugin ReadAgain(Plugin plugin) => Read(plugin.Folder, plugin.Origin, plugin.Name);
 
     internal static bool IsValidName(string name) => ManifestReader.NamePattern().IsMatch(name);
+
+    /// <summary>Two plugin paths can lead to one directory.</summary>
+    private static bool AreSame(Plugin one, Plugin other) =>
+        one.Name == other.Name && Posix.RealPath(one.Folder) == Posix.RealPath(other.Folder);
 
     private static bool HasManifest(string folder) => File.Exists(Path.Combine(folder, PluginManifest.FileName));
 

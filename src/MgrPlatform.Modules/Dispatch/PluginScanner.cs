@@ -21,6 +21,7 @@ internal sealed partial class PluginScanner(
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
     private readonly HashSet<string> _removed = new(StringComparer.Ordinal);
+    private readonly HiddenDirectoryWatch _hidden = new(env);
     private volatile bool _isChanging;
     private ImmutableDictionary<string, string> _packages = [];
     private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
@@ -67,6 +68,7 @@ internal sealed partial class PluginScanner(
             return;
         }
 
+        _hidden.Compare();
         found = found.RemoveRange(found.Values.Where(plugin => IsHidden(plugin, state)).Select(static plugin => plugin.Name));
         foreach (var known in _catalog.Values.Where(known => !packages.ContainsKey(known.Name) && !_packages.ContainsKey(known.Name)))
         {
@@ -91,6 +93,7 @@ internal sealed partial class PluginScanner(
                 && known.Stamp == plugin.Stamp && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
             {
                 _changing.Remove(plugin.Name);
+                _hidden.Update(agentFor(plugin.Name), plugin, packages.ContainsKey(plugin.Name));
                 if (!packages.ContainsKey(plugin.Name))
                 {
                     FollowLibraries(plugin);
@@ -100,6 +103,7 @@ internal sealed partial class PluginScanner(
             {
                 _changing.Remove(plugin.Name);
                 _inputRevisions[plugin.Name] = revision;
+                _hidden.Update(agentFor(plugin.Name), plugin, packages.ContainsKey(plugin.Name));
                 Accept(plugin, isNews: !isFirst && plugin.Name != atOnce);
             }
         }

@@ -119,7 +119,7 @@ internal sealed class PackageCommands(
         env.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", line));
         return outcome.Failure is { } failure
             ? CommandResult.Failure(Errno.Invalid, $"{failure}\n{outcome.ToText().TrimEnd()}")
-            : CommandResult.Success(outcome.ToText());
+            : CommandResult.Success(outcome.ToText(), outcome.Note);
     }
 
     private async Task<CommandResult> PreviewAsync(CommandRequest request, CancellationToken cancellationToken)

@@ -265,6 +265,7 @@ internal sealed class PackageInstaller(
         return outcome with
         {
             Warnings = StandbyProblems.Find(env, module),
+            Note = changes.FindSourceNote(module),
             Failure = data.IsPending && env.Backend.EnabledModules.Contains(module)
                 ? $"the migration of the stored data to version {data.To} has not finished; it runs again if the module restarts"
                 : null,

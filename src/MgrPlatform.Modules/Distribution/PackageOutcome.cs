@@ -14,6 +14,9 @@ internal sealed record PackageOutcome(string Summary, AccessDifference? Differen
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>For stderr, because scripts read the output.</summary>
+    public string Note { get; init; } = "";
+
     /// <summary>Why the command fails, although its change was made and is audited.</summary>
     public string? Failure { get; init; }
 

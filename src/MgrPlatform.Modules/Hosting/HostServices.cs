@@ -176,6 +176,7 @@ public static class HostServices
         .AddFeature(static s => new ModuleCommands(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(),
             s.Get<ModuleCommandTable>(), s.Get<SandboxPlanner>(), s.Get<ModuleModes>(), s.Get<InstalledPackages>()))
+        .AddFeature(static s => new CommandExplainer(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
         .AddFeature(static s => new AttachCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new SecretCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>()))
         .AddFeature(static s => new StoredSettings(

@@ -23,6 +23,7 @@ internal sealed partial class AgentLoop
     private DateTimeOffset _since;
     private int _failedReloads;
     private bool _isRetrying;
+    private int? _buildingRun;
 
     public AgentLoop(ModuleAgent agent, AgentFactory shared)
     {
@@ -80,6 +81,12 @@ internal sealed partial class AgentLoop
         try
         {
             _isRetrying = input is ModuleInput.BackoffElapsed || (_isRetrying && input is ModuleInput.OfRun);
+            _buildingRun = input switch
+            {
+                ModuleInput.BuildStarted build => build.Run,
+                ModuleInput.BuildEnded build when build.Run == _buildingRun => null,
+                _ => _buildingRun,
+            };
             if (input is ModuleInput.Reload)
             {
                 input = ReadPluginAgain(effects) ?? input;
@@ -170,7 +177,7 @@ internal sealed partial class AgentLoop
             }
         }
 
-        _standing = new ModuleStanding(_machine, _since, _failedReloads);
+        _standing = new ModuleStanding(_machine, _since, _failedReloads) { IsBuilding = _buildingRun is not null };
         if (!_standing.LooksLike(former))
         {
             _shared.Features.ModuleChanged?.Invoke(_agent);

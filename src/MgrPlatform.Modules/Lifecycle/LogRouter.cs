@@ -34,7 +34,7 @@ internal sealed class LogRouter(HostEnvironment env) : IDisposable
         {
             agent.Log.Cluster.WriteOrDrop(env.Backend, new ClusterLogEntry("cluster", level, $"{agent.Name}: {text}"));
         }
-        else if (line.Source is not (ModuleLog.HostSource or ModuleLog.ReloadSource or "stdout" or "stderr"))
+        else if (line.Source is not (ModuleLog.HostSource or ModuleLog.LoadSource or ModuleLog.ReloadSource or "stdout" or "stderr"))
         {
             agent.Log.Cluster.WriteOrDrop(env.Backend, new ClusterLogEntry(agent.Name, level, text));
         }

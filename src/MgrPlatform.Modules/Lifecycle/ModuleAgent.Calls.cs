@@ -9,7 +9,7 @@ internal sealed partial class ModuleAgent
     /// <summary>Refers to the running code, if there is any.</summary>
     public bool HasManifest => (Current?.Plugin ?? Plugin) is { IsCephPlugin: false };
 
-    public string WhyUnavailable() => UnavailableModule.Describe(this, Because(_loop.Route.Reason));
+    public string WhyUnavailable() => UnavailableModule.Describe(this);
 
     /// <summary>Checks the command and its caller against the declaration of the run that executes it, and executes it.</summary>
     public Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)

@@ -52,6 +52,10 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The folder as last found; null when there is none of this name.</summary>
     public Plugin? Plugin => Volatile.Read(ref _plugin);
 
+    public CodeSource Source { get; set; } = CodeSource.Directory;
+
+    public ModuleSituation Situation => SituationAt(Standing);
+
     /// <summary>The version of the loaded code, or else of the code on disk.</summary>
     public string Version => (Loaded?.Plugin ?? Plugin)?.Version ?? "";
 
@@ -156,6 +160,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, 
             DataBytes = Account.DataBytes, Declarations = Declarations, FailedReloads = standing.FailedReloads,
             BlockedBy = standing.BlockedBy?.Text ?? "",
+            Situation = SituationAt(standing),
         };
     }
 
@@ -184,6 +189,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Interlocked.CompareExchange(ref _plugin, current, plugin); // Unless it has moved meanwhile.
         }
     }
+
+    private ModuleSituation SituationAt(ModuleStanding standing) =>
+        ModuleSituation.Of(this, standing, _env.Backend.EnabledModules.Contains(Name), _loop.Route.Reason);
 
     private Plugin RequireManifest(Plugin found) => ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store);
 }

@@ -45,6 +45,11 @@ public abstract record ModuleInput
     /// <summary>The host is listening for this run, which the command line starts.</summary>
     public sealed record AttachReady(int Run, string CommandLine) : OfRun(Run);
 
+    /// <summary>The run's source code is being compiled, or waits for another build. This is only shown, and decides nothing.</summary>
+    public sealed record BuildStarted(int Run) : OfRun(Run);
+
+    public sealed record BuildEnded(int Run) : OfRun(Run);
+
     /// <summary>This run was not started manually before the timeout.</summary>
     public sealed record AttachExpired(int Run) : OfRun(Run);
 

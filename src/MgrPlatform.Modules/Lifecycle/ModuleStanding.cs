@@ -27,6 +27,8 @@ internal sealed class ModuleStanding(ModuleMachine machine, DateTimeOffset since
 
     public string? AttachLine { get; } = machine.AttachLine;
 
+    public bool IsBuilding { get; init; }
+
     /// <summary>When the state or the current run last changed.</summary>
     public DateTimeOffset Since => since;
 
@@ -34,6 +36,6 @@ internal sealed class ModuleStanding(ModuleMachine machine, DateTimeOffset since
     public int FailedReloads => failedReloads;
 
     /// <summary>Whether a user would see no difference.</summary>
-    public bool LooksLike(ModuleStanding other) => (State, Reason, ReloadProblem, LastRun, CurrentRun, FailedReloads)
-        == (other.State, other.Reason, other.ReloadProblem, other.LastRun, other.CurrentRun, other.FailedReloads);
+    public bool LooksLike(ModuleStanding other) => (State, Reason, ReloadProblem, LastRun, CurrentRun, FailedReloads, IsBuilding)
+        == (other.State, other.Reason, other.ReloadProblem, other.LastRun, other.CurrentRun, other.FailedReloads, other.IsBuilding);
 }

@@ -50,6 +50,8 @@ public sealed record ModuleStatus(
     ImmutableArray<OptionDeclaration> Options,
     ImmutableArray<string> NotifyTypes)
 {
+    public ModuleSituation Situation { get; init; } = ModuleSituation.Normal;
+
     /// <summary>The engine of the loaded code.</summary>
     public string Engine { get; init; } = "";
 

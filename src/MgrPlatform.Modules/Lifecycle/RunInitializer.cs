@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -106,7 +107,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
         {
             if (error.Traceback is { Length: > 0 } traceback)
             {
-                agent.Log.Write(purpose == RunPurpose.Describe ? LogLevel.Debug : LogLevel.Error, "host", traceback);
+                agent.Log.Write(purpose == RunPurpose.Describe ? LogLevel.Debug : LogLevel.Error, ModuleLog.LoadSource, traceback);
                 if (purpose == RunPurpose.Active && agent is { Current: null, IsStandby: false })
                 {
                     shared.Features.Crashed?.Invoke(agent.Name, "load", agent.Secrets.Apply(traceback));

@@ -133,6 +133,8 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
         return new RunnerStart(plugin, order.Run, Calls, agent.Log, order.IsAttached)
         {
             ReportAttachLine = line => agent.Post(new ModuleInput.AttachReady(order.Run, line)),
+            ReportBuild = isBuilding =>
+                agent.Post(isBuilding ? new ModuleInput.BuildStarted(order.Run) : new ModuleInput.BuildEnded(order.Run)),
             OtherRuns = [.. agent.Runs.Loaded.Select(static run => run.Number)],
             UsesDebugger = UsesDebugger,
             Confinement = _confinement,

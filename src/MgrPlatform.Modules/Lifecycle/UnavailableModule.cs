@@ -14,21 +14,13 @@ internal static class UnavailableModule
         _ => Errno.TryAgain,
     };
 
-    public static string Describe(ModuleAgent agent, string because) => agent.State switch
+    public static string Describe(ModuleAgent agent) => agent.Situation switch
     {
-        ModuleState.Starting when agent.IsAttaching =>
-            $"module '{agent.Name}' is waiting for a runner to be started by hand; "
-            + $"to start it normally, run 'ceph module detach {agent.Name}'",
-        _ when agent.Standing.BlockedBy is { } obstacle => $"module '{agent.Name}' is blocked and is retried automatically: {obstacle.Text}"
-            + (because.Contains(obstacle.Text, StringComparison.Ordinal) ? "" : because),
-        ModuleState.Running when agent.Current?.Phase == RunPhase.Migrating =>
-            $"module '{agent.Name}' is migrating its stored data; try again later",
-        ModuleState.Starting or ModuleState.Discovered => $"module '{agent.Name}' is starting; try again in a moment{because}",
-        ModuleState.Running => $"module '{agent.Name}' is waiting for its previous run to exit and be fenced; try again later",
-        ModuleState.Warm => $"module '{agent.Name}' is waiting for this manager to become active",
-        ModuleState.Backoff => $"module '{agent.Name}' is being restarted; try again in a moment{because}",
-        ModuleState.Failed => $"module '{agent.Name}' has failed{because}",
-        _ => $"module '{agent.Name}' is not running{because}",
+        // The call was held during a reload, and has timed out.
+        { Condition: ModuleCondition.Running or ModuleCondition.Outdated } =>
+            $"module '{agent.Name}' is waiting for its previous run to exit and be fenced; try again later",
+        { SourceNote.Length: > 0 } situation => $"{situation.Explanation}; {situation.SourceNote}",
+        var situation => situation.Explanation,
     };
 
     /// <summary>The same message as in ceph-mgr.</summary>

@@ -26,8 +26,14 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     /// <summary>The source of the line that reports a failed reload.</summary>
     public const string ReloadSource = "reload";
 
+    /// <summary>The source of the stack trace of a failed load. The module's status has the error itself.</summary>
+    public const string LoadSource = "host.load";
+
     /// <summary>The source of the lines about unknown members in the module's messages.</summary>
     public const string ProtocolSource = "host.protocol";
+
+    /// <summary>How the reason for a failed build begins. The rest of that reason is also in the log.</summary>
+    public const string BuildFailed = "the build failed";
 
     private const int SourceLength = 256;
 

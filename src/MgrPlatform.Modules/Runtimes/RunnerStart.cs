@@ -33,6 +33,9 @@ public sealed record RunnerStart(
     /// <summary>Null for an unconfined run.</summary>
     public Confinement? Confinement { get; init; }
 
+    /// <summary>Called with true before a build, and with false after it.</summary>
+    internal Action<bool>? ReportBuild { get; init; }
+
     /// <summary>The runtime adds the mistakes that it finds while it prepares the run. They do not prevent the start.</summary>
     internal List<string> Warnings { get; } = [];
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
@@ -64,13 +65,19 @@ internal sealed partial class BuildOutput
         {
             var reason = _errors switch
             {
-                [] => $"dotnet exited with {_exitCode}: {ReportOtherLines(start)}",
+                [] => $"{Logged($"dotnet exited with {_exitCode}")}: {ReportOtherLines(start)}",
                 [var first, ..] when FailedTool().IsMatch(first) => $"{first} {ReportOtherLines(start)}",
                 [var first, ..] when first.Contains("error CS5001", StringComparison.Ordinal) =>
-                    $"{first}. A module is a library: use Sdk=\"Microsoft.NET.Sdk\", and set no OutputType",
+                    $"{first}. {Logged("A module is a library: use Sdk=\"Microsoft.NET.Sdk\", and set no OutputType")}",
                 _ => string.Join(" | ", _errors.Take(3)),
             };
-            throw new RunnerStartException($"the build failed: {reason}", isPermanent: true);
+            throw new RunnerStartException($"{ModuleLog.BuildFailed}: {reason}", isPermanent: true);
+        }
+
+        string Logged(string text)
+        {
+            start.Log.Write(LogLevel.Error, LogSource, text);
+            return text;
         }
     }
 

@@ -104,7 +104,15 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
             }
             else
             {
-                await BuildAsync(start, project, target, onCompiling, cancellationToken);
+                start.ReportBuild?.Invoke(true);
+                try
+                {
+                    await BuildAsync(start, project, target, onCompiling, cancellationToken);
+                }
+                finally
+                {
+                    start.ReportBuild?.Invoke(false);
+                }
             }
         }
         catch (Exception error) when (Directory.Exists(target) && (project is null || error is IOException))

@@ -1,0 +1,84 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Tables;
+
+namespace MgrPlatform.Modules.Administration;
+
+/// <summary>
+/// <c>module explain</c>, which clients send when they do not find a command. Commands are declared in code, so those of a module that
+/// has not loaded are in no table. A client sends only the first word, because the others may be secret arguments.
+/// </summary>
+internal sealed class CommandExplainer(HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands) : IHostFeature
+{
+    private const int MaxListed = 3;
+
+    public void Register(FeatureRegistry registry) => registry.AddCommand("module explain", Explain);
+
+    private static bool IsNamed(string module, string word) => module.Replace('-', '_') == word.Replace('-', '_');
+
+    /// <summary>Whether its files may declare commands that are not in the table.</summary>
+    private static bool HasUnknownCommands(ModuleAgent agent) => agent.Situation.Condition switch
+    {
+        ModuleCondition.Running or ModuleCondition.Migrating => agent.Source.Hidden.Any(static hidden => hidden.IsEdited),
+
+        // Many of Ceph's modules lack a library, and nobody misses them.
+        ModuleCondition.Disabled => agent is { Plugin.IsPartOfCeph: false, Declarations.Commands.IsEmpty: true }
+            && (agent.KnownProblem.Length > 0 || agent.Description?.Declarations == ModuleDeclarations.None),
+        ModuleCondition.Building or ModuleCondition.Outdated => true,
+        _ => agent.Declarations.Commands.IsEmpty || agent.Description?.Stamp != agent.Plugin?.Stamp,
+    };
+
+    private static IEnumerable<string> LinesOf(ModuleAgent agent)
+    {
+        var situation = agent.Situation;
+        return new[] { situation.Explanation, situation.SourceNote }.Where(static line => line.Length > 0);
+    }
+
+    private CommandResult Explain(CommandRequest request)
+    {
+        var word = $"{request.Command["word"]}";
+        var module = modules.All.Select(static agent => agent.Name).Concat(commands.Missing).FirstOrDefault(name => IsNamed(name, word));
+        var text = string.Join('\n', module is null ? ListPossibleOwners() : Describe(module));
+        return CommandOutput.WantsJson(request)
+            ? CommandOutput.Json(new JsonObject { ["module"] = module, ["text"] = text }, request.Format)
+            : CommandResult.Success(text.Length > 0 ? $"{text}\n" : "no module has this name, and all enabled modules have loaded\n");
+    }
+
+    private IEnumerable<string> Describe(string module)
+    {
+        if (modules.Find(module) is not { } agent)
+        {
+            return [env.Options.Hints.Adapt(ModuleSituation.ExplainMissing(module))];
+        }
+
+        if (agent.Situation.Condition != ModuleCondition.Running)
+        {
+            return LinesOf(agent);
+        }
+
+        var prefixes = commands.Table.Entries.Where(entry => entry.Owner == module).Select(static entry => entry.Prefix).ToList();
+        var offered = prefixes.Count switch
+        {
+            0 => $"it has no commands; see 'ceph module logs {module}'",
+            > MaxListed => $"'ceph module info {module}' lists its commands",
+            _ => $"its commands are: {string.Join(", ", prefixes)}",
+        };
+        return LinesOf(agent).Prepend(agent.AdaptHints($"module '{module}' is running, and {offered}"));
+    }
+
+    private List<string> ListPossibleOwners()
+    {
+        var missing = commands.Missing.Where(name => modules.Find(name) is null).SelectMany(Describe);
+        var owners = modules.All.Where(HasUnknownCommands).OrderBy(static agent => agent.State == ModuleState.Disabled);
+        var lines = missing.Concat(owners.SelectMany(LinesOf)).ToList();
+        if (lines.Count > MaxListed)
+        {
+            lines = [.. lines.Take(MaxListed), env.Options.Hints.Adapt("'ceph module ls' lists more")];
+        }
+
+        return lines.Count == 0 ? [] : ["The command may belong to code that is not loaded:", .. lines.Select(static line => $"  {line}")];
+    }
+}
