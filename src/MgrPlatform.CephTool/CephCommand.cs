@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.CephTool.Replies;
+using MgrPlatform.CephTool.Advice;
 using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.CephTool.Replies;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Configuration.CommandLines;
 
@@ -12,11 +13,16 @@ namespace MgrPlatform.CephTool;
 public static class CephCommand
 {
     /// <param name="templates">Renders Handlebars templates; null if the command line cannot contain one.</param>
-    public static async Task<int> RunAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken)
+    public static Task<int> RunAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken) =>
+        RunAsync(args, templates, isAtPrompt: false, cancellationToken);
+
+    /// <param name="isAtPrompt">The process continues after the command, so its connection must be closed.</param>
+    public static async Task<int> RunAsync(string[] args, TemplateRenderer? templates, bool isAtPrompt, CancellationToken cancellationToken)
     {
         try
         {
-            return await ReplyAsync(args, templates, cancellationToken);
+            var arguments = CephArguments.Parse(args, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
+            return await ReplyAsync(arguments with { Templates = templates, IsAtPrompt = isAtPrompt }, cancellationToken);
         }
         catch (IOException error)
         {
@@ -25,10 +31,8 @@ public static class CephCommand
         }
     }
 
-    private static async Task<int> ReplyAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken)
+    private static async Task<int> ReplyAsync(CephArguments arguments, CancellationToken cancellationToken)
     {
-        var variable = Environment.GetEnvironmentVariable(CephCommandLine.Variable);
-        var arguments = CephArguments.Parse(args, variable) with { Templates = templates };
         if (arguments.Version)
         {
             await Console.Out.WriteLineAsync(Product.VersionLine);
@@ -95,7 +99,11 @@ public static class CephCommand
         var binding = arguments.Bind(commands);
         if (binding.Command is not { } command)
         {
-            return await CommandUsage.PrintErrorAsync(arguments, binding.Error, cancellationToken);
+            var advice = binding.Entry is null
+                ? await new CommandAdvisor(arguments, commands).ForSocketAsync(connection, cancellationToken)
+                : CommandAdvice.None;
+            var error = advice.IsCertain ? $"no such command: '{string.Join(' ', arguments.Words)}'" : binding.Error;
+            return await CommandUsage.PrintErrorAsync(arguments, advice.After(error), cancellationToken);
         }
 
         if (format.Requested is not null)

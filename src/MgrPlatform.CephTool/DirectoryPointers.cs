@@ -12,6 +12,16 @@ public sealed class DirectoryPointers(string kind)
     /// <summary>The sidecars, by the fsid of their cluster.</summary>
     public static DirectoryPointers Sidecars { get; } = new("sidecars");
 
+    /// <summary>The directories of this cluster's sidecars, and those of all sidecar services, whose cluster is not recorded.</summary>
+    public static IEnumerable<string> FindSidecars(string fsid)
+    {
+        const string ServiceDirectories = "/var/lib/mgrp-sidecar"; // Of mgrp-sidecar@.service.
+        var services = Directory.Exists(ServiceDirectories)
+            ? Directory.GetDirectories(ServiceDirectories, "*", new EnumerationOptions { IgnoreInaccessible = true })
+            : [];
+        return Sidecars.Follow(fsid).Union(services);
+    }
+
     /// <returns>An object that deletes the record when it is disposed; null if the record cannot be written.</returns>
     public IDisposable? Raise(string key, string directory)
     {

@@ -82,6 +82,9 @@ public sealed class DevAdmin : IAsyncDisposable
         return reply.IsSuccess ? JsonDocument.Parse(reply.Output) : null;
     }
 
+    public async Task<bool> HasQuorumAsync(TimeSpan limit, CancellationToken cancellationToken) =>
+        (await _client.Monitors.CommandAsync("""{"prefix":"fsid"}""", default, limit, cancellationToken)).IsSuccess;
+
     /// <summary>Sends a command to the active manager.</summary>
     /// <param name="limit">After this timeout, the result is ETIMEDOUT.</param>
     public Task<CommandResult> AskManagerAsync(string command, TimeSpan limit, CancellationToken cancellationToken) =>

@@ -5,6 +5,7 @@ using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Pg;
@@ -193,14 +194,15 @@ public sealed class DevManagers(
         DataSource = DataSource,
     };
 
-    /// <summary>Lines below the warning level are dropped, because the modules' state changes are printed separately.</summary>
+    /// <summary>Drops failed loads and lines below the warning level, because the modules' states are printed separately.</summary>
     private void Remark(string name, LogLevel level, string category, string line)
     {
+        bool IsFrom(string source) => line.StartsWith(ModuleLog.PrefixOf(category, source), StringComparison.Ordinal);
         if (Echo is { } echo)
         {
             echo(level, category, line);
         }
-        else if (level >= LogLevel.Warning && !IsStopping)
+        else if (level >= LogLevel.Warning && !IsStopping && !IsFrom(ModuleLog.LoadSource) && !IsFrom(ModuleLog.ReloadSource))
         {
             var isNamed = line.StartsWith($"{category}: ", StringComparison.Ordinal)
                 || line.StartsWith($"{name} ", StringComparison.Ordinal);

@@ -28,7 +28,7 @@ public sealed class CapturedCommand(ClusterClient client, ConfigSnapshot options
         await using var details = new StringWriter();
         var dialogue = new CommandExchange(_cluster, format.Requested, input, details)
         {
-            Trailing = arguments.Trailing,
+            Arguments = arguments,
             PrintAsync = static (_, _) => throw new CommandLineException("the command would never return; omit --follow"),
         };
         var result = await dialogue.RunAsync(command, command.Target, cancellationToken);

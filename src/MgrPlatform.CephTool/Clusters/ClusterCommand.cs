@@ -21,9 +21,11 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
             throw new CommandLineException("\"ping\" requires a monitor name as argument: \"ping mon.<id>\"", ExitCode.Failure);
         }
 
-        // Not disposed: the process exits next, and closing each connection cleanly would take longer than the command.
         var cluster = await ConnectedCluster.ConnectAsync(
             arguments.Connection, arguments.Help ? HelpTimeout : null, Console.Error, cancellationToken);
+
+        // Otherwise the process exits next, and closing each connection cleanly would take longer than the command.
+        await using var closed = arguments.IsAtPrompt ? cluster : null;
         await using var stdout = TerminalStream.OpenStandardOutput();
         var subcommand = new ClusterCommand(cluster, arguments, stdout, Console.Error);
         return await (piped is null ? subcommand.RunAsync(cancellationToken) : subcommand.RunAsync(piped, cancellationToken));
@@ -73,7 +75,8 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
                 IsVerbose = arguments.Verbose,
                 IsForTerminal = OutputTerminal.ShowsTextOf(arguments),
                 Period = arguments.Period,
-                Trailing = arguments.Trailing,
+                Arguments = arguments,
+                IsReadByPerson = stderr == Console.Error && !Console.IsErrorRedirected,
                 PrintAsync = (result, token) => printer.PrintAsync(result, name, token),
             };
             var failed = await printer.PrintAsync(await dialogue.RunAsync(words, target, cancellationToken), name, cancellationToken);

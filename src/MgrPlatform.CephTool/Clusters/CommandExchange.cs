@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Advice;
 using MgrPlatform.CephTool.Replies;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
@@ -29,14 +30,17 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
     /// <summary>The interval at which a polling command is repeated; zero to run it once.</summary>
     public TimeSpan Period { get; init; }
 
-    public TrailingOptions Trailing { get; init; } = TrailingOptions.None;
+    /// <summary>Whether errors go to a terminal. A script gets the same text as from Ceph's CLI, which it may match.</summary>
+    public bool IsReadByPerson { get; init; }
+
+    public required CephArguments Arguments { get; init; }
 
     /// <summary>Prints the intermediate replies of a repeated command. The final reply is returned instead.</summary>
     public required Func<CommandResult, CancellationToken, Task<int>> PrintAsync { get; init; }
 
     public async Task<CommandResult> RunAsync(TargetedCommand words, CommandTarget target, CancellationToken cancellationToken)
     {
-        if (target == new CommandTarget("mon", "") && words.Words is [var word] && Plain.Contains(word) && !Trailing.HasProblem)
+        if (target == new CommandTarget("mon", "") && words.Words is [var word] && Plain.Contains(word) && !Arguments.Trailing.HasProblem)
         {
             var result = await SendAsync(target, new JsonObject { ["prefix"] = word }, cancellationToken);
             if (result.Code != -Errno.Invalid)
@@ -52,9 +56,22 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
         }
 
         using var descriptions = Parse(described);
-        return Bind(descriptions.RootElement, words.Words, out var refusal) is { Command: { } command, Entry: { } entry }
-            ? await SendAsync(target, command, entry, cancellationToken)
-            : refusal!;
+        var table = CommandDescriptions.FromJson(descriptions.RootElement, words.Words[0]).Table;
+        var typed = Arguments.Trailing.Restore(table, words.Words);
+        var binding = ArgumentBinder.Bind(table, typed);
+        if (!binding.IsBound)
+        {
+            // No command with this first word matches. Parse all descriptions, so that the error can list the closest commands.
+            table = CommandDescriptions.FromJson(descriptions.RootElement).Table;
+            binding = ArgumentBinder.Bind(table, typed);
+        }
+
+        return binding switch
+        {
+            { Command: { } command, Entry: { } entry } => await SendAsync(target, command, entry, cancellationToken),
+            { Entry: null } when target == new CommandTarget("mon", "") => await HandleUnknownAsync(table, typed, cancellationToken),
+            _ => Refuse(table, typed, isUnknown: binding.Entry is null, CommandAdvice.None),
+        };
     }
 
     /// <summary>Fetches a daemon's command descriptions, for help and completion.</summary>
@@ -86,29 +103,29 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
         }
     }
 
-    private CommandBinding Bind(JsonElement descriptions, ImmutableArray<string> words, out CommandResult? refusal)
+    private async Task<CommandResult> HandleUnknownAsync(
+        CommandTable table, ImmutableArray<string> words, CancellationToken cancellationToken)
     {
-        refusal = null;
-        var candidates = CommandDescriptions.FromJson(descriptions, words[0]).Table;
-        words = Trailing.Restore(candidates, words);
-        var binding = ArgumentBinder.Bind(candidates, words);
-        if (binding.IsBound)
+        var advice = await new CommandAdvisor(Arguments, table).ForClusterAsync(cluster, cancellationToken);
+        if (advice.NewerCommands is not { } newer)
         {
-            return binding;
+            return Refuse(table, words, isUnknown: true, advice);
         }
 
-        // No command with this first word matches. Parse all descriptions, so that the error can list the closest commands.
-        var table = CommandDescriptions.FromJson(descriptions).Table;
-        binding = ArgumentBinder.Bind(table, words);
-        if (!binding.IsBound)
-        {
-            stderr.Write(ControlCharacters.ReplaceKeepingLines(CephCliRefusal.Describe(table, words, cluster.IsReefOrNewer)));
-            var nearest = binding.Entry is null ? table.Nearest(words) : null;
-            refusal = CommandResult.Failure(
-                Errno.Invalid, nearest is null ? "invalid command" : $"invalid command; did you mean '{nearest.Prefix}'?");
-        }
+        return Arguments.Bind(newer) is { Command: { } command, Entry: { } entry }
+            ? await SendAsync(TargetedCommand.Manager, command, entry, cancellationToken)
+            : Refuse(newer, words, isUnknown: false, CommandAdvice.None);
+    }
 
-        return binding;
+    /// <param name="isUnknown">False if only the arguments are wrong.</param>
+    private CommandResult Refuse(CommandTable table, ImmutableArray<string> words, bool isUnknown, CommandAdvice advice)
+    {
+        var text = IsReadByPerson && isUnknown
+            ? CephCliRefusal.DescribeBriefly(advice.IsCertain ? CommandTable.Empty : table, words, cluster.IsReefOrNewer)
+            : CephCliRefusal.Describe(table, words, cluster.IsReefOrNewer);
+        stderr.Write(ControlCharacters.ReplaceKeepingLines(text));
+        var guess = isUnknown && !advice.IsCertain && table.Nearest(words) is { } nearest ? $"; did you mean '{nearest.Prefix}'?" : "";
+        return CommandResult.Failure(Errno.Invalid, advice.After($"invalid command{guess}"));
     }
 
     private Task<CommandResult> SendAsync(CommandTarget target, JsonObject command, CommandEntry entry, CancellationToken cancellationToken)
@@ -116,7 +133,7 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
         // Send a command directly to the manager if the monitors describe it as a manager command.
         var isManagers = (entry.Flags & CommandFlags.Manager) != 0 && target == new CommandTarget("mon", "");
         target = isManagers ? TargetedCommand.Manager : target;
-        if (isManagers && IsForTerminal)
+        if (target == TargetedCommand.Manager && IsForTerminal)
         {
             OutputTerminal.Describe(command, entry);
         }

@@ -56,6 +56,8 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
 
     public bool IsReefOrNewer => client.Monitors.Maps.MonMap is { MinMonRelease: >= Release.Reef };
 
+    public string Fsid => $"{client.Monitors.Maps.MonMap?.Fsid}";
+
     public async Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {

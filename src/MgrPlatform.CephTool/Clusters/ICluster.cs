@@ -9,6 +9,8 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>Whether all monitors run 18.2 or later, where Ceph's CLI formats usage text differently.</summary>
     bool IsReefOrNewer { get; }
 
+    string Fsid { get; }
+
     /// <param name="target">A target as described in <see cref="TargetedCommand"/>.</param>
     /// <param name="input">The content of the <c>-i</c> file.</param>
     /// <returns>The daemon's reply, or a failure that explains why there is none.</returns>

@@ -73,6 +73,9 @@ public sealed record CephArguments
     /// <summary>Whether the command was read from stdin.</summary>
     public bool IsPiped { get; private init; }
 
+    /// <summary>Whether the command was typed at the prompt of a dev cluster, whose process outlives it.</summary>
+    internal bool IsAtPrompt { get; init; }
+
     internal TrailingOptions Trailing { get; private init; } = TrailingOptions.None;
 
     private IReadOnlyList<CommandLineArgument> Given { get; init; } = [];
@@ -80,6 +83,22 @@ public sealed record CephArguments
     /// <summary>Returns one value for each occurrence of a flag on the command line.</summary>
     public IEnumerable<string> ValuesOf(string flag) =>
         Given.Where(given => given.Kind == ArgumentKind.Flag && given.Name == flag).Select(static given => given.Value);
+
+    /// <summary>The options with which another command reaches the same cluster. A key is left out.</summary>
+    public IEnumerable<string> ClusterOptions()
+    {
+        (string Name, string? Value)[] options =
+        [
+            ("dir", Directory),
+            ("conf", Connection.Conf),
+            ("cluster", Connection.Cluster),
+            ("name", Connection.Name),
+            ("mon-host", Connection.Overrides.GetValueOrDefault("mon_host")),
+            ("keyring", Connection.Overrides.GetValueOrDefault("keyring")),
+        ];
+        return options.Where(static option => option.Value is not null)
+            .SelectMany(static option => new[] { $"--{option.Name}", option.Value! });
+    }
 
     public CommandBinding Bind(CommandTable commands) => ArgumentBinder.Bind(commands, Trailing.Restore(commands, Words));
 

@@ -29,7 +29,7 @@ internal sealed class PipedCommands
         {
             try
             {
-                await runAsync(arguments.ForPipedLine(ShellWords.Split(line)));
+                await runAsync(arguments.ForPipedLine(ShellWords.Split(line, ShellDialect.Piped)));
             }
             catch (Exception error) when (error is CommandLineException or CommandException)
             {

@@ -1,5 +1,4 @@
 using MgrPlatform.DevHost;
-using MgrPlatform.Monitor.Store;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev;
@@ -12,6 +11,8 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
     /// <summary>The built-in commands that a module's command of the same name replaces.</summary>
     private static readonly string[] Overridable =
         ["failover", "latency", "hold", "play", "document", "counter", "fill", "backfill", "deletion"];
+
+    private static readonly TimeSpan QuorumCheckInterval = TimeSpan.FromSeconds(1);
 
     public static readonly string[] BuiltIn = ["help", "start", "stop", .. Overridable];
 
@@ -31,63 +32,33 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
     /// <summary>Runs until it is cancelled or reads <c>exit</c>, even if the input ends first.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        RunAsync(terminal, new PromptCompletion(cluster).CandidatesAsync, RunPromptCommandAsync, cancellationToken);
+        new PromptLoop(terminal, new PromptCompletion(cluster).CandidatesAsync, RunUnlessStuckAsync).RunAsync(cancellationToken);
 
-    /// <summary>Passes the arguments of each line to <paramref name="run"/>, until it is cancelled or reads <c>exit</c>.</summary>
-    public static async Task RunAsync(
-        DevTerminal terminal,
-        Func<string[], CancellationToken, Task<IEnumerable<string>>> complete,
-        Func<string[], CancellationToken, Task<int>> run,
-        CancellationToken cancellationToken)
+    /// <summary>A client waits for stopped monitors, but only the next line at this prompt could start them.</summary>
+    private async Task<int> RunUnlessStuckAsync(string[] words, CancellationToken cancellationToken)
     {
-        var reader = new PromptReader(terminal, complete);
-        using var jobControl = reader.FollowJobControl();
-        try
+        var stopped = cluster.Monitors.Names.Where(name => !cluster.Monitors.IsRunning(name)).ToList();
+        var needsNoMonitors = words is ["stop", _] || (words is ["start", var daemon] && cluster.Monitors.Names.Contains(daemon));
+        if (stopped.Count * 2 < cluster.Monitors.Names.Count || needsNoMonitors)
         {
-            await Task.Run(() => ReadAsync(terminal, reader, run, cancellationToken), CancellationToken.None).WaitAsync(cancellationToken);
+            return await RunPromptCommandAsync(words, cancellationToken);
         }
-        finally
+
+        // It is still tried: not every command needs a quorum, and a monitor may run in another process.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var command = RunPromptCommandAsync(words, limit.Token);
+        while (await Task.WhenAny(command, Task.Delay(QuorumCheckInterval, cancellationToken)) != command)
         {
-            terminal.HideInput();
-        }
-    }
-
-    private static async Task ReadAsync(
-        DevTerminal terminal, PromptReader reader, Func<string[], CancellationToken, Task<int>> run, CancellationToken cancellationToken)
-    {
-        while (await reader.ReadLineAsync(cancellationToken) is { } line)
-        {
-            if (line.Trim() is PromptReader.Exit or "quit")
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!await cluster.Admin.HasQuorumAsync(QuorumCheckInterval, cancellationToken) && !command.IsCompleted)
             {
-                return;
-            }
-
-            try
-            {
-                foreach (var words in TypedLine.Commands(line))
-                {
-                    if (terminal.IsInteractive && TypedLine.FollowsLog(words))
-                    {
-                        throw new CommandLineException("this command would block the prompt; use 'mgrp ceph' in another terminal");
-                    }
-
-                    if (await run(words, cancellationToken) != ExitCode.Success)
-                    {
-                        break;
-                    }
-                }
-            }
-            catch (Exception error) when (error is CommandLineException or Client.ClientException or IOException or MonitorStoreException)
-            {
-                terminal.Print(LogLevel.Error, error.Message);
-            }
-            catch (OperationCanceledException)
-            {
-                break; // The user pressed Ctrl-C.
+                await limit.CancelAsync();
+                var remedy = string.Join(" && ", stopped.Select(static name => $"start {name}"));
+                throw new CommandLineException($"this command needs the monitors, which have no quorum; type '{remedy}'");
             }
         }
 
-        await Task.Delay(Timeout.Infinite, cancellationToken);
+        return await command;
     }
 
     private async Task<int> RunPromptCommandAsync(string[] words, CancellationToken cancellationToken)
@@ -104,8 +75,13 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             {
                 await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             }
+            else if (BuiltIn.Contains(words[0]) && cluster.Managers.Modules.All(module => module.Name != words[0]))
+            {
+                throw new CommandLineException(DevPrompt.UsageOf(words[0]));
+            }
 
-            return await CephCommand.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateReply.Render, cancellationToken);
+            string[] arguments = ["--dir", cluster.Directory.FullPath, .. words];
+            return await CephCommand.RunAsync(arguments, TemplateReply.Render, isAtPrompt: true, cancellationToken);
         }
 
         if (words is ["help"] or ["document", _])

@@ -127,11 +127,11 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal, DemoC
             demo.PrintTour(shown);
         }
 
-        var failed = modules.Count(static module => module.State is ModuleState.Failed or ModuleState.Backoff);
         terminal.Print("");
-        terminal.Print(failed == 0
-            ? "READY"
-            : $"READY, but {failed} of the modules failed: see above, and 'mgrp ceph {where}module logs NAME'");
+
+        // For a module that has failed outright, scripts rely on the absence of the plain line.
+        var endsPlain = !modules.Any(static module => module.State is ModuleState.Failed or ModuleState.Backoff);
+        terminal.Print(ReadyLine.Of(modules, $"mgrp ceph {where}", endsPlain));
     }
 
     private void SuggestCommands(LocalCluster cluster, string shown, string where)

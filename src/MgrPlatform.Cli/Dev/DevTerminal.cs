@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Linux;
 using Microsoft.Extensions.Logging;
 using Spectre.Console;
+using Spectre.Console.Rendering;
 
 namespace MgrPlatform.Cli.Dev;
 
@@ -105,7 +106,7 @@ internal sealed class DevTerminal
             if (IsInteractive)
             {
                 EraseInput();
-                _console.WriteLine(line, style);
+                _console.Write(new ClearedLine(new Text($"{line}\n", style)));
                 Console.Out.Write(_input);
             }
             else
@@ -114,5 +115,14 @@ internal sealed class DevTerminal
                 Console.Out.Flush();
             }
         }
+    }
+
+    /// <summary>Spectre prints a line over its live table, and does not erase the part of the table that the line leaves over.</summary>
+    private sealed class ClearedLine(IRenderable line) : Renderable
+    {
+        private const string EraseBelow = "\e[J";
+
+        protected override IEnumerable<Segment> Render(RenderOptions options, int maxWidth) =>
+            line.Render(options, maxWidth).Prepend(Segment.Control(JobControl.IsInBackground ? "" : EraseBelow));
     }
 }

@@ -47,6 +47,7 @@ internal sealed class LineEditor
             (_, ConsoleKey.Delete) or (Control, ConsoleKey.D) => (Before, Text[NextCharacter..]),
             (Control, ConsoleKey.U) => ("", After),
             (Control, ConsoleKey.K) => (Before, ""),
+            (_, ConsoleKey.Tab) => (Before + '\t', After),
             _ when char.IsControl(key.KeyChar) || key.Modifiers.HasFlag(Alt) => (Before, After),
             _ => (Before + key.KeyChar, After),
         };
@@ -80,21 +81,26 @@ internal sealed class LineEditor
             _history.RemoveAt(0);
         }
 
+        Clear();
+        return line;
+    }
+
+    public void Clear()
+    {
         _recalled = _history.Count;
         Before = After = "";
-        return line;
     }
 
     /// <summary>The text around the cursor that fits in one row. A longer line scrolls sideways.</summary>
     public (string Before, string After) View(int columns)
     {
-        var before = Before[Math.Max(0, Before.Length - columns)..];
+        var before = Before[Math.Max(0, Before.Length - columns)..].Replace('\t', ' ');
         while (before.GetCellWidth() > columns)
         {
             before = before[StringInfo.GetNextTextElementLength(before)..];
         }
 
-        var after = After[..Math.Min(After.Length, columns)];
+        var after = After[..Math.Min(After.Length, columns)].Replace('\t', ' ');
         while ((before + after).GetCellWidth() > columns)
         {
             after = after[..StringInfo.ParseCombiningCharacters(after)[^1]];

@@ -22,6 +22,11 @@ internal sealed class ModuleChangeReporter
             return status.State is ModuleState.Discovered or ModuleState.Disabled ? null : ModuleLine.Of(status);
         }
 
+        if (status.Situation.Condition == ModuleCondition.Building)
+        {
+            return before.Situation.Condition == ModuleCondition.Building ? null : ModuleLine.Of(status);
+        }
+
         var isSame = before.State == status.State && before.Reason == status.Reason && before.ReloadProblem == status.ReloadProblem
             && before.FailedReloads >= status.FailedReloads;
         if (isSame && (status.State != ModuleState.Running || before.CurrentRun == status.CurrentRun || before.CurrentRun is null))
@@ -30,6 +35,6 @@ internal sealed class ModuleChangeReporter
         }
 
         var isOtherCode = before.State == ModuleState.Running && status.State == ModuleState.Running && status.ReloadProblem.Length == 0;
-        return isOtherCode ? ModuleLine.Of(status) with { State = "reloaded", Reason = "" } : ModuleLine.Of(status);
+        return isOtherCode ? ModuleLine.Of(status) with { State = "reloaded" } : ModuleLine.Of(status);
     }
 }

@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
 
 namespace MgrPlatform.Cli.Dev;
 
@@ -7,16 +8,29 @@ namespace MgrPlatform.Cli.Dev;
 /// <param name="Reason">The reason for the state; empty if the module is healthy.</param>
 internal sealed record ModuleLine(string Name, string Kind, string State, string Reason, ModuleSeverity Severity)
 {
-    public static ModuleLine Of(ModuleStatus status) => status.ReloadProblem.Length > 0
-        ? new ModuleLine(
-            status.Name, status.Kind, "not reloaded", $"{status.ReloadProblem.TrimEnd('.')}; the old code is still running",
-            ModuleSeverity.Bad)
-        : new ModuleLine(
-            status.Name, status.Kind, Word(status.State),
-            SeverityOf(status.State) is ModuleSeverity.Good or ModuleSeverity.Busy ? "" : status.Reason,
-            SeverityOf(status.State));
+    public static ModuleLine Of(ModuleStatus status)
+    {
+        var line = new ModuleLine(status.Name, status.Kind, Word(status.State), "", SeverityOf(status.State));
+        return status switch
+        {
+            { Situation.Condition: ModuleCondition.Building } => line with { State = "building", Severity = ModuleSeverity.Busy },
+            { ReloadProblem.Length: > 0 } => line with
+            {
+                State = "not reloaded",
+                Reason = $"{WithoutLoggedErrors(status.ReloadProblem).TrimEnd('.')}; the old code is still running",
+                Severity = ModuleSeverity.Bad,
+            },
+            _ when line.Severity == ModuleSeverity.Good => line with { Reason = status.Situation.SourceNote },
+            _ when line.Severity == ModuleSeverity.Busy => line,
+            _ => line with { Reason = WithoutLoggedErrors(status.Reason) },
+        };
+    }
 
     public override string ToString() => Reason.Length == 0 ? $"module {Name}: {State}" : $"module {Name}: {State}: {Reason}";
+
+    /// <summary>The terminal has just shown the compiler's errors from the module's log.</summary>
+    private static string WithoutLoggedErrors(string reason) =>
+        reason.StartsWith(ModuleLog.BuildFailed, StringComparison.Ordinal) ? ModuleLog.BuildFailed : reason;
 
     private static string Word(ModuleState state) => state.ToString().ToLowerInvariant();
 

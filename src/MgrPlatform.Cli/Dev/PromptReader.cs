@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using MgrPlatform.CephTool.Replies;
 using MgrPlatform.Linux;
@@ -6,7 +7,8 @@ namespace MgrPlatform.Cli.Dev;
 
 /// <summary>Reads commands from standard input: with a prompt on a terminal, and as plain lines otherwise.</summary>
 /// <param name="complete">Returns the candidates for the last of the words, which may be empty.</param>
-internal sealed class PromptReader(DevTerminal terminal, Func<string[], CancellationToken, Task<IEnumerable<string>>> complete)
+internal sealed class PromptReader(
+    DevTerminal terminal, TerminalKeys keys, Func<string[], CancellationToken, Task<IEnumerable<string>>> complete)
 {
     public const string Exit = "exit";
 
@@ -15,7 +17,37 @@ internal sealed class PromptReader(DevTerminal terminal, Func<string[], Cancella
     /// <summary>The shell sends no signal when it brings a running job to the foreground.</summary>
     private static readonly TimeSpan ForegroundPollInterval = TimeSpan.FromMilliseconds(250);
 
+    private static readonly TimeSpan KeyPollInterval = TimeSpan.FromMilliseconds(30);
+
+    /// <summary>An impatient user presses Ctrl-C several times for one command, and does not mean to stop the cluster.</summary>
+    private static readonly TimeSpan RepeatedInterrupt = TimeSpan.FromSeconds(1);
+
     private readonly LineEditor _editor = new();
+    private long _interruptedAt;
+
+    /// <summary>Whether it reads single keys from a terminal.</summary>
+    public bool IsEditing => terminal.IsInteractive && !Console.IsInputRedirected;
+
+    /// <summary>Whether Ctrl-C has cleared the last line, or has abandoned its command.</summary>
+    public bool WasInterrupted { get; private set; }
+
+    /// <returns>False if Ctrl-C was pressed before the task completed. Other keys are kept for the next line.</returns>
+    public async Task<bool> WaitUnlessInterruptedAsync(Task task, CancellationToken cancellationToken)
+    {
+        while (!keys.TakeInterrupt())
+        {
+            if (task.IsCompleted)
+            {
+                return true;
+            }
+
+            await task.WaitAsync(KeyPollInterval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        NoteInterrupt();
+        return false;
+    }
 
     /// <summary>Blocks its thread, because a read from a terminal cannot be cancelled.</summary>
     /// <returns>Null at the end of the input.</returns>
@@ -70,25 +102,49 @@ internal sealed class PromptReader(DevTerminal terminal, Func<string[], Cancella
 
     private async Task<string> EditAsync(CancellationToken cancellationToken)
     {
+        keys.Capture();
+        var followsInterrupt = WasInterrupted;
+        WasInterrupted = false;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var (before, after) = _editor.View(Math.Max(1, TerminalSize.Columns - Prompt.Length - 1));
             terminal.ShowInput(Prompt + before, after);
-            switch (Console.ReadKey(intercept: true))
+            switch (keys.Read())
             {
                 case { Key: ConsoleKey.Enter }:
                     return Echo(_editor.Submit());
                 case { Key: ConsoleKey.D, Modifiers: ConsoleModifiers.Control } when _editor.Text.Length == 0:
                     return Echo(Exit);
-                case { Key: ConsoleKey.Tab }:
-                    await CompleteAsync(cancellationToken);
+                case { Key: ConsoleKey.Tab } tab:
+                    await CompleteOrKeepAsync(tab, cancellationToken);
                     break;
+                case var key when TerminalKeys.IsInterrupt(key):
+                    return Interrupt(isRepeated: followsInterrupt && Stopwatch.GetElapsedTime(_interruptedAt) < RepeatedInterrupt);
                 case var key:
                     _editor.Press(key);
                     break;
             }
         }
+    }
+
+    private string Interrupt(bool isRepeated)
+    {
+        if (_editor.Text.Length == 0 && !isRepeated)
+        {
+            return Echo(Exit);
+        }
+
+        Echo(_editor.Text.Length == 0 ? $"^C (type '{Exit}' to stop)" : $"{_editor.Text}^C");
+        _editor.Clear();
+        NoteInterrupt();
+        return "";
+    }
+
+    private void NoteInterrupt()
+    {
+        WasInterrupted = true;
+        _interruptedAt = Stopwatch.GetTimestamp();
     }
 
     private string Echo(string line)
@@ -98,22 +154,34 @@ internal sealed class PromptReader(DevTerminal terminal, Func<string[], Cancella
         return line;
     }
 
-    private async Task CompleteAsync(CancellationToken cancellationToken)
+    /// <summary>A tab in the middle of pasted text is a character, unless it can finish the word before it.</summary>
+    private async Task CompleteOrKeepAsync(ConsoleKeyInfo tab, CancellationToken cancellationToken)
     {
-        if (TypedLine.WordsToComplete(_editor.Before) is not [.., var word] words)
+        var isPasted = keys.HasMoreText();
+        var words = TypedLine.WordsToComplete(_editor.Before);
+        var word = words.LastOrDefault("");
+        var candidates = words.Length == 0 || (isPasted && word.Length == 0) ? [] : await FindCandidatesAsync(words, cancellationToken);
+        if (_editor.Complete(word, candidates))
         {
             return;
         }
 
-        var candidates = (await complete(words, cancellationToken))
-            .Concat(words.Length == 1 ? [Exit] : [])
-            .Where(candidate => candidate.StartsWith(word, StringComparison.Ordinal) && !candidate.Any(char.IsControl))
-            .Distinct()
-            .Order(StringComparer.Ordinal)
-            .ToList();
-        if (!_editor.Complete(word, candidates) && candidates.Count > 0)
+        if (isPasted)
+        {
+            _editor.Press(tab);
+        }
+        else if (candidates.Count > 0)
         {
             terminal.Print(string.Join("  ", candidates));
         }
     }
+
+    private async Task<List<string>> FindCandidatesAsync(string[] words, CancellationToken cancellationToken) =>
+    [
+        .. (await complete(words, cancellationToken))
+            .Concat(words.Length == 1 ? [Exit] : [])
+            .Where(candidate => candidate.StartsWith(words[^1], StringComparison.Ordinal) && !candidate.Any(char.IsControl))
+            .Distinct()
+            .Order(StringComparer.Ordinal),
+    ];
 }

@@ -1,4 +1,5 @@
 using MgrPlatform.CephTool.Words;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Dev;
 
@@ -7,14 +8,14 @@ internal static class TypedLine
 {
     /// <summary>The arguments, split as a shell does. A leading <c>mgrp</c>, <c>ceph</c> or <c>mgrp ceph</c> is ignored.</summary>
     /// <exception cref="CommandLineException">A quote is not closed.</exception>
-    public static string[] Words(string line) => WithoutProgram([.. PromptLineSplitter.Split(line).Select(static word => word.Value)]);
+    public static string[] Words(string line) => WithoutProgram([.. Split(line).Select(static word => word.Value)]);
 
     /// <summary>The commands of a pasted fix, which joins them with <c>&amp;&amp;</c> and can end with a comment.</summary>
     /// <exception cref="CommandLineException">The line has a pipe, or a quote is not closed.</exception>
     public static List<string[]> Commands(string line)
     {
         List<List<string>> commands = [[]];
-        foreach (var (value, typed) in PromptLineSplitter.Split(line).TakeWhile(static word => word.Typed != "#"))
+        foreach (var (value, typed) in Split(line))
         {
             switch (typed)
             {
@@ -32,12 +33,25 @@ internal static class TypedLine
         return [.. commands.Select(static words => WithoutProgram([.. words])).Where(static words => words.Length > 0)];
     }
 
-    /// <summary>Whether <c>mgrp ceph</c> would follow the cluster log, and never return.</summary>
-    public static bool FollowsLog(string[] words)
+    /// <summary>Whether the line ends with <c>&amp;&amp;</c>, so that the next line depends on it.</summary>
+    public static bool Continues(string line)
     {
         try
         {
-            return CephArguments.Parse(words).Watch is not null;
+            return Split(line) is [.., (_, "&&")];
+        }
+        catch (CommandLineException)
+        {
+            return line.TrimEnd().EndsWith(" &&", StringComparison.Ordinal);
+        }
+    }
+
+    /// <summary>Whether <c>mgrp ceph</c> would read standard input.</summary>
+    public static bool ReadsInput(string[] words)
+    {
+        try
+        {
+            return CephArguments.Parse(words).InputFile is "-" or "/dev/stdin";
         }
         catch (CommandLineException)
         {
@@ -52,11 +66,23 @@ internal static class TypedLine
         {
             // The added character keeps the last argument from being empty.
             var words = Words(beforeCursor + "_");
-            return [.. words[..^1], words[^1][..^1]];
+            return words is [.. var finished, [.., '_'] last] ? [.. finished, last[..^1]] : [];
         }
         catch (CommandLineException)
         {
             return [];
+        }
+    }
+
+    private static List<(string Value, string Typed)> Split(string line)
+    {
+        try
+        {
+            return [.. ShellWords.Read(line, ShellDialect.Typed).TakeWhile(static word => word.Typed != "#")];
+        }
+        catch (CommandException error)
+        {
+            throw new CommandLineException(error.Message);
         }
     }
 

@@ -79,12 +79,12 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         try
         {
             ReportReady(sidecar, directory, terminal);
-            var prompt = DevConsole.RunAsync(
+            string[] target = ["--dir", directory.FullPath];
+            var prompt = new PromptLoop(
                 terminal,
-                (words, token) => CephCompletion.CandidatesAsync(["--dir", directory.FullPath, .. words], token),
-                (words, token) => CephCommand.RunAsync(["--dir", directory.FullPath, .. words], TemplateReply.Render, token),
-                cancellationToken);
-            await await Task.WhenAny(prompt, sidecar.Running, client.Monitors.Running);
+                (words, token) => CephCompletion.CandidatesAsync([.. target, .. words], token),
+                (words, token) => CephCommand.RunAsync([.. target, .. words], TemplateReply.Render, isAtPrompt: true, token));
+            await await Task.WhenAny(prompt.RunAsync(cancellationToken), sidecar.Running, client.Monitors.Running);
         }
         finally
         {
@@ -133,12 +133,13 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
 
         if (recordPath is not null)
         {
-            terminal.Print($"Recording. Press Ctrl-C to stop and write {recordPath}.");
+            terminal.Print($"Recording. Type 'exit' to stop and write {recordPath}.");
         }
 
         var mode = acts
             ? "The module is in act mode: its changes are sent to the cluster."
             : $"The module is in observe mode: 'module actions {plugin.Name}' lists its changes, and --act sends them.";
-        ModuleDevCommand.ReportReady(sidecar.Commands, directory.FullPath, mode, plugin, terminal);
+        ModuleDevCommand.PrintUsage(sidecar.Commands, directory.FullPath, mode, plugin, terminal);
+        terminal.Print(ReadyLine.Of(sidecar.Modules.Modules, program: "", endsPlain: true));
     }
 }

@@ -101,7 +101,8 @@ internal static class ModuleDevCommand
             }
 
             ReportForcedStart(cluster.Managers.Active?.Probe?.Host, plugin, terminal);
-            ReportReady(cluster.Managers.Active?.Commands, cluster.Directory.FullPath, DevPrompt.HelpFor(cluster), plugin, terminal);
+            PrintUsage(cluster.Managers.Active?.Commands, cluster.Directory.FullPath, DevPrompt.HelpFor(cluster), plugin, terminal);
+            terminal.Print(ReadyLine.Of(cluster.Managers.Modules, program: "", endsPlain: true));
             await new DevConsole(cluster, terminal) { Module = plugin.Name }.RunAsync(cancellationToken);
         }
     }
@@ -140,7 +141,7 @@ internal static class ModuleDevCommand
         }
     }
 
-    public static void ReportReady(CommandTable? table, string directory, string help, Plugin plugin, DevTerminal terminal)
+    public static void PrintUsage(CommandTable? table, string directory, string help, Plugin plugin, DevTerminal terminal)
     {
         var commands = table?.Entries.Where(entry => entry.Owner == plugin.Name).ToList() ?? [];
         terminal.Print("");
@@ -155,6 +156,5 @@ internal static class ModuleDevCommand
 
         terminal.Print(help);
         terminal.Print("");
-        terminal.Print("READY");
     }
 }

@@ -55,27 +55,10 @@ internal sealed class RunArguments
     /// <summary>The options with which another command reaches the same module and cluster.</summary>
     public static IEnumerable<string> SelectingOptions(CephArguments arguments) =>
     [
-        .. ClusterOptions(arguments),
+        .. arguments.ClusterOptions(),
         .. arguments.ValuesOf("from").TakeLast(1).SelectMany(static file => new[] { "--from", file }),
         .. arguments.ValuesOf("module").SelectMany(static path => new[] { "--module", path }),
     ];
-
-    /// <summary>The options with which another command reaches the same cluster. A key is left out.</summary>
-    public static IEnumerable<string> ClusterOptions(CephArguments arguments)
-    {
-        var connection = arguments.Connection;
-        (string Name, string? Value)[] options =
-        [
-            ("dir", arguments.Directory),
-            ("conf", connection.Conf),
-            ("cluster", connection.Cluster),
-            ("name", connection.Name),
-            ("mon-host", connection.Overrides.GetValueOrDefault("mon_host")),
-            ("keyring", connection.Overrides.GetValueOrDefault("keyring")),
-        ];
-        return options.Where(static option => option.Value is not null)
-            .SelectMany(static option => new[] { $"--{option.Name}", option.Value! });
-    }
 
     /// <returns>The error for an unknown option that resembles one of mgrp more than those of the command, or null.</returns>
     public static string? FindMistypedOption(CephArguments arguments, CommandEntry? command)

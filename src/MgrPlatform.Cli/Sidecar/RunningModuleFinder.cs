@@ -12,8 +12,6 @@ namespace MgrPlatform.Cli.Sidecar;
 /// <param name="client">It has subscribed to the manager map.</param>
 internal sealed class RunningModuleFinder(ClusterClient client, CephArguments arguments, string module)
 {
-    private const string ServiceDirectories = "/var/lib/mgrp-sidecar"; // Of mgrp-sidecar@.service.
-
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(10);
 
@@ -23,10 +21,7 @@ internal sealed class RunningModuleFinder(ClusterClient client, CephArguments ar
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(QueryTimeout);
-        var services = Directory.Exists(ServiceDirectories)
-            ? Directory.GetDirectories(ServiceDirectories, "*", new EnumerationOptions { IgnoreInaccessible = true })
-            : [];
-        var sidecars = DirectoryPointers.Sidecars.Follow(Fsid).Union(services).Select(path => FindInSidecarAsync(path, limit.Token));
+        var sidecars = DirectoryPointers.FindSidecars(Fsid).Select(path => FindInSidecarAsync(path, limit.Token));
         var found = await Task.WhenAll(sidecars.Prepend(FindInManagerAsync(limit.Token)));
         cancellationToken.ThrowIfCancellationRequested();
         return [.. found.OfType<RunningModule>()];
@@ -52,7 +47,7 @@ internal sealed class RunningModuleFinder(ClusterClient client, CephArguments ar
 
         var running = new RunningModule(
             "the manager",
-            ShellWords.Join(["mgrp", "ceph", .. RunArguments.ClusterOptions(arguments)]),
+            ShellWords.Join(["mgrp", "ceph", .. arguments.ClusterOptions()]),
             (command, input, token) => client.Manager.CommandAsync(command.ToJsonString(), input, CommandTimeout, token));
         return map is { Available: true } ? await DescribeAsync(running, limit) : running;
     }

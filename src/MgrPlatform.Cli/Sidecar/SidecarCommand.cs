@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.Dev;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
@@ -167,6 +168,6 @@ internal sealed class SidecarCommand(
             Console.WriteLine($"console: {address}console/ (log in with NAME:KEY, after '{ceph} auth_key_create NAME')");
         }
 
-        Console.WriteLine("READY");
+        Console.WriteLine(ReadyLine.Of(sidecar.Modules.Modules, $"{ceph} ", endsPlain: true));
     }
 }

@@ -21,6 +21,27 @@ public static class CephCliRefusal
             : ListClosest(closest, isReef);
     }
 
+    /// <summary>For a person. Ceph's CLI lists ten commands even if none is similar; this lists those that begin as typed.</summary>
+    public static string DescribeBriefly(CommandTable table, IReadOnlyList<string> words, bool isReef)
+    {
+        for (var count = words.Count; count > 0; count--)
+        {
+            string[] beginning = [.. words.Take(count)];
+            var close = table.BeginningWith(beginning);
+            if (close.Length > MaximumListed)
+            {
+                return $"no valid command found; '{string.Join(' ', beginning)} --help' lists {close.Length} similar commands\n";
+            }
+
+            if (close.Length > 0)
+            {
+                return ListClosest([.. close], isReef);
+            }
+        }
+
+        return "no valid command found\n";
+    }
+
     internal static string Missing(ArgumentDeclaration argument)
     {
         var type = TypeText(argument);

@@ -35,7 +35,7 @@ public static class CommandLineBinder
             throw Invalid($"the command line has {line.Length} characters; the limit is {MaxLength}");
         }
 
-        var words = ArgumentBinder.TakeFormat(ShellWords.Split(line.Trim(), isStrict: true), out format, out var error);
+        var words = ArgumentBinder.TakeFormat(ShellWords.Split(line.Trim(), ShellDialect.Strict), out format, out var error);
         if (error.Length > 0)
         {
             throw Invalid(error);

@@ -15,36 +15,55 @@ public static class ShellWords
 
     public static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
-    /// <param name="isStrict">Skips a final comment, and fails where a shell would expand, redirect or start another command.</param>
     /// <exception cref="CommandException">A quote is not closed, or the line has syntax that is refused.</exception>
-    public static List<string> Split(string line, bool isStrict = false)
+    public static List<string> Split(string line, ShellDialect dialect) => [.. Read(line, dialect).Select(static word => word.Value)];
+
+    /// <summary>Each word, and how it was typed. It reads only as far as the caller does, so a comment can have a lone quote.</summary>
+    /// <exception cref="CommandException">A quote is not closed, or the line has syntax that is refused.</exception>
+    public static IEnumerable<(string Value, string Typed)> Read(string line, ShellDialect dialect)
     {
-        List<string> words = [];
-        StringBuilder? word = null;
+        for (var position = 0; position < line.Length;)
+        {
+            if (IsSeparator(line[position], dialect))
+            {
+                position++;
+            }
+            else if (dialect == ShellDialect.Strict && line[position] == '#' && line.IndexOf('\n', position) < 0)
+            {
+                yield break;
+            }
+            else
+            {
+                var (value, end) = ReadWord(line, position, dialect);
+                yield return (value, line[position..end]);
+                position = end;
+            }
+        }
+    }
+
+    private static (string Value, int End) ReadWord(string line, int start, ShellDialect dialect)
+    {
+        var escapedInDoubleQuotes = dialect == ShellDialect.Piped ? "\"\\" : "\"\\$`";
+        var word = new StringBuilder();
         var quote = NoQuote;
-        for (var i = 0; i < line.Length; i++)
+        var i = start;
+        for (; i < line.Length && (quote != NoQuote || !IsSeparator(line[i], dialect)); i++)
         {
             var letter = line[i];
-            if (quote == NoQuote && letter is ' ' or '\t')
-            {
-                EndWord();
-                continue;
-            }
-
-            if (isStrict && letter == '#' && word is null && !line.AsSpan(i).Contains('\n'))
-            {
-                break;
-            }
-
-            if (isStrict && IsSyntax(line.AsSpan(i), quote, startsWord: word is null))
+            if (dialect == ShellDialect.Strict && IsSyntax(line.AsSpan(i), quote, startsWord: i == start))
             {
                 var shown = letter is '\n' or '\r' or '\\' ? "a line break" : $"'{letter}'";
                 throw new CommandException(
                     Errno.Invalid, $"a shell would interpret {shown} in this line; send one command at a time, or quote it if it is text");
             }
 
-            word ??= new StringBuilder();
-            if (letter == '\\' && i + 1 < line.Length && (quote == NoQuote || (quote == '"' && line[i + 1] is '"' or '\\')))
+            var isLast = i + 1 == line.Length;
+            if (letter == '\\' && isLast && dialect == ShellDialect.Typed)
+            {
+                throw new CommandException(Errno.Invalid, "the line ends with a backslash; remove it, or write two for a literal one");
+            }
+
+            if (letter == '\\' && !isLast && (quote == NoQuote || (quote == '"' && escapedInDoubleQuotes.Contains(line[i + 1]))))
             {
                 word.Append(line[++i]);
             }
@@ -58,18 +77,14 @@ public static class ShellWords
             }
         }
 
-        EndWord();
-        return quote == NoQuote ? words : throw new CommandException(Errno.Invalid, $"the command has no closing quote ({quote})");
-
-        void EndWord()
-        {
-            if (word is not null)
-            {
-                words.Add(word.ToString());
-                word = null;
-            }
-        }
+        return quote == NoQuote
+            ? (word.ToString(), i)
+            : throw new CommandException(
+                Errno.Invalid, $"the command has no closing quote ({quote}); close it, or write \\{quote} for a literal quote");
     }
+
+    private static bool IsSeparator(char letter, ShellDialect dialect) =>
+        letter is ' ' or '\t' || (dialect == ShellDialect.Typed && char.IsWhiteSpace(letter));
 
     private static bool IsSyntax(ReadOnlySpan<char> rest, char quote, bool startsWord) => rest switch
     {

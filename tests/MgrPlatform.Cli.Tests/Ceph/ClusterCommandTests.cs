@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Advice;
 using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
@@ -111,6 +112,32 @@ public sealed class ClusterCommandTests : IAsyncDisposable
         Assert.Equal(
             "no valid command found; 1 closest matches:\nfs status [<fs>]\nError EINVAL: invalid command; did you mean 'fs status'?\n",
             _stderr.ToString());
+    }
+
+    [Theory]
+    [InlineData("module ls", "  mgrp sidecar --conf my.conf --dir mgrp-sidecar\n  mgrp ceph --dir mgrp-sidecar module ls\n")]
+    [InlineData("module install -i /dev/null", "  mgrp run --conf my.conf --module /dev/null COMMAND\n")]
+    [InlineData("module install --url https://me:secret@host.invalid/a", "  mgrp ceph --dir mgrp-sidecar module install ...\n")]
+    [InlineData("preview osd out 3", "  mgrp run --conf my.conf preview osd out 3\n")]
+    [InlineData("module pack hello", "'mgrp module pack' is not a command of the cluster")]
+    public async Task With_ceph_mgr_a_command_of_mgrp_gets_Cephs_error_and_then_a_line_that_works(string line, string advice)
+    {
+        Assert.Equal(22, await RunAsync(["-c", "my.conf", .. line.Split(' ')]));
+
+        var parts = _stderr.ToString().Split("Error EINVAL: invalid command\n");
+        Assert.StartsWith("no valid command found; 6 closest matches:\n", parts[0], StringComparison.Ordinal);
+        Assert.Contains(advice, parts[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_advice_knows_every_subcommand_that_cannot_be_a_cluster_command()
+    {
+        var root = Subcommands.CreateRoot().Subcommands;
+        var ofModule = root.Single(static command => command.Name == "module").Subcommands.Where(static command => !command.Hidden);
+        var names = RootHelp.Subcommands.Except(["ceph", "help", "mgr", "mon", "module"]);
+
+        Assert.Equal(names.Concat(ofModule.Select(static each => $"module {each.Name}")).Order(), ProgramCommands.Subcommands.Order());
+        Assert.Equal(RootHelp.ModuleCommands, ProgramCommands.Advisers);
     }
 
     [Fact]
@@ -227,6 +254,8 @@ public sealed class ClusterCommandTests : IAsyncDisposable
         public CommandResult? ManagerReply { get; set; }
 
         public bool IsReefOrNewer { get; init; }
+
+        public string Fsid => "scripted";
 
         public Dictionary<string, CommandResult> Replies { get; } = new()
         {

@@ -28,6 +28,20 @@ public sealed class ModuleChangeReporterTests
         Assert.Equal("not reloaded", news.Next(failed with { FailedReloads = 2 })?.State);
     }
 
+    [Fact]
+    public void A_build_is_shown_once_and_its_logged_errors_are_not_repeated()
+    {
+        var news = new ModuleChangeReporter();
+        var running = Running(run: 1, 4711);
+        var building = running with { Situation = ModuleSituation.Normal with { Condition = ModuleCondition.Building } };
+        var failed = running with { ReloadProblem = "the build failed: A.cs(1,1): error CS1002", FailedReloads = 1 };
+        news.Next(running);
+
+        Assert.Equal(
+            ["module hello: building", "", "", "module hello: not reloaded: the build failed; the old code is still running"],
+            new[] { building, building, running, failed }.Select(status => $"{news.Next(status)}").ToList());
+    }
+
     private static ModuleStatus Running(int run, int? process) => new(
         "hello", "/plugins/hello", "1", "dotnet", IsCephPlugin: false, ModuleState.Running,
         Reason: "", ReloadProblem: "", Since: default, process,

@@ -7,6 +7,7 @@ public sealed class PromptTests : IDisposable
     private const string EmptyPrompt = @"^> \z";
     private const string Up = "\eOA";
     private const string Left = "\eOD";
+    private const string CtrlC = "\u0003";
     private const string CtrlD = "\u0004";
     private const string CtrlU = "\u0015";
     private const string CtrlZ = "\u001a";
@@ -30,7 +31,28 @@ public sealed class PromptTests : IDisposable
         await shell.SeeAsync(@"^[\d:]+ module hello: reloaded\n> hello Adela\z");
         await shell.TypeAsync("in\r", $"^Hello, Adelina!.*\n{EmptyPrompt}");
 
-        await shell.TypeAsync("exit\r", @"^code 0\n[\s\S]* icanon .* echo ");
+        await shell.TypeAsync("exit\r", @"^code 0\n[\s\S]*\sisig icanon .* echo ");
+    }
+
+    [Fact]
+    public async Task Mistakes_and_Ctrl_C_affect_only_their_own_line()
+    {
+        await RunAsync("module", "new", "hello", "--lang", "python");
+        File.AppendAllText(Path.Combine(_folder, "hello", "module.py"), "raise ValueError('broken')\n");
+        await using var shell = new TerminalShell(_folder);
+        await shell.TypeAsync("\"$@\" module dev hello --osds 0; echo code $?\n", $"^READY, but .*failed: hello.*\n{EmptyPrompt}");
+
+        await shell.TypeAsync("config-key set note\tkept\r", $"^set note\n{EmptyPrompt}");
+        await shell.TypeAsync($"osd tre{CtrlC}", $@"^> osd tre\^C\n{EmptyPrompt}");
+        await shell.TypeAsync("-w\r", "services:");
+        await shell.TypeAsync($"discarded{CtrlC}", $@"^\^C.*\n{EmptyPrompt}");
+        await shell.TypeAsync("latency osd.2 &&\rconfig-key rm note\r", $@"wrong arguments[\s\S]*skipped.*\n{EmptyPrompt}");
+        await shell.TypeAsync("stop node-001\r", $@"'stop\s+host\s+node-001'\n{EmptyPrompt}");
+        await shell.TypeAsync("guard reboot\r", $"^no valid command found\nError EINVAL.*\n'mgrp guard' .*\n{EmptyPrompt}");
+
+        await shell.TypeAsync("stop mon.a\rstatus\r", @"type\s+'start\s+mon.a'");
+        await shell.TypeAsync("start mon.a\rconfig-key get note\r", $@"^kept\n[\s\S]*{EmptyPrompt}");
+        await shell.TypeAsync(CtrlC, "^code 0");
     }
 
     [Fact]

@@ -23,8 +23,8 @@ public sealed class TypedLineTests
         Assert.Equal(words, string.Join('|', TypedLine.Words(line)));
 
     [Theory]
-    [InlineData("config set mgr mgr/x/y '3 17", "the quote ' before '3 17' is not closed")]
-    [InlineData("hello \"Ada", "the quote \" before 'Ada' is not closed")]
+    [InlineData("config set mgr mgr/x/y '3 17", "no closing quote ('); close it")]
+    [InlineData("hello \"Ada", "no closing quote (\"); close it")]
     [InlineData("hello \\", "ends with a backslash")]
     public void An_incomplete_line_is_refused_with_the_reason(string line, string told) =>
         Assert.Contains(told, Assert.Throws<CommandLineException>(() => TypedLine.Words(line)).Message, StringComparison.Ordinal);
@@ -37,13 +37,13 @@ public sealed class TypedLineTests
         Assert.Equal(commands, string.Join(';', TypedLine.Commands(line).Select(static words => string.Join(',', words))));
 
     [Theory]
-    [InlineData("-w", true)]
-    [InlineData("--watch-warn", true)]
-    [InlineData("-f json --watch-channel=audit", true)]
-    [InlineData("module upgrade hello --watch 5", false)]
-    [InlineData("--nonsense", false)]
-    public void Every_flag_that_follows_the_log_is_recognized(string line, bool follows) =>
-        Assert.Equal(follows, TypedLine.FollowsLog(TypedLine.Words(line)));
+    [InlineData("ceph osd out 1 &&", true)]
+    [InlineData("ceph osd out 1 && # it's the first", true)]
+    [InlineData("say it's &&", true)]
+    [InlineData("say '&&'", false)]
+    [InlineData("a && b", false)]
+    public void A_final_and_makes_the_next_line_depend_on_this_one(string line, bool continues) =>
+        Assert.Equal(continues, TypedLine.Continues(line));
 
     [Fact]
     public void A_pipe_is_refused() => Assert.Throws<CommandLineException>(static () => TypedLine.Commands("osd tree | grep down"));

@@ -105,6 +105,7 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("ceph osd reweight osd.3 1\n", "mon.", "'osd reweight','id':3,'weight':1.0")]
     [InlineData("-f json osd pool ls detail", "mon.", "'osd pool ls','detail':'detail','format':'json'")]
     [InlineData("osd pool rename 'a $b' \"c;d\"", "mon.", "'osd pool rename','srcpool':'a $b','destpool':'c;d'")]
+    [InlineData("osd pool rename \"a\\$b\" c", "mon.", "'osd pool rename','srcpool':'a$b','destpool':'c'")]
     [InlineData("osd purge 3 --yes-i-really-mean-it", "mon.", "'osd purge','id':3,'yes_i_really_mean_it':true")]
     [InlineData("mgr module enable a --force", "mon.", "'mgr module enable','module':'a','force':'--force'")]
     [InlineData("sudo ceph osd out 1 # 2", "mon.", "'osd out','ids':['1']")]

@@ -1,0 +1,100 @@
+using MgrPlatform.CephTool;
+using MgrPlatform.Monitor.Store;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.Dev;
+
+/// <summary>Reads lines and runs their commands, as a shell does.</summary>
+/// <param name="complete">Returns the candidates for the last of the words, which may be empty.</param>
+/// <param name="run">Returns a command's exit code. Its token is cancelled when the user abandons it.</param>
+internal sealed class PromptLoop(
+    DevTerminal terminal,
+    Func<string[], CancellationToken, Task<IEnumerable<string>>> complete,
+    Func<string[], CancellationToken, Task<int>> run)
+{
+    /// <summary>Runs until it is cancelled or reads <c>exit</c>, even if the input ends first.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using var keys = new TerminalKeys();
+        var reader = new PromptReader(terminal, keys, complete);
+        using var jobControl = reader.FollowJobControl();
+        try
+        {
+            await Task.Run(() => ReadAsync(reader, cancellationToken), CancellationToken.None).WaitAsync(cancellationToken);
+        }
+        finally
+        {
+            terminal.HideInput();
+        }
+    }
+
+    private async Task ReadAsync(PromptReader reader, CancellationToken cancellationToken)
+    {
+        var skipsLine = false;
+        while (await reader.ReadLineAsync(cancellationToken) is { } line)
+        {
+            if (line.Trim() is PromptReader.Exit or "quit")
+            {
+                return;
+            }
+
+            if (skipsLine && line.Length > 0)
+            {
+                terminal.Print(LogLevel.Warning, "skipped, because the command before '&&' has failed");
+            }
+
+            // A pasted fix has one command per line, and each depends on the one before it.
+            var hasSucceeded = !skipsLine && await RunLineAsync(reader, line, cancellationToken) == ExitCode.Success;
+            skipsLine = !hasSucceeded && !reader.WasInterrupted && (TypedLine.Continues(line) || (skipsLine && line.Length == 0));
+        }
+
+        await Task.Delay(Timeout.Infinite, cancellationToken);
+    }
+
+    private async Task<int> RunLineAsync(PromptReader reader, string line, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var words in TypedLine.Commands(line))
+            {
+                if (await RunCommandAsync(reader, words, cancellationToken) is not ExitCode.Success and var code)
+                {
+                    return code;
+                }
+            }
+
+            return ExitCode.Success;
+        }
+        catch (Exception error) when (error is CommandLineException or Client.ClientException or IOException or MonitorStoreException)
+        {
+            terminal.Print(LogLevel.Error, error.Message);
+            return ExitCode.Failure;
+        }
+    }
+
+    private async Task<int> RunCommandAsync(PromptReader reader, string[] words, CancellationToken cancellationToken)
+    {
+        if (!reader.IsEditing)
+        {
+            return await run(words, cancellationToken);
+        }
+
+        if (TypedLine.ReadsInput(words))
+        {
+            terminal.Print("Type the input, and end it with Ctrl-D."); // The command reads the keys itself.
+            return await run(words, cancellationToken);
+        }
+
+        using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var token = abandon.Token;
+        var command = Task.Run(() => run(words, token), token);
+        if (await reader.WaitUnlessInterruptedAsync(command, cancellationToken))
+        {
+            return await command;
+        }
+
+        await abandon.CancelAsync();
+        terminal.Print("^C (no longer waiting; a command that was already sent may still take effect)");
+        return ExitCode.Interrupted;
+    }
+}
