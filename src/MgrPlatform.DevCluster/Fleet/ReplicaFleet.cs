@@ -18,7 +18,8 @@ namespace MgrPlatform.DevCluster.Fleet;
 public sealed partial class ReplicaFleet : OsdFleet
 {
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(30);
-    private static readonly string[] SoftwareKeys = ["ceph_release", "ceph_version", "ceph_version_short", "osd_objectstore"];
+    private static readonly string[] SoftwareKeys =
+        ["ceph_release", "ceph_version", "ceph_version_short", "osd_objectstore", "bluestore_min_alloc_size"];
 
     private readonly IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> _metadata;
     private readonly ClusterModel _model;

@@ -198,6 +198,7 @@ public static class ClusterGenerator
                     ["hostname"] = host.Key,
                     ["osd_data"] = $"/var/lib/ceph/osd/ceph-{osd}",
                     ["osd_objectstore"] = "bluestore",
+                    ["bluestore_min_alloc_size"] = "4096",
                     ["bluestore_bdev_size"] = layout.SizeOf(osd).ToString(CultureInfo.InvariantCulture),
                     ["bluestore_bdev_type"] = layout.ClassOf(osd),
                     ["default_device_class"] = layout.ClassOf(osd),

@@ -43,6 +43,9 @@ public sealed class DemoTests : IDisposable
             File.WriteAllText(source, File.ReadAllText(source).Replace("\"Hello\"", "\"Welcome\"", StringComparison.Ordinal));
             await demo.ExpectLineAsync("module hello_py: reloaded", Token);
             await AskAsync(demo, "hello_py Ada", "Welcome, Ada!");
+            var checkup = await ToolRun.RunMgrpAsync(_folder, "ceph", "--dir", directory, "checkup");
+            Assert.Contains("LOSS_FULL", checkup.Output, StringComparison.Ordinal);
+            Assert.DoesNotContain("incomplete", checkup.Everything, StringComparison.OrdinalIgnoreCase);
             await FollowTourAsync(demo);
             await demo.TypeAsync("mgr module disable hello_js", Token);
             await demo.ExpectLineAsync("module hello_js: disabled", Token);
