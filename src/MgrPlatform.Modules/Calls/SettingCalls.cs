@@ -102,7 +102,17 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             return null;
         }
 
-        Task WriteAsync() => env.Backend.SetStoreAsync(StoreKey.Of(caller.Agent.Name, key), value, CancellationToken.None);
+        Task WriteAsync()
+        {
+            var stored = StoreKey.Of(caller.Agent.Name, key);
+            if (env.Backend.Store.GetValueOrDefault(stored) != value)
+            {
+                caller.Agent.Runs.Failures.Written.Add(caller.Plugin.Folder, key);
+            }
+
+            return env.Backend.SetStoreAsync(stored, value, CancellationToken.None);
+        }
+
         await caller.Changes.WriteAsync(WriteAsync, value?.Length ?? 0, cancellationToken);
         return null;
     }

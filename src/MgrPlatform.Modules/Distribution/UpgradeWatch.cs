@@ -246,13 +246,25 @@ internal sealed partial class UpgradeWatch(
 
         // If a migration begins just now, this throws and keeps the watch, whose next attempt finds the conflict above.
         var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack);
+        var leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.
         await changes.ReturnToAsync(plugin, record, restored, isForced: false, stopping);
         Report(module, $"{module} {entry.Version} failed after the upgrade, so it was rolled back to {previous.Version}: {reason}");
+        leftovers = DescribeLeftovers(entry) ?? leftovers; // Its shutdown may have written more.
+        if (leftovers is not null)
+        {
+            Report(module, leftovers);
+        }
+
         await changes.SweepAsync(() => record.Packages, stopping);
         var state = await changes.StateAsync(module, isEnabled: false, stopping);
-        return new CommandException(
-            Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{module} {previous.Version} was restored{state}");
+        var outcome = $"{module} {previous.Version} was restored{state}" + (leftovers is null ? "" : $"\nwarning: {leftovers}");
+        return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{outcome}");
     }
+
+    private string? DescribeLeftovers(Entry entry) =>
+        modules.Find(entry.Module)?.Runs.Failures.Written.Describe(cache.FolderOf(entry.Sha256, entry.Module)) is { } keys
+            ? $"{entry.Module} {entry.Version} changed these store keys, which were not restored: {keys}"
+            : null;
 
     private async Task KeepAsync(string module, Installation record)
     {

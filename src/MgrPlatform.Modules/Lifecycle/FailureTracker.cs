@@ -12,6 +12,9 @@ internal sealed class FailureTracker
     private volatile Candidate? _candidate;
     private volatile Failure? _failure;
 
+    /// <summary>What a failed version leaves behind after a rollback.</summary>
+    public WrittenKeys Written { get; } = new();
+
     /// <returns>Null unless the most recent failure since <see cref="Clear"/> was one of the code in this folder.</returns>
     public string? ReasonFor(string folder) => _failure is { } failure && failure.Folder == folder ? failure.Reason : null;
 
@@ -25,6 +28,7 @@ internal sealed class FailureTracker
     {
         _failure = null;
         _work.Clear();
+        Written.Clear();
     }
 
     public void NoteWorkFailure(string folder, string name, string reason) =>

@@ -50,6 +50,20 @@ public sealed class UpgradeWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task A_rollback_names_only_the_keys_that_the_failed_version_changed()
+    {
+        const string Store = """ "capabilities": {"store": ["*"]} """;
+        const string Old = "def shutdown(self): self.set_store('old', '1'); self.set_store('same', '1')";
+        const string New = "def serve(self): self.set_store('same', '1'); self.set_store('count', 'x'); raise ValueError()";
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0", more: Old, fields: Store));
+
+        var result = await host.SayAsync(LongWatch, host.Package("2.0.0", more: New, fields: Store));
+
+        Assert.EndsWith("hello 2.0.0 changed these store keys, which were not restored: 'count'", result.Status, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_version_that_does_not_load_is_refused_with_its_effect_on_the_running_one()
     {
         await using var host = await PackageHost.StartAsync();
