@@ -8,6 +8,7 @@ const { RpcError, moduleFault, sentence, traceback } = require('./errors.js');
 const { callJob, declareJobs } = require('./jobs.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
+const { reportLostCommands } = require('./lost-commands.js');
 const { MetricRegistry } = require('./metrics.js');
 const { Mgr } = require('./mgr.js');
 const { Options, declareOptions } = require('./options.js');
@@ -160,6 +161,7 @@ class Runner {
         imports_state: typeof this.#target.importState === 'function',
         migrates_store: typeof this.#target.migrateStore === 'function',
         warnings,
+        ...reportLostCommands(this.#declared, this.#target, this.#commands.size, params),
       };
     } catch (error) {
       const place = await placeOf(error, params.path);

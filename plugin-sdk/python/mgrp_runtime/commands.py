@@ -6,7 +6,7 @@ import errno
 import functools
 from typing import Any, Callable, ClassVar, Dict, List, NamedTuple, Optional, Sequence, Tuple, Type, TypeVar
 
-from . import argtypes
+from . import argtypes, scope
 
 HandlerFuncType = Callable[..., Tuple[int, str, str]]
 _F = TypeVar("_F", bound=Callable[..., Any])
@@ -53,6 +53,8 @@ class CLICommandBase:
         self.arg_spec: Dict[str, Any] = {}
         self._optional: Dict[str, bool] = {}
         self._arg_help: Dict[str, Dict[str, str]] = {}
+        if lost_commands := scope.current().lost_commands:
+            lost_commands.add(self)
 
     @classmethod
     def Read(cls: Type[_Registry], prefix: str, poll: bool = False, **options: Any) -> _Registry:

@@ -10,7 +10,7 @@ import threading
 import time
 
 from . import host as host_module
-from . import PROTOCOL, VERSION, databases, handover, logs, remote_methods, scope, transfer
+from . import PROTOCOL, VERSION, databases, handover, logs, lost_commands, remote_methods, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
@@ -227,6 +227,7 @@ class Runner:
         location = name, params["path"], params.get("entry")
         plugin: Plugin = scope.current().private_plugin(*location) or Plugin(*location)
         plugin.put_on_path(self._sdk_path, params.get("rules", [LIBRARIES_FIRST]))  # mgrp 0.7 names no rules
+        lost = scope.current().lost_commands = lost_commands.LostCommands(plugin.path)
         try:
             loaded = plugin.load()
             cls = plugin.find_class(loaded, params.get("class"))
@@ -262,7 +263,11 @@ class Runner:
         self._follow_log_level()
         self._handlers = declared.handlers
         wire = declared.wire(can_run, reason, self._host.metrics.complete())
-        if uses := plugin.own_files.level_uses():
+        scope.current().lost_commands = None
+        uses = plugin.own_files.level_uses()
+        if messages := lost.find(cls, self._module, wire["commands"]):
+            uses[lost_commands.RULE] = messages
+        if uses:
             wire["level_uses"] = uses
         return dict(wire, runs_anyway=True) if forced and self._module is not None else wire
 

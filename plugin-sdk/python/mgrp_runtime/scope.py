@@ -13,6 +13,7 @@ class Scope:
     # `host` and `logs` import this module, so it cannot name their types. `host.current()` returns the typed host.
     host: Any = None
     log: Any = None
+    lost_commands: Any = None  # Set only while the runner loads the module.
 
     def private_plugin(self, name: str, path: str, entry: Optional[str]) -> Any:
         """The loader that keeps this module apart from others in the process; None if it has the process to itself."""

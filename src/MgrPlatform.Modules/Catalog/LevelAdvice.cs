@@ -13,7 +13,7 @@ public static class LevelAdvice
     [
         LevelRule.StrictChecks, LevelRule.PackSkipsLeftovers, LevelRule.LinkedDataReloads, LevelRule.LibrariesFirst,
         LevelRule.JsonAttributes, LevelRule.ValidationAttributes, LevelRule.StrictCommandArguments,
-        LevelRule.RequestBinding, LevelRule.CheckedConventions,
+        LevelRule.RequestBinding, LevelRule.CheckedConventions, LevelRule.LostCommands,
     ];
 
     /// <summary>One line for each rule of a later level that would affect the module.</summary>

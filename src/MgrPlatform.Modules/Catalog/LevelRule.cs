@@ -24,6 +24,9 @@ public static class LevelRule
     /// <summary>Validation attributes apply to parameters and request bodies.</summary>
     public const string ValidationAttributes = "validation_attributes";
 
+    /// <summary>`check` and `pack` fail for a mistake that drops a command, such as a decorator without parentheses.</summary>
+    public const string LostCommands = "lost_commands";
+
     /// <summary>A project runs from the output of `dotnet publish`, which `pack` ships. That is its `PluginPath`.</summary>
     public const string PublishedFiles = "published_files";
 

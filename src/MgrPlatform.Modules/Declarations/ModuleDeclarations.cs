@@ -61,6 +61,15 @@ public sealed record ModuleDeclarations(
         Items.OrderByDescending(static entry => entry.Section, StringComparer.Ordinal).Select(static entry =>
             (entry.Section.TrimEnd('s'), ModuleText.OneLine($"{entry.Item.Summary}  {entry.Item.Description}").TrimEnd()));
 
+    /// <summary>Adds the runner's messages about lost commands to the warnings, or at an older level to the notes.</summary>
+    internal ModuleDeclarations WithLostCommands(ModuleLevel level)
+    {
+        var lost = LevelUses.Where(static use => use.Rule == LevelRule.LostCommands).Select(static use => use.Subject);
+        return level.Has(LevelRule.LostCommands)
+            ? this with { Warnings = [.. Warnings, .. lost] }
+            : this with { Notes = [.. Notes, .. lost] };
+    }
+
     internal IEnumerable<T> All<T>() => Items.Select(static entry => entry.Item).OfType<T>();
 
     internal IEnumerable<IDeclaredItem> In(DeclarationSection section) =>

@@ -82,6 +82,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                     isPermanent: true);
             }
 
+            declarations = declarations.WithLostCommands(start.Level);
             var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
             ImmutableArray<LevelUse> uses = [.. start.LevelUses, .. declarations.LevelUses, .. LevelAdvice.FindUnwatchedData(start.Plugin)];
             var isStrict = start.Level.Has(LevelRule.StrictChecks);

@@ -19,6 +19,7 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
         """;
 
     private const string Notify = "def notify(self, kind, key): pass";
+    private const string Bare = "from mgr_module import CLIReadCommand\n@CLIReadCommand\ndef lost(self): pass";
     private const string Unable = "can_run = staticmethod(lambda: (False, 'no tape robot'))";
     private const string BadDefault = "MODULE_OPTIONS = [Option('size', type='int', default='abc')]";
     private const string NeedsOptions = """
@@ -51,6 +52,8 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
         new("contradiction", Outcome.HasErrors, "the default 'abc'") { Members = BadDefault },
         new("misspelled", Outcome.HasErrors, "did you mean 'secret'") { Members = "MODULE_OPTIONS = [{'name': 'a', 'secrets': True}]" },
         new("document", Outcome.HasErrors, "unknown document 'osdmap'") { Fields = """, "capabilities": {"documents": ["osdmap"]}""" },
+        new("bare", Outcome.HasErrors, "lost is not a command") { Members = Bare, Level = "0.8" },
+        new("released", Outcome.Runs, "lost is not a command") { Members = Bare },
         new("unable", Outcome.CannotRunHere, "no tape robot") { Members = Unable },
         new("forced", Outcome.CannotRunHere, "no tape robot") { Fields = null, Members = Unable },
         new("syntax", Outcome.DoesNotLoad, "SyntaxError") { Members = "def broken(:" },
@@ -64,6 +67,8 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
     public string[] Options { get; private init; } = [];
 
     private string Folder { get; init; } = Name;
+
+    private string Level { get; init; } = "0.7";
 
     /// <summary>The end of the manifest; null for a ceph-mgr module.</summary>
     private string? Fields { get; init; } = "";
@@ -83,7 +88,7 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
         File.WriteAllText(Path.Combine(folder, file), code.Replace("NAME", Name, StringComparison.Ordinal));
         if (Fields is not null)
         {
-            var manifest = $$"""{"name": "{{Name}}", "version": "1.0.0", "level": "0.7", "language": "{{language}}"{{Fields}} }""";
+            var manifest = $$"""{"name": "{{Name}}", "version": "1.0.0", "level": "{{Level}}", "language": "{{language}}"{{Fields}} }""";
             File.WriteAllText(Path.Combine(folder, "plugin.json"), manifest);
         }
 

@@ -21,6 +21,8 @@ internal static class LevelTable
             "All attributes of System.Text.Json apply, and a 'DateOnly' is written as '2026-01-31'."),
         ("validation_attributes", "0.7", "dotnet",
             "Validation attributes apply to parameters and request bodies."),
+        ("lost_commands", "0.8", null,
+            "'check' and 'pack' fail for a mistake that drops a command, such as a decorator without parentheses."),
         ("published_files", "0.8", "dotnet",
             "A project runs from the output of 'dotnet publish', which 'pack' ships. That is its 'PluginPath'."),
         ("own_application", "0.8", "dotnet",

@@ -18,5 +18,6 @@ RULES: dict[str, list[str]] = {
         "pack_skips_leftovers",
         "linked_data_reloads",
         "libraries_first",
+        "lost_commands",
     ],
 }
