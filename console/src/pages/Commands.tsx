@@ -7,6 +7,15 @@ import { CommandForm } from './CommandForm';
 
 export const linkTo = (prefix: string) => `#commands/${prefix.replaceAll(' ', '+')}`;
 
+const COMMON = ['status', 'health', 'diagnose', 'checkup', 'preview', 'df', 'osd tree', 'osd df', 'osd pool ls', 'pg stat', 'module ls'];
+
+/** Common commands come first, and those that the console cannot run come last. */
+function byUsefulness(commands: Command[]): Command[] {
+  const common = COMMON.flatMap((wanted) => commands.filter(({ prefix }) => prefix === wanted));
+  const others = commands.filter(({ prefix }) => !COMMON.includes(prefix));
+  return [...common, ...others.filter((one) => !one.shell_only), ...others.filter((one) => one.shell_only)];
+}
+
 /** Those that begin so, then those that have all words, then those whose help has them. */
 function search(commands: Command[], text: string): Command[] {
   const words = text.toLowerCase().replace(/^\s*ceph\s/, '').trim().split(/\s+/);
@@ -18,7 +27,7 @@ function search(commands: Command[], text: string): Command[] {
 export function Commands({ chosen }: { chosen?: string }) {
   const [commands = [], problem] = useLive<Command[]>('cluster/command', 60);
   const [text, setText] = useState('');
-  const found = search(commands, text);
+  const found = text.trim() ? search(commands, text) : byUsefulness(commands);
   const command = commands.find(({ prefix }) => prefix === chosen);
   function openFirst(event: Event) {
     event.preventDefault();
