@@ -87,9 +87,9 @@ function reviewOf(assessment: Assessment, destroys: boolean): Review {
 export function useReview(line: string, { inbuf }: Values, destroys: boolean): Review {
   const host = useContext(HostContext);
   const command = line.slice('ceph '.length);
-  const [review, setReview] = useState(isBuiltIn(command) ? NOT_SIMULATED : PENDING);
+  const [review, setReview] = useState(isBuiltIn(host, command) ? NOT_SIMULATED : PENDING);
   const failure = useRepeat(line, async () => {
-    if (!isBuiltIn(command)) {
+    if (!isBuiltIn(host, command)) {
       // The commands of some of Ceph's modules are simulated.
       const assessment = await post<Assessment>('cluster/assessment', { script: line, inbuf }, TIMEOUT_SECONDS);
       const isUnknown = !assessment.complete && assessment.reasons.every(({ code }) => code === 'not_simulated');

@@ -34,6 +34,15 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
   await see(page.getByRole('alert'), /nothing was sent; to allow changes, run: mgrp ceph --dir '.*side car' module mode rest act/);
   if (process.env.SCREENSHOT) await page.screenshot({ path: process.env.SCREENSHOT });
 
+  await go(page, 'commands/config+set');
+  assert.match(await page.locator('a.choice').first().innerText(), /^status\n/);
+  const setting = page.getByRole('form', { name: 'config set' });
+  await setting.locator('[name=who]').fill('mgr');
+  await setting.locator('[name=name]').fill('mgr/balancer/mode');
+  await see(setting, /^ceph config set mgr mgr\/balancer\/mode/);
+  await setting.locator('[name=name]').fill('mgr/greeter/log_level');
+  await see(setting, /^mgrp ceph --dir .* config set mgr mgr\/greeter\/log_level/);
+
   await go(page, 'commands/osd+set');
   assert.match(await submit(page, 'osd set', { key: 'noout' }), /module 'rest' is in observe mode/);
   assert.equal(await copy(page.getByRole('form', { name: 'osd set' })), 'ceph osd set noout');

@@ -12,7 +12,7 @@ public sealed class ChangeTests
     {
         await using var rest = await RestFixture.StartAsync(static options => options.Documents["module_features"] = """
             {"rest": {"mode": "observe", "cli": "mgrp ceph --dir /s", "commands": []},
-             "a": {"mode": "act", "commands": ["a b"], "declares_changes": false}}
+             "a": {"mode": "act", "commands": ["a b"], "declares_changes": false, "built_in": ["module "]}}
             """);
 
         var (status, problem) = await rest.SendAsync("PATCH", "cluster/osd_config", """{"noup": true}""");
@@ -21,7 +21,7 @@ public sealed class ChangeTests
         Assert.EndsWith("run: mgrp ceph --dir /s module mode rest act", (string?)problem!["detail"], StringComparison.Ordinal);
         Assert.Empty(rest.Host.SentCommands);
         Assert.Equal(
-            """{"observed":["rest"],"cli":"mgrp ceph --dir /s","commands":["a b"],"reading":["a"]}""",
+            """{"observed":["rest"],"cli":"mgrp ceph --dir /s","commands":["a b"],"reading":["a"],"built_in":["module "]}""",
             (await rest.GetAsync("module_host")).ToJsonString());
     }
 

@@ -21,9 +21,13 @@ export function Meter({ share }: { share: number }) {
   return <div class={`meter ${nearfull ? moodOfUsage(share, nearfull) : ''}`}><i style={{ width: `${100 * (share || 0)}%` }} /></div>;
 }
 
+/** One command that was composed for Ceph's CLI, such as from a form. */
+export function ShellLine({ line }: { line: string }) {
+  return <AddressedLine line={lineFor(useContext(HostContext), line)} />;
+}
+
 /** Over plain HTTP there is no clipboard; a click selects the line then. */
-export function ShellLine(props: { line: string }) {
-  const line = lineFor(useContext(HostContext), props.line);
+export function AddressedLine({ line }: { line: string }) {
   const [copied, setCopied] = useState('');
   const copy = () => navigator.clipboard.writeText(line).then(() => setCopied(line));
   // Within quotes, && can be part of a name.

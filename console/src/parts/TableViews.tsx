@@ -5,7 +5,7 @@ import type { Cell, Column, Table } from '../outputModel';
 import type { TableView } from '../pageModel';
 import { DownMark } from './Health';
 import { CellText, formatOf, isNumeric, moodOfSeverity, seriesByKind, textOf, titleOf, type ViewProps } from './HintedTable';
-import { ShellLine } from './Notes';
+import { AddressedLine } from './Notes';
 import { Plot } from './Plot';
 
 const BATCH_ROWS = 50;
@@ -74,7 +74,10 @@ export function List({ label, table, buttons }: ViewProps) {
             </div>
             <dl class="facts">
               {details.filter(({ text }) => text).map(({ column, text, isKnown }) => (
-                <><dt>{titleOf(column)}</dt><dd>{column.key === 'fix' && isKnown ? <ShellLine line={text} /> : marked(text, column)}</dd></>
+                <>
+                  <dt>{titleOf(column)}</dt>
+                  <dd>{column.key === 'fix' && isKnown ? <AddressedLine line={text} /> : marked(text, column)}</dd>
+                </>
               ))}
             </dl>
           </div>

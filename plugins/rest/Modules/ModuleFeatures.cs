@@ -39,6 +39,10 @@ internal sealed class ModuleFeatures(JsonElement document)
     public IEnumerable<string> Commands =>
         document.Members().SelectMany(static module => module.Value.Items("commands")).Select(static prefix => $"{prefix}");
 
+    /// <summary>How the commands begin that the host handles in addition to those of its modules.</summary>
+    public IEnumerable<string> BuiltIn =>
+        document.Members().SelectMany(static module => module.Value.Items("built_in")).Select(static start => $"{start}").Distinct();
+
     /// <summary>What an operator types before a module's command. In a sidecar, it is not <c>ceph</c>.</summary>
     public string Cli => document.At(OwnName).Text("cli") is { Length: > 0 } cli ? cli : "ceph";
 

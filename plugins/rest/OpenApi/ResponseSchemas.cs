@@ -34,7 +34,7 @@ internal static class ResponseSchemas
         ["Server"] = "hostname:string services:object[] ceph_version:string",
         ["Setting"] = "key:string value:string",
         ["Session"] = "name:string read_only:boolean",
-        ["ModuleHost"] = "observed:string[] cli:string commands:string[] reading:string[]",
+        ["ModuleHost"] = "observed:string[] cli:string commands:string[] reading:string[] built_in:string[]",
         ["Assessment"] = "epoch:integer verdict:string complete:boolean conditions:string[] reasons:object[] steps:object[] "
             + "shards_moved:integer bytes_moved:integer? before:object after:object",
         ["Status"] = "fsid:string health:Health quorum_names:string[] active_manager:string monmap:object mgrmap:object osdmap:object "

@@ -29,6 +29,7 @@ internal static class OverviewRoutes
             {
                 ["observed"] = ToArray(features.ObservedModules), ["cli"] = features.Cli, ["commands"] = ToArray(features.Commands),
                 ["reading"] = ToArray(features.ReadingModules),
+                ["built_in"] = ToArray(features.BuiltIn),
             });
         }),
         new("GET", Root + "/status", "Cluster status, with an explanation and a command for each health check", async context =>

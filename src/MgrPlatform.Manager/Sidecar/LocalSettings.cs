@@ -6,6 +6,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -48,8 +49,12 @@ internal sealed partial class LocalSettings(LocalStore store, ManagerBackend bac
     public bool Owns(JsonObject command) => Text(command, "prefix") switch
     {
         "mgr module enable" or "mgr module disable" or "config-key ls" or "config-key list" => true,
-        "config set" or "config rm" or "config get" => StoreKey.TryParse(OptionName(command), out var key) && Find(key.Owner) is not null,
-        var prefix when prefix.StartsWith("config-key ", StringComparison.Ordinal) => Text(command, "key").Split('/')[0] is "mgr" or "mgrp",
+        "config set" or "config rm" or "config get" =>
+            HostCommands.IsAboutModules($"config get mgr {OptionName(command)}", module => Find(module) is not null),
+
+        // Only modules can read and write the sidecar's keys. They are the keys that an operator can remove.
+        var prefix when prefix.StartsWith("config-key ", StringComparison.Ordinal) =>
+            HostCommands.IsAboutOwnState($"config-key rm {Text(command, "key")}/"),
         _ => false,
     };
 

@@ -100,7 +100,9 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
             await WaitAsync(host.WhenSettledAsync, cancellationToken);
         }
 
-        return result;
+        return request.Prefix == "mgr module disable" && host.WarnOfDependents($"{request.Command["module"]}") is { } warning
+            ? Warn(result, warning)
+            : result;
     }
 
     private async Task<CommandResult> DescribeAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)

@@ -58,6 +58,7 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
             ["mode"] = modes.NameOf(agent.Name),
             ["declares_changes"] = manifest is null || ChangeRules.DeclaresChanges(manifest.Capabilities),
             ["cli"] = env.Options.Hints.Program,
+            ["built_in"] = List(HostCommands.BeginningsFor(agent.Name)),
             ["commands"] = List(declarations.Commands.Select(static command => command.Prefix).Distinct()),
         };
     }

@@ -109,8 +109,7 @@ internal sealed class PackageCommands(
                 await installer.InstallAsync(await OrderAsync(request, client.Token), client, cancellationToken),
             "module rollback" => await installer.RollBackAsync(
                 Text(request, "module")!, AdminFlag(request, "grant"), AdminFlag(request, "force"), client, cancellationToken),
-            "module remove" =>
-                new(await installer.RemoveAsync(Text(request, "module")!, AdminFlag(request, "force"), client, cancellationToken)),
+            "module remove" => await RemoveAsync(Text(request, "module")!, AdminFlag(request, "force"), client, cancellationToken),
             "module index set" => new(await SetIndexAsync(PackageLocation.Parse(Text(request, "location")!), client, cancellationToken)),
             "module index rm" => new(await RemoveIndexAsync(cancellationToken)),
             _ => new PackageOutcome(await ChangeTrustAsync(request, client, cancellationToken)),
@@ -120,6 +119,16 @@ internal sealed class PackageCommands(
         return outcome.Failure is { } failure
             ? CommandResult.Failure(Errno.Invalid, $"{failure}\n{outcome.ToText().TrimEnd()}")
             : CommandResult.Success(outcome.ToText(), outcome.Note);
+    }
+
+    private async Task<PackageOutcome> RemoveAsync(string module, bool isForced, ClientWatch client, CancellationToken cancellationToken)
+    {
+        var outcome = new PackageOutcome(await installer.RemoveAsync(module, isForced, client, cancellationToken));
+
+        // A plugin directory of the same name takes the package's place.
+        return modules.Find(module)?.Plugin is null && modules.WarnOfDependents(module, env.Backend.EnabledModules) is { } warning
+            ? outcome with { Warnings = [warning] }
+            : outcome;
     }
 
     private async Task<CommandResult> PreviewAsync(CommandRequest request, CancellationToken cancellationToken)

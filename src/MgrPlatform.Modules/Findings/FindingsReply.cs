@@ -10,10 +10,19 @@ namespace MgrPlatform.Modules.Findings;
 internal static class FindingsReply
 {
     /// <param name="result">What the module has returned with the findings. Its output, if any, is for the structured formats.</param>
+    /// <param name="address">Makes a finding's commands work in a shell on this host.</param>
     /// <exception cref="FormatException">The findings are invalid.</exception>
-    public static CommandResult Render(CommandResult result, JsonElement json, string format, ClientTerminal? terminal)
+    public static CommandResult Render(
+        CommandResult result, JsonElement json, string format, ClientTerminal? terminal, Func<Finding, Finding> address)
     {
         var findings = FindingsReader.Read(json);
+
+        // Programs get a fix as the module wrote it, because they parse it or pass it to send_line.
+        if (format == TableFormats.ForConsole || !StructuredOutput.IsStructured(format))
+        {
+            findings = findings with { Items = [.. findings.Items.Select(address)] };
+        }
+
         if (format == TableFormats.ForConsole)
         {
             // A page shows the verdict. It would retry a command that fails.

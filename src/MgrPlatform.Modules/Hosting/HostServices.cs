@@ -64,7 +64,8 @@ public static class HostServices
         .AddScoped(static s => new LogRouter(s.Get<HostEnvironment>()))
         .AddScoped(static s => new AgentFactory(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CallerSessions>(),
-            s.Get<ModuleSecrets>(), s.Get<SandboxPlanner>(), s.Get<RunLauncher>(), s.Get<LogRouter>(), s.Get<ModuleClients>()))
+            s.Get<ModuleSecrets>(), s.Get<SandboxPlanner>(), s.Get<RunLauncher>(), s.Get<LogRouter>(), s.Get<ModuleClients>(),
+            s.Get<ModuleDirectory>()))
         .AddFeature(static s => new ModuleClients(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new WarmRefresh(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new ManifestRecorder(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>()))
@@ -145,6 +146,7 @@ public static class HostServices
         .AddScoped(static s => new PackageInstaller(
             s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
             s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>()))
+        .AddFeature(static s => new RequiredModules(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>()))
         .AddFeature(static s => new PackageMirror(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<IPackageFiles>(), s.Get<HostSignals>()))
         .AddFeature(static s => new UpgradeWatch(

@@ -10,6 +10,9 @@ public sealed partial class ModuleHost
         string module, Func<string, bool> hasDocument, CancellationToken cancellationToken) =>
         _modules.Find(module) is { } agent ? await FirstNotifications.DeliverAsync(agent, hasDocument, cancellationToken) : [];
 
+    /// <inheritdoc cref="ModuleDirectory.WarnOfDependents"/>
+    public string? WarnOfDependents(string module) => _modules.WarnOfDependents(module, _env.Backend.EnabledModules);
+
     /// <summary>Why the sandbox of a running module is not enforced; null if it is, or if the module has none.</summary>
     public string? FindSandboxWarning(string module) => _modules.Find(module)?.Loaded?.Runner.Confinement?.Kernel.Warning;
 }

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <summary>Creates agents. Only this folder reads its members.</summary>
 internal sealed record AgentFactory(
     HostEnvironment Env, FeatureRegistry Features, ModuleCommandTable Commands, CallerSessions Sessions, ModuleSecrets Secrets,
-    SandboxPlanner Sandboxes, RunLauncher Launcher, LogRouter Logs, ModuleClients Clients)
+    SandboxPlanner Sandboxes, RunLauncher Launcher, LogRouter Logs, ModuleClients Clients, ModuleDirectory Modules)
 {
     public ModuleAgent Create(string name, Plugin? plugin = null)
     {

@@ -42,7 +42,8 @@ internal static class CommandMessages
 
     /// <returns>Null when the response does not have the members of a result.</returns>
     /// <exception cref="FormatException">Its table or its findings are invalid.</exception>
-    public static CommandResult? Read(JsonElement response, string format, bool isCephPlugin, ClientTerminal? terminal = null)
+    public static CommandResult? Read(
+        JsonElement response, string format, bool isCephPlugin, ClientTerminal? terminal = null, ModuleAgent? author = null)
     {
         if (response.ValueKind != JsonValueKind.Object
             || !response.TryGetProperty("retval", out var value) || value.ValueKind != JsonValueKind.Number
@@ -55,12 +56,14 @@ internal static class CommandMessages
 
         if (response.TryGetProperty("findings", out var findings) && findings.ValueKind != JsonValueKind.Null)
         {
-            return FindingsReply.Render(new CommandResult(code, output, status.GetString()!), findings, format, terminal);
+            return FindingsReply.Render(new CommandResult(code, output, status.GetString()!), findings, format, terminal, AddressFinding);
         }
 
         if (response.TryGetProperty("table", out var table) && table.ValueKind != JsonValueKind.Null)
         {
-            output = TableFormats.Render(ResultTable.Read(table), format);
+            var rows = ResultTable.Read(table);
+            var isCopied = author is not null && format == TableFormats.ForConsole;
+            output = TableFormats.Render(isCopied ? rows.WithTexts("fix", author!.AddressLine) : rows, format);
         }
         else if (isCephPlugin)
         {
@@ -68,6 +71,9 @@ internal static class CommandMessages
         }
 
         return new CommandResult(code, output, status.GetString()!);
+
+        Finding AddressFinding(Finding item) =>
+            author is null ? item : item with { Fix = author.AddressLine(item.Fix), Advice = author.AdaptHints(item.Advice) };
     }
 
     private static bool TryReadOutput(JsonElement response, out ReadOnlyMemory<byte> output)

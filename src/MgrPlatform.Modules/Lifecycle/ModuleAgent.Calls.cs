@@ -42,7 +42,9 @@ internal sealed partial class ModuleAgent
 
     public string ForOperator(string text) => AdaptHints(Secrets.Apply(text));
 
-    public string AdaptHints(string message) => _env.Options.Hints.Adapt(message, Name, Declarations.Commands);
+    public string AdaptHints(string message) => _env.Options.Hints.Adapt(message, new ModuleHintScope(this, _shared.Modules, _env));
+
+    public string AddressLine(string line) => _env.Options.Hints.Address(line, new ModuleHintScope(this, _shared.Modules, _env));
 
     /// <summary>Masks from now on those secrets of another module that it passes to this one.</summary>
     public void ReceiveSecrets(ModuleAgent sender, IEnumerable<string> texts)

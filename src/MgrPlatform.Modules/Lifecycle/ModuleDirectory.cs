@@ -24,6 +24,15 @@ internal sealed class ModuleDirectory
 
     public ModuleAgent[] NamedOrAll(CommandRequest request) => request.Command.ContainsKey("module") ? [NamedBy(request)] : [.. All];
 
+    /// <returns>The warning for stopping a module; null if no enabled module's manifest requires it.</returns>
+    public string? WarnOfDependents(string module, IEnumerable<string> enabled)
+    {
+        var dependents = string.Join(", ", enabled.Where(name => name != module && Requires(Find(name))));
+        return dependents.Length == 0 ? null : $"{module} is required by {dependents}, which may fail now that it is not enabled";
+
+        bool Requires(ModuleAgent? agent) => agent?.Plugin?.Manifest?.Requires.Modules.Any(required => required.Name == module) == true;
+    }
+
     public void Add(ModuleAgent agent) => Replace(_agents.SetItem(agent.Name, agent));
 
     public void Remove(ModuleAgent agent) => Replace(_agents.Remove(agent.Name));

@@ -410,7 +410,8 @@ internal sealed class ModuleRun
         var text = $"module '{_plugin.Name}' returned an invalid result for '{request.Prefix}'";
         try
         {
-            if (CommandMessages.Read(response, request.Format, _plugin.IsCephPlugin, ClientTerminal.Of(request.Command)) is { } result)
+            var terminal = ClientTerminal.Of(request.Command);
+            if (CommandMessages.Read(response, request.Format, _plugin.IsCephPlugin, terminal, Calls?.Agent) is { } result)
             {
                 return result;
             }

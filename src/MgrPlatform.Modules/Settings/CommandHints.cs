@@ -31,31 +31,32 @@ public sealed partial class CommandHints
     public string Line(string command) => _isOneCommand ? RunAgain(command) ?? $"ceph {command}" : $"{Program} {command}";
 
     /// <summary>Adapts a message of the host.</summary>
-    public string Adapt(string message) => Adapt(message, module: null, []);
+    public string Adapt(string message) => Adapt(message, scope: null);
 
-    /// <summary>Adapts a message of or about a module. What it says about other modules may be meant for the cluster's manager.</summary>
-    public string Adapt(string message, string? module, IEnumerable<CommandDeclaration> commands) =>
+    /// <param name="scope">Null for a message of the host, which is never about the cluster's manager.</param>
+    internal string Adapt(string message, IHintScope? scope) =>
         this == ForManager ? message : Hint().Replace(message, hint =>
         {
             var (quote, command) = (hint.Groups["quote"].Value, hint.Groups["command"].Value);
-            var isOfHost = IsOfHost(command, module);
-            if (isOfHost && _isOneCommand)
+            if (_isOneCommand && IsBuiltIn(command, scope))
             {
                 return RunAgain(command) ?? hint.Value;
             }
 
-            var isOfModule = commands.Any(declared => $"{command} ".StartsWith($"{declared.Prefix} ", StringComparison.Ordinal));
-            return isOfHost || isOfModule ? $"{quote}{Program} {command}{quote}" : hint.Value;
+            return $"{quote}{ProgramFor(command, scope)} {command}{quote}";
         });
 
-    private static bool IsOfHost(string command, string? module) => command.Split(' ') switch
-    {
-        ["module", ..] => true,
-        ["mgr", "module", "enable" or "disable", var name, ..] => name == (module ?? name),
-        ["config", "set" or "get" or "rm", "mgr", var key, ..] => key.Split('/') is ["mgr", var name, ..] && name == (module ?? name),
-        ["health", ..] or ["config-key", "rm", ..] => module is null,
-        _ => false,
-    };
+    /// <summary>Addresses each command of a shell line, such as a finding's fix.</summary>
+    internal string Address(string line, IHintScope scope) =>
+        this == ForManager ? line : ProgramInLine().Replace(
+            line, match => match.Groups["command"] is { Success: true } command ? ProgramFor(command.Value, scope) : match.Value);
+
+    private static bool IsBuiltIn(string command, IHintScope? scope) => scope is null
+        ? HostCommands.IsAboutModules(command, static _ => true) || HostCommands.IsAboutOwnState(command)
+        : HostCommands.IsAboutModules(command, scope.HasModule);
+
+    private string ProgramFor(string command, IHintScope? scope) =>
+        (!_isOneCommand && IsBuiltIn(command, scope)) || scope?.HasCommand(command) == true ? Program : "ceph";
 
     /// <summary><c>mgrp run</c> has options instead of the host's commands. Its arguments may be secret, and are not repeated.</summary>
     private static string? RunAgain(string command) => command.Split(' ', 5) switch
@@ -73,4 +74,9 @@ public sealed partial class CommandHints
 
     [GeneratedRegex(@"(?<quote>['`])ceph (?<command>[^'`\n]{1,500})\k<quote>")]
     private static partial Regex Hint();
+
+    // Quoted and escaped text is matched too, so that '&& ceph' within a name is skipped.
+    [GeneratedRegex(""" '[^']*' | "(\\.|[^"\\])*" | \\. | (?<=^|&&\s)ceph(?=[ ](?<command>.{1,500})) """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex ProgramInLine();
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
 
@@ -36,6 +37,16 @@ internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, Immutab
     }
 
     public static string NameOf(CellKind kind) => kind.ToString().ToLowerInvariant();
+
+    /// <summary>Converts the texts in one column, if the table has it.</summary>
+    public ResultTable WithTexts(string key, Func<string, string> convert)
+    {
+        return Columns.Any(column => column.Key == key) ? this with { Rows = [.. Rows.Select(row => row.Select(Cell).ToArray())] } : this;
+
+        JsonElement Cell(JsonElement cell, int index) => Columns[index].Key == key && cell.ValueKind == JsonValueKind.String
+            ? JsonElement.Parse(JsonBytes.Write(writer => writer.WriteStringValue(convert(cell.GetString()!))).Span)
+            : cell;
+    }
 
     private static ResultColumn ReadColumn(JsonElement column, int index)
     {

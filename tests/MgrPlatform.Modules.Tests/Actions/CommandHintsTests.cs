@@ -1,11 +1,10 @@
-using MgrPlatform.Commands;
 using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Tests.Actions;
 
 public sealed class CommandHintsTests
 {
-    private static readonly CommandDeclaration[] Own = [new("drain hosts name=rack,type=CephString", "", "r")];
+    private static readonly OnlyDrain Own = new();
 
     [Theory]
     [InlineData("module job ls", true)]
@@ -19,10 +18,10 @@ public sealed class CommandHintsTests
     {
         var hints = CommandHints.ForSidecar("/srv/my sidecar");
 
-        var adapted = hints.Adapt($"see 'ceph {command}'.", "drain", Own);
+        var adapted = hints.Adapt($"see 'ceph {command}'.", Own);
 
         Assert.Equal($"see '{(isHandled ? "mgrp ceph --dir '/srv/my sidecar'" : "ceph")} {command}'.", adapted);
-        Assert.Equal(adapted, hints.Adapt(adapted, "drain", Own));
+        Assert.Equal(adapted, hints.Adapt(adapted, Own));
     }
 
     [Theory]
@@ -31,5 +30,21 @@ public sealed class CommandHintsTests
     [InlineData("module logs drain", "the same command with 'mgrp run --verbose'")]
     [InlineData("drain hosts", "'mgrp run --module drain drain hosts'")]
     public void One_command_gets_options_instead_of_the_hosts_commands(string command, string expected) =>
-        Assert.Equal(expected, CommandHints.ForRun(["--module", "drain"]).Adapt($"'ceph {command}'", "drain", Own));
+        Assert.Equal(expected, CommandHints.ForRun(["--module", "drain"]).Adapt($"'ceph {command}'", Own));
+
+    [Theory]
+    [InlineData("ceph osd set noout &&\nceph drain hosts r1", "ceph osd set noout &&\nSIDE drain hosts r1")]
+    [InlineData("ceph mgr module enable drain && ceph drain hosts", "SIDE mgr module enable drain && SIDE drain hosts")]
+    [InlineData("ceph drain hosts 'a && ceph drain hosts b'", "SIDE drain hosts 'a && ceph drain hosts b'")]
+    [InlineData("ceph config set mgr mgr/balancer/mode upmap", "ceph config set mgr mgr/balancer/mode upmap")]
+    [InlineData("ssh node ceph module ls", "ssh node ceph module ls")]
+    public void Each_command_of_a_fix_is_addressed_separately(string fix, string expected) => Assert.Equal(
+        expected.Replace("SIDE", "mgrp ceph --dir /s", StringComparison.Ordinal), CommandHints.ForSidecar("/s").Address(fix, Own));
+
+    private sealed class OnlyDrain : IHintScope
+    {
+        public bool HasModule(string name) => name == "drain";
+
+        public bool HasCommand(string command) => HostCommands.Begins(command, "drain hosts ");
+    }
 }

@@ -150,6 +150,29 @@ public sealed class ReviewTests
     }
 
     [Fact]
+    public async Task Disabling_or_removing_a_required_module_warns()
+    {
+        const string Manifest = """{"name": "user", "version": "1.0.0", "language": "python", "requires": {"modules": ["hello"]}}""";
+        const string Warning = "hello is required by user";
+        await using var host = await PackageHost.StartAsync(prepare: static plugins =>
+        {
+            TestModuleHost.WriteFile(plugins, "user", "plugin.json", Manifest);
+            TestModuleHost.WriteFile(plugins, "user", "module.py", "from mgr_module import MgrModule\nclass Module(MgrModule): pass");
+        });
+        host.Test.Backend.Enable("user");
+        await host.AskAsync("module install", host.Package("1.0.0"));
+
+        host.Test.Backend.Disable("hello");
+
+        await Eventually.SeeAsync(
+            () => host.Test.Logs("hello"),
+            static log => log.Contains(Warning, StringComparison.Ordinal),
+            "the warning",
+            TestContext.Current.CancellationToken);
+        Assert.Contains($"\nwarning: {Warning}", await host.AskAsync("module remove hello"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Module_info_names_the_signer_as_long_as_its_key_is_trusted()
     {
         await using var host = await PackageHost.StartAsync();
