@@ -1,8 +1,5 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.CephTool.Clusters;
-using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
-using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool;
 
@@ -17,35 +14,20 @@ public static class ManagerQuery
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
-        var arguments = CephArguments.Parse(options, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
         try
         {
-            var choice = ClusterChoice.Make(arguments, Console.Error);
-            if (choice.Connection is not { } connection)
+            await using var connection = await HostConnection.OpenAsync(options, timeout, limit.Token);
+            List<CommandResult> results = [];
+            foreach (var command in commands)
             {
-                var socket = ClusterConnection.Open(arguments, choice.Directory);
-                return await SendEachAsync(commands, command => socket.SendAsync(command, default, limit.Token));
+                results.Add(await connection.SendAsync(command, default, limit.Token));
             }
 
-            await using var cluster = await ConnectedCluster.ConnectAsync(connection, timeout, TextWriter.Null, limit.Token);
-            var manager = new CommandTarget("mon-mgr", "");
-            return await SendEachAsync(commands, command => cluster.SendAsync(manager, command, default, limit.Token));
+            return results;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new CommandLineException($"the cluster did not respond within {timeout.TotalSeconds} s", ExitCode.Failure);
         }
-    }
-
-    private static async Task<List<CommandResult>> SendEachAsync(
-        IEnumerable<JsonObject> commands, Func<JsonObject, Task<CommandResult>> send)
-    {
-        List<CommandResult> results = [];
-        foreach (var command in commands)
-        {
-            results.Add(await send(command));
-        }
-
-        return results;
     }
 }

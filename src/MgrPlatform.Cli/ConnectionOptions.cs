@@ -3,9 +3,11 @@ using System.CommandLine;
 namespace MgrPlatform.Cli;
 
 /// <summary>The options that select a cluster and a key, for the subcommands that are clients.</summary>
-internal sealed class ConnectionOptions(string confHelp = "The cluster's ceph.conf; by default, the cluster of 'mgrp ceph'")
+internal sealed class ConnectionOptions(
+    string confHelp = "The cluster's ceph.conf; by default, the cluster of 'mgrp ceph'",
+    string directoryHelp = "Use the dev cluster in this directory")
 {
-    private readonly Option<string> _directory = new("--dir") { Description = "Use the dev cluster in this directory", HelpName = "dir" };
+    private readonly Option<string> _directory = new("--dir") { Description = directoryHelp, HelpName = "dir" };
 
     private readonly Option<string>[] _options =
     [

@@ -26,6 +26,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ["module check"] = ["mgrp module check ~/my-plugins/hello"],
         ["module test-cluster"] = ["mgrp module test-cluster hello --osds 24 --pgs 256        (the SDKs' Cluster class runs this)"],
         ["module dev"] = ["mgrp module dev ~/my-plugins/hello", "hello Ada        (type this at its prompt)"],
+        ["module apply"] = ["mgrp module apply modules.yaml --dry-run", "mgrp module apply modules.yaml"],
         ["module pack"] = ["mgrp module pack hello", "ceph module install -i hello-0.1.0.mgrp"],
         ["module sign"] =
         [

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
+using MgrPlatform.Cli.Apply;
 using MgrPlatform.Cli.Completion;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
@@ -34,6 +35,7 @@ internal static partial class Subcommands
                 PackageSubcommands.Sign(),
                 ShowCommand.Create(),
                 PackageSubcommands.Index(),
+                ApplyCommand.Create(),
             },
             RunCommand.Create(),
             GuardCommand.Create(),

@@ -20,7 +20,7 @@ const CASES = [
   ['a repeated key', `defineModule({\n  commands: {\n    ${HI},\n    ${HI},\n  },\n})`, /^index.js:5: 'hi' is declared twice/],
   ['a second table', `defineModule({\n  commands: { ${HI} },\n  commands: {},\n})`, /^index.js:4: 'commands' is declared twice/],
   ['nothing for a comment', `defineModule({\n  commands: {\n    /*\n    ${HI},\n    */\n    ${HI},\n  },\n})`, /^$/],
-  ['nothing for another table', `defineModule({\n  commands: {\n    ${HI},\n  },\n  jobs: {\n    ${HI},\n  },\n})`, /^$/],
+  ['nothing for another table', `defineModule({\n  commands: {\n    ${HI},\n  },\n  options: {\n    hi: {},\n  },\n})`, /^$/],
   ['nothing for other data', `class extends MgrModule { static commands = { ${HI} }; commands = { sent: 0 }; }`, /^$/],
 ];
 

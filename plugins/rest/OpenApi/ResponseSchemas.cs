@@ -50,7 +50,8 @@ internal static class ResponseSchemas
         ["History"] = "time:integer[] series:number[]{}",
         ["Module"] = "name:string version:string language:string state:string reason:string reload_problem:string since:string "
             + "pid:integer? cpu_percent:number rss_bytes:integer calls:integer latency_p99_ms:number restarts:integer last_error:string "
-            + "mode:string blocked_by:string condition:string explanation:string source:string hides:string[] source_note:string",
+            + "mode:string blocked_by:string condition:string explanation:string source:string hides:string[] source_note:string "
+            + "enabled:boolean",
         ["ModuleDetails"] = "name:string version:string description:string state:string mode:string capabilities:object|string "
             + "sandbox:object package:object? limits:object commands:object[] routes:ModuleRoute[] pages:ModulePage[] address:string",
         ["ModuleRoute"] = "method:string path:string desc:string perm:string",
@@ -69,7 +70,7 @@ internal static class ResponseSchemas
         ["ModuleAction"] = "number:integer time:string trigger:string command:string result:string code:integer message:string",
         ["ModuleLog"] = "next:integer lines:string[]",
         ["ModuleOption"] = "name:string type:string value:string default:string allowed:string description:string secret:boolean "
-            + "is_set:boolean sensitive:boolean",
+            + "is_set:boolean needs_reload:boolean sensitive:boolean",
     };
 
     /// <summary>What GET returns, by path.</summary>

@@ -170,6 +170,7 @@ internal sealed class ModuleCommands(
         ["state"] = Word(status.State),
         ["condition"] = status.Situation.ConditionName,
         ["explanation"] = status.Situation.Explanation,
+        ["enabled"] = env.Backend.EnabledModules.Contains(status.Name),
         ["mode"] = modes.IsObserved(status.Name) ? ModuleModes.Observe : ModuleModes.Act,
         ["reason"] = status.Reason,
         ["reload_problem"] = status.ReloadProblem,

@@ -21,12 +21,18 @@ internal sealed class StoredSettings(
 
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCommand("module options", request => List(modules.NamedBy(request), request));
+        registry.AddCommands("module options", (request, token) => ListAsync(modules.NamedBy(request), request, token));
         registry.AddCommands("module purge", (request, token) => PurgeAsync($"{request.Command["module"]}", request, token));
     }
 
-    private CommandResult List(ModuleAgent agent, CommandRequest request)
+    private async Task<CommandResult> ListAsync(ModuleAgent agent, CommandRequest request, CancellationToken cancellationToken)
     {
+        // A package that was just installed with --no-enable has not been inspected yet.
+        if (agent.IsUnknown)
+        {
+            await agent.Describer.DescribeAsync(isUrgent: false, cancellationToken);
+        }
+
         var options = HostOptions.AddTo(agent.Declarations.Options);
         var result = CommandOutput.WantsJson(request)
             ? CommandOutput.Json(new JsonArray([.. options.Select(option => ToJson(agent, option))]), request.Format)
@@ -127,26 +133,23 @@ internal sealed class StoredSettings(
         if (IsSecret(agent, option))
         {
             json["secret"] = true;
-            json["is_set"] = IsSet(agent, option);
         }
 
+        json["is_set"] = IsSet(agent, option);
+        json["needs_reload"] = NeedsReload(agent, option);
         return json;
     }
 
     /// <summary>Ceph's modules are left out: they rarely declare <c>runtime</c>, and most read their options again anyway.</summary>
+    private bool NeedsReload(ModuleAgent agent, OptionDeclaration option) =>
+        agent.Current is { Plugin.IsCephPlugin: false, OptionsAtLoad: { } loaded } run
+        && !option.Runtime
+        && !run.Declarations.All<IDeclaredItem>().Any(item => item.FollowedOption == option.Name)
+        && loaded.GetValueOrDefault(KeyOf(agent, option)) != secrets.GetOptions().GetValueOrDefault(KeyOf(agent, option));
+
     private string ReloadNote(ModuleAgent agent)
     {
-        if (agent.Current is not { Plugin.IsCephPlugin: false, OptionsAtLoad: { } loaded } run)
-        {
-            return "";
-        }
-
-        var current = secrets.GetOptions();
-        var changed = run.Declarations.Options
-            .Where(option => !option.Runtime && !run.Declarations.All<IDeclaredItem>().Any(item => item.FollowedOption == option.Name))
-            .Where(option => loaded.GetValueOrDefault(KeyOf(agent, option)) != current.GetValueOrDefault(KeyOf(agent, option)))
-            .Select(static option => option.Name)
-            .ToList();
+        var changed = agent.Declarations.Options.Where(option => NeedsReload(agent, option)).Select(static option => option.Name).ToList();
         return changed.Count == 0 ? "" : $"the module may still use the old value of {string.Join(", ", changed)}, "
             + agent.AdaptHints($"which it does not declare as 'runtime'; to apply the change, run 'ceph module reload {agent.Name}'");
     }

@@ -67,7 +67,7 @@ public static class PluginCatalog
 
     internal static Plugin ReadAgain(Plugin plugin) => Read(plugin.Folder, plugin.Origin, plugin.Name);
 
-    internal static bool IsValidName(string name) => ManifestReader.NamePattern().IsMatch(name);
+    public static bool IsValidName(string name) => ManifestReader.NamePattern().IsMatch(name);
 
     /// <summary>Two plugin paths can lead to one directory.</summary>
     private static bool AreSame(Plugin one, Plugin other) =>

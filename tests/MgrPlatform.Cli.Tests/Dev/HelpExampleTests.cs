@@ -21,6 +21,7 @@ public sealed class HelpExampleTests : IDisposable
         mgrp module new hello --lang python --dir my-plugins
         sed -i s/0.1.0/0.2.0/ my-plugins/hello/plugin.json
         mgrp module pack my-plugins/hello
+        echo '{format: 1, modules: {checkup: {mode: observe}}}' > modules.yaml
         mkdir .zfunc
         """;
 

@@ -1,0 +1,54 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Options;
+
+namespace MgrPlatform.Cli.Apply;
+
+/// <summary>Compares the file's options with the output of <c>module options</c>, by the host's rules for values.</summary>
+internal sealed class CurrentOptions(string module, JsonArray rows)
+{
+    private readonly OptionTable _table = new(module, rows.Select(static row => Declare(row!)));
+
+    public bool IsSecret(FileNode option) => Flag(option, "secret");
+
+    public bool NeedsReload(FileNode option) => Flag(option, "needs_reload");
+
+    /// <returns>The text to store, or null if the option already has this value.</returns>
+    /// <exception cref="ApplyException">The option is unknown or secret, or the value is invalid.</exception>
+    public string? FindChange(FileNode option)
+    {
+        if (IsSecret(option))
+        {
+            throw new ApplyException(
+                option.Line, $"{option.Key} is secret; remove it here, and use the command 'module secret set {module} {option.Key}'");
+        }
+
+        var text = _table.Find(option.Key)?.Type == "bool" && option.AsBoolean() is { } flag ? $"{(JsonNode)flag}" : option.Text!;
+        var wanted = _table.Parse(option.Key, text, out var error) ?? throw new ApplyException(option.Line, error);
+        var stored = Flag(option, "is_set") ? _table.Parse(option.Key, $"{Row(option)!["value"]}", out _) : null;
+        return stored?.Text == wanted.Text ? null : wanted.Text;
+    }
+
+    /// <summary>Free text is not shown, because Ceph's modules keep passwords in options that are not marked as secret.</summary>
+    public string Describe(FileNode option, string value) =>
+        _table.Find(option.Key) is { Type: "str", EnumAllowed.IsEmpty: true } ? $"set {option.Key}" : $"set {option.Key} to {value}";
+
+    private static OptionDeclaration Declare(JsonNode row)
+    {
+        // The mark keeps a refused value out of the error message.
+        var option = new OptionDeclaration($"{row["name"]}", $"{row["type"]}", null, "", "", null, null, [], [], [], Runtime: false)
+        {
+            IsSecret = true,
+        };
+        var allowed = $"{row["allowed"]}";
+        if (allowed.Split("..") is [var min, var max])
+        {
+            return option with { Min = min.Length > 0 ? min : null, Max = max.Length > 0 ? max : null };
+        }
+
+        return allowed.Length > 0 ? option with { EnumAllowed = [.. allowed.Split('|')] } : option;
+    }
+
+    private JsonNode? Row(FileNode option) => rows.FirstOrDefault(row => $"{row!["name"]}" == option.Key);
+
+    private bool Flag(FileNode option, string name) => (bool?)Row(option)?[name] == true;
+}

@@ -1,0 +1,103 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Cli.Apply;
+
+/// <summary>Sends the commands of <c>module apply</c>. Each can be repeated safely, so it is sent again during a failover.</summary>
+internal sealed class ModuleClient(
+    Func<JsonObject, ReadOnlyMemory<byte>, CancellationToken, Task<CommandResult>> send, CancellationToken cancellationToken)
+{
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PackageTimeout = TimeSpan.FromMinutes(21); // The manager gives up after 20.
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly string[] PassingStates = ["disabled", "discovered", "warm", "starting", "draining", "stopped"];
+
+    public static JsonObject Command(string prefix, WantedModule module) => new() { ["prefix"] = prefix, ["module"] = module.Name };
+
+    /// <summary>A module can be enabled although no manager has its code.</summary>
+    public static bool HasCode(JsonNode? info) => $"{info?["folder"]}".Length > 0;
+
+    /// <summary>Omits the report that follows the error of a dry run.</summary>
+    public static ApplyException Failure(long line, JsonObject command, CommandResult result) =>
+        new(line, $"'{command["prefix"]}' failed: {result.Status.Split("\n\n")[0].TrimEnd()}");
+
+    public async Task RequireSupportAsync()
+    {
+        var command = new JsonObject { ["prefix"] = "module ls", ["format"] = "json" };
+        var result = await SendAsync(command);
+        if (!result.IsSuccess && -result.Code is not (Errno.Invalid or Errno.NotSupported))
+        {
+            throw Failure(0, command, result);
+        }
+
+        if (!result.IsSuccess || JsonNode.Parse(result.Output.Span)!.AsArray().Any(static module => module!["enabled"] is null))
+        {
+            throw new ApplyException(
+                0, "this needs a manager or sidecar of mgrp 0.8 or later; next to ceph-mgr, start 'mgrp sidecar' and pass its --dir");
+        }
+    }
+
+    /// <returns>The output of <c>module info</c>; null if there is no such module.</returns>
+    public async Task<JsonNode?> FindAsync(WantedModule module)
+    {
+        var command = Command("module info", module);
+        var result = await SendAsync(command);
+        if (result.Code == -Errno.NotFound)
+        {
+            return null;
+        }
+
+        return result.IsSuccess ? JsonNode.Parse(result.Output.Span) : throw Failure(module.Line, command, result);
+    }
+
+    /// <summary>Waits for a module that is starting, as after a failover, because it may not have declared its options yet.</summary>
+    public Task<JsonNode?> FindSettledAsync(WantedModule module) => PollAsync(
+        () => FindAsync(module),
+        static info => info is null || !(bool)info["enabled"]! || !PassingStates.Contains($"{info["state"]}"));
+
+    public async Task<CurrentOptions> ReadOptionsAsync(WantedModule module)
+    {
+        var command = Command("module options", module);
+        command["format"] = "json";
+        return new CurrentOptions(module.Name, JsonNode.Parse((await RunAsync(module.Line, command)).Output.Span)!.AsArray());
+    }
+
+    /// <exception cref="ApplyException">The command failed.</exception>
+    public async Task<CommandResult> RunAsync(long line, JsonObject command, ReadOnlyMemory<byte> input = default)
+    {
+        var result = await SendAsync(command, input);
+        return result.IsSuccess ? result : throw Failure(line, command, result);
+    }
+
+    /// <exception cref="TimeoutException">There was no reply, so further commands would get none either.</exception>
+    public async Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input = default)
+    {
+        var timeout = $"{command["prefix"]}" is "module install" or "module upgrade" ? PackageTimeout : StepTimeout;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout);
+        try
+        {
+            return await PollAsync(() => send(command, input, limit.Token), static result => result.Code != -Errno.TryAgain);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException(
+                $"'{command["prefix"]}' got no reply within {timeout.TotalMinutes} minutes; check 'ceph status', and apply the file again");
+        }
+    }
+
+    /// <returns>The first result that is final, or the last one before the timeout.</returns>
+    public async Task<T> PollAsync<T>(Func<Task<T>> read, Func<T, bool> isFinal)
+    {
+        var watch = Stopwatch.StartNew();
+        var result = await read();
+        while (!isFinal(result) && watch.Elapsed < StepTimeout)
+        {
+            await Task.Delay(PollInterval, cancellationToken);
+            result = await read();
+        }
+
+        return result;
+    }
+}

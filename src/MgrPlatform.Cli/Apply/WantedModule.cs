@@ -1,0 +1,21 @@
+namespace MgrPlatform.Cli.Apply;
+
+/// <summary>A module's entry in the file. What is null stays as it is.</summary>
+internal sealed record WantedModule(string Name, long Line)
+{
+    public string? Version { get; init; }
+
+    /// <summary>The full path of a package on this machine.</summary>
+    public string? File { get; init; }
+
+    public string? Url { get; init; }
+
+    /// <summary>In lower case. It is always known for a <see cref="File"/>.</summary>
+    public string? Sha256 { get; init; }
+
+    public string? Mode { get; init; }
+
+    public bool IsEnabled { get; init; }
+
+    public IReadOnlyList<FileNode> Options { get; init; } = [];
+}
