@@ -36,6 +36,7 @@ internal static class PackageLoadCheck
                 await GivenOption.ApplyAllAsync(given, host, plugin.Name, cancellationToken);
                 var result = await host.DescribeAsync(plugin.Name, cancellationToken);
                 result = level.Has(LevelRule.StrictChecks) ? result : result.ForLenientPack();
+                result = level.Has(LevelRule.LostCommands) ? result.WithLostCommandsAsErrors() : result;
                 if (LevelAdvice.FindConflict(level, result.Declarations.LevelUses) is { } conflict)
                 {
                     result = result with { Notes = result.Notes.Add(conflict) };

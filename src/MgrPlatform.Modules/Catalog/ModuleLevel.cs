@@ -42,7 +42,9 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
     /// <summary>The oldest level with the same rules for this language. A package of that level installs on more managers.</summary>
     public ModuleLevel OldestEquivalent(PluginLanguage language)
     {
-        var rules = LevelTable.Rules.Where(rule => Has(rule.Name) && AppliesTo(rule.Language, language));
+        // Only the author's tools enforce LostCommands, so it needs no newer manager.
+        var rules = LevelTable.Rules.Where(
+            rule => rule.Name != LevelRule.LostCommands && Has(rule.Name) && AppliesTo(rule.Language, language));
         return this with { Name = rules.Select(static rule => rule.Level).LastOrDefault(LevelChoice.First) };
     }
 

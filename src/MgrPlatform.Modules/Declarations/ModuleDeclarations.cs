@@ -39,6 +39,9 @@ public sealed record ModuleDeclarations(
 
     public ImmutableArray<LevelUse> LevelUses { get; init; } = [];
 
+    internal IEnumerable<string> LostCommands =>
+        LevelUses.Where(static use => use.Rule == LevelRule.LostCommands).Select(static use => use.Subject);
+
     /// <summary>The runner's message; empty if these declarations are not to be stored.</summary>
     internal ImmutableArray<byte> Json { get; init; } = [];
 
@@ -62,13 +65,9 @@ public sealed record ModuleDeclarations(
             (entry.Section.TrimEnd('s'), ModuleText.OneLine($"{entry.Item.Summary}  {entry.Item.Description}").TrimEnd()));
 
     /// <summary>Adds the runner's messages about lost commands to the warnings, or at an older level to the notes.</summary>
-    internal ModuleDeclarations WithLostCommands(ModuleLevel level)
-    {
-        var lost = LevelUses.Where(static use => use.Rule == LevelRule.LostCommands).Select(static use => use.Subject);
-        return level.Has(LevelRule.LostCommands)
-            ? this with { Warnings = [.. Warnings, .. lost] }
-            : this with { Notes = [.. Notes, .. lost] };
-    }
+    internal ModuleDeclarations WithLostCommands(ModuleLevel level) => level.Has(LevelRule.LostCommands)
+        ? this with { Warnings = [.. Warnings, .. LostCommands] }
+        : this with { Notes = [.. Notes, .. LostCommands] };
 
     internal IEnumerable<T> All<T>() => Items.Select(static entry => entry.Item).OfType<T>();
 

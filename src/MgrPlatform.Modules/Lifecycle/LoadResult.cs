@@ -26,6 +26,10 @@ public sealed record LoadResult(string? Problem)
     public LoadResult ForLenientPack() =>
         this with { Errors = Declarations.Misspellings, Notes = [.. Notes, .. Errors.Except(Declarations.Misspellings)] };
 
+    /// <summary>For <c>pack</c>, because a package may record an older level than its author's, at which these are only notes.</summary>
+    public LoadResult WithLostCommandsAsErrors() =>
+        this with { Errors = [.. Errors.Union(Declarations.LostCommands)], Notes = [.. Notes.Except(Declarations.LostCommands)] };
+
     /// <summary>What can be found without running any of the plugin's code.</summary>
     public static LoadResult Inspect(Plugin plugin)
     {

@@ -39,11 +39,11 @@ internal sealed class ApplySite : IAsyncDisposable
         }
     }
 
-    public void Pack(string name, string version, string fields = "")
+    public void Pack(string name, string version, string fields = "", string template = Code)
     {
         var source = Directory.CreateDirectory(Path.Combine(_folder, name)).FullName;
         var manifest = $$"""{"name": "{{name}}", "version": "{{version}}", "language": "python", "sandbox": {} {{fields}} }""";
-        var code = Code.Replace("NAME", name, StringComparison.Ordinal).Replace("VERSION", version, StringComparison.Ordinal);
+        var code = template.Replace("NAME", name, StringComparison.Ordinal).Replace("VERSION", version, StringComparison.Ordinal);
         File.WriteAllText(Path.Combine(source, "plugin.json"), manifest);
         File.WriteAllText(Path.Combine(source, "module.py"), code);
         var files = Directory.GetFiles(source).ToDictionary(static file => Path.GetFileName(file));
