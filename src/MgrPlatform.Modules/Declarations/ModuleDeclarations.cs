@@ -40,7 +40,7 @@ public sealed record ModuleDeclarations(
     public ImmutableArray<LevelUse> LevelUses { get; init; } = [];
 
     internal IEnumerable<string> LostCommands =>
-        LevelUses.Where(static use => use.Rule == LevelRule.LostCommands).Select(static use => use.Subject);
+        LevelUses.Where(static use => use.Rule == LevelRule.LostCommands).Select(static use => ModuleText.OneLine(use.Subject));
 
     /// <summary>The runner's message; empty if these declarations are not to be stored.</summary>
     internal ImmutableArray<byte> Json { get; init; } = [];

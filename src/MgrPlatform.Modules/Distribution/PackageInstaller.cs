@@ -386,7 +386,12 @@ internal sealed class PackageInstaller(
             effect = "is installed";
         }
 
-        return (new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference) { Errors = loaded.Errors }, wanted);
+        var outcome = new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference)
+        {
+            Errors = loaded.Errors,
+            Warnings = [.. loaded.Declarations.LostCommands.Except(loaded.Errors)],
+        };
+        return (outcome, wanted);
     }
 
     private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
