@@ -24,6 +24,11 @@ internal sealed class ApplyReport(TextWriter progress)
 
     public string Summarize(bool isDryRun)
     {
+        if (isDryRun && Problems.Count > 0)
+        {
+            return "Dry run: the file cannot be applied";
+        }
+
         var count = _changes.Count == 1 ? "1 change" : $"{_changes.Count} changes";
         return isDryRun ? $"Dry run: {count} to make" : $"{count} made";
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Cli.Apply;
@@ -30,7 +31,9 @@ internal sealed class CurrentOptions(string module, JsonArray rows)
 
     /// <summary>Free text is not shown, because Ceph's modules keep passwords in options that are not marked as secret.</summary>
     public string Describe(FileNode option, string value) =>
-        _table.Find(option.Key) is { Type: "str", EnumAllowed.IsEmpty: true } ? $"set {option.Key}" : $"set {option.Key} to {value}";
+        _table.Find(option.Key) is { Type: "str", EnumAllowed.IsEmpty: true }
+            ? $"set {option.Key}"
+            : $"set {option.Key} to {ShellWords.Quote(value)}";
 
     private static OptionDeclaration Declare(JsonNode row)
     {

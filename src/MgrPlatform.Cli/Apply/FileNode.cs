@@ -28,6 +28,11 @@ internal sealed partial record FileNode(string Key, long Line, string? Text = nu
             }
 
             var root = ReadValue(parser, new FileNode("the file", 1), [], depth: 0);
+            if (root.Members is null)
+            {
+                throw new ApplyException(1, "expected the keys 'format' and 'modules'; a comment begins with '#'");
+            }
+
             parser.Consume<DocumentEnd>();
             return parser.TryConsume<DocumentStart>(out var next)
                 ? throw new ApplyException(next.Start.Line, "a second document begins here; list all modules in one")
@@ -35,7 +40,10 @@ internal sealed partial record FileNode(string Key, long Line, string? Text = nu
         }
         catch (YamlException error)
         {
-            throw new ApplyException(error.End.Line, $"invalid YAML or JSON: {error.Message}");
+            // For a tab, YamlDotNet reports the line in which the mapping begins.
+            var isTab = error.Message.Contains("tab as indentation", StringComparison.Ordinal);
+            var hint = text.Contains('\u00A0', StringComparison.Ordinal) ? " The file contains a non-breaking space." : "";
+            throw new ApplyException((isTab ? scanner.CurrentPosition : error.End).Line, $"invalid YAML or JSON: {error.Message}{hint}");
         }
         catch (InvalidOperationException)
         {

@@ -22,7 +22,7 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
         var format = root.Find("format") ?? throw new ApplyException(1, $"the file needs the line 'format: {CurrentFormat}'");
         if (format.Text != CurrentFormat)
         {
-            throw new ApplyException(format.Line, $"this mgrp reads only format {CurrentFormat}; a later format needs a newer mgrp");
+            throw new ApplyException(format.Line, $"format must be exactly {CurrentFormat}; a later format needs a newer mgrp");
         }
 
         CheckKeys(root, ["format", "modules"]);

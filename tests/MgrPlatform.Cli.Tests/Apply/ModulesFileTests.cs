@@ -29,6 +29,7 @@ public sealed class ModulesFileTests : IDisposable
 
     [Theory]
     [InlineData("", 1, "is empty")]
+    [InlineData("format: 1\nmodules:\n\ta:\n\t\tmode: act", 3, "tab")]
     [InlineData("modules:", 1, "format: 1")]
     [InlineData("\nformat: 2\nother: 1", 2, "newer mgrp")]
     [InlineData("format: 1\nmodules:\n- a", 2, "cannot be a list")]
