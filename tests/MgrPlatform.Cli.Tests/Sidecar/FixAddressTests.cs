@@ -1,4 +1,5 @@
 using MgrPlatform.Cli.Tests.Apply;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Sidecar;
 
@@ -28,10 +29,13 @@ public sealed class FixAddressTests
         await site.StartAsync(isSidecar: true);
         await site.CephAsync("module install -i adviser-1.mgrp");
         var sidecar = $"mgrp ceph --dir {site.Host}";
+        var token = TestContext.Current.CancellationToken;
+        await using var connection = await HostConnection.OpenAsync(["--dir", site.Host], Eventually.Limit, token);
 
-        foreach (var command in (string[])["advise", "advise -f table-json", "tabulate -f table-json"])
+        foreach (var (prefix, format) in new[] { ("advise", "plain"), ("advise", "table-json"), ("tabulate", "table-json") })
         {
-            Assert.Matches($"(?s)ceph config set .*{sidecar} mgr module enable .*{sidecar} advise", await site.CephAsync(command));
+            var reply = await connection.SendAsync(new() { ["prefix"] = prefix, ["format"] = format }, default, token);
+            Assert.Matches($"(?s)ceph config set .*{sidecar} mgr module enable .*{sidecar} advise", reply.OutputText);
         }
 
         Assert.DoesNotContain(sidecar, await site.CephAsync("advise -f json"), StringComparison.Ordinal);
