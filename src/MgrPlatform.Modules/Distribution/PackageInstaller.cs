@@ -264,7 +264,7 @@ internal sealed class PackageInstaller(
         var data = StoreChange.Of(env.Backend.Store, plugin);
         return outcome with
         {
-            Warnings = StandbyProblems.Find(env, module),
+            Warnings = [.. outcome.Warnings, .. StandbyProblems.Find(env, module)],
             Note = changes.FindSourceNote(module),
             Failure = data.IsPending && env.Backend.EnabledModules.Contains(module)
                 ? $"the migration of the stored data to version {data.To} has not finished; it runs again if the module restarts"
