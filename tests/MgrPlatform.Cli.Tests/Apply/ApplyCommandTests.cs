@@ -6,6 +6,7 @@ using MgrPlatform.TestKit;
 namespace MgrPlatform.Cli.Tests.Apply;
 
 [Trait("tier", "slow")]
+[Trait("matrix", "full")]
 [Collection(TestCollections.DevClusters)]
 public sealed class ApplyCommandTests : IAsyncDisposable
 {
@@ -45,7 +46,6 @@ public sealed class ApplyCommandTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("matrix", "full")]
     public async Task An_edited_file_is_checked_whole_and_then_applied(bool isSidecar)
     {
         await _site.StartAsync(isSidecar);
@@ -77,7 +77,6 @@ public sealed class ApplyCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task A_run_that_a_failover_interrupts_at_any_step_can_be_repeated()
     {
         await _site.StartAsync(isSidecar: false);
