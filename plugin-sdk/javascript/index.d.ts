@@ -2,6 +2,7 @@
 
 /// <reference types="node" />
 
+import type { Server as NetServer } from 'node:net';
 import type { Documents } from './documents.js';
 import type { MetricTable, Metrics } from './types/metrics.js';
 import type { PlacementModel } from './types/placement.js';
@@ -345,6 +346,8 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   remote<T = any>(module: string, method: string, args?: unknown[], settings?: { kwargs?: Record<string, unknown>; timeout?: number }): Promise<T>;
   /** Calls a route of another module. The path must be percent-encoded. Needs the capability `call_routes`. */
   callRoute(module: string, method: string, path: string, request?: RouteCall): Promise<RouteCallResult>;
+  /** Starts a server on a port that the manager keeps open across reloads and crashes. Call it in `serve`. Needs `keep_ports`. */
+  listen(server: NetServer, address: string, port: number): Promise<void>;
   /** Publishes the module's address in `ceph mgr services`. Null removes it. */
   setUri(uri: string | null): Promise<void>;
 

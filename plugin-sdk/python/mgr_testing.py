@@ -25,6 +25,7 @@ from mgrp_runtime.declarations import Declarations
 from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.errors import HostError
 from mgrp_runtime.host import _output
+from mgrp_runtime.kept_sockets import KeptSockets
 from mgrp_runtime.loader import Plugin
 from mgrp_runtime.options import to_text
 from mgrp_runtime.replies import to_reply
@@ -289,6 +290,9 @@ class FakeCluster:
             raise HostError("no such route in this test: %s %s %s" % (module, method, path), errno.ENOENT)
         return {"status": response.status, "headers": response.headers, "body_base64": base64.b64encode(response.body).decode()}
 
+    def _do_listen(self, address: str, port: int) -> Any:
+        return {"id": 0, "runner_binds": True}
+
     def _do_set_uri(self, uri: Optional[str]) -> Any:
         self.uri = uri
         return {}
@@ -455,6 +459,7 @@ class _Direct:
     def __init__(self, cluster: FakeCluster, manifest: Optional[Manifest] = None):
         self._cluster = cluster
         self._manifest = manifest
+        self.sockets = KeptSockets(self.request, self.notify)
 
     def request(self, method: str, params: Any, timeout: float = 0) -> Any:
         try:

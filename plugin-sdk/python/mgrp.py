@@ -19,6 +19,7 @@ from mgrp_runtime.document_types import Df, FsMap, Health, OsdMap, OsdStats, PgS
 from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.findings import Finding, Findings, FindingsSection
 from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
+from mgrp_runtime.listening import listen
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
 from mgrp_runtime.placement import PlacementLimit, PlacementModel, PlacementPg, PlacementPool, ShardMove, WhatIfResult, placement_model
 from mgrp_runtime.records import (FixReview, PlacementBucket, PlacementOsd, PreviewFailure, PreviewOsd, PreviewReason, PreviewResult,
@@ -35,6 +36,6 @@ __all__ = [
     "FixReview", "ProposedFix", "RuleLevel", "RuleNeeds", "RuleShortage",
     "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep", "PreviewUsage",
     "placement_model",
-    "call_route", "cron", "every", "now", "parse_duration", "route", "send_line",
+    "call_route", "cron", "every", "listen", "now", "parse_duration", "route", "send_line",
     "Job", "JobStep", "job", "list_jobs", "start_job",
 ]

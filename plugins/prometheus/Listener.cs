@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using MgrPlatform.Plugins.Prometheus.Tls;
 using MgrPlatform.PluginSdk;
@@ -10,7 +11,9 @@ namespace MgrPlatform.Plugins.Prometheus;
 
 /// <summary>Runs a server on the configured address, or records why it cannot.</summary>
 /// <param name="tls">Null on a standby, which serves no metrics and, like Ceph's, only plain HTTP.</param>
-internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDelegate handler, ILogger log) : IAsyncDisposable
+/// <param name="isLastRun">The module is stopping, and not for a reload.</param>
+internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDelegate handler, Func<bool> isLastRun, ILogger log)
+    : IAsyncDisposable
 {
     private PlainServer? _server;
     private (string Address, int Port, bool WantsTls, Uri? Taken) _wanted;
@@ -53,6 +56,7 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
 
     public async ValueTask DisposeAsync()
     {
+        await (_server?.DrainAsync(isLastRun) ?? Task.CompletedTask);
         await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
         _server = null;
     }
@@ -74,7 +78,20 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
         var certificate = _wanted.WantsTls
             ? await tls!.GetCertificateAsync([shown, Dns.GetHostName(), .. ownAddresses], cancellationToken)
             : null;
-        _server = new PlainServer(new IPEndPoint(address, _wanted.Port), certificate, handler, log);
-        return new UriBuilder(certificate is null ? "http" : "https", shown, await _server.StartAsync(cancellationToken)).Uri;
+        _server = new PlainServer(await ListenAsync(address, cancellationToken), certificate, handler, log);
+        return new UriBuilder(certificate is null ? "http" : "https", shown, await _server.StartAsync()).Uri;
+    }
+
+    /// <summary>A failure of this call is a <see cref="Problem"/> for the operator. Other failed calls are only retried.</summary>
+    private async Task<Socket> ListenAsync(IPAddress address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await host.ListenAsync(new IPEndPoint(address, _wanted.Port), cancellationToken);
+        }
+        catch (ModuleCallException error)
+        {
+            throw new IOException(Marshal.GetPInvokeErrorMessage(-error.Errno));
+        }
     }
 }

@@ -1,12 +1,11 @@
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using MgrPlatform.Plugins.Prometheus.Tls;
 using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -19,19 +18,21 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
     private const int MaxConnections = 100;
 
     private readonly KestrelServer _kestrel;
+    private readonly DrainingTransport _transport;
     private readonly ConnectionLimiter _connections;
     private readonly RequestDelegate _handler;
     private readonly ILogger _log;
 
-    public PlainServer(IPEndPoint place, SslStreamCertificateContext? certificate, RequestDelegate handler, ILogger log)
+    public PlainServer(Socket socket, SslStreamCertificateContext? certificate, RequestDelegate handler, ILogger log)
     {
         (_handler, _log) = (handler, log);
         _connections = new ConnectionLimiter(MaxConnections, TimeProvider.System, log);
+        _transport = new DrainingTransport(socket);
         var options = new KestrelServerOptions { AddServerHeader = false };
         options.Limits.MaxRequestBodySize = 0;
         options.Limits.MaxResponseBufferSize = 512 * 1024;
         options.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
-        options.Listen(place, listen =>
+        options.Listen(_transport.EndPoint, listen =>
         {
             listen.Use(next => connection =>
             {
@@ -44,20 +45,23 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
                 TlsListening.Use(listen, certificate);
             }
         });
-        var transport = new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
-        _kestrel = new KestrelServer(Options.Create(options), transport, NullLoggerFactory.Instance);
+        _kestrel = new KestrelServer(Options.Create(options), _transport, NullLoggerFactory.Instance);
     }
 
     /// <returns>The port that it listens on.</returns>
-    public async Task<int> StartAsync(CancellationToken cancellationToken)
+    public async Task<int> StartAsync()
     {
-        await _kestrel.StartAsync(this, cancellationToken);
-        return new Uri(_kestrel.Features.Get<IServerAddressesFeature>()!.Addresses.First()).Port;
+        await _kestrel.StartAsync(this, CancellationToken.None); // Cancelling it would drop the connections that have waited.
+        return ((IPEndPoint)_transport.EndPoint).Port;
     }
+
+    /// <inheritdoc cref="DrainingTransport.DrainAsync"/>
+    public Task DrainAsync(Func<bool> isUrgent) => _transport.DrainAsync(isUrgent);
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-    public Task ProcessRequestAsync(HttpContext context) => _connections.HandleAsync(context, _handler);
+    public Task ProcessRequestAsync(HttpContext context) =>
+        _transport.HandleAsync(context, request => _connections.HandleAsync(request, _handler));
 
     /// <summary>
     /// After an exception, Kestrel has aborted the response, so a client cannot mistake partial metrics for complete ones.
@@ -75,5 +79,6 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(1));
         await _kestrel.StopAsync(limit.Token);
         _kestrel.Dispose();
+        await _transport.DisposeAsync();
     }
 }

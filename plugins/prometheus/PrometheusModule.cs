@@ -20,6 +20,9 @@ public sealed class PrometheusModule : MgrModule
 
     private TaskCompletionSource _settingsChanged = NewSignal();
 
+    // No run follows that clients could reconnect to, so waiting for their next requests would only delay the stop.
+    private volatile bool _isLastRun;
+
     [ModuleOption(Description = "IP address or host name to listen on; :: listens on all addresses", Localized = true)]
     public string ServerAddr { get; private set; } = "::";
 
@@ -85,20 +88,24 @@ public sealed class PrometheusModule : MgrModule
         var images = new ImageStats(Host, Log);
         using var exporter = new Exporter(Host, images, Log);
         var tls = new MonitoringTls(Host);
-        await using var listener = new Listener(Host, tls, context => ReplyAsync(context, exporter), Log);
-        await await Task.WhenAny(
+        await using var listener = new Listener(Host, tls, context => ReplyAsync(context, exporter), () => _isLastRun, Log);
+        var listening = KeepListeningAsync(listener, cancellationToken);
+        var first = await Task.WhenAny(
             RepeatAsync(10 * Beat, () => RefreshTlsAsync(tls, cancellationToken), cancellationToken),
-            KeepListeningAsync(listener, cancellationToken),
+            listening,
             RepeatAsync(5 * Beat, () => KeepHistoryAsync(cancellationToken), cancellationToken),
             RepeatAsync(
                 5 * Beat,
                 () => images.UpdateAsync(RbdStatsPools, TimeSpan.FromSeconds(RbdStatsPoolsRefreshInterval), cancellationToken),
                 cancellationToken));
+
+        // The listener may be starting a server, which it can drain only afterwards.
+        await (cancellationToken.IsCancellationRequested ? listening : first);
     }
 
     protected override async Task ServeStandbyAsync(CancellationToken cancellationToken)
     {
-        await using var listener = new Listener(Host, tls: null, ReplyAsStandbyAsync, Log);
+        await using var listener = new Listener(Host, tls: null, ReplyAsStandbyAsync, () => _isLastRun, Log);
         await RepeatAsync(Beat, FollowAsync, cancellationToken);
 
         // Two managers on one host may be configured with the same port. The active manager then gets it.
@@ -109,6 +116,12 @@ public sealed class PrometheusModule : MgrModule
                 await listener.FollowAsync(ServerAddr, ServerPort, active, cancellationToken);
             }
         }
+    }
+
+    protected override Task ShutdownAsync(ShutdownReason reason, CancellationToken cancellationToken)
+    {
+        _isLastRun = reason != ShutdownReason.Reload;
+        return Task.CompletedTask;
     }
 
     protected override Task ConfigChangedAsync(CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Plugins.Rest.Certificates;
@@ -14,7 +14,6 @@ using MgrPlatform.Plugins.Rest.Overview;
 using MgrPlatform.Plugins.Rest.Requests;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Plugins.Rest;
@@ -27,6 +26,7 @@ namespace MgrPlatform.Plugins.Rest;
 public sealed class RestModule : MgrModule
 {
     private const string PortKey = "port";
+    private const int AddressInUse = 98; // EADDRINUSE
 
     // A full API key acts with the manager's own cephx key, so only a caller with 'allow *' may grant or revoke access.
     private const string Admin = "*";
@@ -44,6 +44,9 @@ public sealed class RestModule : MgrModule
     private AuthSwitch? _auth;
     private RequestLog? _requests;
     private string _problem = "";
+
+    // No run follows that clients could reconnect to, so waiting for their next requests would only delay the stop.
+    private volatile bool _isLastRun;
 
     /// <summary>The address to listen on.</summary>
     [ModuleOption(
@@ -145,6 +148,13 @@ public sealed class RestModule : MgrModule
     }
 
     /// <inheritdoc/>
+    protected override Task ShutdownAsync(ShutdownReason reason, CancellationToken cancellationToken)
+    {
+        _isLastRun = reason != ShutdownReason.Reload;
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
     protected override Task ConfigChangedAsync(CancellationToken cancellationToken)
     {
         _events.CloseRevoked();
@@ -168,7 +178,7 @@ public sealed class RestModule : MgrModule
 
     private async Task ServeOnceAsync(ServerSettings settings, Task changed, CancellationToken cancellationToken)
     {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var ending = new CancellationTokenSource(); // Not linked, because requests are still handled while the module stops.
         var requests = _requests ??= new RequestLog(Host, _watch);
         var renewing = Task.CompletedTask;
         try
@@ -181,19 +191,24 @@ public sealed class RestModule : MgrModule
                 renewing = certificate.FollowAsync(ending.Token);
             }
 
-            var routes = Routes(requests, ending.Token);
+            using var streams = new CancellationTokenSource();
+            var routes = Routes(requests, ending.Token, streams.Token);
             await using var server = await BindAsync(settings, address, certificate, routes, changed, cancellationToken);
-            if (server is not null)
+            if (server is null)
             {
-                var uri = settings.Uri(server.Port);
-                _problem = "";
-                await KeepPortAsync(settings, server.Port, cancellationToken);
-                await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
-                await Host.SetServiceUriAsync("console", new Uri(uri, ConsoleFiles.Root), cancellationToken);
-                await Host.SetUriAsync(uri, cancellationToken);
-                Log.LogInformation("Listening on {Uri}", uri);
+                return;
+            }
+
+            try
+            {
+                await PublishAsync(settings, address, server.Port, cancellationToken);
                 await UntilOtherSettingsAsync(settings, address, changed, cancellationToken);
-                await ending.CancelAsync(); // Event streams end now, so that the server need not wait for them.
+            }
+            finally
+            {
+                var draining = server.DrainAsync(() => _isLastRun);
+                await streams.CancelAsync(); // An event stream never finishes by itself.
+                await draining;
             }
         }
         catch (UnusableSettingsException unusable)
@@ -201,14 +216,32 @@ public sealed class RestModule : MgrModule
             await ReportAsync(unusable.Message, cancellationToken);
 
             // The cause may go away without a change of options: a certificate file appears, or the port becomes free.
-            await Task.WhenAny(changed, Task.Delay(RetryInterval, Host.Time, ending.Token));
+            await Task.WhenAny(changed, Task.Delay(RetryInterval, Host.Time, cancellationToken));
         }
         finally
         {
+            if (!_isLastRun)
+            {
+                // A change that was just accepted may not have sent its commands yet.
+                await requests.WhenIdleAsync().WaitAsync(IdleLimit, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             await ending.CancelAsync();
             await Task.WhenAll(requests.WhenIdleAsync(), renewing).WaitAsync(IdleLimit, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private async Task PublishAsync(ServerSettings settings, IPAddress address, int port, CancellationToken cancellationToken)
+    {
+        var uri = settings.Uri(port);
+        _problem = "";
+        await KeepPortAsync(settings, port, cancellationToken);
+        await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
+        await Host.SetServiceUriAsync("console", new Uri(uri, ConsoleFiles.Root), cancellationToken);
+        await Host.SetUriAsync(uri, cancellationToken);
+        Log.LogInformation("Listening on {Uri}", uri);
     }
 
     private async Task ReportAsync(string problem, CancellationToken cancellationToken)
@@ -253,7 +286,7 @@ public sealed class RestModule : MgrModule
             : [new ModuleHealthCheck(
                 "REST_AUTH_DISABLED", $"module rest allows full access without an API key on {address}; run 'ceph enable_auth true'")];
 
-    private List<RestRoute> Routes(RequestLog requests, CancellationToken stopping)
+    private List<RestRoute> Routes(RequestLog requests, CancellationToken stopping, CancellationToken draining)
     {
         var cluster = new ClusterView(Host);
         var shared = new RouteScope(cluster, requests, new AuditLog(Host), stopping);
@@ -262,7 +295,7 @@ public sealed class RestModule : MgrModule
         [
             .. RequestRoutes.Of(shared), .. CrushRoutes.Of(cluster), .. PoolRoutes.Of(shared),
             .. OsdRoutes.Of(shared), .. OsdConfigRoutes.Of(shared),
-            .. ClusterRoutes.Of(cluster), .. CommandRoutes.Of(catalog, Host), .. EventRoutes.Of(_events, Host.Time, stopping),
+            .. ClusterRoutes.Of(cluster), .. CommandRoutes.Of(catalog, Host), .. EventRoutes.Of(_events, Host.Time, draining),
             .. ClusterCommandRoutes.Of(catalog, Host), .. OverviewRoutes.Of(cluster, _status, History, Host.Time),
             .. ModuleRoutes.Of(cluster, History, Host.Time), .. new RouteProxy(Host).Routes, AssessmentRoute.Of(Host),
         ];
@@ -277,7 +310,7 @@ public sealed class RestModule : MgrModule
     }
 
     /// <summary>
-    /// Starts the server. An address that is in use, for example by the previous run of this module, is retried for a few seconds. Ports
+    /// Starts the server. An address that is in use, for example by the previously active manager, is retried for a few seconds. Ports
     /// are probed by binding them, so two servers that search at the same time get different ports.
     /// </summary>
     private async Task<RestServer?> BindAsync(
@@ -298,23 +331,24 @@ public sealed class RestModule : MgrModule
         {
             try
             {
-                return await RestServer.StartAsync(
-                    new IPEndPoint(address, ports.Current), certificate, routes, gatekeeper, Log, console, cancellationToken);
+                var socket = await Host.ListenAsync(new IPEndPoint(address, ports.Current), cancellationToken);
+                return await RestServer.StartAsync(socket, certificate, routes, gatekeeper, Log, console);
             }
-            catch (Exception error) when (error is IOException or SocketException)
+            catch (ModuleCallException error)
             {
                 var isOver = Host.Time.GetElapsedTime(began) > BindLimit;
-                if (error.InnerException is AddressInUseException && ports.TryNext(isOver))
+                if (error.Errno == -AddressInUse && ports.TryNext(isOver))
                 {
                     continue;
                 }
 
                 if (isOver)
                 {
+                    var reason = Marshal.GetPInvokeErrorMessage(-error.Errno);
                     throw new UnusableSettingsException(string.Create(
                         CultureInfo.InvariantCulture,
                         $"cannot listen on {settings.Address} port {ports.Current}: "
-                            + $"{Reason(error)}; change mgr/rest/server_port or mgr/rest/server_addr with 'ceph config set'"));
+                            + $"{reason}; change mgr/rest/server_port or mgr/rest/server_addr with 'ceph config set'"));
                 }
             }
 
@@ -333,11 +367,4 @@ public sealed class RestModule : MgrModule
             await Host.Store.SetAsync(PortKey, text, cancellationToken);
         }
     }
-
-    private static string Reason(Exception error) => error.InnerException switch
-    {
-        AddressInUseException inUse => inUse.Message,
-        SocketException socket => socket.Message,
-        _ => error.Message,
-    };
 }

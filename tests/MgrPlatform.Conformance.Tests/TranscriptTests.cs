@@ -15,9 +15,11 @@ public sealed class TranscriptTests
     /// </summary>
     public static IEnumerable<TheoryDataRow<string, string>> Conversations(bool inGate) =>
         from name in Transcript.Names
-        let languages = Transcript.Load(name).Languages
+        let transcript = Transcript.Load(name)
+        let languages = transcript.Languages
         from sdk in SdkUnderTest.All.Concat(SdkUnderTest.Others)
         where (languages.IsEmpty || languages.Contains(sdk.Language)) && inGate == (SdkUnderTest.All.Contains(sdk) || Main.Contains(name))
+        where !transcript.NeedsServers || sdk.Language != "javascript" || SdkUnderTest.All.Contains(sdk) // The others run on Jint.
         let row = new TheoryDataRow<string, string>(sdk.Name, name)
         select SdkUnderTest.All.Contains(sdk) && Main.Contains(name) ? row : row.WithTrait("tier", "slow");
 

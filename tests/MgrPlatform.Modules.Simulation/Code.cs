@@ -29,6 +29,9 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     /// <summary>Its constructor throws at its end.</summary>
     public bool IsBroken { get; init; }
 
+    /// <summary>The other versions stand for code that binds its port by itself.</summary>
+    public bool KeepsPorts => Version % 4 != 0 && !Has(Traits.PartOfCeph);
+
     public StoredPackage Package => new($"{Version}", $"{Version:x64}");
 
     public bool Has(Traits any) => (Traits & any) != 0;
@@ -42,6 +45,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
         {
             StoreVersion = StoreVersion,
             HasStoreVersion = true,
+            KeepsPorts = KeepsPorts,
         };
         return new Plugin(Name, folder, manifest, null, stamp)
         {

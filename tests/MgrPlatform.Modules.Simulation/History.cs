@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Simulation;
 
 /// <summary>Checks what the modules do against the promises of the life cycle. It also gets the hosts' logs.</summary>
-internal sealed class History(World world, SortedDictionary<string, int> events, TextWriter? trace) : ILoggerFactory
+internal sealed partial class History(World world, SortedDictionary<string, int> events, TextWriter? trace) : ILoggerFactory
 {
     private readonly Dictionary<string, int> _acknowledged = [];
     private readonly Dictionary<string, int> _storeVersions = [];
@@ -68,6 +69,10 @@ internal sealed class History(World world, SortedDictionary<string, int> events,
     {
     }
 
+    /// <summary>The kernel chooses it, so it would keep a trace from repeating.</summary>
+    [GeneratedRegex(@"(?<=127\.0\.0\.1:)[0-9]+")]
+    private static partial Regex Port();
+
     private sealed class Logger(History history, string category) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
@@ -78,7 +83,7 @@ internal sealed class History(World world, SortedDictionary<string, int> events,
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            history.Note($"    {category}: {formatter(state, exception)}");
+            history.Note($"    {category}: {Port().Replace(formatter(state, exception), "PORT")}");
             history.Require(exception is null, "the host has an internal error", exception);
         }
     }

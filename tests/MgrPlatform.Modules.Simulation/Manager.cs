@@ -62,6 +62,7 @@ internal sealed class Manager(World world, string name) : IRuntime
 
         var leftover = world.Runners.Find(runner => runner.Term == term);
         world.History.Require(leftover is null, "a run outlives its host", leftover);
+        term.Ports.RequireAllClosed();
         world.Monitors.Fail(term);
     }
 

@@ -33,6 +33,11 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
     /// <summary>Called at the moment at which the host sends a request.</summary>
     public void CheckRequest(string method, JsonElement parameters)
     {
+        if (method == "start")
+        {
+            run.Term.Ports.Started(run);
+        }
+
         switch (method)
         {
             case "initialize":
@@ -80,6 +85,9 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 break;
             case "start" when Code.Has(Traits.ThrowsWithoutStorage) && world.Storage.IsDown:
                 throw new ModuleCallException(-Errno.TimedOut, "RADOS timed out");
+            case "start" when Code.KeepsPorts:
+                run.Term.Ports.Taken(run, (await run.CallHostAsync("listen", new { address = "127.0.0.1", port = 0 })).Descriptor!);
+                break;
             case "command":
                 var number = ++_count;
                 await WriteAsync($"count.{Layout}", number);

@@ -63,11 +63,12 @@ internal sealed class SimulatedRunner : IRunner
         }
     }
 
-    public async Task CallHostAsync(string method, object parameters)
+    public async Task<RpcReply> CallHostAsync(string method, object parameters)
     {
         _connection.Token.ThrowIfCancellationRequested();
-        await Start.Calls.CallAsync(method, JsonSerializer.SerializeToElement(parameters), _connection.Token);
+        var reply = await Start.Calls.CallAsync(method, JsonSerializer.SerializeToElement(parameters), _connection.Token);
         _connection.Token.ThrowIfCancellationRequested();
+        return reply;
     }
 
     public void Crash()
@@ -112,6 +113,7 @@ internal sealed class SimulatedRunner : IRunner
     {
         await _world.DelayUpToAsync(_world.OneIn(10) ? 2 : 0.05);
         _world.Runners.Remove(this);
+        _ = Term.Ports.ExitedAsync(this);
         _ended.SetResult(reason);
         await _connection.CancelAsync();
     }

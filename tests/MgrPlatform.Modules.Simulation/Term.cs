@@ -20,6 +20,8 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public Manager Manager => manager;
 
+    public Ports Ports => field ??= new Ports(world, this);
+
     public ModuleHost Host { get; set; } = null!;
 
     /// <summary>The result is true for a failover, and false for an exit.</summary>

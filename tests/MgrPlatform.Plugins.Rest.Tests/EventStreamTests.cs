@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using MgrPlatform.Plugins.Rest.Events;
 using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Server;
@@ -23,14 +24,15 @@ public sealed class EventStreamTests
                 return events.Handler(context);
             },
         };
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
         await using var server = await RestServer.StartAsync(
-            new IPEndPoint(IPAddress.Loopback, 0),
+            listener.Server,
             certificate: null,
             [stoppedInItsFirstWrite],
             new Gatekeeper(keys: null!, new FailureLimiter(time, NullLogger.Instance), isEnabled: static () => false, static () => ""),
             NullLogger.Instance,
-            new ConsoleFiles(""),
-            cancellationToken);
+            new ConsoleFiles(""));
         using var client = new HttpClient();
 
         var stream = await client.GetStringAsync(new Uri($"http://127.0.0.1:{server.Port}/api/v2/events"), cancellationToken);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
@@ -11,7 +12,7 @@ namespace MgrPlatform.PluginSdk.Runner;
 /// JSON-RPC lines over one socket. Reading has a thread of its own, blocking: it must see the end of the connection
 /// even when the module holds every pool thread, and it is the shortest way from the host to us.
 /// </summary>
-internal sealed class Connection : IHostChannel, IDisposable
+internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
 {
     private const int DefaultMessageBytes = 16 * 1024 * 1024;
     private static readonly TimeSpan CallLimit = TimeSpan.FromMinutes(10); // The host's own deadlines are far shorter.
@@ -19,6 +20,7 @@ internal sealed class Connection : IHostChannel, IDisposable
     private readonly Socket _socket;
     private readonly SendQueue _outgoing;
     private readonly ConcurrentDictionary<long, TaskCompletionSource<JsonElement>> _calls = new();
+    private readonly SocketReceiver _receiver;
     private readonly LineReader _lines;
     private long _lastId;
 
@@ -26,7 +28,8 @@ internal sealed class Connection : IHostChannel, IDisposable
     {
         _socket = socket;
         _outgoing = new SendQueue(socket);
-        _lines = new LineReader(socket, DefaultMessageBytes);
+        _receiver = new SocketReceiver(socket);
+        _lines = new LineReader(_receiver, DefaultMessageBytes);
     }
 
     /// <summary>Longest message in either direction.</summary>
@@ -77,6 +80,8 @@ internal sealed class Connection : IHostChannel, IDisposable
             Console.Error.WriteLine($"discarded a '{method}' message of {message.Length} bytes; the limit is {MessageBytes}");
         }
     }
+
+    public SafeHandle? TakeDescriptor() => _receiver.TakeDescriptor();
 
     public void Reply(ReadOnlyMemory<byte> message) => _outgoing.Send(message);
 

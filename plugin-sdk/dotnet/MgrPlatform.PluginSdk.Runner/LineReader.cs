@@ -3,7 +3,7 @@ using System.Net.Sockets;
 namespace MgrPlatform.PluginSdk.Runner;
 
 /// <summary>Cuts a socket's bytes into lines of bounded length. One thread.</summary>
-internal sealed class LineReader(Socket socket, int maxLength)
+internal sealed class LineReader(SocketReceiver socket, int maxLength)
 {
     private const int StartSize = 16 * 1024;
     private const int KeepSize = 1024 * 1024; // A buffer that one large answer needed is not kept for good.

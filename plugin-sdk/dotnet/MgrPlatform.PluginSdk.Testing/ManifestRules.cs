@@ -17,11 +17,13 @@ internal sealed class ManifestRules
     private readonly string? _level;
     private readonly string? _requiredVersion;
     private readonly string _assembly;
+    private readonly bool _keepsPorts;
 
     private ManifestRules(JsonElement manifest, string path)
     {
         Name = Replies.Text(manifest, "name") ?? throw new InvalidDataException($"{path} has no \"name\"");
         _capabilities = Replies.Member(manifest, "capabilities") ?? default;
+        _keepsPorts = Replies.Member(manifest, "keep_ports") is { ValueKind: JsonValueKind.True };
         _level = Replies.Text(manifest, LevelChoice.Field);
         if (Replies.Member(manifest, LevelChoice.Field) is not null && LevelChoice.FindProblem(_level) is { } problem)
         {
@@ -72,6 +74,11 @@ internal sealed class ManifestRules
     /// <exception cref="ModuleCallException">The manifest does not allow the call.</exception>
     public void Check(string method, JsonObject parameters)
     {
+        if (method == "listen" && !_keepsPorts)
+        {
+            throw new ModuleCallException(-ErrorCode.AccessDenied, "'listen' needs \"keep_ports\": true in the module's plugin.json");
+        }
+
         var module = (string?)parameters["module"];
         switch (method)
         {

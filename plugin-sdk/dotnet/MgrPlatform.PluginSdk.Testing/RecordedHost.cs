@@ -182,6 +182,8 @@ internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest,
             case "set_uri":
                 Uri = parameters.ContainsKey("name") ? Uri : (string?)parameters["uri"];
                 break;
+            case "listen":
+                return new JsonObject { ["id"] = 0, ["runner_binds"] = true };
             case "is_authorized":
                 return new JsonObject { ["allowed"] = true };
             default:

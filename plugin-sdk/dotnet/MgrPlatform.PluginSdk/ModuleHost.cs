@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Documents;
@@ -28,6 +30,7 @@ public sealed class ModuleHost
         Progress = new ModuleProgress(channel);
         Jobs = new ModuleJobs(channel, rules.Stored);
         Rules = rules;
+        Sockets = new ListeningSockets(channel);
     }
 
     /// <summary>The names and directories of the module, the manager and the cluster.</summary>
@@ -52,6 +55,8 @@ public sealed class ModuleHost
     public ModuleJobs Jobs { get; }
 
     internal ModuleRules Rules { get; }
+
+    internal ListeningSockets Sockets { get; }
 
     internal ReplyLimit ReplyLimit { get; init; } = new();
 
@@ -248,6 +253,16 @@ public sealed class ModuleHost
         ArgumentNullException.ThrowIfNull(call);
         return RouteJson.Result(await _channel.CallAsync("call_route", RouteJson.Of(call), cancellationToken).ConfigureAwait(false));
     }
+
+    /// <summary>
+    /// Gets a listening TCP socket that the manager keeps open across reloads and crashes. Needs <c>keep_ports</c> in the manifest. Call it
+    /// in <c>ServeAsync</c>.
+    /// </summary>
+    /// <param name="endPoint">The address <c>::</c> also accepts IPv4, and port 0 selects a free port.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The socket. Dispose it to stop accepting; new connections then wait for the next run.</returns>
+    public Task<Socket> ListenAsync(IPEndPoint endPoint, CancellationToken cancellationToken) =>
+        Sockets.ListenAsync(endPoint, cancellationToken);
 
     /// <summary>Publishes the module's address in <c>mgr services</c>. Null removes it.</summary>
     /// <param name="uri">The address.</param>

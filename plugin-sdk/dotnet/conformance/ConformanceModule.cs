@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -130,6 +131,13 @@ public sealed class ConformanceModule : MgrModule
 
     [ModuleCommand("conformance now", Permission = "r", Description = "Print the time")]
     public string Now() => Host.Time.GetUtcNow().ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture);
+
+    [ModuleCommand("conformance listen", Permission = "r", Description = "Listen on a port and close it")]
+    public async Task<string> ListenAsync(CancellationToken cancellationToken)
+    {
+        using var socket = await Host.ListenAsync(new IPEndPoint(IPAddress.Loopback, 0), cancellationToken);
+        return ((IPEndPoint)socket.LocalEndPoint!).Port.ToString(CultureInfo.InvariantCulture);
+    }
 
     [ModuleCommand("conformance log", Permission = "r", Description = "Write one line of each level")]
     public void WriteLog()

@@ -1,4 +1,5 @@
 // What plugin-sdk/protocol/transcripts/README.md asks of the conformance module, in JavaScript.
+import { createServer } from 'node:net';
 import { CommandError, Findings, JobStep, RouteResponse, Table, defineModule } from 'mgrp';
 import { placementReport } from './placement-report.mjs';
 
@@ -84,6 +85,17 @@ export default defineModule({
     },
     'conformance now': {
       desc: 'Print the time', perm: 'r', handler: (args, mgr) => String(mgr.now().getTime()),
+    },
+    'conformance listen': {
+      desc: 'Listen on a port and close it',
+      perm: 'r',
+      async handler(args, mgr) {
+        const server = createServer();
+        await mgr.listen(server, '127.0.0.1', 0);
+        const { port } = server.address();
+        server.close();
+        return String(port);
+      },
     },
     'conformance job': {
       desc: 'Start a job and list the jobs',

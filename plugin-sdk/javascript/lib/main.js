@@ -1,7 +1,7 @@
 'use strict';
 
-const net = require('node:net');
 const { Connection } = require('./connection.js');
+const { connect } = require('./descriptors.js');
 const { traceback } = require('./errors.js');
 const { Runner } = require('./runner.js');
 const { startWatchdog } = require('./watchdog.js');
@@ -21,7 +21,7 @@ async function main() {
   let runner;
   let accepted = false;
   let announceExit;
-  const stream = net.connect(socket);
+  const stream = connect(socket);
   await new Promise((resolve) => {
     stream.once('connect', resolve);
     stream.once('error', (error) => die(`cannot connect to the host at ${socket}: ${error.message}`));

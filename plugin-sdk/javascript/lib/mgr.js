@@ -10,12 +10,14 @@ const EINVAL = 22;
 /** What a module sees of its manager and of the cluster. One per module; see `index.d.ts` for each member. */
 class Mgr {
   #call;
+  #notify;
   #documents;
   #options;
   #clock;
 
-  constructor({ initialize, call, documents, options, store, log, metrics, clock }) {
+  constructor({ initialize, call, notify, documents, options, store, log, metrics, clock }) {
     this.#call = call;
+    this.#notify = notify;
     this.#documents = documents;
     this.#options = options;
     this.#clock = clock;
@@ -154,6 +156,13 @@ class Mgr {
       may_write: mayWrite,
     }, { timeout });
     return { status: response.status, headers: response.headers, body: Buffer.from(response.body_base64, 'base64') };
+  }
+
+  async listen(server, address, port) {
+    if (process.versions.node === undefined) {
+      throw new HostError('EOPNOTSUPP', 'a server needs Node.js, and this module runs on Jint');
+    }
+    await require('./listen.js').listen({ call: this.#call, notify: this.#notify }, server, address, port);
   }
 
   setUri(uri) {

@@ -132,7 +132,10 @@ class Runner {
       const warn = (message) => log.warning('%s', message);
       this.#metrics = new MetricRegistry(this.#declared.metrics, { host: this.#host, limit: this.#limits.metric_series, warn });
       const { metrics } = this.#metrics;
-      const parts = { initialize: params, documents, options: this.#options, store: this.#store, log, metrics, clock: () => this.#clock() };
+      const parts = {
+        initialize: params, documents, options: this.#options, store: this.#store, log, metrics, clock: () => this.#clock(),
+        notify: (method, args) => this.#host.notify(method, args),
+      };
       this.#mgr = new Mgr({ ...parts, call });
       this.#mgrFor = (cause) => new Mgr({
         ...parts, call: (method, args, settings) => call(method, LOGGED_CALLS.has(method) ? { ...args, ...cause } : args, settings),

@@ -223,6 +223,10 @@ class TestHost {
       this.denied.push(`module '${this.#name}' may not ${denial.what}; add ${denial.add} to "capabilities" in its plugin.json`);
       throw new HostError('EACCES', this.denied.at(-1));
     }
+    if (this.#manifest && method === 'listen' && this.#manifest.keep_ports !== true) {
+      this.denied.push(`'listen' needs "keep_ports": true in the module's plugin.json`);
+      throw new HostError('EACCES', this.denied.at(-1));
+    }
     checkCall(method, params);
     if (this.#manifest && method === 'set_store' && Buffer.byteLength(params.value ?? '') > MAX_STORED_BYTES) {
       throw new HostError(-27, `the value of '${params.key}' is larger than the monitors' limit of ${MAX_STORED_BYTES} bytes`);
@@ -240,6 +244,7 @@ class TestHost {
       case 'progress_complete': delete this.progress[params.id]; return {};
       case 'progress_clear': this.progress = {}; return {};
       case 'cluster_log': this.clusterLog.push(params); return {};
+      case 'listen': return { id: 0, runner_binds: true };
       case 'set_uri': this.uri = params.uri; return {};
       case 'is_authorized': return { allowed: this.isAuthorized(params) };
       case 'send_command': this.sentCommands.push(params.cmd); return this.onCommand(params);

@@ -127,6 +127,12 @@ class Module(MgrModule):
         """Print the time"""
         return HandleCommandResult(0, str(round(now().timestamp() * 1000)), "")
 
+    @CLIReadCommand("conformance listen")
+    def listen_and_close(self) -> HandleCommandResult:
+        """Listen on a port and close it"""
+        with mgrp.listen("127.0.0.1", 0) as sock:
+            return HandleCommandResult(0, str(sock.getsockname()[1]), "")
+
     @CLIReadCommand("conformance log")
     def write_log(self) -> HandleCommandResult:
         """Write one line of each level"""

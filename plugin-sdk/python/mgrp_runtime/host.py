@@ -21,9 +21,14 @@ from .wire import CALL_TIMEOUT
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    import socket
     from typing import Any, Callable, Dict, List, Mapping, Optional, Protocol, Sequence, Tuple
 
+    from .kept_sockets import KeptSockets
+
     class Channel(Protocol):
+        sockets: KeptSockets
+
         def request(self, method: str, params: Any, timeout: float = ...) -> Any: ...
         def post(self, method: str, params: Any, done: Callable[[Any, Any], None]) -> None: ...
         def notify(self, method: str, params: Any) -> None: ...
@@ -258,6 +263,9 @@ class Host:
     def cluster_log(self, channel: str, priority: int, message: str) -> None:
         level = _LOG_LEVELS[min(max(int(priority), 0), len(_LOG_LEVELS) - 1)]
         self._channel.request("cluster_log", {"channel": channel, "level": level, "message": message})
+
+    def listen(self, address: str, port: int) -> "socket.socket":
+        return self._channel.sockets.listen(address, port)
 
     def set_uri(self, uri: "Optional[str]") -> None:
         self._channel.request("set_uri", {"uri": uri or None})

@@ -8,16 +8,19 @@ import itertools
 import json
 import os
 import socket
+import sys
 import threading
 from _thread import allocate_lock
 
 from .errors import CALL_FAILED, PARSE_ERROR, HostError
+from .kept_sockets import KeptSockets
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable, Dict, Iterator, List, Optional
 
 MESSAGE_BYTES = 16 * 1024 * 1024
+_DESCRIPTOR_BYTES = 4
 # A debugger also pauses the thread that reads the responses.
 CALL_TIMEOUT = 30 * 86400.0 if "MGRP_DEBUG" in os.environ else 120.0
 
@@ -72,6 +75,7 @@ class Connection:
         self._closed = False
         self._reader = 0
         self.message_bytes = MESSAGE_BYTES
+        self.sockets = KeptSockets(self.request, self.notify)
 
     # -- towards the host
 
@@ -138,13 +142,12 @@ class Connection:
     def run(self) -> None:
         """Read and dispatch until the host closes the connection."""
         self._reader = threading.get_ident()
-        recv = self._sock.recv
         parts: "List[bytes]" = []
         waiting = 0
         try:
             while True:
                 try:
-                    data = recv(65536)
+                    data = self._receive()
                 except OSError:
                     return
                 if not data:
@@ -176,6 +179,7 @@ class Connection:
     def close(self) -> None:
         """Close, and wake everybody who waits for an answer."""
         self._closed = True
+        self.sockets.withdraw()
         try:
             self._sock.close()
         except OSError:
@@ -185,6 +189,13 @@ class Connection:
             call = self._calls.pop(number, None)
             if call is not None:
                 self._complete(call, None, gone)
+
+    def _receive(self) -> bytes:
+        data, attached, _, _ = self._sock.recvmsg(65536, socket.CMSG_LEN(_DESCRIPTOR_BYTES), socket.MSG_CMSG_CLOEXEC)
+        for _, kind, content in attached:
+            if kind == socket.SCM_RIGHTS and len(content) == _DESCRIPTOR_BYTES:
+                self.sockets.receive(int.from_bytes(content, sys.byteorder))
+        return data
 
     def _dispatch(self, line: bytes) -> None:
         try:

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Plugins.Rest.Certificates;
 using MgrPlatform.Plugins.Rest.Keys;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -25,19 +25,22 @@ internal sealed class RestServer : IAsyncDisposable
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(2);
 
     private readonly WebApplication _app;
+    private readonly DrainingTransport _transport;
 
-    private RestServer(WebApplication app) => _app = app;
+    private RestServer(WebApplication app, DrainingTransport transport) => (_app, _transport) = (app, transport);
 
     /// <summary>The bound port, which the system chooses if port 0 was requested.</summary>
-    public int Port => new Uri(_app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First()).Port;
+    public int Port => ((IPEndPoint)_transport.EndPoint).Port;
 
     public static async Task<RestServer> StartAsync(
-        IPEndPoint endPoint, ServerCertificate? certificate, IEnumerable<RestRoute> routes, Gatekeeper gatekeeper, ILogger log,
-        ConsoleFiles console, CancellationToken cancellationToken)
+        Socket socket, ServerCertificate? certificate, IEnumerable<RestRoute> routes, Gatekeeper gatekeeper, ILogger log,
+        ConsoleFiles console)
     {
         var connections = new ConnectionLimiter(MaxConnections, TimeProvider.System, log);
+        var transport = new DrainingTransport(socket);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore();
+        builder.Services.AddSingleton<IConnectionListenerFactory>(transport);
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
         builder.Services.Configure<HostOptions>(static options => options.ShutdownTimeout = StopLimit);
         builder.Logging.AddProvider(new ModuleLogProvider(log)).SetMinimumLevel(LogLevel.Warning)
@@ -48,7 +51,7 @@ internal sealed class RestServer : IAsyncDisposable
             kestrel.Limits.MaxRequestBodySize = MaxBodyBytes;
             kestrel.Limits.RequestHeadersTimeout = HeaderLimit;
             kestrel.Limits.KeepAliveTimeout = TimeSpan.FromMinutes(1);
-            kestrel.Listen(endPoint, listen =>
+            kestrel.Listen(transport.EndPoint, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1AndHttp2;
                 listen.Use(next => connection => connections.AcceptAsync(connection, next));
@@ -62,6 +65,7 @@ internal sealed class RestServer : IAsyncDisposable
             });
         });
         var app = builder.Build();
+        app.Use(transport.HandleAsync);
         app.Use((context, next) => GuardAsync(context, next, gatekeeper, console, log));
 
         // After authentication, so that a client without a key cannot keep its connection from being closed.
@@ -72,10 +76,10 @@ internal sealed class RestServer : IAsyncDisposable
             app.MapMethods(route.Path, route.Method == "GET" ? ["GET", "HEAD"] : [route.Method], context => HandleAsync(route, context));
         }
 
-        var server = new RestServer(app);
+        var server = new RestServer(app, transport);
         try
         {
-            await app.StartAsync(cancellationToken);
+            await app.StartAsync(); // Cancelling it would drop the connections that have waited for this run.
             return server;
         }
         catch
@@ -84,6 +88,9 @@ internal sealed class RestServer : IAsyncDisposable
             throw;
         }
     }
+
+    /// <inheritdoc cref="DrainingTransport.DrainAsync"/>
+    public Task DrainAsync(Func<bool> isUrgent) => _transport.DrainAsync(isUrgent);
 
     public async ValueTask DisposeAsync()
     {

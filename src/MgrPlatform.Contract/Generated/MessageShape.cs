@@ -60,6 +60,8 @@ public sealed partial class MessageShape
         ["is_authorized.params"] = ["session", "args"],
         ["job.result"] = ["result", "state", "progress", "message", "after_s"],
         ["list_jobs.params"] = [],
+        ["listen.params"] = ["address", "port"],
+        ["listener_closed.params"] = ["id"],
         ["log.params"] = ["lines", "dropped"],
         ["log.params.lines"] = ["level", "message", "name"],
         ["metrics.params"] = ["series", "removed"],

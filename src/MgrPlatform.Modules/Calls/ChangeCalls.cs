@@ -135,9 +135,8 @@ internal sealed class ChangeCalls(
         Task<CommandResult> ForwardAsync() => FindHandler(owner, request) is (var module, var trigger)
             ? gate.ForwardAsync(caller, module, trigger, SendAsync)
             : SendAsync();
-        var result = isChange
-            ? await gate.PassAsync(caller, Describe(), parameters, ForwardAsync, cancellationToken)
-            : await ForwardAsync();
+        var reply = isChange ? gate.PassAsync(caller, Describe(), parameters, ForwardAsync, cancellationToken) : ForwardAsync();
+        var result = await SuccessorWait.LimitAsync(reply, caller, owner, request, env.Time);
         if (result.Code == -Errno.AccessDenied && entry is null && env.Options.AdviseOnDenial is { } advise)
         {
             // An OSD refuses without a message.

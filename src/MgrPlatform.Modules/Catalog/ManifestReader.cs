@@ -80,7 +80,7 @@ public static partial class ManifestReader
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
                     "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits", "pages", "compatibility", "level",
-                    "store_version"]);
+                    "store_version", "keep_ports"]);
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {
@@ -128,6 +128,7 @@ public static partial class ManifestReader
                 Level = ModuleLevel.Read(root, _problems),
                 StoreVersion = Integer(root, "store_version", 1, int.MaxValue, 1, path: ""),
                 HasStoreVersion = root.TryGetProperty("store_version", out _),
+                KeepsPorts = Flag(root, "keep_ports", path: ""),
                 Requires = root.TryGetProperty("requires", out var requires)
                     ? new RequirementsReader(_problems).Read(requires)
                     : PluginRequirements.None,
@@ -333,7 +334,7 @@ public static partial class ManifestReader
             return [];
         }
 
-        private bool Flag(JsonElement section, string name)
+        private bool Flag(JsonElement section, string name, string path = "capabilities.")
         {
             if (!section.TryGetProperty(name, out var value) || value.ValueKind is JsonValueKind.False)
             {
@@ -345,7 +346,7 @@ public static partial class ManifestReader
                 return true;
             }
 
-            _problems.Add($"capabilities.{name}: must be true or false");
+            _problems.Add($"{path}{name}: must be true or false");
             return false;
         }
 

@@ -106,6 +106,7 @@ internal sealed partial class AgentLoop
             // A standby's run stays read-only while it shuts down: the active manager's run owns the store and the cluster.
             _isStandby = _machine.IsOnStandby || (_isStandby && _machine.State == ModuleState.Draining);
             effects.ForEach(Execute);
+            _agent.Ports.Follow(_machine, input, effects, (_agent.Loaded?.Plugin ?? _agent.Plugin) is { Manifest.KeepsPorts: true });
             PublishState(); // Last, so that the commands exist once the state is "running".
         }
         catch (Exception error)

@@ -29,6 +29,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         Describer = new ModuleDescriber(this, _env, shared);
         Runs = new RunSupervisor(this, _env, shared);
         Gate = new CallGate(this, _env.Time);
+        Ports = new KeptPorts(Log, _env);
         _loop = new AgentLoop(this, shared);
         _running = Task.Run(() => _loop.RunAsync(_inbox));
     }
@@ -44,6 +45,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public PendingWrites Writes { get; } = new();
 
     public CallGate Gate { get; }
+
+    public KeptPorts Ports { get; }
 
     public ModuleAccount Account { get; }
 
@@ -169,6 +172,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         _inbox.Close();
         await _running;
         await Runs.DisposeAsync();
+        Ports.Dispose();
     }
 
     public static string Because(string reason) => reason.Length == 0 ? "" : $" ({reason})";

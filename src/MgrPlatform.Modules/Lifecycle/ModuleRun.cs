@@ -109,6 +109,9 @@ internal sealed class ModuleRun
     /// <summary>Completes when its drain begins, for work that must then stop.</summary>
     public Task Closed => _closing.Task;
 
+    /// <summary>Completes when it is closed, and its last call has finished.</summary>
+    public Task Drained => _drained.Task;
+
     /// <summary>Why it was shut down with commands still in progress, for their errors.</summary>
     public string? Interruption { get; set; }
 

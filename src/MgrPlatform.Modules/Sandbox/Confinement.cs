@@ -169,6 +169,12 @@ public sealed class Confinement
             return null;
         }
 
+        return Report(denial);
+    }
+
+    /// <returns>The message, which names the grant that is missing.</returns>
+    internal string Report(Denial denial)
+    {
         var needsNetwork = denial.Grant?.StartsWith("\"network\"", StringComparison.Ordinal) == true;
         if (Policy.Online is { } own && (own.Sandbox is null || needsNetwork))
         {

@@ -6,6 +6,8 @@ namespace MgrPlatform.Conformance.Tests.Transcripts;
 /// <summary>One conversation of plugin-sdk/protocol/transcripts, with its included parts put in their place.</summary>
 internal sealed record Transcript(string Name, string Plugin, ImmutableArray<string> Languages, ImmutableArray<TranscriptLine> Lines)
 {
+    public bool NeedsServers { get; private init; }
+
     public static string Folder => Path.Combine(Repository.Root, "plugin-sdk", "protocol", "transcripts");
 
     public static IEnumerable<string> Names =>
@@ -19,7 +21,7 @@ internal sealed record Transcript(string Name, string Plugin, ImmutableArray<str
             name,
             title["plugin"]?.GetValue<string>() ?? "conformance",
             [.. title["languages"]?.AsArray().Select(language => language!.GetValue<string>()) ?? []],
-            [.. Flatten(file, skip: 1)]);
+            [.. Flatten(file, skip: 1)]) { NeedsServers = title["needs_servers"] is not null };
     }
 
     private static IEnumerable<TranscriptLine> Flatten(string file, int skip) =>

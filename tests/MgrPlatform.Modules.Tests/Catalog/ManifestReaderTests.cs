@@ -96,7 +96,8 @@ public sealed class ManifestReaderTests
     [InlineData(
         "\"lenguage\": \"x\"",
         "lenguage: unknown field; valid fields are name, version, description, language, command, entry, "
-        + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility, level, store_version")]
+        + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility, level, "
+        + "store_version, keep_ports")]
     public void Each_error_names_its_field(string field, string problem)
     {
         var json = JsonNode.Parse("""{"name": "a", "language": "python"}""")!.AsObject();

@@ -16,7 +16,10 @@ public sealed class SimulationTests
 
         Assert.EndsWith("2000 transitions in 20 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
         string[] cases =
-            ["commands of constructors", "hand-overs", "migrations", "shutdowns for disable", "unexplained hangs", "writes", "yields"];
+        [
+            "commands of constructors", "hand-overs", "migrations", "shutdowns for disable", "unexplained hangs", "writes", "yields",
+            "kept ports", "starts of code that binds by itself",
+        ];
         Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
     }
 

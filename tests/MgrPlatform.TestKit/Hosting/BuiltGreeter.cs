@@ -20,9 +20,12 @@ public static class BuiltGreeter
         var source = Directory.CreateTempSubdirectory("mgrp-build-").FullName;
         TestModules.Copy(module, source);
         var folder = Path.Combine(source, module);
-        var code = Path.Combine(folder, "Greeter.cs");
-        await File.WriteAllTextAsync(
-            code, (await File.ReadAllTextAsync(code)).Replace("\"v1\"", $"\"{version}\"", StringComparison.Ordinal));
+        foreach (var code in Directory.GetFiles(folder, "*.cs"))
+        {
+            await File.WriteAllTextAsync(
+                code, (await File.ReadAllTextAsync(code)).Replace("\"v1\"", $"\"{version}\"", StringComparison.Ordinal));
+        }
+
         var output = Path.Combine(source, "built");
         string[] arguments = ["build", folder, "--nologo", "-v", "q", "-c", "Release", "-o", output, "-p:RunAnalyzers=false"];
         var info = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true };

@@ -181,6 +181,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         if (Volatile.Read(ref _loaded) is { } loaded)
         {
+            loaded.Host.Sockets.CloseAll();
             Task rest = BackgroundWork(loaded).WaitAsync(RestLimit);
             await rest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -37,6 +37,7 @@ class Manifest:
         fields = _read(path) if os.path.exists(path) else {"compatibility": "ceph-mgr"}
         self.is_unrestricted = "compatibility" in fields
         self.entry: str | None = fields.get("entry")
+        self._keeps_ports = fields.get("keep_ports") is True
         self.limits: dict[str, Any] = fields.get("limits") or {}
         self._granted: dict[str, Any] = fields.get("capabilities") or {}
         for name, value in self.limits.items():
@@ -50,6 +51,8 @@ class Manifest:
 
     def check(self, method: str, params: Mapping[str, Any]) -> None:
         """Raises HostError with errno 13 if the manifest does not allow the call."""
+        if method == "listen" and not self._keeps_ports:
+            raise HostError("'listen' needs \"keep_ports\": true in the module's plugin.json", errno.EACCES)
         if self.is_unrestricted or (method == "get" and params["name"] == "mon_connection"):
             return
         if method == "get" or method in _DOCUMENT_OF_CALL:

@@ -123,7 +123,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         try
         {
             var result = await _start.Calls.CallAsync(method, given, cancellationToken);
-            return Parse(result.WriteTo);
+            return Parse(WithDescriptorNumber(result).WriteTo);
         }
         finally
         {
@@ -133,6 +133,11 @@ internal sealed class HostedRunner : IRunner, IHostChannel
 
     void IHostChannel.Notify(string method, JsonObject parameters) =>
         _start.Calls.Notify(method, Parse(writer => parameters.WriteTo(writer)));
+
+    /// <summary>Within one process, the SDK copies a descriptor by its number.</summary>
+    private static Rpc.RpcReply WithDescriptorNumber(Rpc.RpcReply reply) => reply.Descriptor is not { } descriptor
+        ? reply
+        : new Rpc.RpcReply(reply.Write + (writer => writer.WriteNumber("descriptor", descriptor.DangerousGetHandle())));
 
     private static JsonElement Parse(Action<Utf8JsonWriter> write)
     {

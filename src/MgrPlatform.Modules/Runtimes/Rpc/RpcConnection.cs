@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Unicode;
 using System.Threading.Channels;
@@ -29,7 +30,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private readonly IRpcHandler _handler;
     private readonly RpcLimits _limits;
     private readonly OutboxRoom _room;
-    private readonly Channel<ReadOnlyMemory<byte>> _outbox;
+    private readonly Channel<OutgoingLine> _outbox;
     private readonly ConcurrentDictionary<long, TaskCompletionSource<JsonElement>> _calls = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly TaskCompletionSource<string> _reason = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -45,7 +46,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _handler = handler;
         _limits = limits;
         _room = new OutboxRoom(limits.OutboxBytes);
-        _outbox = Channel.CreateBounded<ReadOnlyMemory<byte>>(new BoundedChannelOptions(limits.OutboxMessages)
+        _outbox = Channel.CreateBounded<OutgoingLine>(new BoundedChannelOptions(limits.OutboxMessages)
         {
             SingleReader = true,
             FullMode = BoundedChannelFullMode.Wait,
@@ -134,14 +135,14 @@ public sealed class RpcConnection : IAsyncDisposable
         await _loops; // The token source has no timer and is not disposed, because End may still use it on another thread.
     }
 
-    private void Enqueue(ReadOnlyMemory<byte> line)
+    private void Enqueue(ReadOnlyMemory<byte> line, SafeHandle? descriptor = null)
     {
         if (line.Length > _limits.MessageBytes)
         {
             throw new ModuleCallException(-7, $"a message of {line.Length} bytes is above the limit of {_limits.MessageBytes}");
         }
 
-        if (!_room.Take(line.Length) || !_outbox.Writer.TryWrite(line))
+        if (!_room.Take(line.Length) || !_outbox.Writer.TryWrite(new OutgoingLine(line, descriptor)))
         {
             End(_lastWord ?? "it stopped reading the manager's messages");
         }
@@ -154,8 +155,8 @@ public sealed class RpcConnection : IAsyncDisposable
             // A wait that can be cancelled always continues on another thread. End completes the channel instead.
             await foreach (var line in _outbox.Reader.ReadAllAsync(CancellationToken.None))
             {
-                await _stream.WriteAsync(line, _ended.Token);
-                _room.Release(line.Length);
+                await line.WriteAsync(_stream, _ended.Token);
+                _room.Release(line.Bytes.Length);
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)
@@ -384,11 +385,11 @@ public sealed class RpcConnection : IAsyncDisposable
             var line = RpcLines.Result(id, result);
             if (result.WaitsForRoom)
             {
-                await _room.WhenFitsAsync(line.Length, () => Respond(line), _ended.Token);
+                await _room.WhenFitsAsync(line.Length, () => Respond(line, result.Descriptor), _ended.Token);
                 return;
             }
 
-            Respond(line);
+            Respond(line, result.Descriptor);
         }
         catch (OperationCanceledException)
         {
@@ -417,10 +418,10 @@ public sealed class RpcConnection : IAsyncDisposable
             _handler.OnResponseSent(method, parameters);
         }
 
-        void Respond(byte[] line)
+        void Respond(byte[] line, SafeHandle? descriptor)
         {
             FreeSlot();
-            Enqueue(line);
+            Enqueue(line, descriptor);
         }
 
         void Fail(int code, string message, int errno, string? traceback)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
@@ -11,6 +12,9 @@ public readonly record struct RpcReply(Action<Utf8JsonWriter>? Write, bool IsWho
     /// Set if another module controls the reply's size. The reply then waits for space in the outbox instead of overflowing it.
     /// </summary>
     public bool WaitsForRoom { get; init; }
+
+    /// <summary>The runner gets a copy of this descriptor with the reply. The handler still owns it.</summary>
+    public SafeHandle? Descriptor { get; init; }
 
     public static implicit operator RpcReply(Action<Utf8JsonWriter>? write) => new(write);
 

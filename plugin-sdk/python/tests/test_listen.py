@@ -1,0 +1,24 @@
+"""`mgrp.listen` in the test host. The manager's tests cover sockets that are passed."""
+
+import errno
+import os
+import socket
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+
+import test_features  # noqa: E402
+from mgrp import listen  # noqa: E402
+
+
+class Listen(test_features.ModuleTest):
+    def test_the_socket_accepts_connections(self):
+        self.load("", '{"keep_ports": true}', strict=True)
+        with listen("localhost", 0) as server, socket.create_connection(server.getsockname()) as client, server.accept()[0] as peer:
+            self.assertEqual(client.getsockname(), peer.getpeername())
+
+    def test_the_call_needs_the_manifest_field(self):
+        self.load("", "{}", strict=True)
+        with self.assertRaisesRegex(OSError, "keep_ports") as caught:
+            listen("127.0.0.1", 0)
+        self.assertEqual(errno.EACCES, caught.exception.errno)

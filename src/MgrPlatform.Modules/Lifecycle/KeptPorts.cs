@@ -1,0 +1,177 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using MgrPlatform.Commands;
+using MgrPlatform.Linux;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>
+/// The listening sockets of one module, which outlive its runs. A socket is <i>unused</i> while no run accepts on it. Clients then wait
+/// in the kernel's queue, so an unused socket is closed as soon as no run is expected to take it. Thread-safe.
+/// </summary>
+internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposable
+{
+    /// <summary>The longest time that clients wait for the next run.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
+
+    private const int MaxSockets = 16;
+
+    // The wait when a socket is probably no longer needed. A server that restarts or crashes also closes its socket first.
+    private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly List<Entry> _entries = [];
+    private ITimer? _timer;
+    private long _lastId;
+    private string? _whyNotKept;
+
+    public static ModuleCallException NotStarted() =>
+        new(-Errno.TryAgain, "'listen' is not allowed before the module has started; call it in serve");
+
+    /// <exception cref="SocketException">The address cannot be used.</exception>
+    public (long Id, SafeHandle Descriptor) Take(ModuleCalls run, IPEndPoint endPoint)
+    {
+        lock (_gate)
+        {
+            // No other run acts in these phases. The first is included because 'start' is sent just before the phase changes.
+            if (run.Changes.Phase is not
+                (RunPhase.Importing or RunPhase.Starting or RunPhase.Serving or RunPhase.Draining or RunPhase.ShuttingDown))
+            {
+                throw NotStarted();
+            }
+
+            CloseUnused(static unused => !unused.Socket.IsListening, "the module has called 'shutdown' on the socket");
+            var entry = _entries.Find(kept => kept.IsUnused && kept.Matches(endPoint)) ?? Open(run, endPoint);
+            entry.Id = ++_lastId;
+            entry.Run = run;
+            entry.UnusedSince = null;
+
+            // A module with several servers takes the other sockets in a moment.
+            _entries.ForEach(other => other.ShortDeadline ??= env.Clock() + ShortWait);
+            CloseExpired();
+            return (entry.Id, entry.Socket.Share());
+        }
+    }
+
+    /// <summary>The run has closed its descriptor.</summary>
+    public void Release(ModuleCalls run, long id)
+    {
+        lock (_gate)
+        {
+            if (_entries.Find(kept => kept.Id == id && kept.Run == run && !kept.IsUnused) is { } entry)
+            {
+                entry.UnusedSince = env.Clock();
+                entry.ShortDeadline = run.Changes.Phase < RunPhase.Draining ? env.Clock() + ShortWait : null;
+                CloseExpired();
+            }
+        }
+    }
+
+    /// <summary>The agent's loop calls this after each step of the machine. A run starts only in a later step than it is chosen.</summary>
+    /// <param name="nextKeepsPorts">The code of the current run, or else of the next one, takes its sockets from the host.</param>
+    public void Follow(ModuleMachine machine, ModuleInput input, List<ModuleEffect> effects, bool nextKeepsPorts)
+    {
+        lock (_gate)
+        {
+            foreach (var entry in _entries.Where(kept => input is ModuleInput.RunEnded ended && kept.Run?.Run == ended.Run))
+            {
+                entry.Run = null;
+                entry.UnusedSince ??= env.Clock();
+                entry.ShortDeadline = null;
+            }
+
+            var backoff = effects.OfType<ModuleEffect.ArmBackoff>().LastOrDefault();
+            _whyNotKept = machine switch
+            {
+                { Role: ModuleRole.None or ModuleRole.Warm } => "the module was stopped",
+                { State: ModuleState.Failed or ModuleState.Unsupported } => "the module has failed",
+                _ when !nextKeepsPorts => "the new code has no \"keep_ports\" in its manifest",
+                { State: ModuleState.Backoff } when backoff is null => _whyNotKept,
+                { State: ModuleState.Backoff } when backoff.Delay > ShortWait => "the module keeps failing",
+                _ => null,
+            };
+            CloseExpired();
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _timer?.Dispose();
+            _entries.ForEach(static entry => entry.Socket.Dispose());
+            _entries.Clear();
+        }
+    }
+
+    private Entry Open(ModuleCalls run, IPEndPoint endPoint)
+    {
+        // A socket with the same port could conflict, as 127.0.0.1 does with 0.0.0.0.
+        CloseUnused(
+            unused => unused.Run == run || unused.Socket.EndPoint.Port == endPoint.Port || _entries.Count >= MaxSockets,
+            $"the module has moved to {endPoint}");
+        if (_entries.Count >= MaxSockets)
+        {
+            throw new ModuleCallException(-Errno.NoSpace, $"a module can have at most {MaxSockets} listening sockets; close one first");
+        }
+
+        var entry = new Entry(endPoint, new SharedListener(endPoint));
+        _entries.Add(entry);
+        return entry;
+    }
+
+    private void CloseExpired()
+    {
+        lock (_gate)
+        {
+            var now = env.Clock();
+            CloseUnused(unused => _whyNotKept is not null || unused.Deadline <= now, _whyNotKept ?? "the module no longer listens on it");
+            _timer?.Dispose();
+            _timer = null;
+            if (_entries.Min(static entry => entry.Deadline) is { } next)
+            {
+                // A module inside the host calls this on its own thread. A timer that captured its context would keep its code loaded.
+                using var flow = ExecutionContext.SuppressFlow();
+                _timer = env.Time.CreateTimer(_ => CloseExpired(), null, next - now, Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    private void CloseUnused(Func<Entry, bool> isSelected, string reason)
+    {
+        foreach (var entry in _entries.FindAll(kept => kept.IsUnused && isSelected(kept)))
+        {
+            _entries.Remove(entry);
+            entry.Socket.Dispose();
+            log.Write(LogLevel.Information, ModuleLog.HostSource, $"closed the port {entry.Socket.EndPoint}, because {reason}");
+        }
+    }
+
+    private sealed class Entry(IPEndPoint requested, SharedListener socket)
+    {
+        public SharedListener Socket => socket;
+
+        /// <summary>It changes with each call, so that a repeated release cannot affect the socket's next use.</summary>
+        public long Id { get; set; }
+
+        /// <summary>The run that took it last, until that exits.</summary>
+        public ModuleCalls? Run { get; set; }
+
+        public TimeSpan? UnusedSince { get; set; }
+
+        public TimeSpan? ShortDeadline { get; set; }
+
+        public bool IsUnused => UnusedSince is not null;
+
+        /// <summary>Null while it is in use.</summary>
+        public TimeSpan? Deadline => ShortDeadline < UnusedSince + MaxWait ? ShortDeadline : UnusedSince + MaxWait;
+
+        /// <summary>The two differ for port 0.</summary>
+        public bool Matches(IPEndPoint endPoint) => endPoint.Equals(requested) || endPoint.Equals(socket.EndPoint);
+    }
+}

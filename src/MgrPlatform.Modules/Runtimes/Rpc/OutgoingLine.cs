@@ -1,0 +1,26 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using MgrPlatform.Linux;
+
+namespace MgrPlatform.Modules.Runtimes.Rpc;
+
+/// <summary>A message for a runner. A descriptor travels with its first byte, so the runner has it before it parses the line.</summary>
+internal readonly record struct OutgoingLine(ReadOnlyMemory<byte> Bytes, SafeHandle? Descriptor)
+{
+    // .NET cannot wait asynchronously for room in a socket without sending. A runner that never reads fails its ping.
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(10);
+
+    public ValueTask WriteAsync(Stream stream, CancellationToken cancellationToken) => Descriptor is null
+        ? stream.WriteAsync(Bytes, cancellationToken)
+        : WriteWithDescriptorAsync((NetworkStream)stream, Descriptor, cancellationToken);
+
+    private async ValueTask WriteWithDescriptorAsync(NetworkStream stream, SafeHandle descriptor, CancellationToken cancellationToken)
+    {
+        while (!DescriptorPassing.TrySend(stream.Socket, Bytes.Span[0], descriptor))
+        {
+            await Task.Delay(RetryDelay, cancellationToken);
+        }
+
+        await stream.WriteAsync(Bytes[1..], cancellationToken);
+    }
+}

@@ -1,0 +1,221 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Ports;
+
+/// <summary>When the host gives out, keeps and closes a socket. The module evaluates the Python that a test sends.</summary>
+[Trait("tier", "slow")]
+public sealed class KeptPortTests
+{
+    private const string Manifest = """{"name": "web", "language": "python", "keep_ports": true}""";
+
+    private const string Code = """
+        import os, socket, subprocess
+        from mgr_module import CLIWriteCommand, MgrModule
+        from mgrp import listen
+
+        held = []
+
+        def take(address, port):
+            held.append(listen(address, port))
+            return held[-1].getsockname()[1]
+
+        class Module(MgrModule):
+            @CLIWriteCommand("web")
+            def evaluate(self, code: str):
+                try:
+                    return 0, str(eval(code)), ""
+                except OSError as error:
+                    return 0, str(error), ""
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_connection_waits_through_a_reload_and_a_crash_and_is_reset_by_a_disable()
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+        using var served = new TcpClient("127.0.0.1", port);
+        using var abandoned = new TcpClient("127.0.0.1", port);
+
+        await ReloadAsync(test);
+        await EvaluateAsync(test, "os._exit(1)");
+        await test.UntilAsync("web", static status => status is { Restarts: 1, State: ModuleState.Running }, "restarted");
+        Assert.Equal(port, await TakeAsync(test, 0));
+        await EvaluateAsync(test, "held[0].accept()[0].send(b'x')");
+        Assert.Equal("x", await ReadAsync(served));
+
+        test.Backend.Disable("web");
+        await Assert.ThrowsAsync<IOException>(() => ReadAsync(abandoned));
+        Assert.False(IsOpen(port));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public async Task A_module_that_has_failed_or_has_a_long_backoff_refuses_clients(int restarts)
+    {
+        await using var test = await StartAsync(budget: new RestartBudget { Restarts = restarts, FirstDelay = TimeSpan.FromMinutes(1) });
+        var port = await TakeAsync(test, 0);
+
+        await EvaluateAsync(test, "os._exit(1)");
+        await test.UntilAsync("web", static status => status.State is ModuleState.Failed or ModuleState.Backoff, "down");
+
+        Assert.False(IsOpen(port));
+    }
+
+    [Fact]
+    public async Task Code_without_the_manifest_field_binds_the_port_by_itself_and_cannot_call_listen()
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+
+        test.WriteFile("web", "plugin.json", Manifest.Replace("true", "false", StringComparison.Ordinal));
+        await ReloadAsync(test);
+
+        Assert.Equal($"{port}", await EvaluateAsync(test, $"socket.create_server(('127.0.0.1', {port})).getsockname()[1]"));
+        Assert.StartsWith("[Errno 13] 'listen' needs", await EvaluateAsync(test, "take('127.0.0.1', 0)"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_module_can_replace_a_socket_that_it_has_shut_down_and_move_to_another_address()
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+
+        await EvaluateAsync(test, "held[0].shutdown(socket.SHUT_RDWR), held.pop().close()");
+        await TakeAsync(test, port);
+        Assert.True(IsOpen(port));
+
+        await ReloadAsync(test);
+        Assert.Equal($"{port}", await EvaluateAsync(test, $"take('', {port})"));
+
+        await EvaluateAsync(test, "held.pop().close(), take('127.0.0.2', 0)");
+        Assert.False(IsOpen(port));
+    }
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData(false, "held.pop().close()")]
+    [InlineData(true, "take('127.0.0.2', 0)")]
+    public async Task A_port_that_a_running_module_has_left_is_closed(bool reloads, string code)
+    {
+        await using var test = await StartAsync();
+        using var waiting = new TcpClient("127.0.0.1", await TakeAsync(test, 0));
+
+        await (reloads ? ReloadAsync(test) : Task.CompletedTask);
+        await EvaluateAsync(test, code);
+
+        await Assert.ThrowsAsync<IOException>(() => ReadAsync(waiting));
+    }
+
+    [Fact]
+    public async Task A_request_that_cannot_be_met_gets_its_errno_and_reason()
+    {
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+        await using var test = await StartAsync();
+
+        Assert.Equal(
+            $"[Errno 98] cannot listen on {other.LocalEndpoint}: Address already in use",
+            await EvaluateAsync(test, $"take('localhost', {((IPEndPoint)other.LocalEndpoint).Port})"));
+        Assert.Equal("[Errno 22] the port must be a whole number from 0 to 65535", await EvaluateAsync(test, "take('127.0.0.1', 65536)"));
+        Assert.Equal("[Errno 22] cannot listen on 'a:b': it is not an IP address", await EvaluateAsync(test, "take('a:b', 0)"));
+        Assert.Equal("16", await EvaluateAsync(test, "len({take('127.0.0.1', 0) for _ in range(16)})"));
+        Assert.Contains("at most 16 listening sockets", await EvaluateAsync(test, "take('127.0.0.1', 0)"), StringComparison.Ordinal);
+
+        test.WriteFile("web", "module.py", Code + "\ntake('127.0.0.1', 0)");
+        Assert.Contains("call it in serve", (await test.CallAsync("module reload", ("module", "web"))).Status, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_kept_port_is_not_given_to_a_run_whose_sandbox_lacks_it()
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+
+        test.WriteFile("web", "plugin.json", Manifest[..^1] + """, "sandbox": {"network": {"listen": [9100]}}}""");
+        await ReloadAsync(test);
+
+        Assert.StartsWith(
+            $"[Errno 13] the sandbox does not allow the module to listen on port {port}; to allow it, add",
+            await EvaluateAsync(test, $"take('127.0.0.1', {port})"),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_stopping_run_does_not_wait_for_a_command_that_needs_its_successor()
+    {
+        const string Shutdown = """
+
+                def shutdown(self):
+                    from mgr_module import CommandResult
+                    result = CommandResult("")
+                    self.send_command(result, "mgr", "", '{"prefix": "web", "code": "1"}', "")
+                    self.log.warning("%s", result.wait())
+            """;
+        await using var test = await StartAsync();
+        test.WriteFile("web", "plugin.json", Manifest[..^1] + """, "capabilities": {"commands": ["web"]}}""");
+        test.WriteFile("web", "module.py", Code + Shutdown);
+        await ReloadAsync(test);
+        await TakeAsync(test, 0);
+
+        await ReloadAsync(test);
+        await TakeAsync(test, 0);
+
+        Assert.Contains("module 'web' is being replaced, and cannot wait for 'web'", test.Logs("web"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Neither_a_child_of_the_module_nor_a_new_runner_inherits_the_socket()
+    {
+        const string ListChild = "subprocess.check_output(['ls', '-l', '/proc/self/fd'], close_fds=False)";
+        const string ListOwn = "subprocess.check_output(['ls', '-l', f'/proc/{os.getpid()}/fd'])";
+        await using var test = await StartAsync();
+        await TakeAsync(test, 0);
+        var socket = await EvaluateAsync(test, "os.readlink(f'/proc/self/fd/{held[0].fileno()}')");
+
+        Assert.Equal("True", await EvaluateAsync(test, $"b'{socket}' in {ListOwn}"));
+        Assert.Equal("False", await EvaluateAsync(test, $"b'{socket}' in {ListChild}"));
+        await ReloadAsync(test);
+        Assert.Equal("False", await EvaluateAsync(test, $"b'{socket}' in {ListOwn}"));
+    }
+
+    private static async Task<TestModuleHost> StartAsync(RestartBudget? budget = null)
+    {
+        var test = await TestModuleHost.StartAsync(
+            static (plugins, backend) =>
+            {
+                TestModuleHost.WriteFile(plugins, "web", "plugin.json", Manifest);
+                TestModuleHost.WriteFile(plugins, "web", "module.py", Code);
+                backend.Enable("web");
+            },
+            options => options with { ScanInterval = TimeSpan.Zero, ForksPython = false, Restarts = budget ?? options.Restarts });
+        await test.UntilRunningAsync("web");
+        return test;
+    }
+
+    private static async Task<string> EvaluateAsync(TestModuleHost test, string code) =>
+        (await test.CallAsync("web", ("code", code))).OutputText;
+
+    private static async Task<int> TakeAsync(TestModuleHost test, int port) =>
+        int.Parse(await EvaluateAsync(test, $"take('127.0.0.1', {port})"), CultureInfo.InvariantCulture);
+
+    private static async Task ReloadAsync(TestModuleHost test) =>
+        Assert.True((await test.CallAsync("module reload", ("module", "web"))).IsSuccess);
+
+    private static async Task<string> ReadAsync(TcpClient client)
+    {
+        using var reader = new StreamReader(client.GetStream());
+        return await reader.ReadToEndAsync(Token).WaitAsync(Eventually.Limit, Token);
+    }
+
+    private static bool IsOpen(int port) => Record.Exception(() => new TcpClient("127.0.0.1", port).Dispose()) is null;
+}
