@@ -18,9 +18,14 @@ public sealed class ScriptRun
     private readonly TaskCompletionSource<int> _exitCode = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly OrderedDictionary<JsValue, JsValue> _rejected = new(ReferenceEqualityComparer.Instance);
+    private readonly StackSampler _sampler;
     private JsValue _globals = JsValue.Undefined;
 
-    private ScriptRun(ScriptOptions options) => Options = options;
+    private ScriptRun(ScriptOptions options)
+    {
+        Options = options;
+        _sampler = new StackSampler(this);
+    }
 
     /// <summary>Completes as soon as an exit is requested, possibly before the thread has stopped.</summary>
     public Task<int> ExitCode => _exitCode.Task;
@@ -42,6 +47,11 @@ public sealed class ScriptRun
     {
         var run = new ScriptRun(options);
         new Thread(run.Run, StackBytes) { IsBackground = true }.Start();
+        if (options.Environment.TryGetValue("MGRP_PROFILE", out var pipes))
+        {
+            _ = new ScriptProfiler(run._sampler, run.Stopping).ServeAsync(pipes);
+        }
+
         return run;
     }
 
@@ -105,6 +115,7 @@ public sealed class ScriptRun
     private void Configure(Options options, ScriptModules modules)
     {
         options.EnableModules(modules).CancellationToken(Stopping).UseHostFactory(static _ => new ImportMeta());
+        options.Constraint(_sampler);
         options.AgentCanSuspend = false; // Atomics.wait could not be interrupted.
         options.Constraints.StackOverflowGuard = true;
         options.Constraints.RegexTimeout = TimeSpan.FromSeconds(2);
@@ -117,6 +128,7 @@ public sealed class ScriptRun
     private void Turn(Action job)
     {
         Engine.Constraints.Reset();
+        _sampler.BeginTurn();
         try
         {
             job();
@@ -133,6 +145,8 @@ public sealed class ScriptRun
             _rejected.RemoveAt(0);
             _globals.Get("uncaught").Call(reason);
         }
+
+        _sampler.EndTurn();
     }
 
     private sealed class ImportMeta : Host

@@ -18,7 +18,7 @@ public sealed class LayerTests
         ["Modules"] =
         [
             "Hosting",
-            "Administration", "Distribution", "Jobs", "Schedules", "Background",
+            "Administration", "Profiling", "Distribution", "Jobs", "Schedules", "Background",
             "Routes", "Metrics", "Supervision", "Calls", "Placement", "Documents",
             "Actions", "Reports",
             "Dispatch", "Lifecycle",

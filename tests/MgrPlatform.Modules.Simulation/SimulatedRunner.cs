@@ -83,10 +83,6 @@ internal sealed class SimulatedRunner : IRunner
         _hangs = true;
     }
 
-    public void DumpStacks()
-    {
-    }
-
     public void Kill(string reason)
     {
         if (!_isKilled)

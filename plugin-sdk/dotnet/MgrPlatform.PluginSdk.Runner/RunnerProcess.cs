@@ -6,6 +6,7 @@ using System.Runtime.Loader;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Runner.Profiling;
 
 namespace MgrPlatform.PluginSdk.Runner;
 
@@ -29,6 +30,7 @@ internal sealed partial class RunnerProcess : IDisposable
     private int _waitingCommands;
     private ModuleInstance? _instance;
     private PluginCode? _code;
+    private ProfileRequests? _profiles;
     private Assembly? _typeScope;
 
     private RunnerProcess(RunnerSettings settings, Connection connection)
@@ -141,6 +143,7 @@ internal sealed partial class RunnerProcess : IDisposable
     {
         if (method == "cancel")
         {
+            _profiles?.Cancel(Replies.Integer(parameters, "id"));
             if (_running.TryGetValue(Replies.Integer(parameters, "id"), out var running))
             {
                 ThreadPool.QueueUserWorkItem(static source => Cancel(source), running, preferLocal: false);
@@ -181,6 +184,12 @@ internal sealed partial class RunnerProcess : IDisposable
 
     private void OnRequest(long id, string method, JsonElement parameters)
     {
+        if (method == "profile")
+        {
+            (_profiles ??= new ProfileRequests(_connection)).Start(id, parameters);
+            return;
+        }
+
         var cancellation = new CancellationTokenSource();
         _running[id] = cancellation;
         ThreadPool.QueueUserWorkItem(

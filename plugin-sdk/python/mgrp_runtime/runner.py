@@ -16,6 +16,7 @@ from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, Pr
 from .handlers import Handlers
 from .loader import Plugin, trimmed_traceback
 from .own_files import LIBRARIES_FIRST
+from .profile_requests import ProfileRequests
 from .replies import failed_reply, refused_reply, to_reply
 from .schedule_runs import ScheduleRuns
 from .settings import stored_texts
@@ -47,6 +48,7 @@ class Runner:
         self._module: "Any" = None
         self._handlers = Handlers(object)
         self._schedules = ScheduleRuns()
+        self._profiles = ProfileRequests(self.connection)
         self._serves = False
         self._serve_thread: "Optional[threading.Thread]" = None
         self._stopping = False
@@ -58,6 +60,7 @@ class Runner:
         self._open: "Set[int]" = set()
         self._requests: "Dict[str, Callable[[int, Any], None]]" = {
             "ping": self._on_ping,
+            "profile": self._profiles.start,
             "command": self._on_command,
             "notify": self._on_notify,
             "remote": self._on_remote,
@@ -171,6 +174,7 @@ class Runner:
         self.connection.answer(number, b"{}")
 
     def _on_cancel(self, params: "Any") -> None:
+        self._profiles.cancel(params.get("id"))
         if not self._schedules.cancel(params.get("id")):
             self._open.discard(params.get("id"))
 

@@ -2,26 +2,52 @@
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import sys
 import threading
+from collections.abc import Container, Iterator
 from types import FrameType
+
+Frame = tuple[str, str, int]  # The function, its file and the line.
+Stack = tuple[Frame, ...]  # Innermost first.
 
 _gc_lock = threading.Lock()
 
 
 def threads_in_package(package: str) -> list[int]:
     """Returns the IDs of the threads that have a function of this top-level package on their stack."""
+    with _without_gc():
+        return [ident for ident, frame in sys._current_frames().items() if _is_in_package(frame, package)]
+
+
+def current_stacks(max_depth: int, threads: Container[int] | None = None) -> dict[int, Stack]:
+    """Returns the stacks of these threads, or of all, by thread ID."""
+    with _without_gc():
+        return {ident: _stack_of(frame, max_depth) for ident, frame in sys._current_frames().items() if threads is None or ident in threads}
+
+
+@contextlib.contextmanager
+def _without_gc() -> Iterator[None]:
     # CPython 3.11 creates frame objects on demand, which can start a garbage collection. A finalizer can then let the frame's thread
     # run and exit, and the interpreter crashes or deadlocks.
     with _gc_lock:
         was_enabled = gc.isenabled()
         gc.disable()
         try:
-            return [ident for ident, frame in sys._current_frames().items() if _is_in_package(frame, package)]
+            yield
         finally:
             if was_enabled:
                 gc.enable()
+
+
+def _stack_of(frame: FrameType | None, max_depth: int) -> Stack:
+    stack: list[Frame] = []
+    while frame is not None and len(stack) < max_depth:
+        code = frame.f_code
+        stack.append((code.co_name, code.co_filename, frame.f_lineno or code.co_firstlineno))
+        frame = frame.f_back
+    return tuple(stack)
 
 
 def _is_in_package(frame: FrameType | None, package: str) -> bool:

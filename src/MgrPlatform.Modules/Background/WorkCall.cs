@@ -112,7 +112,7 @@ internal sealed class WorkCall(
 
         var error = $"it did not finish within its timeout of {work.Timeout.TotalSeconds:0.###} s";
         call.Cancel();
-        run.Runner.DumpStacks();
+        run.LogStacks($"{Subject} passed its timeout");
         if (!await CompletesAsync(ended.WaitAsync(env.Options.StuckGrace, env.Time)))
         {
             agent.Fault(run.Number, $"{Subject}: {error}, and did not stop when it was cancelled");

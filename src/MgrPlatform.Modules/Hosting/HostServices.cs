@@ -13,6 +13,7 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Metrics;
 using MgrPlatform.Modules.Placement;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Profiling;
 using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Runtimes;
@@ -181,6 +182,7 @@ public static class HostServices
             s.Get<ModuleCommandTable>(), s.Get<SandboxPlanner>(), s.Get<ModuleModes>(), s.Get<InstalledPackages>()))
         .AddFeature(static s => new CommandExplainer(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
         .AddFeature(static s => new AttachCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
+        .AddFeature(static s => new ProfileCommand(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ContainerMemory>()))
         .AddFeature(static s => new SecretCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>()))
         .AddFeature(static s => new StoredSettings(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionLog>()))

@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
@@ -39,6 +40,7 @@ internal sealed class ModuleRun
     private readonly ModuleAccount _account;
     private readonly ModuleLog _log;
     private readonly TimeProvider _time;
+    private readonly StackLog _stackLog;
     private readonly SemaphoreSlim _permits;
     private readonly ConcurrentDictionary<long, CommandInFlight> _inFlight = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -68,6 +70,7 @@ internal sealed class ModuleRun
         _account = account;
         _log = log;
         _time = time;
+        _stackLog = new StackLog(runner, log, time);
         Declarations = declarations;
         Options = new OptionTable(plugin.Name, declarations.Options);
         _permits = new SemaphoreSlim(plugin.Limits.Concurrency);
@@ -124,6 +127,16 @@ internal sealed class ModuleRun
     public int Waiting => Volatile.Read(ref _waiting);
 
     public int InFlight => _inFlight.Count;
+
+    /// <summary>The commands and HTTP requests that the module is handling, oldest first.</summary>
+    public IEnumerable<(string Name, TimeSpan Age)> CallsInProgress =>
+        _inFlight.Values.OrderBy(static call => call.Started).Select(call => (call.Prefix, _time.GetElapsedTime(call.Started)));
+
+    /// <summary>Logs the stacks of a run that seems to hang. Does not wait for them.</summary>
+    public void LogStacks(string why) => _stackLog.Write(why, _account.ResidentBytes, Limits.MemoryMib);
+
+    /// <inheritdoc cref="StackLog.WriteBeforeKillAsync"/>
+    public Task LogStacksBeforeKillAsync(string why) => _stackLog.WriteBeforeKillAsync(why);
 
     /// <summary>Registers a call in this run; false when it is being retired and the caller must look for the new one.</summary>
     /// <param name="joinsDrain">Also enters a run that is being retired, as long as that has other calls in progress.</param>
@@ -261,6 +274,8 @@ internal sealed class ModuleRun
             {
                 return null; // Busy, and allowed to be.
             }
+
+            LogOverdue(stuck);
         }
 
         return FindSilence(options.PingInterval * (IsIdle ? IdlePingFactor : 1), options.PingTimeout);
@@ -278,6 +293,7 @@ internal sealed class ModuleRun
             if (_ping is not { } last || PeriodOf(last.SentAt) != PeriodOf(_time.GetTimestamp()))
             {
                 _ping = (_runner.Begin("ping", static _ => { }).Reply, _time.GetTimestamp());
+                _stacksDumped = false;
             }
 
             return null;
@@ -286,7 +302,8 @@ internal sealed class ModuleRun
         var silence = _time.GetElapsedTime(Math.Max(sent, _hostStalledAt));
         if (silence > timeout / 2 && !_stacksDumped)
         {
-            DumpStacks($"no response to a ping for {silence.TotalSeconds:0} s");
+            _stacksDumped = true;
+            LogStacks($"no response to a ping for {silence.TotalSeconds:0} s");
         }
 
         return silence > timeout
@@ -334,10 +351,11 @@ internal sealed class ModuleRun
         catch (TimeoutException)
         {
             call.Cancel();
-            DumpStacks($"command '{request.Name}' passed its deadline");
+            LogOverdue(command);
             return TimedOut(
                 request.Name, Limits.CommandDeadline,
-                $"the command is still running. To allow more time, set the option mgr/{_plugin.Name}/command_deadline_s");
+                $"the command is still running. Look for its stack in 'ceph module logs {_plugin.Name}'. "
+                    + $"If it only needs more time, set the option mgr/{_plugin.Name}/command_deadline_s");
         }
         catch (OperationCanceledException)
         {
@@ -385,11 +403,13 @@ internal sealed class ModuleRun
         return CallOutcome.Failed(Errno.TimedOut, text);
     }
 
-    private void DumpStacks(string why)
+    /// <summary>The watchdog also calls this, because the command's client may have left before the deadline.</summary>
+    private void LogOverdue(CommandInFlight command)
     {
-        _stacksDumped = true;
-        _log.Write(LogLevel.Warning, "host", $"{why}: stack traces follow if the runtime can print them");
-        _runner.DumpStacks();
+        if (command.MarkOverdue())
+        {
+            LogStacks($"command '{command.Prefix}' passed its deadline");
+        }
     }
 
     private void OnNotifyFailed(string type, string trace)
@@ -429,5 +449,11 @@ internal sealed class ModuleRun
         return CommandResult.Failure(Errno.Invalid, text);
     }
 
-    private sealed record CommandInFlight(string Prefix, long Started);
+    private sealed record CommandInFlight(string Prefix, long Started)
+    {
+        private int _isOverdue;
+
+        /// <summary>True only for the first call.</summary>
+        public bool MarkOverdue() => Interlocked.Exchange(ref _isOverdue, 1) == 0;
+    }
 }

@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
@@ -101,7 +102,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            runner.DumpStacks();
+            await new StackLog(runner, agent.Log, env.Time).WriteBeforeKillAsync("loading timed out");
             throw new RunnerStartException($"it did not finish loading within {limit.TotalSeconds:0} s") { IsTimeout = true };
         }
         catch (ModuleCallException error)

@@ -74,6 +74,7 @@ internal sealed class RunShutdown(ModuleAgent agent, HostEnvironment env)
         {
             var problem = $"it did not shut down within {timeout.TotalSeconds:0.#} s";
             run.Interruption ??= problem;
+            await run.LogStacksBeforeKillAsync("its shutdown timed out");
             agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"killing run {run.Number}: {problem}");
         }
         catch (ModuleCallException error)

@@ -81,6 +81,7 @@ internal sealed class StateHandOver(ModuleLog log, TimeProvider time)
         }
         catch (TimeoutException)
         {
+            await successor.LogStacksBeforeKillAsync("importing the previous state timed out");
             return $"it did not import the previous state within {timeout.TotalSeconds:0.#} s";
         }
         catch (ModuleCallException error)

@@ -50,6 +50,7 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         }
         catch (TimeoutException)
         {
+            await run.LogStacksBeforeKillAsync("the migration of its stored data timed out");
             throw new ModuleCallException(
                 -Commands.Errno.TimedOut, $"it did not finish within {timeout.TotalSeconds:0.#} s (limits.start_timeout_s)");
         }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Sandbox;
 
 namespace MgrPlatform.Modules.Runtimes;
@@ -30,6 +31,9 @@ public interface IRunner : IAsyncDisposable
     /// <summary>Null when the usage cannot be measured.</summary>
     ProcessUsage? Usage => null;
 
+    /// <summary>Null if the run has no connection for profiles. <see cref="ProfileRules"/> decides whether it may be used.</summary>
+    internal RunSampler? Sampler => null;
+
     /// <summary>Completes with the reason when the run has ended, for any cause.</summary>
     Task<string> Ended { get; }
 
@@ -42,8 +46,8 @@ public interface IRunner : IAsyncDisposable
     /// <summary>Sends a notification of the protocol; never waits.</summary>
     void Notify(string method, Action<Utf8JsonWriter> writeParameters);
 
-    /// <summary>Asks the run to write its threads' stacks to the module's log; does nothing where that is not possible.</summary>
-    void DumpStacks();
+    /// <summary>Signals the run to print its threads' stacks to stderr; false where that is not possible.</summary>
+    bool DumpStacks() => false;
 
     /// <summary>
     /// Ends the run at once, with everything that it started. <see cref="Ended"/> completes with <paramref name="reason"/>.

@@ -98,7 +98,7 @@ internal static class CellText
 
     private static string Rounded(double value) => value.ToString(Math.Abs(value) < 0.01 ? "G3" : "0.###", Invariant);
 
-    private static string Bytes(double bytes)
+    public static string Bytes(double bytes)
     {
         var unit = 0;
         while (Math.Abs(bytes) >= 1023.95 && unit < ByteUnits.Length - 1)

@@ -18,8 +18,6 @@ internal sealed class FakeRunner : IRunner
     /// <summary>Answers calls as they come; without it they wait for the test.</summary>
     public Action<Call>? Script { get; set; }
 
-    public int StacksDumped { get; private set; }
-
     public IReadOnlyList<Call> Calls
     {
         get
@@ -60,8 +58,6 @@ internal sealed class FakeRunner : IRunner
     public void Notify(string method, Action<Utf8JsonWriter> writeParameters)
     {
     }
-
-    public void DumpStacks() => StacksDumped++;
 
     public void Kill(string reason)
     {

@@ -21,6 +21,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
     private readonly FakeRunner _runner = new();
     private readonly ManualTimeProvider _time = new();
     private readonly ModuleAccount _account = new();
+    private readonly ModuleLog _log;
     private readonly ModuleRun _run;
 
     public ModuleRunTests()
@@ -28,10 +29,12 @@ public sealed class ModuleRunTests : IAsyncDisposable
         var limits = new PluginLimits { Concurrency = 1, QueueLength = 2, CommandDeadline = TimeSpan.FromSeconds(30) };
         var manifest = new PluginManifest(
             "hello", "1", "", PluginLanguage.Python, null, null, false, false, new PluginCapabilities(), limits);
-        var log = new ModuleLog("hello", NullLogger.Instance, _time);
+        _log = new ModuleLog("hello", NullLogger.Instance, _time);
         _run = new ModuleRun(
-            1, new Plugin("hello", "/plugins/hello", manifest, null, 1), _runner, ModuleDeclarations.None, _account, log, _time);
+            1, new Plugin("hello", "/plugins/hello", manifest, null, 1), _runner, ModuleDeclarations.None, _account, _log, _time);
     }
+
+    private int StackRequests => _log.Tail(100).Count(static line => line.Text.Contains("no stacks", StringComparison.Ordinal));
 
     public ValueTask DisposeAsync() => _runner.DisposeAsync();
 
@@ -107,13 +110,14 @@ public sealed class ModuleRunTests : IAsyncDisposable
 
         Assert.Equal(
             (-Errno.TimedOut, "", "module 'hello' did not respond to 'slow' within 30 s; the command is still running. "
-                + "To allow more time, set the option mgr/hello/command_deadline_s"),
+                + "Look for its stack in 'ceph module logs hello'. "
+                + "If it only needs more time, set the option mgr/hello/command_deadline_s"),
             Show(late));
         Assert.Equal(
             (-Errno.TryAgain, "", "module 'hello' has been running 'slow' for 31 s, past its deadline; try again later"), Show(refused));
         Assert.Equal(0, (await next.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
         Assert.True(_runner.Calls[0].IsCancelled);
-        Assert.Equal((1, 1), (_account.Timeouts, _runner.StacksDumped));
+        Assert.Equal((1, 1), (_account.Timeouts, StackRequests));
     }
 
     [Fact]
@@ -263,11 +267,22 @@ public sealed class ModuleRunTests : IAsyncDisposable
         Assert.Equal("ping", _runner.Calls.Single().Method);
         _time.Advance(TimeSpan.FromSeconds(8));
         Assert.Null(_run.FindFault(Options));
-        Assert.Equal(1, _runner.StacksDumped);
+        Assert.Equal(1, StackRequests);
         _time.Advance(TimeSpan.FromSeconds(8));
 
         Assert.Equal("it has not responded for 16 s (possibly an infinite loop or a blocking call)", _run.FindFault(Options));
-        Assert.Equal(1, _runner.StacksDumped);
+        Assert.Equal(1, StackRequests);
+    }
+
+    [Fact]
+    public async Task Stacks_are_requested_once_for_an_overdue_command_whose_client_has_left()
+    {
+        await _run.ExecuteAsync(Request("slow"), 1, new CancellationToken(canceled: true));
+        _time.Advance(TimeSpan.FromSeconds(31));
+
+        Assert.Null(_run.FindFault(Options));
+        Assert.Null(_run.FindFault(Options));
+        Assert.Equal(1, StackRequests);
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
@@ -53,6 +54,10 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     public Confinement? Confinement => launch.Start.Confinement;
 
+    public ProfilePipes? ProfilePipes { get; init; }
+
+    public RunSampler? Sampler { get; private set; }
+
     private string LastOutput => launch.LastOutput;
 
     public void Own(IRunProcess process) => (_process, ProcessId) = (process, process.Id);
@@ -90,6 +95,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
             _attached = new ProcessFamily(id, mark: null);
         }
 
+        Sampler = CreateSampler(_connection);
         _watch = Task.Run(() => WatchAsync(socket), CancellationToken.None);
     }
 
@@ -111,7 +117,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     public void Notify(string method, Action<Utf8JsonWriter> writeParameters) => _connection!.Notify(method, writeParameters);
 
-    public void DumpStacks() => _process?.DumpStacks();
+    public bool DumpStacks() => _process?.DumpStacks() == true;
 
     public void Kill(string reason)
     {
@@ -133,6 +139,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
             await _connection.DisposeAsync();
         }
 
+        await (ProfilePipes?.DisposeAsync() ?? ValueTask.CompletedTask);
         _attached?.Dispose();
         await (_process?.DisposeAsync() ?? ValueTask.CompletedTask);
         _ended.TrySetResult(_killReason ?? "");
@@ -197,6 +204,13 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
         call.Forget();
     }
+
+    private RunSampler? CreateSampler(RpcConnection connection) => launch.Start switch
+    {
+        { Attach: true } or { UsesDebugger: true } => null, // A profile could resume a run that a debugger has paused.
+        { Plugin.Language: PluginLanguage.JavaScript } => ProfilePipes is null ? null : new RunSampler(launch.Start, ProfilePipes.Begin),
+        _ => new RunSampler(launch.Start, connection.Begin),
+    };
 
     private Action<Utf8JsonWriter> OnHello(JsonElement parameters)
     {

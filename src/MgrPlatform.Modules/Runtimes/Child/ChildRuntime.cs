@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
@@ -63,11 +64,18 @@ internal sealed class ChildRuntime(
             start = start with { Calls = new ConfinedCalls(start.Calls, confinement) };
         }
 
+        var pipes = plan.Engine is "node" or "jint" ? ProfilePipes.TryCreate(folder, options.Connection) : null;
+        if (pipes is not null)
+        {
+            environment = environment.SetItem(ProfilePipes.Variable, pipes.Prefix);
+            start.Confinement?.Rules.AllowWriting([pipes.Requests, pipes.Responses], mayExecute: false);
+        }
+
         var launch = new RunLaunch(start, plan, environment
             .SetItem("MGRP_SOCKET", path).SetItem("MGRP_TOKEN", token)
             .SetItem("MGRP_MODULE", start.Plugin.Name).SetItem("MGRP_PATH", start.Folder)
             .SetItem(ChildFamily.Mark, ChildFamily.MarkOf(runDirectory, Path.GetFileName(folder))));
-        var runner = new ChildRunner(launch, folder);
+        var runner = new ChildRunner(launch, folder) { ProfilePipes = pipes };
         try
         {
             using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

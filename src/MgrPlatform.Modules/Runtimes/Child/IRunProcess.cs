@@ -22,9 +22,7 @@ internal interface IRunProcess : IAsyncDisposable
 
     static string Describe(int code) => code > 128 ? $"it was killed by signal {code - 128}" : $"it exited with code {code}";
 
-    void DumpStacks()
-    {
-    }
+    bool DumpStacks() => false;
 
     void Kill();
 }

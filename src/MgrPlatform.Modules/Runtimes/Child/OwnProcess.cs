@@ -91,12 +91,15 @@ internal sealed class OwnProcess : IRunProcess
         }
     }
 
-    public void DumpStacks()
+    public bool DumpStacks()
     {
         if (_launch.Plan.CanDumpStacks && !Exited.IsCompleted)
         {
             Posix.Signal(_id, Posix.SignalUser1);
+            return true;
         }
+
+        return false;
     }
 
     public void Kill()

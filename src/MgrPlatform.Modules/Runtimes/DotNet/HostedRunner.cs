@@ -81,11 +81,6 @@ internal sealed class HostedRunner : IRunner, IHostChannel
             writer.WriteEndObject();
         }));
 
-    public void DumpStacks()
-    {
-        // .NET cannot show the stack of another thread from inside the process.
-    }
-
     public void Kill(string reason) => _ended.TrySetResult(reason); // In-process code cannot be killed; Dispose asks it to stop.
 
     public async ValueTask DisposeAsync()

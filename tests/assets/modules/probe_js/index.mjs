@@ -3,6 +3,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';
 import { defineModule } from 'mgrp';
+import { planted } from './planted.mjs';
 
 const LOOPBACK = '127.0.0.1';
 
@@ -55,6 +56,7 @@ const operations = {
   udp: sendDatagram,
   listen: (port) => until(net.createServer().listen(Number(port), LOOPBACK), 'listening', (server) => void server.close()),
   program: (path) => execFileSync(path),
+  planted,
   option: (name, mgr) => mgr.cephOption(name),
   document: async (name, mgr) => JSON.stringify(await mgr.get(name)),
 };

@@ -20,6 +20,8 @@ public sealed class Probe : MgrModule
         {
             case "read":
                 return File.ReadAllText(target);
+            case "planted":
+                return Planted.Run(target);
             case "write":
                 File.WriteAllText(target, "written");
                 break;

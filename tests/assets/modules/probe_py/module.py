@@ -15,6 +15,8 @@ from typing import Any, Callable, Dict, Tuple
 
 from mgr_module import CLIReadCommand, MgrModule
 
+from . import planted
+
 LOOPBACK = "127.0.0.1"
 
 
@@ -50,6 +52,7 @@ class Module(MgrModule):
         """Perform an operation"""
         operations: Dict[str, Callable[[str], Any]] = {
             "read": lambda path: open(path).read(),
+            "planted": planted.run,
             "write": write,
             "stat": os.stat,
             "chmod": lambda path: os.chmod(path, 0o600),

@@ -1,0 +1,125 @@
+"""Collects the samples for `ceph module profile`. It is imported at the first request; see protocol/profiling.md."""
+
+from __future__ import annotations
+
+import errno
+import os
+import threading
+import time
+from collections import Counter, defaultdict
+from typing import Any, Iterator, NamedTuple
+
+from .errors import HostError, describe
+from .stacks import Frame, Stack, current_stacks
+from .wire import Connection, encode
+
+_INTERVAL = 0.01
+_UNSAMPLED: Stack = (("(between samples)", "", 0),)
+
+# A snapshot copies tracemalloc's tables, and then creates Python objects for each traced block.
+_SNAPSHOT_FACTOR = 6
+
+
+class Sample(NamedTuple):
+    stack: Stack
+    value: int = 1
+    thread: str | None = None
+    objects: int | None = None
+
+
+class Profile:
+    """One `profile` request."""
+
+    def __init__(self, params: dict[str, Any]):
+        self._params = params
+        self._deadline = time.monotonic() + params["duration_ms"] / 1000
+        self._cancelled = False
+        self._truncated = False
+
+    def cancel(self) -> None:
+        self._cancelled = True
+
+    def respond(self, connection: Connection, number: int) -> None:
+        """Blocks for the duration of the profile."""
+        try:
+            collect = {"stacks": self._stacks, "cpu": self._cpu, "memory": self._memory}[self._params["kind"]]
+            result = encode(self._result(collect()))
+            if len(result) > connection.message_bytes // 2:
+                raise HostError("the profile is too large; use fewer seconds", errno.E2BIG)
+        except Exception as error:
+            connection.fail(number, str(error) or describe(error), data={"errno": -errno.ENOTSUP})
+        else:
+            connection.answer(number, result)
+
+    def _ticks(self) -> Iterator[None]:
+        while not (self._cancelled or self._truncated) and time.monotonic() < self._deadline:
+            time.sleep(_INTERVAL)
+            yield
+
+    def _stacks(self) -> list[Sample]:
+        names = {thread.ident: thread.name for thread in threading.enumerate()}
+        stacks = current_stacks(self._params["max_depth"])
+        return [Sample(stack, thread=names.get(ident, "native")) for ident, stack in stacks.items() if ident != threading.get_ident()]
+
+    def _cpu(self) -> list[Sample]:
+        totals: Counter[int] = Counter()
+        weights: dict[int, Counter[Stack]] = defaultdict(Counter)
+        known_frames: dict[Frame, Frame] = {}
+        previous: dict[int, tuple[Stack, int]] = {}
+        clocks = _thread_clocks()
+        for _ in self._ticks():
+            earlier, clocks = clocks, _thread_clocks()
+            used = {key[0]: now - earlier.get(key, 0) for key, now in clocks.items() if now > earlier.get(key, 0)}
+            totals.update(used)
+
+            # A stack counts only if its thread ran both before and after the sample. Otherwise the time of a short task would go to the
+            # line where the thread then waits.
+            for ident in previous.keys() & used.keys():
+                stack, weight = previous[ident]
+                weights[ident][tuple(known_frames.setdefault(frame, frame) for frame in stack)] += weight
+            previous = {ident: (stack, used[ident]) for ident, stack in current_stacks(self._params["max_depth"], used).items()}
+            self._truncated = sum(map(len, weights.values())) >= self._params["max_samples"]
+
+        samples = []
+        for ident, total in totals.items():
+            sampled = weights[ident] or Counter([_UNSAMPLED])
+            scale = total / sum(sampled.values())
+            samples += [Sample(stack, round(weight * scale)) for stack, weight in sampled.items()]
+        return samples
+
+    def _memory(self) -> list[Sample]:
+        import tracemalloc
+        from . import allocation_trace
+
+        with allocation_trace.tracing():
+            for _ in self._ticks():
+                self._truncated = tracemalloc.get_tracemalloc_memory() * _SNAPSHOT_FACTOR > self._params["max_bytes"]
+            if self._cancelled:
+                return []
+            snapshot = allocation_trace.survivors()
+        lines = ((statistic.traceback[0], statistic) for statistic in snapshot.statistics("lineno"))
+        return [Sample((("", line.filename, line.lineno),), statistic.size, objects=statistic.count)
+                for line, statistic in lines if line.filename not in (__file__, allocation_trace.__file__)]
+
+    def _result(self, samples: list[Sample]) -> dict[str, Any]:
+        indexes: dict[Frame, int] = {}
+        largest = sorted(samples, key=lambda sample: -sample.value)[:self._params["max_samples"]]
+        rows = [dict(sample._asdict(), stack=[indexes.setdefault(frame, len(indexes)) for frame in sample.stack]) for sample in largest]
+        frames = [{"name": name, "file": file, "line": line} for name, file, line in indexes]
+        return {"frames": frames, "samples": rows, "truncated": self._truncated}
+
+
+def _thread_clocks() -> dict[tuple[int, int], int]:
+    """The CPU time of each other thread in microseconds, by Python's ID and the kernel's. Python reuses its IDs at once."""
+    clocks = {}
+    for thread in threading.enumerate():
+        # After a fork, the main thread still has its parent's native ID.
+        task = os.getpid() if thread is threading.main_thread() else getattr(thread, "native_id", None)
+        if task is None or thread.ident is None or thread is threading.current_thread():
+            continue
+        try:
+            # This is Linux's ID for a thread's clock. time.pthread_getcpuclockid can crash if the thread has just exited.
+            clocks[thread.ident, task] = time.clock_gettime_ns((~task << 3) | 6) // 1000
+        except OSError:
+            continue
+    return clocks

@@ -1,0 +1,8 @@
+namespace MgrPlatform.Modules.Runtimes.Sampling;
+
+internal enum ProfileKind
+{
+    Stacks,
+    Cpu,
+    Memory,
+}

@@ -1,0 +1,78 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Runtimes.Sampling;
+
+/// <summary>
+/// Sends <c>profile</c> requests to one run. At most one for the stacks and one other await a response, so a blocked runner collects no
+/// queue. The tasks fail with a <see cref="CommandException"/>, and have no timeout. Thread-safe.
+/// </summary>
+internal sealed class RunSampler(RunnerStart start, Func<string, Action<Utf8JsonWriter>, RunnerCall> begin)
+{
+    private const int UnknownMethod = -38;
+    private const int MaxErrorLength = 500;
+
+    private readonly Lock _lock = new();
+    private Task<Profile>? _stacks;
+    private Task<Profile>? _measurement;
+
+    /// <summary>Completes when no CPU or memory profile is in progress.</summary>
+    public Task Idle => _measurement ?? Task.CompletedTask;
+
+    public Task<Profile> StacksAsync()
+    {
+        lock (_lock)
+        {
+            return _stacks is { IsCompleted: false }
+                ? _stacks
+                : _stacks = CallAsync(ProfileKind.Stacks, TimeSpan.Zero, maxBytes: 0, CancellationToken.None);
+        }
+    }
+
+    /// <param name="stop">Makes the runner stop and respond early.</param>
+    public Task<Profile> MeasureAsync(ProfileKind kind, TimeSpan duration, long maxBytes, CancellationToken stop)
+    {
+        lock (_lock)
+        {
+            return Idle.IsCompleted
+                ? _measurement = CallAsync(kind, duration, maxBytes, stop)
+                : throw new CommandException(Errno.Busy, "another profile of it is in progress; try again later");
+        }
+    }
+
+    private async Task<Profile> CallAsync(ProfileKind kind, TimeSpan duration, long maxBytes, CancellationToken stop)
+    {
+        var maxSamples = kind == ProfileKind.Stacks ? Profile.MaxThreads : Profile.MaxSamples;
+        try
+        {
+            var call = begin("profile", writer =>
+            {
+                writer.WriteString("kind", kind.ToString().ToLowerInvariant());
+                writer.WriteNumber("duration_ms", (long)duration.TotalMilliseconds);
+                writer.WriteNumber("max_bytes", maxBytes);
+                writer.WriteNumber("max_depth", Profile.MaxDepth);
+                writer.WriteNumber("max_samples", maxSamples);
+            });
+            using var cancellation = stop.Register(call.Cancel);
+            return Profile.Read(await call.Reply, maxSamples, start.Folder, start.Log.Mask);
+        }
+        catch (ModuleCallException error)
+        {
+            var reason = error.Errno == UnknownMethod ? "its runner is too old to have a profiler" : error.Message;
+            throw new CommandException(Errno.NotSupported, Clean(reason));
+        }
+        catch (FormatException error)
+        {
+            throw new CommandException(Errno.InputOutput, $"its runner returned an invalid profile: {error.Message}");
+        }
+        catch (RpcException error)
+        {
+            throw new CommandException(Errno.InputOutput, error.Message.Length > 0 ? Clean(error.Message) : "it has exited");
+        }
+    }
+
+    private string Clean(string text) => ModuleText.Cut(start.Log.Mask(text), MaxErrorLength);
+}

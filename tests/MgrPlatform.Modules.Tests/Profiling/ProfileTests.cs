@@ -1,0 +1,166 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Tests.Sandbox;
+
+namespace MgrPlatform.Modules.Tests.Profiling;
+
+/// <summary>Real runners in the sandbox. The cases for .NET also pin the private methods that its profiler calls.</summary>
+public sealed class ProfileTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("python", null, "planted.py:23", "hot_function (planted.py:")]
+    [InlineData("dotnet", null, "Leaked[]", "Planted.HotFunction")]
+    [InlineData("node", null, "leakingFunction (planted.mjs:13)", "hotFunction (planted.mjs:7)")]
+    [InlineData("jint", null, null, "hotFunction (planted.mjs:")]
+    [InlineData("python", 2, "planted.py:23", "hot_function (planted.py:", Traits = ["matrix", "full"])]
+    [InlineData("dotnet", 2, "Leaked[]", "Planted.HotFunction", Traits = ["matrix", "full"])]
+    [InlineData("node", 2, "leakingFunction (planted.mjs:13)", "hotFunction (planted.mjs:7)", Traits = ["matrix", "full"])]
+    [InlineData("jint", 2, null, "hotFunction (planted.mjs:", Traits = ["matrix", "full"])]
+    public async Task A_leak_and_a_hot_function_rank_first(string runtime, int? abi, string? leak, string hot)
+    {
+        await using var probe = await ProbeHost.StartAsync(runtime, abi);
+        await probe.DoAsync("planted", "leak");
+        var memory = ProfileAsync(probe, "memory", 1, Token);
+        while (!memory.IsCompleted)
+        {
+            await probe.DoAsync("planted", "leak");
+        }
+
+        _ = probe.TryAsync("planted", "spin");
+        var cpu = await ProfileAsync(probe, "cpu", 1, Token);
+        var stacks = await ProfileAsync(probe, "stacks", null, Token);
+        var status = probe.Status;
+        await KillAsync(probe);
+
+        Assert.Contains(leak ?? "Jint cannot attribute memory", FirstLocation(await memory), StringComparison.Ordinal);
+        Assert.StartsWith(hot, FirstLocation(cpu), StringComparison.Ordinal);
+        Assert.Contains("planted.", stacks.OutputText, StringComparison.OrdinalIgnoreCase);
+        Assert.Equal((0, 0), (status.Restarts, status.Denied));
+    }
+
+    [Theory]
+    [InlineData("node", "blockedHandler (planted.mjs:")]
+    [InlineData("jint", "blockedHandler (planted.mjs:", Traits = ["matrix", "full"])]
+    [InlineData("python", "blocked_handler (planted.py:28)", Traits = ["matrix", "full"])]
+    [InlineData("dotnet", "Planted.BlockedHandler", Traits = ["matrix", "full"])]
+    public async Task A_blocked_handler_is_logged_at_its_deadline_and_shown_without_values(string runtime, string frame)
+    {
+        await using var probe = await ProbeHost.StartAsync(runtime, change: Limit("command_deadline_s", 1));
+
+        var error = await probe.FailAsync("planted", "block");
+        await UntilLoggedAsync(probe, frame);
+        var stacks = await probe.Test.CallAsync("module profile", ("module", probe.Name), ("kind", "stacks"));
+        await KillAsync(probe);
+
+        Assert.Contains($"Look for its stack in 'ceph module logs {probe.Name}'", error, StringComparison.Ordinal);
+        Assert.Matches(@"^In progress for [\d.]+ s: probe\n", stacks.OutputText);
+        Assert.Contains(frame, stacks.OutputText, StringComparison.Ordinal);
+        Assert.DoesNotContain("planted-value", stacks.OutputText, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task Python_logs_its_stacks_even_while_native_code_holds_the_GIL()
+    {
+        await using var probe = await ProbeHost.StartAsync("python", change: Limit("command_deadline_s", 1));
+
+        await probe.FailAsync("planted", "hold_gil");
+        await UntilLoggedAsync(probe, "planted.py\", line 37");
+        var stacks = await ProfileAsync(probe, "stacks", null, Token);
+        await KillAsync(probe);
+
+        Assert.EndsWith("'ceph module logs probe_py' shows its stacks", stacks.Status, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("python", "memory")]
+    [InlineData("dotnet", "memory")]
+    [InlineData("dotnet", "cpu")]
+    [InlineData("node", "cpu")]
+    [InlineData("jint", "cpu")]
+    public async Task Only_one_profile_runs_at_a_time_and_it_stops_when_its_caller_leaves(string runtime, string kind)
+    {
+        await using var probe = await ProbeHost.StartAsync(runtime);
+        using var caller = new CancellationTokenSource();
+        var first = ProfileAsync(probe, kind, 300, caller.Token);
+        await UntilLoggedAsync(probe, "for 300 s");
+
+        Assert.Equal(-Errno.Busy, (await ProfileAsync(probe, kind, 1, Token)).Code);
+        Assert.Equal(0, (await ProfileAsync(probe, "stacks", null, Token)).Code);
+        await caller.CancelAsync();
+
+        Assert.Equal(-Errno.Canceled, (await first).Code);
+        Assert.Equal(0, (await ProfileAsync(probe, kind, 1, Token)).Code);
+    }
+
+    [Theory]
+    [InlineData("python")]
+    [InlineData("node", Traits = ["matrix", "full"])]
+    [InlineData("jint", Traits = ["matrix", "full"])]
+    [InlineData("dotnet", Traits = ["matrix", "full"])]
+    public async Task A_reload_or_a_crash_ends_a_profile(string runtime)
+    {
+        await using var probe = await ProbeHost.StartAsync(runtime);
+
+        var reloaded = ProfileAsync(probe, "cpu", 300, Token);
+        await UntilLoggedAsync(probe, "for 300 s");
+        Assert.Equal(0, (await probe.Test.CallAsync("module reload", ("module", probe.Name))).Code);
+        Assert.EndsWith("it was reloaded or stopped during the profile; try again", (await reloaded).Status, StringComparison.Ordinal);
+
+        var crashed = ProfileAsync(probe, "cpu", 299, Token);
+        await UntilLoggedAsync(probe, "for 299 s");
+        await KillAsync(probe);
+        Assert.Equal($"cannot profile module '{probe.Name}': it has exited", (await crashed).Status);
+    }
+
+    [Fact]
+    public async Task Memory_is_not_traced_near_the_limit_but_stacks_are_shown()
+    {
+        await using var probe = await ProbeHost.StartAsync("python", change: Limit("memory_mib", 64));
+
+        Assert.Contains("mgr/probe_py/memory_mib", (await ProfileAsync(probe, "memory", 1, Token)).Status, StringComparison.Ordinal);
+        Assert.Equal(0, (await ProfileAsync(probe, "stacks", null, Token)).Code);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_heap_with_too_many_objects_is_refused_and_the_module_survives()
+    {
+        await using var probe = await ProbeHost.StartAsync("dotnet", change: Limit("memory_mib", 300));
+        await probe.DoAsync("planted", "crowd");
+
+        Assert.Contains("too many objects", (await ProfileAsync(probe, "memory", 1, Token)).Status, StringComparison.Ordinal);
+        Assert.Equal("System.Object[]", await probe.DoAsync("planted", "leak"));
+    }
+
+    private static Action<JsonObject> Limit(string name, int value) => manifest => manifest["limits"] = new JsonObject { [name] = value };
+
+    private static Task<ModuleStatus> UntilLoggedAsync(ProbeHost probe, string text) =>
+        probe.Test.UntilAsync(probe.Name, _ => probe.Test.Logs(probe.Name).Contains(text, StringComparison.Ordinal), $"logging {text}");
+
+    private static string FirstLocation(CommandResult result) =>
+        result.IsSuccess ? $"{JsonNode.Parse(result.OutputText)!["locations"]![0]!["name"]}" : result.Status;
+
+    /// <summary>A host that stops would otherwise wait for the blocked handler.</summary>
+    private static Task<ModuleStatus> KillAsync(ProbeHost probe)
+    {
+        var process = probe.Status.ProcessId!.Value;
+        Linux.Posix.Signal(process, Linux.Posix.SignalKill);
+        return probe.Test.UntilAsync(probe.Name, status => status.ProcessId != process, "killed");
+    }
+
+    private static Task<CommandResult> ProfileAsync(ProbeHost probe, string kind, int? seconds, CancellationToken cancellationToken)
+    {
+        var command = new JsonObject { ["prefix"] = "module profile", ["module"] = probe.Name, ["kind"] = kind, ["format"] = "json" };
+        if (seconds is not null)
+        {
+            command["seconds"] = seconds;
+        }
+
+        return probe.Test.Host.ExecuteAsync(new CommandRequest(command, default, CommandCaller.Local), cancellationToken);
+    }
+}
