@@ -99,7 +99,7 @@ class Profile:
             snapshot = allocation_trace.survivors()
         lines = ((statistic.traceback[0], statistic) for statistic in snapshot.statistics("lineno"))
         return [Sample((("", line.filename, line.lineno),), statistic.size, objects=statistic.count)
-                for line, statistic in lines if line.filename not in (__file__, allocation_trace.__file__)]
+                for line, statistic in lines if line.filename not in (__file__, allocation_trace.__file__, tracemalloc.__file__)]
 
     def _result(self, samples: list[Sample]) -> dict[str, Any]:
         indexes: dict[Frame, int] = {}

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Sampling;
@@ -18,7 +19,7 @@ internal sealed class ProfileCommand(HostEnvironment env, ModuleDirectory module
 
     private static readonly TimeSpan StacksTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ResultTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan PredecessorTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PredecessorTimeout = TimeSpan.FromSeconds(2);
 
     public void Register(FeatureRegistry registry) => registry.AddCommands("module profile", ExecuteAsync);
 
@@ -43,9 +44,10 @@ internal sealed class ProfileCommand(HostEnvironment env, ModuleDirectory module
             return CommandResult.Failure(UnavailableModule.Code(agent), UnavailableModule.Describe(agent));
         }
 
+        await using var client = new ClientWatch(request, env.Time, cancellationToken);
         try
         {
-            var report = await CollectAsync(agent, run, kind, TimeSpan.FromSeconds(seconds ?? DefaultSeconds), cancellationToken);
+            var report = await CollectAsync(agent, run, kind, TimeSpan.FromSeconds(seconds ?? DefaultSeconds), client.Token);
             return isCollapsed ? ProfileOutput.Collapsed(report)
                 : CommandOutput.WantsJson(request) ? ProfileOutput.Json(report, request.Format)
                 : ProfileOutput.Text(report);
@@ -60,7 +62,7 @@ internal sealed class ProfileCommand(HostEnvironment env, ModuleDirectory module
             return CommandResult.Failure(
                 Errno.TimedOut, $"the profiler of module '{agent.Name}' did not respond, probably because native code blocks it{advice}");
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (client.Token.IsCancellationRequested)
         {
             return CommandResult.Failure(Errno.Canceled, "the client cancelled the command");
         }
@@ -81,6 +83,7 @@ internal sealed class ProfileCommand(HostEnvironment env, ModuleDirectory module
         // A profile whose caller has just left needs a moment to stop.
         await sampler.Idle.WaitAsync(PredecessorTimeout, env.Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
         var before = StatOf(run);
         var started = env.Clock();
         using var stop = new CancellationTokenSource();

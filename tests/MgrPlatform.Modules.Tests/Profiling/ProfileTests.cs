@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Tests.Sandbox;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Profiling;
 
@@ -86,8 +87,8 @@ public sealed class ProfileTests
     {
         await using var probe = await ProbeHost.StartAsync(runtime);
         using var caller = new CancellationTokenSource();
-        var first = ProfileAsync(probe, kind, 300, caller.Token);
-        await UntilLoggedAsync(probe, "for 300 s");
+        var first = ProfileAsync(probe, kind, 240, caller.Token);
+        await UntilLoggedAsync(probe, "for 240 s");
 
         Assert.Equal(-Errno.Busy, (await ProfileAsync(probe, kind, 1, Token)).Code);
         Assert.Equal(0, (await ProfileAsync(probe, "stacks", null, Token)).Code);
@@ -106,15 +107,59 @@ public sealed class ProfileTests
     {
         await using var probe = await ProbeHost.StartAsync(runtime);
 
-        var reloaded = ProfileAsync(probe, "cpu", 300, Token);
-        await UntilLoggedAsync(probe, "for 300 s");
+        var reloaded = ProfileAsync(probe, "cpu", 240, Token);
+        await UntilLoggedAsync(probe, "for 240 s");
         Assert.Equal(0, (await probe.Test.CallAsync("module reload", ("module", probe.Name))).Code);
         Assert.EndsWith("it was reloaded or stopped during the profile; try again", (await reloaded).Status, StringComparison.Ordinal);
 
-        var crashed = ProfileAsync(probe, "cpu", 299, Token);
-        await UntilLoggedAsync(probe, "for 299 s");
+        var crashed = ProfileAsync(probe, "cpu", 239, Token);
+        await UntilLoggedAsync(probe, "for 239 s");
         await KillAsync(probe);
         Assert.Equal($"cannot profile module '{probe.Name}': it has exited", (await crashed).Status);
+    }
+
+    [Fact]
+    public async Task A_host_that_stops_does_not_wait_for_a_profile()
+    {
+        Task<CommandResult> profile;
+        await using (var probe = await ProbeHost.StartAsync("python"))
+        {
+            profile = ProfileAsync(probe, "memory", 240, Token);
+            await UntilLoggedAsync(probe, "for 240 s");
+        }
+
+        Assert.Equal(-Errno.TryAgain, (await profile).Code);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_module_that_hangs_while_loading_has_its_stacks_logged()
+    {
+        await using var probe = await ProbeHost.CreateAsync(
+            "python", change: Limit("start_timeout_s", 3), prepare: static (plugins, _) =>
+                TestModuleHost.WriteFile(plugins, "probe_py", "module.py", "import threading\nthreading.Event().wait()\n"));
+
+        await UntilLoggedAsync(probe, "<module> (module.py:2)");
+
+        Assert.Contains("loading timed out; its stacks follow", probe.Test.Logs(probe.Name), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("dotnet", "shared", "it shares its process")]
+    [InlineData("jint", "shared", "\"threads\"")]
+    [InlineData("jint", "host", "\"threads\"")]
+    public async Task Only_Jint_is_profiled_in_a_process_with_other_modules(string runtime, string isolation, string expected)
+    {
+        await using var probe = await ProbeHost.StartAsync(runtime, change: manifest =>
+        {
+            manifest.Remove("sandbox");
+            manifest["isolation"] = isolation;
+        });
+
+        var result = await ProfileAsync(probe, "stacks", null, Token);
+
+        Assert.Contains(expected, result.OutputText + result.Status, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -153,7 +198,7 @@ public sealed class ProfileTests
         return probe.Test.UntilAsync(probe.Name, status => status.ProcessId != process, "killed");
     }
 
-    private static Task<CommandResult> ProfileAsync(ProbeHost probe, string kind, int? seconds, CancellationToken cancellationToken)
+    private static Task<CommandResult> ProfileAsync(ProbeHost probe, string kind, int? seconds, CancellationToken disconnected)
     {
         var command = new JsonObject { ["prefix"] = "module profile", ["module"] = probe.Name, ["kind"] = kind, ["format"] = "json" };
         if (seconds is not null)
@@ -161,6 +206,10 @@ public sealed class ProfileTests
             command["seconds"] = seconds;
         }
 
-        return probe.Test.Host.ExecuteAsync(new CommandRequest(command, default, CommandCaller.Local), cancellationToken);
+        var request = new CommandRequest(command, default, CommandCaller.Local)
+        {
+            HasClientGone = () => disconnected.IsCancellationRequested,
+        };
+        return probe.Test.Host.ExecuteAsync(request, Token);
     }
 }

@@ -4,6 +4,7 @@ namespace MgrPlatform.PluginSdk.Runner.Profiling;
 internal static class HeapGrowth
 {
     private const string Provider = "Microsoft-Windows-DotNETRuntime";
+    private const ulong CollectorKeyword = 1;
     private const ulong HeapSnapshotKeywords = 0x1980001;
     private const int BulkTypeEvent = 15;
     private const int BulkNodeEvent = 18;
@@ -17,6 +18,9 @@ internal static class HeapGrowth
     public static SampleSet Measure(ProfileRequest request, Task cancelled)
     {
         var samples = new SampleSet(request);
+
+        // The first session makes .NET build its tables of events, which would appear as growth.
+        RuntimeTracing.Record(Provider, CollectorKeyword, bufferMib: 1, static () => { }).Dispose();
         var before = Walk(request, names: null); // Names that were kept from this walk would appear as growth.
         if (cancelled.Wait(request.Duration))
         {
@@ -26,7 +30,7 @@ internal static class HeapGrowth
         Dictionary<ulong, string> names = [];
         foreach (var (type, now) in Walk(request, names))
         {
-            var earlier = before.GetValueOrDefault(type) ?? new Totals();
+            var earlier = before.GetValueOrDefault(type) ?? new TypeTotals();
             var name = names.GetValueOrDefault(type, "(unknown type)");
             if (now.Bytes > earlier.Bytes && !name.Contains(typeof(HeapGrowth).Namespace!, StringComparison.Ordinal))
             {
@@ -37,7 +41,7 @@ internal static class HeapGrowth
         return samples;
     }
 
-    private static Dictionary<ulong, Totals> Walk(ProfileRequest request, Dictionary<ulong, string>? names)
+    private static Dictionary<ulong, TypeTotals> Walk(ProfileRequest request, Dictionary<ulong, string>? names)
     {
         if (GC.GetTotalMemory(forceFullCollection: false) >> 20 is > MaxHeapMib and var heap)
         {
@@ -53,7 +57,7 @@ internal static class HeapGrowth
             throw new NotSupportedException($"it has too many objects to count in the {request.MaxBytes >> 20} MiB that a profile may use");
         }
 
-        Dictionary<ulong, Totals> types = [];
+        Dictionary<ulong, TypeTotals> types = [];
         foreach (var traced in reader.ReadEvents())
         {
             if (traced.Id == BulkNodeEvent)
@@ -69,7 +73,7 @@ internal static class HeapGrowth
         return types.Count > 0 ? types : throw new NotSupportedException(".NET did not report the objects on its heap");
     }
 
-    private static void ReadObjects(TraceReader reader, Dictionary<ulong, Totals> types)
+    private static void ReadObjects(TraceReader reader, Dictionary<ulong, TypeTotals> types)
     {
         if (reader.ReadInt32() == 0)
         {
@@ -84,7 +88,7 @@ internal static class HeapGrowth
             var bytes = reader.ReadInt64();
             var type = reader.ReadUInt64();
             _ = reader.ReadInt64(); // The number of references.
-            var totals = types.GetValueOrDefault(type) ?? (types[type] = new Totals());
+            var totals = types.GetValueOrDefault(type) ?? (types[type] = new TypeTotals());
             totals.Bytes += bytes;
             totals.Objects++;
         }
@@ -101,12 +105,5 @@ internal static class HeapGrowth
             names[type] = reader.ReadName();
             reader.Skip(reader.ReadInt32() * sizeof(long)); // The type arguments, which the name includes.
         }
-    }
-
-    private sealed class Totals
-    {
-        public long Bytes { get; set; }
-
-        public long Objects { get; set; }
     }
 }
