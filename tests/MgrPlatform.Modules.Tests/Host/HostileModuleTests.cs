@@ -89,7 +89,8 @@ public sealed class HostileModuleTests
             Assert.Equal(-Errno.TimedOut, (await looping).Code);
             if (language == "py")
             {
-                await test.UntilAsync(evil, _ => test.Logs(evil).Contains("in loop", StringComparison.Ordinal), "shown with its stack");
+                await test.UntilAsync(
+                    evil, _ => test.Logs(evil).Contains("loop (module.py:", StringComparison.Ordinal), "shown with its stack");
             }
 
             await test.Backend.SetOptionAsync($"mgr/{evil}/command_deadline_s", "1", token); // Now it is overdue for the watchdog too.

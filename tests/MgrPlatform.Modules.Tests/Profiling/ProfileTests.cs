@@ -43,10 +43,11 @@ public sealed class ProfileTests
     }
 
     [Theory]
+    [Trait("matrix", "full")]
     [InlineData("node", "blockedHandler (planted.mjs:")]
-    [InlineData("jint", "blockedHandler (planted.mjs:", Traits = ["matrix", "full"])]
-    [InlineData("python", "blocked_handler (planted.py:28)", Traits = ["matrix", "full"])]
-    [InlineData("dotnet", "Planted.BlockedHandler", Traits = ["matrix", "full"])]
+    [InlineData("jint", "blockedHandler (planted.mjs:")]
+    [InlineData("python", "blocked_handler (planted.py:28)")]
+    [InlineData("dotnet", "Planted.BlockedHandler")]
     public async Task A_blocked_handler_is_logged_at_its_deadline_and_shown_without_values(string runtime, string frame)
     {
         await using var probe = await ProbeHost.StartAsync(runtime, change: Limit("command_deadline_s", 1));
