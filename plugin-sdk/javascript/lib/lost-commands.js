@@ -7,7 +7,7 @@ const { entryOf } = require('./load.js');
 
 const MAX_MESSAGES = 20;
 const MAX_SOURCE_LENGTH = 100_000; // A longer file is usually a bundle, and reading it would slow the load.
-const KEY = /^(?:static\s+(?=commands))?(?:'([^']+)'|"([^"]+)"|(\w+))\s*(?::|=\s*\{)/;
+const KEY = /^static\s+(commands)\b|^(?:'([^']+)'|"([^"]+)"|(\w+))\s*:/;
 
 /** @param {unknown} value @returns {value is Record<string, unknown>} */
 const isObject = (value) => typeof value === 'object' && value !== null;
@@ -33,10 +33,11 @@ function findInTable(commands, count) {
 
 /** @param {{commands?: object}} type @param {object} instance */
 function findInClass(type, instance) {
+  // A field of this name may hold other data, so a bare function or method name counts only in a class without commands.
+  const isHandler = (/** @type {unknown} */ value) => typeof value === 'function' || (typeof value === 'string' && value in instance);
   const tables = [...fieldsOf(type), ...fieldsOf(instance)].filter(([name]) => /^comm?ands?$/i.test(name));
   return tables.flatMap(([field, table]) => fieldsOf(isObject(table) ? table : {})
-    // In a class that declares commands, a field of this name may hold other data.
-    .filter(([name, command]) => (type.commands ? isCommand(command) && !(name in type.commands) : !Array.isArray(table)))
+    .filter(([name, command]) => (isCommand(command) ? !(name in (type.commands ?? {})) : !type.commands && isHandler(command)))
     .map(([name]) => `the command '${name}' in the field '${field}' is lost; declare it in 'static commands'`));
 }
 

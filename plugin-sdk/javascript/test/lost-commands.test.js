@@ -21,7 +21,8 @@ const CASES = [
   ['a second table', `defineModule({\n  commands: { ${HI} },\n  commands: {},\n})`, /^index.js:4: 'commands' is declared twice/],
   ['nothing for a comment', `defineModule({\n  commands: {\n    /*\n    ${HI},\n    */\n    ${HI},\n  },\n})`, /^$/],
   ['nothing for another table', `defineModule({\n  commands: {\n    ${HI},\n  },\n  options: {\n    hi: {},\n  },\n})`, /^$/],
-  ['nothing for other data', `class extends MgrModule { static commands = { ${HI} }; commands = { sent: 0 }; }`, /^$/],
+  ['nothing for other data', `class extends MgrModule {\n  static commands = { ${HI} };\n  commands = { sent: 0 };\n}`, /^$/],
+  ['nothing for a counter', 'class extends MgrModule { commands = { sent: 0 }; }', /^$/],
 ];
 
 for (const [name, definition, expected] of CASES) {
