@@ -11,7 +11,6 @@ internal static class Planted
         while (fault == "spin")
         {
             _garbage = HotFunction();
-            Thread.Sleep(30); // Waiting takes longer than computing, and must not count.
         }
 
         if (fault == "leak")
